@@ -29,19 +29,25 @@ pub enum VerifiersError {
 #[derive(Debug)]
 pub struct Verifiers(Vec<(Helper, Cell<usize>)>);
 
+/// Number of cores that the browser reports, at least one.
+#[expect(
+    clippy::cast_possible_truncation,
+    clippy::cast_sign_loss,
+    reason = "a cast of any float saturates"
+)]
+pub(crate) fn cores() -> u16 {
+    let scope = js_sys::global().dyn_into::<WorkerGlobalScope>();
+    scope
+        .map_or(1, |scope| scope.navigator().hardware_concurrency() as u16)
+        .max(1)
+}
+
 impl Verifiers {
     pub async fn start() -> Result<Self, VerifiersError> {
         let address = |kind| address("verifier", kind).ok_or(VerifiersError::Browser);
         let script = address("script")?;
         preload(&script, &address("module")?).await?;
-        let scope = js_sys::global().dyn_into::<WorkerGlobalScope>();
-        let cores = scope.map_or(0.0, |scope| scope.navigator().hardware_concurrency());
-        #[expect(
-            clippy::cast_possible_truncation,
-            clippy::cast_sign_loss,
-            reason = "a cast of any float saturates, and the number is limited"
-        )]
-        let count = (cores as usize).clamp(FEWEST, MOST);
+        let count = usize::from(cores()).clamp(FEWEST, MOST);
         let all = (0..count).map(|_| Ok((Helper::start("verifier", &script)?, Cell::new(0))));
         let all = all.collect::<Result<_, JsValue>>();
         all.map(Self).map_err(|_| VerifiersError::Browser)

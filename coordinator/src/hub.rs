@@ -54,7 +54,7 @@ use network_limits::{NetworkLimits, NetworkSlot};
 use platform::clock::{Clock, TrustedTime};
 use policy_runs::PolicyRuns;
 use server::signatures::SignatureMemory;
-use shared::api::jobs::{TaskCounts, WaitingReason};
+use shared::api::jobs::{Activity, TaskCounts};
 use shared::api::nodes::NodeState;
 use shared::api::status::{JobWaits, NodeCounts, ServerLimits};
 use shared::crypto::SecretKey;
@@ -172,11 +172,7 @@ pub struct HubStopped;
 pub struct JobLive {
     /// Number of tasks in each state.
     pub tasks: TaskCounts,
-    /// Why the job makes no progress, if it waits.
-    pub waiting: Option<WaitingReason>,
-    /// Estimated time left: lower and upper bound, in seconds. `None` while nobody can compute the
-    /// job, and while too little is known.
-    pub seconds_left: Option<[u64; 2]>,
+    pub activity: Activity,
 }
 
 /// Current state of the coordinator.

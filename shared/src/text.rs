@@ -8,3 +8,4 @@ pub mod plural;
 pub mod qr;
 pub mod shell;
 pub mod size_words;
+pub mod time_words;

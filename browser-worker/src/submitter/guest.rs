@@ -1,6 +1,6 @@
 //! Runs a guest in a sandbox and waits until it ends.
 
-use super::api::Api;
+use super::api::{Api, cached_module};
 use super::posted_files::PostedFiles;
 use super::stop::Stop;
 use super::task_files::TaskFiles;
@@ -62,6 +62,8 @@ pub(super) struct Runner {
 pub(super) struct Run {
     pub(super) outcome: Outcome,
     pub(super) memory_pages: u32,
+    /// Time of the guest alone, microseconds.
+    pub(super) guest_us: u64,
     pub(super) output: Uint8Array,
     pub(super) stderr: String,
     pub(super) lost_files: LostFiles,
@@ -94,7 +96,7 @@ impl Runner {
         stop: &Stop,
     ) -> Result<Self, PageError> {
         let (id, job) = (verified.id(), verified.job());
-        let module = api.module_of(job.module_sha256).await?;
+        let module = cached_module(api, job.module_sha256).await?;
         let mut runner = Self::of_job(job, &module, None).await?;
         if job.files {
             let posted = PostedFiles::open(Rc::clone(api), id, job.common_sha256).await?;
@@ -236,10 +238,11 @@ fn finished(report: FullReport) -> Result<Run, PageError> {
         Report::Finished {
             outcome,
             memory_pages,
-            ..
+            guest_us,
         } => Ok(Run {
             outcome,
             memory_pages,
+            guest_us,
             output: report.output,
             lost_files: report.lost_files,
             trap: report.trap.map(|trap| *trap),

@@ -301,6 +301,11 @@ impl Engine {
     }
 
     fn event(&mut self, event: Event) {
+        match &event {
+            Event::Alive { node, running } => self.note_answers(*node, running),
+            Event::Voted { node, nonce, .. } => self.note_answers(*node, &[*nonce]),
+            _ => {}
+        }
         let now = self.hub.clock.now();
         if let Some(file) = &mut self.event_file {
             file.event(now, &event);

@@ -7,7 +7,7 @@ use super::votes::SeatedVote;
 use shared::api::jobs::{Priority, SeatView, TaskCounts, TaskState, TaskView, WaitingReason};
 use shared::api::nodes::Supply;
 use shared::api::programs::PolicyReach;
-use shared::ids::{JobId, NodeKey, SubmitterKey};
+use shared::ids::{JobId, NodeKey, SeatNonce, SubmitterKey};
 use shared::selection::Weights;
 use shared::volunteer::protocol::Pause;
 use shared::vote::cert::Relaxed;
@@ -76,6 +76,10 @@ impl Scheduler {
             _ => (TaskState::Waiting, None),
         };
         let relaxed = outcome.map_or(Relaxed::NONE, |outcome| open.relaxed(&outcome));
+        let leases = open.seats.iter().filter_map(|seat| match &seat.state {
+            SeatState::Assigned(holder) => self.assignments.lease(holder.nonce),
+            _ => None,
+        });
         Some(TaskView {
             task,
             state,
@@ -84,6 +88,7 @@ impl Scheduler {
             outcome,
             relaxed: relaxed.bits(),
             seats: seats(open),
+            running_since_ms: leases.map(|lease| lease.given_at).min(),
             failure: None,
             disputes: Vec::new(),
         })
@@ -125,6 +130,13 @@ impl Scheduler {
             ran_ms: counted.ran_ms,
         });
         Some((votes.collect(), referee))
+    }
+
+    /// The job of an assignment, if this node holds it and has not voted yet.
+    pub fn job_of_seat(&self, node: NodeId, nonce: SeatNonce) -> Option<JobId> {
+        let (assignment, key) = (self.assignments.get(nonce)?, self.roster.by_id(node)?.key);
+        let is_held = assignment.key == key && self.assignments.lease(nonce).is_some();
+        is_held.then_some(assignment.seat.job)
     }
 
     /// Number of assignments that a node holds.

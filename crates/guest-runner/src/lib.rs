@@ -80,6 +80,26 @@ enum Code {
     Elsewhere(Arc<processes::Program>),
 }
 
+impl CompiledProgram {
+    /// Whether a run that begins now is interpreted.
+    pub fn is_interpreted(&self) -> bool {
+        match &self.code {
+            Code::Interpreted(_) => true,
+            Code::Compiled(_) => false,
+            Code::Elsewhere(program) => !program.is_compiled(),
+        }
+    }
+
+    /// Has the program compiled to machine code in the background, before any run needs it. Returns
+    /// true once that has ended, or if the engine only interprets.
+    pub fn compile_ahead(&self) -> bool {
+        match &self.code {
+            Code::Elsewhere(program) => program.compile_ahead(),
+            Code::Interpreted(_) | Code::Compiled(_) => true,
+        }
+    }
+}
+
 impl std::fmt::Debug for CompiledProgram {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_tuple("CompiledProgram")
@@ -150,6 +170,12 @@ impl Engine {
     /// cannot be kept.
     pub fn take_warning(&self) -> Option<String> {
         self.processes.as_ref()?.warnings.take()
+    }
+
+    /// Whether another process is compiling a program for this engine.
+    pub fn is_compiling(&self) -> bool {
+        let processes = self.processes.as_ref();
+        processes.is_some_and(|processes| Arc::strong_count(&processes.compilers) > 1)
     }
 
     /// Checks and compiles a whole rewritten module, so that an unusable module fails here and not

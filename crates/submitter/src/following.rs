@@ -22,8 +22,9 @@ pub use waiting::Waiting;
 use crate::client::Client;
 use crate::collection::{CollectError, Collection, Host};
 use crate::transport::Transport;
-use shared::api::jobs::JobView;
+use shared::api::jobs::{JobReason, JobState, JobView};
 use shared::ids::JobId;
+use shared::submitter::time_taken::{TimeTaken, TimedRun, alone_ms, took_ms};
 use std::time::Duration;
 
 /// Time between two questions about a job.
@@ -56,6 +57,36 @@ impl FollowedJobs {
     /// Whether the job and its subset jobs have ended.
     pub fn has_ended(&self) -> bool {
         self.all().all(|view| view.state.has_ended())
+    }
+
+    /// Whether the job or a subset job ends early, for example because it was cancelled.
+    pub fn is_cut_short(&self) -> bool {
+        self.all().any(|view| {
+            let reason = view.reason.as_deref().and_then(JobReason::from_words);
+            matches!(reason, Some(JobReason::Cancelling | JobReason::Stopping))
+                || (view.state.has_ended() && view.state != JobState::Complete)
+        })
+    }
+
+    /// How long they took, compared with the runs of this machine. `None` until all have ended.
+    pub fn time_taken<H: Host>(
+        &self,
+        collection: &Collection<H>,
+        sample: &[TimedRun],
+        cores: u16,
+    ) -> Option<TimeTaken> {
+        let fuel = collection
+            .results()
+            .map(|(_, result)| result.backing.outcome.fuel);
+        Some(TimeTaken {
+            took_ms: took_ms(
+                self.all()
+                    .map(|view| (view.created_at_ms, view.ended_at_ms)),
+            )?,
+            reused: self.view.reuse.as_ref().map_or(0, |reuse| reuse.taken),
+            alone_ms: alone_ms(sample, fuel, cores),
+            cores,
+        })
     }
 
     /// Whether the coordinator reports doubts about the job or one of its subset jobs.

@@ -6,7 +6,7 @@ use std::io::{IsTerminal as _, stderr};
 
 const BYTES: &str = "{msg:10} {bar:32} {bytes}/{total_bytes} {binary_bytes_per_sec}";
 const FILES: &str = "{msg:10} {bar:32} {pos}/{len} files {elapsed}";
-const TASKS: &str = "{msg:10} {bar:32} {pos}/{len} tasks {elapsed}";
+const TASKS: &str = "{msg:10} {bar:32} {pos}/{len} tasks {elapsed} {prefix}";
 
 fn bar(console: &Console, template: &str, message: &'static str, len: u64) -> ProgressBar {
     if !stderr().is_terminal() {
@@ -30,7 +30,7 @@ pub fn file_bar(console: &Console, message: &'static str, files: usize) -> Progr
     bar(console, FILES, message, files as u64)
 }
 
-/// Progress of work on so many tasks.
+/// Progress of work on so many tasks. Its prefix is a status, shown at the end of the line.
 pub fn task_bar(console: &Console, message: &'static str, tasks: u32) -> ProgressBar {
     bar(console, TASKS, message, tasks.into())
 }

@@ -4,10 +4,14 @@ use super::doubt::RepairProgress;
 use super::reuse::reuse_words;
 use crate::console::Console;
 use indicatif::ProgressBar;
-use shared::api::jobs::{JobView, WaitingReason};
+use shared::api::jobs::{Activity, JobView, WaitingReason};
 use std::sync::OnceLock;
+use std::time::{Duration, Instant};
 use submitter::submission::Progress;
 use terminal::progress::{byte_bar, task_bar};
+
+/// Without a terminal, new numbers are printed after a tenth of the wait so far, within these bounds.
+const LOG_EVERY: [Duration; 2] = [Duration::from_secs(2), Duration::from_secs(30)];
 
 /// Progress of hashing and uploading the input.
 #[derive(Debug)]
@@ -59,13 +63,12 @@ impl Progress for UploadBars {
 pub(super) struct TaskBar {
     console: Console,
     bar: ProgressBar,
-    /// The last printed reason why the job waits.
-    waiting: String,
+    began: Instant,
+    log: StatusLog,
     /// What was said about results that were there already.
     reuse: Option<String>,
     /// Whether the warning about a task's time limit was printed.
     has_warned: bool,
-    has_named_referee: bool,
     doubt: RepairProgress,
 }
 
@@ -74,10 +77,10 @@ impl TaskBar {
         Self {
             console: console.clone(),
             bar: task_bar(console, "computing", task_count),
-            waiting: String::new(),
+            began: Instant::now(),
+            log: StatusLog::default(),
             reuse: None,
             has_warned: false,
-            has_named_referee: false,
             doubt: RepairProgress::default(),
         }
     }
@@ -104,18 +107,15 @@ impl TaskBar {
             }
             return;
         }
-        let waiting = match &job.waiting {
-            Some(reason) if !job.state.has_ended() => reason.to_string(),
-            _ => String::new(),
+        let activity = match job.activity {
+            _ if job.state.has_ended() => Activity::default(),
+            Some(activity) => activity,
+            None => Activity::basic(job.waiting, job.seconds_left),
         };
-        if waiting != self.waiting {
-            // The number changes with each ruling, and there can be thousands.
-            let is_referee = matches!(job.waiting, Some(WaitingReason::Referee { .. }));
-            let is_repeated = is_referee && std::mem::replace(&mut self.has_named_referee, true);
-            if !waiting.is_empty() && !is_repeated {
-                self.console.say(&format!("Job {}: {waiting}", job.job_id));
-            }
-            self.waiting = waiting;
+        if !self.bar.is_hidden() {
+            self.bar.set_prefix(activity.line());
+        } else if let Some(line) = self.log.line_if_due(&activity, self.began.elapsed()) {
+            self.console.say(&format!("Job {}: {line}", job.job_id));
         }
     }
 
@@ -125,5 +125,54 @@ impl TaskBar {
 
     pub(super) fn finish(&self) {
         self.bar.finish_and_clear();
+    }
+}
+
+/// The last status line that was printed without a terminal.
+#[derive(Debug, Default)]
+struct StatusLog {
+    line: String,
+    reason: Option<WaitingReason>,
+    at: Duration,
+    has_named_referee: bool,
+}
+
+impl StatusLog {
+    /// A new reason is due at once.
+    fn line_if_due(&mut self, activity: &Activity, now: Duration) -> Option<&str> {
+        let (line, reason, [least, most]) = (activity.line(), activity.reason(), LOG_EVERY);
+        // The number changes with each ruling, and there can be thousands.
+        let is_referee = matches!(reason, Some(WaitingReason::Referee { .. }));
+        let is_repeated = is_referee && std::mem::replace(&mut self.has_named_referee, true);
+        let is_urgent = reason.is_some() && reason != self.reason && !is_repeated;
+        let is_due = is_urgent || now >= self.at + (now / 10).clamp(least, most);
+        if !is_due || line == self.line {
+            return None;
+        }
+        (self.line, self.reason, self.at) = (line, reason, now);
+        (!self.line.is_empty()).then_some(self.line.as_str())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_log_gets_new_numbers_now_and_then_and_a_new_reason_at_once() {
+        let mut log = StatusLog::default();
+        let mut prints = |second, volunteers, waiting| {
+            let activity = Activity {
+                volunteers: Some(volunteers),
+                ..Activity::basic(waiting, None)
+            };
+            log.line_if_due(&activity, Duration::from_secs(second))
+                .is_some()
+        };
+        assert!(!prints(1, 2, None) && prints(2, 2, None));
+        assert!(!prints(600, 2, None) && prints(601, 3, None));
+        assert!(!prints(630, 4, None) && prints(631, 4, None));
+        assert!(prints(632, 4, Some(WaitingReason::FEW_PROVEN)));
+        assert!(!prints(633, 5, Some(WaitingReason::FEW_PROVEN)));
     }
 }

@@ -4,6 +4,7 @@
 mod advice;
 mod output_args;
 mod reading;
+mod reruns;
 mod sample;
 mod stream;
 mod writing;
@@ -88,6 +89,13 @@ pub(crate) fn read_notes(program: &JobProgram, job: (ChainId, &Job), console: &C
 /// Only the manifest tells, because a program that is published ad hoc has a generated name.
 fn is_for_functions(program: &JobProgram) -> bool {
     Manifest::parse(&program.manifest).is_ok_and(|manifest| runs_functions(&manifest))
+}
+
+/// The server's limits, or offline the usual ones.
+fn offered(session: Option<&Session>) -> ServerLimits {
+    session.map_or_else(ServerLimits::default, |session| {
+        session.client.status().limits
+    })
 }
 
 /// Exit codes that count as success: from the command line, otherwise from the program's notes.
@@ -251,6 +259,7 @@ impl ResultCollector {
             args,
             sample: plan.start(args.recompute.unwrap_or_default(), setup),
             stream: None,
+            reruns: reruns::AutoReruns::default(),
             again: format!("manyhands job results {} --output FILE", job.id()),
         }
     }
@@ -291,12 +300,15 @@ impl ResultCollector {
         let Some(stream) = &mut reading.stream else {
             return Ok(());
         };
-        let withheld = self.withheld(reading.args);
+        let mut withheld = self.withheld(reading.args);
         stream.check_printed(&self.collection, &self.review)?;
         reading
             .sample
             .check(&self.collection, &withheld, to.0)
             .await?;
+        if let Some(session) = to.0.filter(|_| !self.is_read) {
+            withheld.extend(self.awaiting_rerun(session, &reading.reruns));
+        }
         Box::pin(stream.print(&mut self.collection, to, &withheld, is_last)).await
     }
 
@@ -351,15 +363,25 @@ impl ResultCollector {
         Ok(policies)
     }
 
-    fn why_incomplete(&self, without: &Incomplete, session: Option<&Session>) -> String {
-        let job = self.collection.job();
-        let (id, limits) = (job.id(), job.job().limits);
-        let server = session.map_or_else(ServerLimits::default, |session| {
-            session.client.status().limits
-        });
-        let tasks = self.collection.tasks();
+    async fn why_incomplete(&self, without: &Incomplete, session: Option<&Session>) -> String {
+        let (job, tasks) = (self.collection.job(), self.collection.tasks());
+        let (id, worst) = (job.id(), self.collection.overruns().worst());
+        let mut about_limits = Vec::new();
+        for one in &worst {
+            let task = self.own_files.name_task(session, job, one.task).await;
+            let (name, value) = (one.kind.name(), one.kind.text(one.limits));
+            about_limits.push(format!("{task} failed with {name}={value}"));
+        }
+        let is_owner = session.is_some_and(|session| self.is_owner(session));
+        about_limits.extend(advice::more(
+            id,
+            &offered(session),
+            job.job().limits,
+            &worst,
+            is_owner,
+        ));
         let (view, is_function) = (self.view(), is_for_functions(&self.program));
-        let advice = advice::advice(id, view, is_function, &server, limits, tasks, without.first);
+        let advice = advice::advice(id, view, is_function, tasks, without.first, about_limits);
         format!("job {id}: {without}; {advice}")
     }
 
@@ -380,7 +402,12 @@ impl ResultCollector {
             let anyway = "To check the results on this machine, add --recompute all. To use them unchecked, add --accept-doubt --recompute 0.";
             doubt::refuse_lies(self.collection.job().id(), &self.review, anyway)?;
         }
-        drop(reading.sample);
+        let time = reading
+            .sample
+            .into_time(self.jobs.as_ref(), &self.collection);
+        if let Some(time) = &time {
+            console.say(&time.message);
+        }
         let (args, again) = (reading.args, reading.again.as_str());
         let without = incomplete(self.collection.tasks());
         if let Some(without) = without.as_ref().filter(|_| !args.partial) {
@@ -395,7 +422,8 @@ impl ResultCollector {
                 Some(shared::api::jobs::JobReason::Lost) => Exit::Lost,
                 _ => Exit::Failed,
             };
-            return Err(with_exit(exit, self.why_incomplete(without, session)));
+            let why = Box::pin(self.why_incomplete(without, session)).await;
+            return Err(with_exit(exit, why));
         }
         let policies = Box::pin(self.policies(session)).await?;
         let output = Output::of(args.output.as_deref(), json);
@@ -439,6 +467,7 @@ impl ResultCollector {
             "verified": self.on_ledger.is_some() && doubt::reservation(&self.review).is_none(),
             "in_doubt": self.review.is_known.then_some(self.review.in_doubt.len()),
             "recomputed": self.recomputed,
+            "time": time,
             "ledger_size": self.on_ledger.as_ref().map(|ledger| ledger.size),
             "proof": args.proof,
             "output": args.output,

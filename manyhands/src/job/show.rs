@@ -11,16 +11,15 @@ use crate::selection_policy::shown::{ShownPolicy, look_up};
 use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;
-use indicatif::HumanDuration;
 use serde::Serialize;
 use shared::api::jobs::Headline;
 use shared::api::problem::ProblemCode;
 use shared::api::public::{InputReaders, JobProgress};
 use shared::ids::{JobId, UnixMs};
 use shared::text::plural::counted;
+use shared::text::time_words::time_words;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
-use std::time::Duration;
 use submitter::connection::ApiClient;
 use submitter::error::ClientError;
 
@@ -45,6 +44,7 @@ pub(crate) struct ShowArgs {
 struct Shown<'a> {
     #[serde(flatten)]
     progress: &'a JobProgress,
+    time_line: String,
     /// `None` if the viewer may not see the signed job.
     selection_policies: Option<&'a [ShownPolicy]>,
     /// `None` unless the viewer is the submitter or an admin.
@@ -81,6 +81,7 @@ impl ShowArgs {
         let sharing = Box::pin(sharing_of(&session.client, job)).await?;
         let shown = Shown {
             progress: &progress,
+            time_line: time_line(&progress),
             selection_policies: policies.as_deref(),
             sharing: sharing.as_ref(),
         };
@@ -158,6 +159,13 @@ async fn sharing_of(client: &ApiClient, job: JobId) -> Result<Option<Sharing>> {
     }))
 }
 
+fn time_line(progress: &JobProgress) -> String {
+    match progress.took_ms() {
+        Some(ms) => format!("took {}", time_words(ms)),
+        None => progress.activity().line(),
+    }
+}
+
 fn text(progress: &JobProgress, policies: &[ShownPolicy], sharing: Option<&Sharing>) -> String {
     let job = &progress.job;
     let title = match job.title.as_str() {
@@ -194,12 +202,9 @@ fn text(progress: &JobProgress, policies: &[ShownPolicy], sharing: Option<&Shari
     if let Some(reason) = &progress.reason {
         add("reason", &plain(reason));
     }
-    if let Some(waiting) = &progress.waiting {
-        add("waits", waiting);
-    }
-    if let Some(left) = job.seconds_left {
-        let [from, to] = left.map(|seconds| HumanDuration(Duration::from_secs(seconds)));
-        add("time left", &format!("{from} to {to}"));
+    let line = time_line(progress);
+    if !line.is_empty() {
+        add("time", &line);
     }
     add("program", &plain(&job.program));
     for policy in policies {
@@ -264,7 +269,7 @@ mod tests {
         for line in [
             "  purpose    For class 5b.\n             Thank you!\n",
             "  state      running; 4 of 36 tasks done\n",
-            "  time left  60 seconds to 3 minutes\n",
+            "  time       1 to 3 minutes left\n",
             "  helpers    1 with a name, 2 without",
         ] {
             assert!(facts.contains(line), "{line}: {facts}");

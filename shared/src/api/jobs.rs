@@ -1,5 +1,6 @@
 //! Jobs, their tasks and results: the `jobs` routes.
 
+mod activity;
 mod headline;
 mod lacking;
 mod policy_wait;
@@ -8,6 +9,7 @@ mod reason;
 mod reuse;
 mod state;
 
+pub use activity::Activity;
 pub use headline::Headline;
 pub use lacking::Lacking;
 pub use policy_wait::PolicyWait;
@@ -453,6 +455,9 @@ pub struct JobView {
     /// Estimated time left, seconds, lowest and highest. Absent while there is too little data, and
     /// while nobody can compute the job.
     pub seconds_left: Option<[u64; 2]>,
+    /// Where its time goes. Absent once it has ended.
+    #[serde(default)]
+    pub activity: Option<Activity>,
     /// LEDGER.md's Job with its signature.
     #[serde(with = "bytes64")]
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Byte))]
@@ -511,6 +516,9 @@ pub struct TaskView {
     pub relaxed: u8,
     /// Seats that are held or have voted.
     pub seats: Vec<SeatView>,
+    /// When the oldest seat that has not voted yet was assigned.
+    #[serde(default)]
+    pub running_since_ms: Option<UnixMs>,
     /// Why the task failed, in words.
     pub failure: Option<String>,
     /// Decisions with disagreeing votes, or that were found wrong later, oldest first. Only in

@@ -2,7 +2,7 @@
 //! of volunteers. Also why the tasks of a job failed, which only its submitter sees.
 
 use super::doubts::Doubts;
-use super::jobs::{JobState, TaskCounts, WaitingReason};
+use super::jobs::{Activity, JobState, TaskCounts, WaitingReason};
 use super::{bytes64, json_text, whole_number};
 use crate::ids::{JobId, UnixMs};
 use crate::job::Shown;
@@ -71,6 +71,12 @@ pub struct JobProgress {
     pub waiting: Option<WaitingReason>,
     /// Number of jobs that run tasks of this one again.
     pub reruns: u32,
+    /// Where the time goes, for the job or else for its oldest unfinished rerun.
+    #[serde(default)]
+    pub activity: Option<Activity>,
+    /// How long the job and its reruns took, ms. Absent until all have ended.
+    #[serde(default)]
+    pub took_ms: Option<u64>,
     /// The tasks in order, one character for each square: `0` to `9` say how many tenths of its
     /// tasks are done, `+` that all are, and `x` that one or more failed. A square of one task is
     /// `r` while that runs, and until its result is on the ledger.
@@ -84,6 +90,21 @@ pub struct JobProgress {
     #[serde(rename = "face", with = "bytes64::option", default)]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = Byte))]
     pub listing: Option<Vec<u8>>,
+}
+
+impl JobProgress {
+    /// The field `activity`, or what an older server reports instead.
+    pub fn activity(&self) -> Activity {
+        self.activity
+            .unwrap_or_else(|| Activity::basic(self.waiting, self.job.seconds_left))
+    }
+
+    /// The field `took_ms`. An older server's answer has it only for a job without reruns.
+    pub fn took_ms(&self) -> Option<u64> {
+        let ended = self.job.ended_at_ms.filter(|_| self.reruns == 0);
+        self.took_ms
+            .or(ended.map(|at| at.since(self.job.created_at_ms)))
+    }
 }
 
 /// A volunteer that helped with a job.

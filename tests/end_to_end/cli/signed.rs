@@ -132,6 +132,7 @@ impl SignedWork {
             reuse: None,
             standing: None,
             seconds_left: None,
+            activity: None,
             doubts: None,
             job: self.job.encode(),
             leaves_sha256: Some(Digest::of(&Self::leaf_list())),

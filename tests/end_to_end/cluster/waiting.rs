@@ -46,12 +46,22 @@ fn no_time_is_promised_while_too_few_volunteers_are_there() {
     cluster.until("a time is estimated", |cluster| {
         cluster.job(&job).seconds_left
     });
+    let shown = cluster.run(&["job", "show", &job]).ended(0).json();
+    let line = shown["time_line"].as_str().unwrap();
+    assert!(
+        line.contains(" answering; ") && line.contains(" s left"),
+        "{line}"
+    );
     cluster.kill_volunteer("bob");
     let waiting = cluster.until("the job waits for volunteers", |cluster| {
         let view = cluster.job(&job);
         matches!(view.waiting, Some(WaitingReason::TooFewVolunteers { .. })).then_some(view)
     });
     assert_eq!(waiting.seconds_left, None);
+    assert_eq!(
+        waiting.activity.unwrap().line(),
+        waiting.waiting.unwrap().to_string()
+    );
 }
 
 /// A job for two new volunteers of one network.

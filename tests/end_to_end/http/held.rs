@@ -89,7 +89,7 @@ async fn until_held(hub: &Hub, job: JobId, held: bool) {
     let waits = async {
         loop {
             let live = hub.job_live(job).await.expect("the hub answers");
-            let waiting = live.and_then(|live| live.waiting);
+            let waiting = live.and_then(|live| live.activity.waiting);
             if waiting.is_some_and(|why| matches!(why, WaitingReason::StorageQuorum { .. }) == held)
             {
                 return;

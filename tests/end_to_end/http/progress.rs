@@ -4,13 +4,15 @@
 use super::jobs::until_loaded;
 use coordinator::store::{Contradicted, JobEnd, Voided};
 use platform::clock::Clock;
-use shared::api::jobs::{JobState, JobView, TaskCounts};
+use shared::api::jobs::{JobState, JobView, TaskCounts, TaskView};
 use shared::api::nodes::NodeView;
 use shared::api::public::{Helper, JobProgress, NameNode};
 use shared::crypto::SecretKey;
 use shared::ids::{JobId, UnixMs};
 use shared::job::Shown;
 use shared::volunteer::name::NodeName;
+use shared::volunteer::protocol::{ToCoordinator, ToNode};
+use std::time::Duration;
 use tests::decided::Voters;
 use tests::playing_sealer;
 use tests::programs;
@@ -83,6 +85,7 @@ on_both_databases! {
         let counts = TaskCounts { waiting: 2, stored: 3, failed: 1, ..TaskCounts::default() };
         assert_eq!((after.job.tasks, after.job.state), (counts, JobState::Stopped));
         assert_eq!(after.job.helpers, 4);
+        assert!(after.activity.is_some() && after.took_ms().is_none(), "its rerun goes on");
 
         let own: JobProgress = server.anyone().get(&format!("jobs/{rerun}/progress")).await.ok();
         assert_eq!((own.squares.as_str(), own.job.task_count), ("+0", 2));
@@ -116,6 +119,57 @@ on_both_databases! {
         let last = progress(&user, id).await;
         assert_eq!((last.squares.as_str(), last.helpers), ("++0000", helpers(2).to_vec()));
     }
+}
+
+#[tokio::test]
+async fn only_volunteers_that_report_on_their_seats_count_as_answering() {
+    let began = UnixMs(1_800_000_000_000);
+    let server = TestServer::builder()
+        .clock(Clock::manual(began))
+        .start()
+        .await;
+    let mut peers = [server.volunteer(1).await, server.volunteer(2).await];
+    for peer in &mut peers {
+        peer.send(&ToCoordinator::Slots { free: 1 }).await.unwrap();
+    }
+    let (user, _, id) = running(&server).await;
+    let mut seats = Vec::new();
+    for peer in &mut peers {
+        seats.extend(loop {
+            if let ToNode::Assign(assigned) = peer.receive().await.unwrap() {
+                break assigned;
+            }
+        });
+    }
+    let until_answering = async |count| {
+        let counted = async {
+            loop {
+                let view: JobView = user.get(&format!("jobs/{id}")).await.ok();
+                if view.activity.unwrap().volunteers == Some(count) {
+                    return;
+                }
+                tokio::time::sleep(Duration::from_millis(50)).await;
+            }
+        };
+        tokio::time::timeout(Duration::from_mins(1), counted)
+            .await
+            .unwrap();
+    };
+    server.clock.advance(31_000);
+    until_answering(0).await;
+    let running = vec![seats[0].nonce];
+    peers[0]
+        .send(&ToCoordinator::Alive { running })
+        .await
+        .unwrap();
+    until_answering(1).await;
+    let task: TaskView = user
+        .get(&format!("jobs/{id}/tasks/{}", seats[0].task))
+        .await
+        .ok();
+    assert_eq!(task.running_since_ms, Some(began));
+    let stranger = server.submitter().get(&format!("jobs/{id}/progress")).await;
+    assert_eq!(stranger.status, 404);
 }
 
 #[tokio::test]

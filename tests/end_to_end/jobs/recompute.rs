@@ -175,6 +175,30 @@ fn the_server_can_neither_learn_the_sample_early_nor_skip_a_task_of_it() {
 }
 
 #[test]
+fn a_finished_job_says_how_long_it_took_and_how_long_this_machine_would_take() {
+    let cluster = start("", "");
+    let posted = run(&cluster, &format!("job submit {JOB} --wait")).ended(0);
+    let summary = posted.json();
+    let (job, time) = (summary["job_id"].as_str().unwrap(), &summary["time"]);
+    let view = cluster.job(job);
+    assert_eq!(
+        time["took_ms"],
+        view.ended_at_ms.unwrap().since(view.created_at_ms)
+    );
+    let message = time["message"].as_str().unwrap();
+    assert!(message.contains("This machine alone would take about"));
+    assert_eq!(posted.stderr.matches(message).count(), 1, "{posted:?}");
+
+    let later = run(&cluster, &format!("job results {job} --recompute 0"))
+        .ended(0)
+        .json();
+    assert_eq!(later["time"]["took_ms"], time["took_ms"]);
+    assert_eq!(later["time"]["alone_ms"], Value::Null);
+    let shown = run(&cluster, &format!("job show {job}")).ended(0).json();
+    assert_eq!(shown["took_ms"], time["took_ms"]);
+}
+
+#[test]
 fn honest_results_match_with_files_ranges_and_exports() {
     let cluster = start("", "");
     // This program also draws random numbers.

@@ -41,7 +41,29 @@ job-done-of =
         [one] of { $count } task done
        *[other] of { $count } tasks done
     }
-job-left = left, estimated
+job-answering =
+    { $count ->
+        [0] No volunteer is answering.
+        [one] { $count } volunteer is answering.
+       *[other] { $count } volunteers are answering.
+    }
+job-left = Time left: { $time }.
+job-quiet = No result for { $time }.
+job-took =
+    { $reused ->
+        [0] Took { $time }.
+        [one] Took { $time }, with { $reused } reused result.
+       *[other] Took { $time }, with { $reused } reused results.
+    }
+job-alone =
+    { $cores ->
+        [one] This computer alone would take about { $time } in the sandbox, on { $cores } core.
+       *[other] This computer alone would take about { $time } in the sandbox, on { $cores } cores.
+    }
+job-slower = The volunteers were slower.
+job-time-seconds = { $amount } s
+job-time-minutes = { $amount } minutes
+job-time-hours = { $amount } hours
 job-done-line =
     { $count ->
         [one] { $done } of { $count } task done
@@ -86,9 +108,9 @@ job-tasks-so-far =
     }
 job-helpers =
     { $count ->
-        [0] Nobody has helped yet
-        [one] { $count } volunteer is helping
-       *[other] { $count } volunteers are helping
+        [0] No results from volunteers yet
+        [one] { $count } volunteer has helped so far
+       *[other] { $count } volunteers have helped so far
     }
 job-helpers-ended =
     { $count ->
@@ -349,6 +371,7 @@ job-task-seats = Results
 job-task-outcome = How it ended
 job-task-waiting = waiting
 job-task-running = running
+job-task-since = running since { $at }
 job-task-recording = being recorded
 job-task-done = done
 job-task-failed = failed
@@ -414,7 +437,6 @@ job-ended-at = Ended
 job-kept-until = Results kept until
 job-line = Get the result on the command line
 job-id = Job ID
-job-helpers-begun = Volunteers are computing the first tasks
 job-invite-alone = Working alone? The server can run its own volunteers:
 job-invite-save-key = Save your key file first: at a different address, this browser uses a different key.
 job-here = Compute it here

@@ -33,7 +33,23 @@ job-announced-all = 所有任务都已结束。
 
 job-progress = 进度
 job-done-of = 个任务已完成，共 { $count } 个
-job-left = 预计剩余时间
+job-answering =
+    { $count ->
+        [0] 没有志愿者响应。
+       *[other] { $count } 名志愿者正在响应。
+    }
+job-left = 预计还需 { $time }。
+job-quiet = 已有 { $time }没有新结果。
+job-took =
+    { $reused ->
+        [0] 用时 { $time }。
+       *[other] 用时 { $time }，其中 { $reused } 个结果取用自之前的作业。
+    }
+job-alone = 只用这台计算机的 { $cores } 个核心在沙箱中计算，约需 { $time }。
+job-slower = 志愿者比本机更慢。
+job-time-seconds = { $amount } 秒
+job-time-minutes = { $amount } 分钟
+job-time-hours = { $amount } 小时
 job-done-line = { $count } 个任务中已完成 { $done } 个
 job-reuse = { $count } 个结果中有 { $taken } 个取用自之前的作业
 job-reuse-why = 为何无法使用之前的结果
@@ -58,8 +74,8 @@ job-picture-so-far = 目前的图像。{ $count } 个任务中已完成 { $done 
 job-tasks-so-far = { $count } 个任务：{ $done } 个已完成，{ $failed } 个失败
 job-helpers =
     { $count ->
-        [0] 还没有人帮忙
-       *[other] { $count } 名志愿者正在帮忙
+        [0] 志愿者尚未算出结果
+       *[other] 至今已有 { $count } 名志愿者帮过忙
     }
 job-helpers-ended =
     { $count ->
@@ -247,6 +263,7 @@ job-task-seats = 结果
 job-task-outcome = 如何结束
 job-task-waiting = 等待中
 job-task-running = 计算中
+job-task-since = 计算中，始于 { $at }
 job-task-recording = 正在记录
 job-task-done = 已完成
 job-task-failed = 失败
@@ -304,7 +321,6 @@ job-ended-at = 结束时间
 job-kept-until = 结果保留至
 job-line = 用命令行取回结果
 job-id = 作业 ID
-job-helpers-begun = 志愿者正在计算第一批任务
 job-invite-alone = 只有您一个人？服务器可以自己运行志愿者：
 job-invite-save-key = 请先保存密钥文件：换一个地址后，这个浏览器会使用另一把密钥。
 job-here = 在这里计算

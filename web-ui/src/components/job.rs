@@ -33,5 +33,6 @@ mod share;
 mod spreadsheet;
 mod table;
 pub(crate) mod tasks;
+pub(crate) mod time_line;
 mod visibility;
 mod zip;

@@ -10,12 +10,14 @@ use crate::submitter::chunks;
 use crate::submitter::draft::{self, MAX_KEPT_BYTES};
 use crate::submitter::guest::Runner;
 use crate::submitter::stop::{Notifier, Stop};
+use crate::verifier_worker::cores;
 use gloo_timers::future::TimeoutFuture;
 use page_protocol::submit::{JobReader, PageError, Recomputed, ResultState};
 use shared::api::jobs::JobState;
 use shared::ids::Digest;
 use shared::job::{Input, Limits};
 use shared::submitter::sample::{Recompute, order};
+use shared::submitter::time_taken::TimedRun;
 use shared::submitter::verified_job::VerifiedJob;
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -98,6 +100,7 @@ impl Sample {
             next: Cell::new(0),
             may_fetch: Cell::new(false),
             problem: RefCell::default(),
+            timed: RefCell::default(),
             stop: Stop::default(),
             notifier: Notifier::default(),
         });
@@ -141,11 +144,13 @@ impl Sample {
         let problem = runs.problem.take().filter(|_| done < count);
         if done == count || left.is_zero() || problem.is_some() || open.is_sample_skipped.get() {
             runs.stop.set();
+            let timed = runs.timed.borrow();
             (self.pending, self.ended) = (
                 None,
                 Some(Recomputed {
                     tasks: done,
                     problem,
+                    time: known.jobs.time_taken(&known.collection, &timed, cores()),
                 }),
             );
         } else {
@@ -175,6 +180,7 @@ struct Runs {
     next: Cell<usize>,
     may_fetch: Cell<bool>,
     problem: RefCell<Option<PageError>>,
+    timed: RefCell<Vec<TimedRun>>,
     stop: Stop,
     notifier: Notifier,
 }
@@ -224,6 +230,11 @@ impl Runs {
                 .run_task(self.job.job(), task, &input, &limits, &self.stop)
                 .await?;
             self.open.add_run(task, limits, run.outcome);
+            self.timed.borrow_mut().push(TimedRun {
+                fuel: run.outcome.fuel,
+                us: run.guest_us,
+                is_cold: false,
+            });
             loaded = Some(runner);
         }
     }

@@ -157,7 +157,7 @@ impl JobStream {
             if std::mem::take(&mut self.has_program_changed) && self.read_program().await? {
                 self.push_state().await?;
             }
-            let waiting = task_progress(&self.api, &record).await?.waiting;
+            let waiting = task_progress(&self.api, &record).await?.activity.waiting;
             self.push_waiting(waiting)?;
         }
         Ok(self.queue.len())
@@ -187,7 +187,7 @@ impl JobStream {
             program_newer: self.program.newer.clone(),
         };
         self.queue.push_back(encode(state.name(), &state, None)?);
-        self.push_waiting(progress.waiting)
+        self.push_waiting(progress.activity.waiting)
     }
 
     fn push_waiting(&mut self, reason: Option<WaitingReason>) -> Result<(), ApiError> {

@@ -22,6 +22,7 @@ use shared::api::public::{JobProgress, MAX_SQUARES, PublicJob};
 use shared::ids::JobId;
 use shared::job::{Listing, Shown};
 use shared::program::notes::Notes;
+use shared::submitter::time_taken::took_ms;
 use std::iter::once;
 use std::sync::Arc;
 use task_ends::TaskEnds;
@@ -155,7 +156,15 @@ async fn read(
     let listing = listing.filter(|listing| !listing.hidden);
     let mut progress = task_progress(api, record).await?;
     progress.tasks = task_ends.correct(progress.tasks);
-    let waiting = progress.waiting;
+    let activity = match reruns.iter().find(|rerun| rerun.ended_at_ms.is_none()) {
+        _ if record.ended_at_ms.is_none() => Some(progress.activity),
+        Some(rerun) => Some(task_progress(api, rerun).await?.activity),
+        None => None,
+    };
+    let took_ms = took_ms(
+        jobs.iter()
+            .map(|one| (one.job.created_at_ms, one.ended_at_ms)),
+    );
     let doubts = api.hub.doubts(record, true).await?;
     let (squares, tasks_per_square) = task_ends.squares(&begun_tasks(api, record).await?);
 
@@ -169,7 +178,9 @@ async fn read(
             doubts,
         )?,
         reason: reason(record),
-        waiting,
+        waiting: progress.activity.waiting,
+        activity,
+        took_ms,
         reruns: u32::try_from(reruns.len()).unwrap_or(u32::MAX),
         squares,
         tasks_per_square,
@@ -221,11 +232,11 @@ pub(super) fn public_job(
         program: record.job.program.clone(),
         shown,
         state: record.stage.state(),
-        waiting: progress.waiting,
+        waiting: progress.activity.waiting,
         tasks: progress.tasks,
         task_count: record.job.task_count,
         helpers,
-        seconds_left: progress.seconds_left,
+        seconds_left: progress.activity.seconds_left,
         created_at_ms: record.job.created_at_ms,
         ended_at_ms: record.ended_at_ms,
         doubts,

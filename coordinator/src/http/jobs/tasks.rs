@@ -125,6 +125,7 @@ async fn open(api: &Api, job: &Job, id: JobId, task: u32) -> Result<TaskView, Ap
         outcome: None,
         relaxed: 0,
         seats: Vec::new(),
+        running_since_ms: None,
         failure: None,
         disputes: Vec::new(),
     }))
@@ -156,6 +157,7 @@ fn decided(decision: &DecisionRecord) -> Result<TaskView, ApiError> {
         outcome: decision.outcome,
         relaxed: decision.relaxed,
         seats,
+        running_since_ms: None,
         failure: decision.failure.clone(),
         disputes: Vec::new(),
     })

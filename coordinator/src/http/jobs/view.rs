@@ -5,7 +5,7 @@ use super::decode;
 use super::program_notes::answers;
 use crate::hub::JobLive;
 use crate::store::{JobRecord, JobStage, ProgramRecord, SubsetRecord};
-use shared::api::jobs::{JobReason, JobView, TaskCounts, WaitingReason};
+use shared::api::jobs::{Activity, JobReason, JobView, TaskCounts, WaitingReason};
 use shared::ids::{DAY_MS, JobId, UnixMs};
 use shared::job::Job;
 use shared::ledger::entry::done::DoneReason;
@@ -16,8 +16,7 @@ use std::sync::Arc;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct TaskProgress {
     pub(super) tasks: TaskCounts,
-    pub(super) waiting: Option<WaitingReason>,
-    pub(super) seconds_left: Option<[u64; 2]>,
+    pub(super) activity: Activity,
 }
 
 /// Progress of a running job from the hub, of any other from its record.
@@ -25,19 +24,14 @@ pub(super) async fn task_progress(api: &Api, record: &JobRecord) -> Result<TaskP
     if record.stage == JobStage::Running
         && let Some(live) = api.hub.job_live(record.job.id).await?
     {
-        let JobLive {
-            tasks,
-            waiting,
-            seconds_left,
-        } = live;
+        let JobLive { tasks, activity } = live;
         return Ok(TaskProgress {
             tasks: TaskCounts {
                 accepted: tasks.accepted.saturating_sub(record.stored),
                 stored: record.stored,
                 ..tasks
             },
-            waiting,
-            seconds_left,
+            activity,
         });
     }
     let waiting = match record.stage {
@@ -55,8 +49,7 @@ pub(super) async fn task_progress(api: &Api, record: &JobRecord) -> Result<TaskP
     };
     Ok(TaskProgress {
         tasks: record.counts(),
-        waiting,
-        seconds_left: None,
+        activity: Activity::basic(waiting, None),
     })
 }
 
@@ -115,7 +108,7 @@ async fn view_with(
         args: job.arg_texts(),
         state: record.stage.state(),
         reason,
-        waiting: progress.waiting,
+        waiting: progress.activity.waiting,
         tasks: progress.tasks,
         task_count: record.job.task_count,
         answers,
@@ -133,7 +126,8 @@ async fn view_with(
         deleted_at_ms: record.deleted_at_ms,
         outputs_expired: record.blobs_deleted,
         inputs_shared: false,
-        seconds_left: progress.seconds_left,
+        seconds_left: progress.activity.seconds_left,
+        activity: record.ended_at_ms.is_none().then_some(progress.activity),
         standing: record.standing,
         doubts,
         reuse: record.reuse,

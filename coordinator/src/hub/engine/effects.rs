@@ -33,7 +33,7 @@ impl Engine {
     fn apply(&mut self, effect: Effect) {
         match effect {
             Effect::Assign { node, seat } => {
-                let Some(running) = self.jobs.get(&seat.job) else {
+                let Some(running) = self.jobs.get_mut(&seat.job) else {
                     return; // the job has ended since
                 };
                 let job = running.context.clone();
@@ -41,6 +41,7 @@ impl Engine {
                 let Some(entry) = self.nodes.get_mut(&node) else {
                     return; // the node has left since
                 };
+                running.pace.note_seat(node);
                 if entry.unsent.is_empty() {
                     self.to_send.push(node);
                 }

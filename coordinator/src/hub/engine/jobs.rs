@@ -9,7 +9,7 @@ use crate::hub::job_context::JobContext;
 use crate::hub::load::{self, LoadedJob, Purpose};
 use crate::hub::policy_runs::feed_scheduler;
 use crate::hub::program_speed::Work;
-use crate::scheduler::{Event, JobPlan};
+use crate::scheduler::{Event, JobPlan, NodeId};
 use crate::store::{Committed, ContradictionRecord, JobEnd, TaskLogRecord};
 use server::outage;
 use shared::api::doubts::Obstacle;
@@ -36,7 +36,7 @@ pub(super) struct RunningJob {
     deadline_ms: UnixMs,
     /// Its priority when it was loaded. A repair has another one.
     priority: Priority,
-    pace: Pace,
+    pub(super) pace: Pace,
     /// The referee's current run of one of its tasks. It is aborted when the job ends.
     pub(super) judging: JoinSet<()>,
     /// The run of its selection policy, if that is a program. It is aborted when the job ends.
@@ -64,13 +64,6 @@ impl RunningJob {
         {
             self.work.add(outcome.fuel, parts);
         }
-    }
-
-    /// Estimated time left after `decided` tasks: lower and upper bound, in seconds. `None` while
-    /// too little is known.
-    pub(super) fn seconds_left(&self, decided: u32) -> Option<[u64; 2]> {
-        let task_count = self.context.job.task_count;
-        self.pace.seconds_left(decided, task_count)
     }
 }
 
@@ -233,7 +226,21 @@ impl Engine {
         for (id, running) in &mut self.jobs {
             let reason = self.scheduler.waiting_reason(*id);
             let stands_still = reason.is_some_and(|reason| reason.is_standstill());
-            running.pace.note(now, is_held_up || stands_still);
+            let tasks = self.scheduler.job_counts(*id).unwrap_or_default();
+            let is_connected = |node: &NodeId| self.nodes.contains_key(node);
+            running
+                .pace
+                .note(now, tasks, is_held_up || stands_still, is_connected);
+        }
+    }
+
+    /// Counts a node as answering for the jobs of those seats that it really holds.
+    pub(super) fn note_answers(&mut self, node: NodeId, seats: &[SeatNonce]) {
+        for nonce in seats {
+            let job = self.scheduler.job_of_seat(node, *nonce);
+            if let Some(running) = job.and_then(|job| self.jobs.get_mut(&job)) {
+                running.pace.note_answer(node);
+            }
         }
     }
 

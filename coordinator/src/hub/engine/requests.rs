@@ -301,13 +301,10 @@ impl Engine {
 
     fn job_live(&self, id: JobId) -> Option<JobLive> {
         let running = self.jobs.get(&id).filter(|job| !job.has_ended)?;
-        let waiting = self.waiting(id);
-        let stands_still = waiting.is_some_and(|reason| reason.is_standstill());
-        let seconds_left = running.seconds_left(self.decided(id));
+        let tasks = self.counts(id);
         Some(JobLive {
-            tasks: self.counts(id),
-            waiting,
-            seconds_left: seconds_left.filter(|_| !stands_still),
+            tasks,
+            activity: running.pace.activity(tasks, self.waiting(id)),
         })
     }
 

@@ -3,6 +3,7 @@
 use super::PageError;
 use serde::{Deserialize, Serialize};
 use shared::api::doubts::Obstacle;
+use shared::submitter::time_taken::TimeTaken;
 
 /// Results of the open job that do not count as verified, although their certificates are valid.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,4 +44,5 @@ pub struct Recomputed {
     pub tasks: u32,
     /// Why the next task could not run here.
     pub problem: Option<PageError>,
+    pub time: Option<TimeTaken>,
 }

@@ -14,8 +14,8 @@ use shared::api::chain::{ChainInput, ChainSource, ChainView};
 use shared::api::disputes::{Dispute, KeptOutput};
 use shared::api::doubts::{Doubts, Obstacle};
 use shared::api::jobs::{
-    Computed, JobState, JobView, JobWarnings, Priority, ReuseView, SeatView, TaskCounts, TaskState,
-    TaskView, WaitingReason,
+    Activity, Computed, JobState, JobView, JobWarnings, Priority, ReuseView, SeatView, TaskCounts,
+    TaskState, TaskView, WaitingReason,
 };
 use shared::api::ledger::BlockView;
 use shared::api::public::{FailureGroup, Helper, JobProgress, PublicJob};
@@ -192,6 +192,11 @@ fn the_progress_of_a_job_is_read_back_with_its_listing_and_its_failures() {
         reason: None,
         waiting: Some(WaitingReason::BUSY),
         reruns: 0,
+        activity: Some(Activity::basic(
+            Some(WaitingReason::FEW_PROVEN),
+            Some([1, 2]),
+        )),
+        took_ms: None,
         squares: "x0".into(),
         tasks_per_square: 1,
         helpers: vec![helper],
@@ -242,6 +247,7 @@ fn a_disputed_task_is_read_back_with_its_outputs() {
         outcome: None,
         relaxed: 0,
         seats: vec![seat],
+        running_since_ms: Some(UnixMs(3)),
         failure: Some("no majority".into()),
         disputes: vec![dispute],
     };
@@ -494,6 +500,8 @@ fn progress_is_read_back_with_helpers_and_with_or_without_a_listing() {
             reason: None,
             waiting: Some(WaitingReason::BUSY),
             reruns: 1,
+            activity: None,
+            took_ms: Some(9),
             squares: "+5x".into(),
             tasks_per_square: 1,
             helpers: vec![Helper {

@@ -127,6 +127,7 @@ fn view(id: JobId, stored: StoredJob, keep_days: u32) -> JobView {
         inputs_shared: false,
         priority: Priority::Normal,
         seconds_left: None,
+        activity: None,
         leaves_sha256: stored.leaves_sha256,
         parent: stored.parent,
         subsets: stored.subsets,

@@ -11,6 +11,7 @@ use crate::guest_reducer::SpooledCollection;
 use platform::entropy::random_bytes;
 use runner::TaskRunner;
 use shared::submitter::sample::{Budget, order};
+use shared::submitter::time_taken::TimedRun;
 use std::sync::Arc;
 use std::time::Instant;
 use tokio::task::JoinHandle;
@@ -106,10 +107,15 @@ impl Recomputer {
         self.runner.run(result.job, task, true).await
     }
 
+    pub fn timed_runs(&self) -> Vec<TimedRun> {
+        let runs = self.runner.outcomes().into_iter();
+        runs.map(|(_, (_, timed))| timed).collect()
+    }
+
     /// Compares the runs so far with the results that count.
     pub fn compare(&self, collection: &SpooledCollection) -> Comparison {
         let mut comparison = Comparison::default();
-        for ((task, job), outcome) in self.runner.outcomes() {
+        for ((task, job), (outcome, _)) in self.runner.outcomes() {
             match collection
                 .result_of(task)
                 .filter(|result| result.job.id() == job)

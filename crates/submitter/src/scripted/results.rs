@@ -84,6 +84,7 @@ pub(crate) fn view(state: JobState, stored: u32) -> JobView {
         inputs_shared: false,
         priority: Priority::Normal,
         seconds_left: None,
+        activity: None,
         job: job_entry(&job),
         leaves_sha256: None,
         parent: None,

@@ -8,12 +8,14 @@ use anyhow::Result;
 use clap::Args;
 use serde::Serialize;
 use shared::submitter::sample::{Budget, Recompute, detectable};
+use shared::submitter::time_taken::TimeTaken;
 use shared::text::plural::{counted, counted_as};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 use submitter::doubts::{Review, appeal};
 use submitter::error::ClientError;
+use submitter::following::FollowedJobs;
 use submitter::guest_reducer::SpooledCollection;
 use submitter::kept_sample::KeptSample;
 use submitter::recomputer::{RecomputeError, RecomputeSetup, Recomputer};
@@ -59,6 +61,14 @@ pub(super) struct Recomputed {
     named: Vec<u32>,
     waited_ms: u64,
     problem: Option<String>,
+    pub(super) message: String,
+}
+
+/// The field `time` of a summary.
+#[derive(Debug, Serialize)]
+pub(super) struct Time {
+    #[serde(flatten)]
+    taken: TimeTaken,
     pub(super) message: String,
 }
 
@@ -232,6 +242,19 @@ impl Sample {
             message: sentence(results, tasks, problem.as_deref()),
             problem,
         })
+    }
+
+    /// Ends the sample, and compares its speed with the time that the jobs took.
+    pub(super) fn into_time(
+        self,
+        jobs: Option<&FollowedJobs>,
+        collection: &SpooledCollection,
+    ) -> Option<Time> {
+        let cores = std::thread::available_parallelism().map_or(1, usize::from);
+        let cores = cores.try_into().unwrap_or(u16::MAX);
+        let taken = jobs?.time_taken(collection, &self.recomputer.timed_runs(), cores)?;
+        let message = taken.line();
+        Some(Time { taken, message })
     }
 
     /// Whether one of these results was not reproduced.

@@ -207,6 +207,7 @@ fn everybody_sees_the_progress_and_once_the_submitter_wants_it_the_result() {
     visitor.until_text("#job-state", "Done");
     visitor.until_text("h1", "Our class draws a fractal");
     visitor.until_text("#helpers", "2 volunteers helped");
+    visitor.until_text("#job-time", "Took ");
     assert!(visitor.has(".task-grid") && !visitor.has("#result-ready"));
     assert!(!visitor.has("[role=alert]"), "nothing went wrong");
     visitor.assert_is_in_order_in_both_languages("job-public-progress");

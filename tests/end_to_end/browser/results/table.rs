@@ -42,6 +42,7 @@ fn a_table_begins_with_the_highest_values_and_can_be_sorted_and_searched() {
         [json!("the 1,200"), json!("ape 20"), json!("zoo 3")]
     );
     browser.until_text("#progress-line summary", "2 volunteers helped");
+    browser.until_text("#job-time", "This computer alone would take about");
     assert!(!browser.has("main details[open]"), "the rest is folded");
     assert_eq!(browser.count(".downloads .primary"), 1, "one main download");
     browser.assert_is_in_order_in_both_languages("job-table");

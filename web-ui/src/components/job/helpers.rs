@@ -15,8 +15,6 @@ pub(crate) struct HelpersProps {
     /// Those with a name, most results first.
     pub(crate) named: Vec<Helper>,
     pub(crate) has_ended: bool,
-    /// Whether volunteers run tasks of the job now.
-    pub(crate) is_running: bool,
 }
 
 #[component]
@@ -29,7 +27,7 @@ pub(crate) fn Helpers(props: &HelpersProps) -> Html {
     let names: Vec<&str> = more.map(|helper| helper.name.as_str()).collect();
     html! {
         <div class="stack" id="helpers">
-            <h2>{ helpers_sentence(&texts, props.count, props.has_ended, props.is_running) }</h2>
+            <h2>{ helpers_sentence(&texts, props.count, props.has_ended) }</h2>
             if !props.named.is_empty() {
                 <ol class="people" role="list">{ for first().map(|helper| line(&texts, helper, most)) }</ol>
             }
@@ -43,17 +41,10 @@ pub(crate) fn Helpers(props: &HelpersProps) -> Html {
     }
 }
 
-/// How many volunteers help, or have helped.
-pub(crate) fn helpers_sentence(
-    texts: &Texts,
-    count: u32,
-    has_ended: bool,
-    is_running: bool,
-) -> String {
+/// How many volunteers have results in the job. They need not be there any longer.
+pub(crate) fn helpers_sentence(texts: &Texts, count: u32, has_ended: bool) -> String {
     if has_ended {
         texts.say_with("job-helpers-ended", [("count", count.into())])
-    } else if count == 0 && is_running {
-        texts.say("job-helpers-begun")
     } else {
         texts.say_with("job-helpers", [("count", count.into())])
     }

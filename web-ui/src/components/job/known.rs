@@ -2,10 +2,11 @@
 //! verified.
 
 use page_protocol::submit::{JobReader, JobUpdate, ResultState};
-use shared::api::jobs::{Headline, JobState, TaskCounts, WaitingReason};
+use shared::api::jobs::{Activity, Headline, JobState, TaskCounts, WaitingReason};
 use shared::api::public::JobProgress;
 use shared::job::Shown;
 use shared::pixels::Pixels;
+use shared::submitter::time_taken::TimeTaken;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -115,16 +116,24 @@ impl KnownJob {
             .is_some_and(|reason| reason.missing_volunteers().is_some())
     }
 
-    /// Estimated time left, seconds.
-    pub(crate) fn seconds_left(&self) -> Option<[u64; 2]> {
-        if self.has_ended() {
-            return None;
+    /// Where the time of the job, or of its rerun, goes.
+    pub(super) fn activity(&self) -> Activity {
+        match &self.progress {
+            Some(known) if !self.has_ended() || known.reruns > 0 => known.activity(),
+            _ => Activity::basic(self.waiting(), None),
         }
-        match (&self.progress, &self.update) {
-            (Some(known), _) => known.job.seconds_left,
-            (None, Some(update)) => update.view.seconds_left,
-            (None, None) => None,
-        }
+    }
+
+    /// `None` until the job and its reruns have ended. The comparison follows with the sample.
+    pub(super) fn time_taken(&self) -> Option<TimeTaken> {
+        let update = self.update.as_deref();
+        let compared = update.and_then(|update| update.recomputed.as_ref()?.time);
+        compared.or_else(|| {
+            Some(TimeTaken {
+                took_ms: self.progress.as_ref()?.took_ms()?,
+                ..TimeTaken::default()
+            })
+        })
     }
 
     /// Whether this browser has the key that posted the job.
@@ -227,6 +236,8 @@ mod tests {
             reason: None,
             waiting: Some(WaitingReason::BUSY),
             reruns: 0,
+            activity: None,
+            took_ms: None,
             squares: String::new(),
             tasks_per_square: 1,
             helpers: Vec::new(),
@@ -255,9 +266,12 @@ mod tests {
     fn a_job_that_has_ended_waits_for_nothing() {
         let running = job(JobState::Running, 1, 0);
         assert_eq!(running.waiting(), Some(WaitingReason::BUSY));
-        assert_eq!(running.seconds_left(), Some([3, 6]));
+        assert_eq!(running.activity().seconds_left, Some([3, 6]));
         let ended = job(JobState::Complete, 36, 0);
-        assert_eq!((ended.waiting(), ended.seconds_left()), (None, None));
+        assert_eq!(
+            (ended.waiting(), ended.activity().seconds_left),
+            (None, None)
+        );
     }
 
     #[test]

@@ -2,15 +2,14 @@
 
 use super::helpers::{Helpers, helpers_sentence};
 use super::invitation::Invitation;
-use super::known::{KnownJob, KnownJobProps, decided};
+use super::known::{KnownJob, KnownJobProps};
 use super::reused::Reused;
+use super::time_line::time_line;
 use crate::components::canvas::Canvas;
 use crate::components::error::ErrorBox;
 use crate::components::grid::TaskGrid;
 use crate::components::segments::Segments;
 use crate::components::tiles::{OwnParts, Tiles};
-use crate::components::time_range::time_range;
-use crate::components::waiting::waiting_sentence;
 use crate::site::SiteAddress;
 use crate::submitter::{use_failure, use_submitter};
 use crate::texts::{Texts, use_texts};
@@ -34,7 +33,6 @@ pub(crate) fn ProgressSoFar(ProgressSoFarProps { job, address }: &ProgressSoFarP
     let Some((tasks, count)) = job.tasks() else {
         return Html::default();
     };
-    let waiting = job.waiting();
     let is_finished = job.is_finished();
     let segments = html! { <Segments {tasks} has_ended={job.has_ended()} /> };
     let figure = html! {
@@ -50,16 +48,13 @@ pub(crate) fn ProgressSoFar(ProgressSoFarProps { job, address }: &ProgressSoFarP
     };
     let beside = html! {
         <div class="stack">
-            { numbers(&texts, job, &tasks, count) }
-            if is_finished { { segments } }
+            { numbers(&texts, &tasks, count) }
+            if is_finished { { segments } } else { { time_line(&texts, job) } }
             if let Some(update) = job.update.clone() {
                 <Reused {update} />
             }
-            if let Some(waiting) = &waiting {
-                <p id="waiting">{ waiting_sentence(&texts, waiting) }</p>
-            }
             if let Some(progress) = &job.progress {
-                <Helpers count={progress.job.helpers} named={progress.helpers.clone()} has_ended={job.has_ended()} is_running={tasks.running > 0} />
+                <Helpers count={progress.job.helpers} named={progress.helpers.clone()} has_ended={job.has_ended()} />
             }
             <Invitation job={job.clone()} address={address.clone()} />
             <ComputeHere job={job.clone()} />
@@ -79,6 +74,7 @@ pub(crate) fn ProgressSoFar(ProgressSoFarProps { job, address }: &ProgressSoFarP
             <h2 id="progress" class="unseen">{ texts.say("job-progress") }</h2>
             { first }
             { second }
+            if is_finished { { time_line(&texts, job) } }
         </section>
     }
 }
@@ -92,7 +88,7 @@ fn folded(texts: &Texts, job: &KnownJob, content: Html) -> Html {
             <summary>
                 { texts.say_with("job-done-line", [("done", tasks.stored.into()), ("count", count.into())]) }{ " " }
                 if let Some(helpers) = helpers {
-                    <small>{ helpers_sentence(texts, helpers, true, false) }</small>
+                    <small>{ helpers_sentence(texts, helpers, true) }</small>
                 }
             </summary>
             { content }
@@ -143,20 +139,13 @@ fn picture(job: &KnownJob) -> Option<(JobId, PictureShape)> {
     Some((update.view.job_id, update.picture?))
 }
 
-fn numbers(texts: &Texts, job: &KnownJob, tasks: &TaskCounts, count: u32) -> Html {
-    let left = job.seconds_left().filter(|_| decided(tasks) < count);
+fn numbers(texts: &Texts, tasks: &TaskCounts, count: u32) -> Html {
     html! {
         <dl class="numbers">
             <div>
                 <dt>{ texts.say_with("job-done-of", [("count", count.into())]) }</dt>
                 <dd id="job-done">{ texts.number(tasks.stored) }</dd>
             </div>
-            if left.is_some() {
-                <div>
-                    <dt>{ texts.say("job-left") }</dt>
-                    <dd>{ time_range(texts, left) }</dd>
-                </div>
-            }
         </dl>
     }
 }

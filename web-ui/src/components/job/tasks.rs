@@ -215,7 +215,10 @@ fn state(texts: &Texts, view: &TaskView, success: &SuccessCodes) -> String {
     }
     match view.state {
         TaskState::Waiting => texts.say("job-task-waiting"),
-        TaskState::Running => texts.say("job-task-running"),
+        TaskState::Running => match view.running_since_ms {
+            Some(at) => texts.say_with("job-task-since", [("at", texts.time(at).into())]),
+            None => texts.say("job-task-running"),
+        },
         TaskState::Voted | TaskState::Accepted => texts.say("job-task-recording"),
         TaskState::Stored => texts.say("job-task-done"),
         TaskState::Failed => texts.say("job-task-failed"),

@@ -8,7 +8,7 @@ use crate::components::job::helpers::helpers_sentence;
 use crate::components::job::invitation::nobody_can_join;
 use crate::components::job::known::{KnownJob, KnownJobProps};
 use crate::components::job::progress::drawing;
-use crate::components::waiting::waiting_sentence;
+use crate::components::job::time_line::time_line;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
@@ -17,7 +17,6 @@ use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use crate::wake_lock::use_wake_lock;
 use page_protocol::submit::{ErrorCode, FromSubmitter, RequestKind, ToSubmitter};
-use shared::api::jobs::WaitingReason;
 use shared::ids::{JobId, UnixMs};
 use std::collections::BTreeMap;
 use yew::prelude::*;
@@ -60,9 +59,7 @@ pub(super) fn Screen(props: &ScreenProps) -> Html {
                 if let Some(code) = props.error {
                     <p role="alert" id="screen-trouble">{ error_sentence(&texts, code) }</p>
                 }
-                if let Some(reason) = job.waiting().filter(WaitingReason::is_standstill) {
-                    <p role="status" id="waiting">{ waiting_sentence(&texts, &reason) }</p>
-                }
+                { time_line(&texts, job) }
                 <Names job={job.clone()} />
                 <div class="join tight">
                     { match props.address.lets_others_compute() {
@@ -112,7 +109,7 @@ fn Names(KnownJobProps { job }: &KnownJobProps) -> Html {
     let all = names().map(|name| name_line(&texts, name, arrivals.is_new(name, now)));
     html! {
         <div class="tight">
-            <h2>{ helpers_sentence(&texts, progress.job.helpers, job.has_ended(), progress.job.tasks.running > 0) }</h2>
+            <h2>{ helpers_sentence(&texts, progress.job.helpers, job.has_ended()) }</h2>
             if !progress.helpers.is_empty() {
                 <ul class="names" role="list" id="screen-names">{ for all }</ul>
             }

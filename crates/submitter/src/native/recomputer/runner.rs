@@ -9,20 +9,25 @@ use crate::program_of::JobProgram;
 use crate::spool::Spool;
 use bytes::Bytes;
 use guest_runner::local_run::GuestFailed;
-use guest_runner::{CompiledProgram, Engine, GuestError, ProcessSettings, RunEnd, RunSpec};
+use guest_runner::{
+    CompiledProgram, Engine, EngineChoice, GuestError, ProcessSettings, RunEnd, RunSpec,
+};
 use shared::guest::argv::{Stage, argv};
 use shared::guest::files::JobFiles;
 use shared::ids::{Digest, JobId};
 use shared::job::split::MAX_CHUNK_LIMIT;
+use shared::submitter::time_taken::TimedRun;
 use shared::submitter::verified_job::VerifiedJob;
 use shared::volunteer::MAX_WALL_FACTOR;
 use shared::volunteer::protocol::UnableReason;
 use shared::vote::outcome::Outcome;
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
 use tokio::sync::OnceCell;
 use tokio::task::spawn_blocking;
 
@@ -65,7 +70,7 @@ pub enum RecomputeError {
 
 /// A task, and the job or subset job whose limits it runs with.
 type RunKey = (u32, JobId);
-type RunResult = Result<Outcome, UnableReason>;
+type RunResult = Result<(Outcome, TimedRun), UnableReason>;
 
 #[derive(Debug)]
 pub(super) struct TaskRunner {
@@ -80,6 +85,25 @@ struct Sandbox {
     program: CompiledProgram,
     common: Option<Arc<[u8]>>,
     files: Option<JobFiles>,
+}
+
+impl Sandbox {
+    /// Times only the last phase, because a run begins again when its machine code is ready.
+    fn run(&self, spec: RunSpec, may_compile: bool) -> RunResult {
+        let start = || (Instant::now(), may_compile && self.program.is_interpreted());
+        let phase = Cell::new(start());
+        match self
+            .engine
+            .run_with_phases(&self.program, spec, &|_| phase.set(start()))
+        {
+            RunEnd::Finished { outcome, .. } => {
+                let ((began, is_cold), fuel) = (phase.get(), outcome.fuel);
+                let us = began.elapsed().as_micros().try_into().unwrap_or(u64::MAX);
+                Ok((outcome, TimedRun { fuel, us, is_cold }))
+            }
+            RunEnd::Unable(reason) => Err(reason),
+        }
+    }
 }
 
 /// Stops a guest when nobody waits for it any longer.
@@ -114,7 +138,7 @@ impl TaskRunner {
         Ok(())
     }
 
-    pub(super) fn outcomes(&self) -> Vec<(RunKey, Outcome)> {
+    pub(super) fn outcomes(&self) -> Vec<(RunKey, (Outcome, TimedRun))> {
         let runs = self.runs();
         let finished = runs
             .iter()
@@ -147,13 +171,10 @@ impl TaskRunner {
         spec.files.clone_from(&sandbox.files);
         spec.wall = spec.wall.map(|wall| wall * MAX_WALL_FACTOR);
         let _stop = StopOnDrop(Arc::clone(&spec.stop));
-        let running = spawn_blocking(move || sandbox.engine.run(&sandbox.program, spec));
-        Ok(match running.await {
-            Ok(RunEnd::Finished { outcome, .. }) => Ok(outcome),
-            Ok(RunEnd::Unable(reason)) => Err(reason),
-            // The command is ending.
-            Err(_) => Err(UnableReason::Stopped),
-        })
+        let may_compile = self.setup.engine.choice != EngineChoice::Interpreter;
+        let running = spawn_blocking(move || sandbox.run(spec, may_compile));
+        // An error means that the command is ending.
+        Ok(running.await.unwrap_or(Err(UnableReason::Stopped)))
     }
 
     /// Waits for other commands. Closing the file ends the turn.
