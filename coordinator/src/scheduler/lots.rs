@@ -122,6 +122,18 @@ impl Scheduler {
                 may_have(rules, node, job, task) && (with_former || !task.former.has(&node.key))
             })
         };
+        if let Some(selection) = &job.selection {
+            // Rejection sampling reads fewer nodes than the comparison below.
+            for _ in 0..TRIES {
+                let at = roster.candidate(job, self.draw.below(roster.candidates(job)));
+                let weight = roster
+                    .get(at)
+                    .map_or(0, |node| selection.weights.of(node.class));
+                if self.draw.below(selection.top_weight.into()) < weight.into() && fits(&at) {
+                    return Some(at);
+                }
+            }
+        }
         if matches!(job.policy, Policy::Diverse | Policy::Program(_)) {
             let able = sample_all(roster, &mut self.draw, job, COMPARED, fits);
             return choose(roster, &mut self.draw, job, Some(task), &able);
@@ -146,7 +158,7 @@ impl Scheduler {
             return bug("a seat is drawn that is not wanted");
         };
         seat.state = SeatState::Drawn(Holder::new(node, SeatNonce([0; SeatNonce::LEN])));
-        node.lots.push_back(Lot {
+        node.lots.push(Lot {
             job: job_at,
             task: number,
             drawn_at: self.now,
@@ -161,9 +173,8 @@ impl Scheduler {
         while let Some(node) = self.roster.get_mut(at)
             && !node.lots.is_empty()
             && node.free() > 0
-            && let Some(lot) = node.lots.pop_front()
         {
-            let id = node.id;
+            let (id, lot) = (node.id, node.lots.remove(0));
             self.assign_drawn((at, id), lot);
         }
         let Some(node) = self.roster.get_mut(at).filter(|node| !node.lots.is_empty()) else {

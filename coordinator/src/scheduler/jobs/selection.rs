@@ -11,6 +11,7 @@ use shared::selection::Weights;
 pub(crate) struct Selection {
     /// All 0 until the program has run.
     pub(crate) weights: Weights,
+    pub(crate) top_weight: u16,
     /// Why there are no weights yet; `None` once there are.
     pub(super) wait: Option<PolicyWait>,
     /// Only in a replay: recent seats of newcomers in this job.
@@ -22,6 +23,7 @@ impl Selection {
     pub(super) fn of(policy: &Policy) -> Option<Self> {
         policy.program().map(|_| Self {
             weights: Weights::from_fn(|_| 0),
+            top_weight: 0,
             wait: Some(PolicyWait::Starting),
             seats: JobSeats::default(),
         })

@@ -8,8 +8,9 @@ use crate::scheduler::released::RecentSeats;
 use shared::ids::{Digest, NodeKey, SeatNonce, SubmitterKey, UnixMs};
 use shared::selection::Class;
 use shared::volunteer::protocol::{Capacity, IdleReason};
-use std::collections::VecDeque;
+use smallvec::SmallVec;
 
+/// Its short lists are inline, because each separate allocation costs a cache miss for every vote.
 #[derive(Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct Node {
@@ -43,11 +44,11 @@ pub(crate) struct Node {
     /// Free slots that the node reported, less its assignments since.
     pub(super) told_free: u16,
     /// In the order in which the node got them.
-    pub(crate) in_flight: Vec<HeldSeat>,
+    pub(crate) in_flight: SmallVec<[HeldSeat; 6]>,
     /// How many of these are long tasks.
     pub(super) long_seats: u16,
     /// Seats that were drawn for it while it was busy, oldest first. Some may no longer be needed.
-    pub(crate) lots: VecDeque<Lot>,
+    pub(crate) lots: SmallVec<[Lot; 2]>,
     /// When it last gave a seat back, or got one while it was idle.
     pub(crate) moved_at: UnixMs,
     /// No lease of its assignments ends before this.
@@ -67,7 +68,7 @@ pub(crate) struct Node {
     /// Only in a replay: seats that it got as a newcomer.
     pub(crate) lately: RecentSeats,
     /// Settled assignments, oldest first.
-    pub(super) settled: VecDeque<SeatNonce>,
+    pub(super) settled: SmallVec<[SeatNonce; 8]>,
     pub(super) place: Option<FreeIndex>,
 }
 

@@ -15,8 +15,9 @@ use rustc_hash::FxHashMap;
 use shared::ids::{Digest, NodeKey, SeatNonce, SubmitterKey, UnixMs};
 use shared::volunteer::protocol::Capacity;
 use slab::Slab;
+use smallvec::SmallVec;
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, BinaryHeap, HashMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap, HashMap};
 use std::hash::BuildHasher as _;
 
 /// Maximum number of assignments that a node may hold, whatever it reports. With more, one node
@@ -107,13 +108,13 @@ impl Roster {
             pools: info.pools,
             proven: false,
             trusted: false,
-            lots: VecDeque::new(),
+            lots: SmallVec::new(),
             moved_at: UnixMs(0),
             streak: 0,
             quota: MAX_WINDOW,
             window: info.slots.saturating_add(prefetch).min(MAX_WINDOW),
             told_free: 0,
-            in_flight: Vec::new(),
+            in_flight: SmallVec::new(),
             long_seats: 0,
             leases_until: UnixMs(u64::MAX),
             idle: None,
@@ -124,7 +125,7 @@ impl Roster {
             lately: RecentSeats::default(),
             counted_held: 0,
             counted_at_work: false,
-            settled: VecDeque::new(),
+            settled: SmallVec::new(),
             place: None,
         });
         if let Some(node) = self.nodes.get(at) {
@@ -264,8 +265,7 @@ impl Roster {
     /// The node, unless the newcomers of its network hold as much as they may.
     pub(crate) fn able(&self, at: usize) -> Option<&Node> {
         let node = self.nodes.get(at)?;
-        let crowd = self.crowds.get(node.crowd)?;
-        (node.proven || crowd.held < self.network_window).then_some(node)
+        (node.proven || self.crowds.get(node.crowd)?.held < self.network_window).then_some(node)
     }
 
     pub(crate) fn get_mut(&mut self, at: usize) -> Option<&mut Node> {
@@ -492,12 +492,9 @@ impl Roster {
         let Some(node) = self.nodes.get_mut(at) else {
             return bug("a node changes that is not connected");
         };
-        node.settled.push_back(nonce);
-        if node.settled.len() > REMEMBERED {
-            node.settled.pop_front()
-        } else {
-            None
-        }
+        let oldest = (node.settled.len() == REMEMBERED).then(|| node.settled.remove(0));
+        node.settled.push(nonce);
+        oldest
     }
 
     /// Updates the position of a node among the free ones and the totals of its network.

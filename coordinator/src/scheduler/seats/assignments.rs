@@ -6,6 +6,7 @@ use rustc_hash::FxHashMap;
 use shared::ids::{NodeKey, SeatNonce, Signature, SubmitterKey, UnixMs};
 use shared::volunteer::protocol::Settlement;
 use shared::vote::outcome::Outcome;
+use slab::Slab;
 use std::collections::VecDeque;
 
 const MAX_CANCELLED: usize = 100_000;
@@ -87,26 +88,31 @@ pub(crate) struct LateVote {
 
 #[derive(Debug, Default)]
 pub(crate) struct Assignments {
-    by_nonce: FxHashMap<SeatNonce, Assignment>,
+    all: Slab<Assignment>,
+    /// Indexes in `all`. With small entries, more of the table stays in the processor's cache.
+    by_nonce: FxHashMap<SeatNonce, usize>,
     /// Cancelled assignments, by the time until which they are kept.
     cancelled: VecDeque<(UnixMs, SeatNonce)>,
 }
 
 impl Assignments {
     pub(crate) fn insert(&mut self, assignment: Assignment) {
-        self.by_nonce.insert(assignment.seat.nonce, assignment);
+        let nonce = assignment.seat.nonce;
+        if let Some(replaced) = self.by_nonce.insert(nonce, self.all.insert(assignment)) {
+            self.all.remove(replaced);
+        }
     }
 
     pub(crate) fn get(&self, nonce: SeatNonce) -> Option<&Assignment> {
-        self.by_nonce.get(&nonce)
+        self.all.get(*self.by_nonce.get(&nonce)?)
     }
 
     pub(crate) fn get_mut(&mut self, nonce: SeatNonce) -> Option<&mut Assignment> {
-        self.by_nonce.get_mut(&nonce)
+        self.all.get_mut(*self.by_nonce.get(&nonce)?)
     }
 
     pub(crate) fn remove(&mut self, nonce: SeatNonce) -> Option<Assignment> {
-        self.by_nonce.remove(&nonce)
+        self.all.try_remove(self.by_nonce.remove(&nonce)?)
     }
 
     /// The lease of a seat that is assigned and has no vote yet.
@@ -120,12 +126,12 @@ impl Assignments {
     /// Removes an assignment that waits for its vote.
     pub(crate) fn take_assigned(&mut self, nonce: SeatNonce) -> Option<(Assignment, Lease)> {
         let lease = self.lease(nonce)?;
-        Some((self.by_nonce.remove(&nonce)?, lease))
+        Some((self.remove(nonce)?, lease))
     }
 
     /// Extends the lease of an assignment that a node still holds.
     pub(crate) fn renew(&mut self, node: usize, nonce: SeatNonce, now: UnixMs) {
-        if let Some(assignment) = self.by_nonce.get_mut(&nonce)
+        if let Some(assignment) = self.get_mut(nonce)
             && let AssignmentState::Assigned(lease) = &mut assignment.state
             && lease.node == node
         {
@@ -149,7 +155,7 @@ impl Assignments {
     /// Cancels an assignment that waits for its vote. Returns the index of its node.
     pub(crate) fn cancel(&mut self, nonce: SeatNonce, cancelled: Cancelled) -> Option<usize> {
         self.cancelled.push_back((cancelled.kept_until, nonce));
-        let assignment = self.by_nonce.get_mut(&nonce)?;
+        let assignment = self.get_mut(nonce)?;
         let cancelled = AssignmentState::Cancelled(Box::new(cancelled));
         match std::mem::replace(&mut assignment.state, cancelled) {
             AssignmentState::Assigned(lease) => Some(lease.node),
@@ -169,7 +175,7 @@ impl Assignments {
     /// Records that the verdict on a cancelled assignment is committed. Returns the vote that came
     /// meanwhile, if any.
     pub(crate) fn commit_cancelled(&mut self, now: UnixMs, nonce: SeatNonce) -> Option<LateVote> {
-        let assignment = self.by_nonce.get_mut(&nonce)?;
+        let assignment = self.get_mut(nonce)?;
         let AssignmentState::Cancelled(cancelled) = &mut assignment.state else {
             return None;
         };
@@ -183,7 +189,7 @@ impl Assignments {
             submitter: cancelled.submitter,
         });
         if late.is_some() || cancelled.kept_until < now {
-            self.by_nonce.remove(&nonce);
+            self.remove(nonce);
         }
         late
     }
@@ -198,7 +204,7 @@ impl Assignments {
                 matches!(&assignment.state, AssignmentState::Cancelled(one) if one.late.is_none())
             });
             if is_over {
-                self.by_nonce.remove(&nonce);
+                self.remove(nonce);
             }
         }
     }

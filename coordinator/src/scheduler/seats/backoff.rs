@@ -124,8 +124,10 @@ impl Former {
 #[derive(Debug, Default)]
 pub(crate) struct Leavers {
     nodes: HashMap<NodeKey, Leaver>,
-    /// When the last pause ends. After that no node needs to be looked up.
-    latest: UnixMs,
+    /// When the last pause in the whole job ends. After that no node needs to be looked up.
+    again_at: UnixMs,
+    /// The same for the pauses for single tasks.
+    waits_until: UnixMs,
     /// Number of nodes at which old ones are forgotten next.
     most: usize,
 }
@@ -144,21 +146,14 @@ struct Leaver {
 impl Leavers {
     /// When the node may have seats of the job again; `None` if it has no pause in the job.
     pub(crate) fn pause(&self, key: &NodeKey, now: UnixMs) -> Option<UnixMs> {
-        let leaver = self.waiting(key, now)?;
+        let leaver = (self.again_at > now).then(|| self.nodes.get(key))??;
         (leaver.again_at > now).then_some(leaver.again_at)
     }
 
     /// Whether the node is in a pause for some task of the job.
     pub(crate) fn waits(&self, key: &NodeKey, now: UnixMs) -> bool {
-        let leaver = self.waiting(key, now);
-        leaver.is_some_and(|leaver| leaver.waits_until > now)
-    }
-
-    fn waiting(&self, key: &NodeKey, now: UnixMs) -> Option<&Leaver> {
-        if self.latest <= now {
-            return None;
-        }
-        self.nodes.get(key)
+        let waits = |leaver: &Leaver| leaver.waits_until > now;
+        self.waits_until > now && self.nodes.get(key).is_some_and(waits)
     }
 
     /// Takes back one loss, because the node voted on a task of the job.
@@ -182,7 +177,7 @@ impl Leavers {
         self.forget_old(now);
         let leaver = self.nodes.entry(loss.key).or_default();
         leaver.waits_until = leaver.waits_until.max(task.unwrap_or_default());
-        self.latest = self.latest.max(leaver.waits_until);
+        self.waits_until = self.waits_until.max(leaver.waits_until);
         if loss.given_at < leaver.lost_at {
             return None; // held at the last loss: seats lost together count once
         }
@@ -190,7 +185,7 @@ impl Leavers {
         leaver.losses = leaver.losses.saturating_add(1);
         let doublings = leaver.losses.checked_sub(FREE_LOSSES + 1)?;
         leaver.again_at = now.plus(pause(doublings, longest));
-        self.latest = self.latest.max(leaver.again_at);
+        self.again_at = self.again_at.max(leaver.again_at);
         Some(leaver.again_at)
     }
 

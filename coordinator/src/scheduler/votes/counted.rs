@@ -9,6 +9,7 @@ use shared::ids::{JobId, NodeKey, SeatNonce, Signature};
 use shared::vote::cert::{Dissent, RefereeVote, Relaxed, SeatVote};
 use shared::vote::outcome::Outcome;
 use shared::vote::tally::majority;
+use smallvec::SmallVec;
 
 /// Struck votes that a task keeps, to show them with its verdict.
 const MAX_STRUCK: usize = 15;
@@ -139,7 +140,7 @@ impl Task {
     /// Which seat rules did not hold among the counted votes. 0x01: two of them, agreeing or not,
     /// come from one network. 0x02: unproven nodes alone are a majority for `outcome`.
     pub(crate) fn relaxed(&self, outcome: &Outcome) -> Relaxed {
-        let mut networks: Vec<Network> =
+        let mut networks: SmallVec<[Network; 3]> =
             self.counted_votes().map(|one| one.holder.network).collect();
         networks.sort_unstable();
         let counted = networks.len();
