@@ -18,7 +18,7 @@ waiting-referee =
        *[other] The volunteers disagree on { $tasks } tasks. The server is running them to decide.
     }
 waiting-few-proven = Slowed by too few proven volunteers, while others are idle.
-waiting-trust-room = An operator who knows the volunteers can choose “Trust this room” on the admin page.
+waiting-trust-room = If the operator{ $who } knows the volunteers, “Trust this room” on the admin page speeds this up.
 waiting-busy = Waiting for a free volunteer.
 waiting-held-paused = Its submitter has paused this job.
 waiting-held-admin = The operator{ $who } has paused this job.
