@@ -22,11 +22,13 @@ mod early_seats;
 mod effect;
 mod event;
 mod event_log;
+mod idle_slots;
 mod jobs;
 mod lots;
 mod nodes;
 mod released;
 mod reputation;
+mod reserve;
 mod revocation;
 mod saved;
 mod seats;
@@ -58,6 +60,7 @@ use jobs::{Jobs, Recounts};
 use nodes::Roster;
 use released::Released;
 use reputation::{Conduct, Reputations};
+use reserve::Reserve;
 use saved::Unscheduled;
 use seats::{Assignments, Pauses, ReturnReason};
 use shared::api::jobs::Hold;
@@ -95,6 +98,9 @@ pub struct Scheduler {
     extra_waits: BTreeSet<(UnixMs, JobId, u32)>,
     /// Indexes of the jobs that begin no tasks until lots or the referee have caught up.
     throttled: BTreeSet<usize>,
+    reserve: Reserve,
+    /// Decides which nodes and tasks the next tick examines for idle slots.
+    ticks: usize,
     released: Released,
     reputations: Reputations,
     unscheduled: Unscheduled,
@@ -129,6 +135,8 @@ impl Scheduler {
             to_tally: BTreeSet::new(),
             extra_waits: BTreeSet::new(),
             throttled: BTreeSet::new(),
+            reserve: Reserve::default(),
+            ticks: 0,
             released: Released::default(),
             reputations: Reputations::new(config.defences.reputation),
             unscheduled: Unscheduled::default(),
@@ -249,6 +257,7 @@ impl Scheduler {
     }
 
     fn tick(&mut self) {
+        self.update_reserve();
         self.expire_leases();
         self.expire_outputs();
         self.released_tick();
@@ -258,6 +267,7 @@ impl Scheduler {
         self.assignments.forget_cancelled(self.now);
         self.expire_rests();
         self.check_jobs();
+        self.use_idle_slots();
         self.run_tail();
     }
 

@@ -70,7 +70,7 @@ pub struct SchedulerConfig {
     /// fewer there is no one whose votes newcomers could outnumber, and the limit would only slow a
     /// new deployment (ADR 17).
     pub slow_start_from: usize,
-    /// Whether the remaining seats of a job's last tasks are opened early (TRUST.md section 2).
+    /// Whether idle slots get queued seats, spare seats and early seats (TRUST.md section 2).
     /// Jobs then end sooner when a node is slow, but some tasks run more often than necessary.
     pub tail: bool,
     /// The released version whose rules apply instead of today's. Only a replay sets it.

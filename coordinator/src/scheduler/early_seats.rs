@@ -4,7 +4,6 @@ use super::jobs::{Job, Phase, Seating, Task};
 use super::nodes::Load;
 use super::seats::{LATE_AFTER_RUNS, pick};
 use super::{Scheduler, bug};
-use shared::vote::tally::majority;
 
 /// Tasks that one tick examines.
 const TAIL_PER_TICK: usize = 256;
@@ -34,8 +33,8 @@ impl Scheduler {
         }
     }
 
-    /// Whether a task cannot go on without its late seats.
-    fn needs_spare_seat(&self, job: &Job, task: &Task) -> bool {
+    /// The agreeing votes of a task, and its seats that are not late.
+    pub(super) fn seats_in_time(&self, job: &Job, task: &Task) -> usize {
         let patience_ms = if job.needs.is_heavy() {
             let known = task.longest_run_ms().or(job.runs.longest_ms);
             // Before a lot, the time of the task's own voter would let a quick liar draw twice.
@@ -59,12 +58,7 @@ impl Scheduler {
         let agreeing = task
             .counted_votes()
             .map(|vote| task.agreeing(&vote.outcome).len());
-        let needed = match (&task.check, task.seating) {
-            (Some(check), _) => check.missing.max(1),
-            (None, Seating::First) => 1,
-            (None, _) => majority(task.chosen),
-        };
-        agreeing.max().unwrap_or(0) + in_time.count() + task.drawn() < usize::from(needed)
+        agreeing.max().unwrap_or(0) + in_time.count() + task.drawn()
     }
 
     fn open_early(&mut self, job_at: usize, number: u32) -> bool {
@@ -77,7 +71,7 @@ impl Scheduler {
         };
         let is_at_once = task.seating == Seating::Together && !job.needs.is_heavy();
         let is_risky = job.lots.waiting > 0 && !job.lots.are_few_late;
-        if !is_at_once && (is_risky || !self.needs_spare_seat(job, task)) {
+        if !is_at_once && (is_risky || self.seats_in_time(job, task) >= task.needed_seats()) {
             return false;
         }
         if task.seating == Seating::ByLot {
@@ -94,6 +88,7 @@ impl Scheduler {
         };
         if task.seating == Seating::First {
             task.has_two_firsts = true;
+            task.spare = task.spare.or(self.roster.get(node).map(|node| node.key));
             task.want(task.underway() + 1);
         } else {
             task.open_early();
@@ -105,7 +100,7 @@ impl Scheduler {
 
 impl Task {
     /// Whether all needed seats are taken, and the attempt has more.
-    fn may_open_early(&self) -> bool {
+    pub(super) fn may_open_early(&self) -> bool {
         let used = match self.seating {
             Seating::Together => self.seats.len(),
             Seating::First | Seating::ByLot => self.holders().count(),

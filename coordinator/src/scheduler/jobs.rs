@@ -27,7 +27,7 @@ pub(super) use turns::{Offer, Turn};
 use super::effect::Effect;
 use super::nodes::Load;
 use super::reputation::Reputation;
-use super::seats::{JobRule, Rules, job_rule, may_take};
+use super::seats::{JobRule, Rules, is_weighted, job_rule, may_take};
 use super::{Scheduler, bug};
 use census::{Effort, FEW_JOBS};
 use shared::api::jobs::{Hold, PolicyWait, WaitingReason};
@@ -69,6 +69,10 @@ impl Scheduler {
             job.set_hold(Some(hold));
         }
         self.take_census(at, Effort::Some);
+        self.note_short_work(at);
+        if needs.is_long() {
+            self.update_reserve();
+        }
         self.restore_tasks(at);
         self.jobs.enlist(at);
         self.assign_job(at);
@@ -178,6 +182,7 @@ impl Scheduler {
             return;
         }
         job.lots.slots = self.roster.slots_of(job.census.eligible);
+        job.prefers_stayers = job.needs.is_long() && is_weighted(job);
         job.needs_trust = !matches!(job.policy, Policy::Fast | Policy::Pool(_));
         let is_together = !job.needs_trust || !job.census.has_strangers;
         if is_together != std::mem::replace(&mut job.is_together, is_together) {
@@ -270,6 +275,7 @@ impl Scheduler {
             self.fill_idle_nodes();
         }
         for at in jobs {
+            self.note_short_work(at);
             self.check_timeouts(at);
             self.sample_shortage(at);
             self.say_waiting(at);

@@ -113,7 +113,12 @@ impl Scheduler {
         false
     }
 
-    fn draw_node(&mut self, job_at: usize, number: u32, with_former: bool) -> Option<usize> {
+    pub(super) fn draw_node(
+        &mut self,
+        job_at: usize,
+        number: u32,
+        with_former: bool,
+    ) -> Option<usize> {
         let (roster, rules) = (&self.roster, self.rules());
         let job = self.jobs.get(job_at)?;
         let task = job.task(number)?;
@@ -143,11 +148,12 @@ impl Scheduler {
     }
 
     /// Assigns the next wanted seat to a node, or lets it wait for that node.
-    fn reserve_seat(&mut self, at: usize, job_at: usize, number: u32) -> bool {
+    pub(super) fn reserve_seat(&mut self, at: usize, job_at: usize, number: u32) -> bool {
+        let rules = self.rules();
         let (Some(node), Some(job)) = (self.roster.get_mut(at), self.jobs.get_mut(job_at)) else {
             return bug("a seat is drawn without a node or job");
         };
-        if node.free() > 0 {
+        if node.free() > 0 && !rules.keep_last_slot(node, job) {
             return self.assign_seat(at, job_at, number);
         }
         let seat = job.task_mut(number).and_then(|task| {
@@ -170,11 +176,10 @@ impl Scheduler {
 
     /// Assigns a node the seats that wait for it, and has those drawn again that are overdue.
     pub(super) fn serve_lots(&mut self, at: usize) {
-        while let Some(node) = self.roster.get_mut(at)
-            && !node.lots.is_empty()
-            && node.free() > 0
+        while let Some(nth) = self.next_lot(at)
+            && let Some(node) = self.roster.get_mut(at)
         {
-            let (id, lot) = (node.id, node.lots.remove(0));
+            let (id, lot) = (node.id, node.lots.remove(nth));
             self.assign_drawn((at, id), lot);
         }
         let Some(node) = self.roster.get_mut(at).filter(|node| !node.lots.is_empty()) else {
@@ -191,6 +196,14 @@ impl Scheduler {
         for lot in overdue {
             self.draw_again(id, lot);
         }
+    }
+
+    /// The oldest of a node's waiting seats that it can take now.
+    fn next_lot(&self, at: usize) -> Option<usize> {
+        let node = self.roster.get(at).filter(|node| node.free() > 0)?;
+        let must_wait = |job: &Job| self.rules().keep_last_slot(node, job);
+        let mut lots = node.lots.iter();
+        lots.position(|lot| !self.jobs.get(lot.job).is_some_and(must_wait))
     }
 
     fn assign_drawn(&mut self, (at, id): (usize, NodeId), lot: Lot) {

@@ -37,6 +37,7 @@ impl Scheduler {
             .reputations
             .join(self.now, key, reputation, node.window());
         node.lately = lately;
+        node.joined_at = self.now;
         self.roster.set_rank(at, rank);
         self.roster_changed();
         self.unstick_for(at);

@@ -98,7 +98,8 @@ impl Scheduler {
     fn save_task(&self, job: &Job, number: u32) -> Option<SavedTask> {
         let task = job.task(number)?;
         let seats = task.states().filter_map(|state| self.save_seat(state));
-        let seats: Vec<SavedSeat> = seats.collect();
+        // A restored spare seat would count like one that was drawn in its turn.
+        let seats: Vec<SavedSeat> = seats.filter(|seat| Some(seat.key) != task.spare).collect();
         if seats.is_empty() || !task.is_undecided() {
             return None;
         }

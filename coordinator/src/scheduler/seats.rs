@@ -14,7 +14,7 @@ pub(super) use backoff::{Former, Leavers, Loss, Pauses};
 pub(super) use eligible::{
     JobRule, Rules, is_welcome, job_rule, keeps_networks_apart, limits_newcomers, may_take,
 };
-pub(super) use preference::{choose, pick, sample};
+pub(super) use preference::{choose, is_weighted, pick, sample};
 pub(super) use return_reason::ReturnReason;
 
 use super::draw::Draw;
@@ -184,13 +184,13 @@ impl Scheduler {
         if self.config.is_released() {
             return self.released_offer(job_at, number);
         }
-        let rules = self.rules();
         while let Some(job) = self.jobs.get(job_at)
             && let Some(task) = job.task(number).filter(|task| task.wanted().is_some())
         {
             let has_node = if task.seating == Seating::ByLot {
                 !job.lots.is_full() && self.draw_seat(job_at, number)
             } else {
+                let rules = self.rules();
                 let node = pick(
                     (&self.roster, &mut self.draw, rules),
                     (job, task),
@@ -206,8 +206,10 @@ impl Scheduler {
     }
 
     /// The seat rules as of now.
-    pub(super) const fn rules(&self) -> Rules {
+    pub(super) fn rules(&self) -> Rules {
+        let most_booked = self.reserve.most_booked;
         Rules {
+            may_book: most_booked.is_none_or(|most| self.roster.booked < most),
             diversity: self.config.diversity,
             share: self.roster.seats.share(),
             now: self.now,

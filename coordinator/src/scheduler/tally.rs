@@ -40,6 +40,7 @@ impl Scheduler {
         } else {
             Seating::ByLot
         };
+        task.promote_spare();
         let is_first = task.seating == Seating::First;
         let verdict = tally(&outcomes, task.chosen);
         // Neither of two first seats was drawn, so they must not confirm each other.
@@ -116,6 +117,9 @@ impl Scheduler {
             0
         } else if fills_all {
             usize::from(trust)
+        } else if task.seating == Seating::ByLot && task.has_spare_vote() {
+            // It must not overtake the seat that was drawn before it.
+            task.needed_seats() + 1
         } else if share > 0
             && *task
                 .shadow_draw

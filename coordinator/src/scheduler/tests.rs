@@ -7,6 +7,7 @@ mod checks;
 mod defence;
 mod disputes;
 mod hostile_policies;
+mod idle_slots;
 mod long_tasks;
 mod lots;
 mod newcomers;

@@ -116,10 +116,23 @@ impl Scheduler {
 
     /// Cancels the runs that can no longer change the verdict of a task.
     pub(super) fn call_back(&mut self, job_at: usize, number: u32, verdict: Option<Outcome>) {
+        if let Some(job) = self.jobs.get_mut(job_at) {
+            job.withdraw_copy(number);
+        }
+        self.call_back_some(job_at, number, verdict, |_| true);
+    }
+
+    /// Cancels some runs of a task, at no cost to their nodes. Their votes can still dissent.
+    pub(super) fn call_back_some(
+        &mut self,
+        job_at: usize,
+        number: u32,
+        verdict: Option<Outcome>,
+        is_chosen: impl Fn(&Holder) -> bool,
+    ) {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("runs are cancelled without a job");
         };
-        job.withdraw_copy(number);
         let submitter = job.source();
         let Some(task) = job.task_mut(number) else {
             return bug("runs of a task are cancelled that is not open");
@@ -127,12 +140,12 @@ impl Scheduler {
         let until = self.now.plus(self.config.late_credit_ms);
         let mut called_back = Vec::new();
         for state in task.states_mut() {
-            if let SeatState::Assigned(holder) = state {
-                called_back.push(*holder);
+            match state {
+                SeatState::Assigned(holder) if is_chosen(holder) => called_back.push(*holder),
+                SeatState::Drawn(holder) if is_chosen(holder) => {}
+                _ => continue,
             }
-            if matches!(state, SeatState::Drawn(_) | SeatState::Assigned(_)) {
-                *state = SeatState::Empty;
-            }
+            *state = SeatState::Empty;
         }
         task.cancelled
             .extend(called_back.iter().map(|holder| holder.nonce));

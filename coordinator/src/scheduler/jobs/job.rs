@@ -66,6 +66,8 @@ pub(crate) struct Job {
     pub(crate) is_together: bool,
     /// Whether they may do so only on nodes that an admin trusts.
     pub(crate) needs_trust: bool,
+    /// Whether it prefers nodes that have been connected for long.
+    pub(crate) prefers_stayers: bool,
     /// Whether it has so few tasks that each fills all its seats.
     pub(crate) is_small: bool,
     pub(crate) lots: JobLots,
@@ -146,6 +148,7 @@ impl Job {
             takers: 0,
             is_together: true,
             needs_trust: false,
+            prefers_stayers: false,
             is_small: plan.undecided.len() + plan.accepted + plan.failed < SMALL_JOB,
             lots: JobLots::default(),
             disputes: Disputes::default(),

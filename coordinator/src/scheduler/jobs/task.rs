@@ -28,6 +28,8 @@ pub(crate) struct Task {
     pub(crate) check: Option<Box<OpenCheck>>,
     /// Whether an early seat was opened beside the first, and neither has voted.
     pub(crate) has_two_firsts: bool,
+    /// The node whose seat is only there in case another is lost.
+    pub(crate) spare: Option<NodeKey>,
     /// Until when its majority waits for the votes of extra seats.
     pub(crate) extra_until: Option<UnixMs>,
     /// Votes that were removed because of a ban or a ruling.
@@ -146,6 +148,7 @@ impl Task {
             seating,
             check: None,
             has_two_firsts: false,
+            spare: None,
             extra_until: None,
             struck: Vec::new(),
             is_beyond_referee: false,

@@ -46,7 +46,10 @@ pub(crate) struct Node {
     /// In the order in which the node got them.
     pub(crate) in_flight: SmallVec<[HeldSeat; 6]>,
     /// How many of these are long tasks.
-    pub(super) long_seats: u16,
+    pub(crate) long_seats: u16,
+    /// Whether the roster counts it as booked.
+    pub(super) counted_booked: bool,
+    pub(crate) joined_at: UnixMs,
     /// Seats that were drawn for it while it was busy, oldest first. Some may no longer be needed.
     pub(crate) lots: SmallVec<[Lot; 2]>,
     /// When it last gave a seat back, or got one while it was idle.
@@ -105,7 +108,12 @@ impl Node {
 
     /// Whether it holds as many long tasks as it can run. One more task could wait for hours.
     pub(crate) fn is_booked(&self) -> bool {
-        self.long_seats >= self.slots.min(self.quota).max(1)
+        self.long_seats >= self.usable_slots()
+    }
+
+    /// Tasks that it may run at once.
+    pub(crate) fn usable_slots(&self) -> u16 {
+        self.slots.min(self.quota).max(1)
     }
 
     /// How many more assignments it can take.

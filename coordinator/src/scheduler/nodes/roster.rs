@@ -61,6 +61,8 @@ pub(crate) struct Roster {
     trusted: usize,
     /// Slots of all nodes, at most [`COUNTED_SLOTS`] of each.
     slots: usize,
+    /// Nodes with a long task in every slot.
+    pub(crate) booked: usize,
     /// Nodes that get no tasks for now.
     resting: usize,
     /// Only in a replay.
@@ -116,6 +118,8 @@ impl Roster {
             told_free: 0,
             in_flight: SmallVec::new(),
             long_seats: 0,
+            counted_booked: false,
+            joined_at: UnixMs(0),
             leases_until: UnixMs(u64::MAX),
             idle: None,
             speeds: Speeds::default(),
@@ -502,7 +506,9 @@ impl Roster {
         let Some(node) = self.nodes.get_mut(at) else {
             return bug("a node changes that is not connected");
         };
-        let (load, proven) = (node.load(), node.proven);
+        let (load, proven, is_booked) = (node.load(), node.proven, node.is_booked());
+        self.booked = self.booked + usize::from(is_booked) - usize::from(node.counted_booked);
+        node.counted_booked = is_booked;
         let held = if proven { 0 } else { node.in_flight.len() };
         let before = std::mem::replace(&mut node.counted_held, held);
         if held != before

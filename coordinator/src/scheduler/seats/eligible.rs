@@ -15,6 +15,8 @@ pub(crate) struct Rules {
     /// Limits nobody outside a replay.
     pub(crate) share: Share,
     pub(crate) now: UnixMs,
+    /// Whether long tasks may take all slots of one more node.
+    pub(crate) may_book: bool,
 }
 
 impl Rules {
@@ -25,6 +27,7 @@ impl Rules {
             diversity,
             share: Share::ANY,
             now: UnixMs(u64::MAX),
+            may_book: true,
         }
     }
 
@@ -37,6 +40,11 @@ impl Rules {
     /// Whether a node may have seats of a job now.
     pub(crate) fn admit(self, node: &Node, job: &Job) -> bool {
         job_rule(node, job) == JobRule::May && job.leavers.pause(&node.key, self.now).is_none()
+    }
+
+    /// Whether this job must leave the node's last slot to short tasks.
+    pub(crate) fn keep_last_slot(self, node: &Node, job: &Job) -> bool {
+        !self.may_book && job.needs.is_long() && node.long_seats + 1 >= node.usable_slots()
     }
 
     pub(super) fn begins_with_proven(self, job: &Job, chosen: u8) -> bool {
@@ -107,6 +115,8 @@ pub(crate) fn may_take(rules: Rules, node: &Node, job: &Job, task: &Task) -> boo
         && (!keeps_networks_apart(rules.diversity, job, task.chosen)
             || is_in_other_network(node, task))
         && (!rules.limits(node, job, task.chosen) || admits_newcomer(rules, task))
+        // A drawn seat waits for the slot instead.
+ && (task.seating == Seating::ByLot || !rules.keep_last_slot(node, job))
         // A stranger may have joined since the job's nodes were counted.
         && (task.seating != Seating::Together || node.trusted || !job.needs_trust)
 }

@@ -14,6 +14,7 @@ use shared::vote::tally::majority;
 const EXPLORE: usize = 10;
 /// Members of a private group, or voters of a file list, examined for one choice.
 const MEMBERS: usize = 64;
+const MINUTE_MS: u64 = 60_000;
 /// The weight 1 in fixed point.
 const ONE: u64 = 256;
 
@@ -45,6 +46,9 @@ fn pick_other(
     if let Some(at) = find_holder((roster, draw, rules), (job, task), loads) {
         return Some(at);
     }
+    if let Some(at) = find_stayer((roster, draw, rules), (job, task), loads) {
+        return Some(at);
+    }
     if wants_proven(job, task)
         && let Some(at) = free_proven(roster, draw, loads, may)
     {
@@ -67,12 +71,8 @@ fn find_holder(
     loads: &[Load],
 ) -> Option<usize> {
     let list = job.needs.list_worth_holding()?;
-    let is_weighted = matches!(
-        job.policy,
-        Policy::Balanced | Policy::Proven | Policy::Pool(_)
-    );
     let is_minority = task.holders().count() + 1 < usize::from(majority(task.chosen));
-    if !is_weighted || !is_minority || task.is_contested() {
+    if !is_weighted(job) || !is_minority || task.is_contested() {
         return None;
     }
     let has_slot = |load: Load| load != Load::Ahead && loads.contains(&load);
@@ -88,6 +88,43 @@ fn find_holder(
     let voters = roster.file_voters.of(list, draw.below(roster.places()));
     let able: Vec<usize> = voters.take(MEMBERS).filter(may).collect();
     choose(roster, draw, job, Some(task), &able)
+}
+
+/// Chooses a node for a long task, among those with a free slot that have been connected longest.
+/// Whoever has stayed long is likely to stay on. Ages within a factor of two count as equal.
+fn find_stayer(
+    (roster, draw, rules): (&Roster, &mut Draw, Rules),
+    (job, task): (&Job, &Task),
+    loads: &[Load],
+) -> Option<usize> {
+    if !job.prefers_stayers {
+        return None;
+    }
+    let may = |at: usize| may_have(roster, rules, (job, task), at) && !had_before(roster, task, at);
+    let with_slot = loads.iter().filter(|load| **load != Load::Ahead);
+    let mut able: Vec<usize> = with_slot
+        .flat_map(|load| sample(roster, draw, job, *load, may))
+        .collect();
+    let worth = |at: &usize| {
+        let node = roster.get(*at)?;
+        let age = (rules.now.since(node.joined_at) / MINUTE_MS).checked_ilog2();
+        Some((
+            node.proven && wants_proven(job, task),
+            age,
+            node.in_flight.is_empty(),
+        ))
+    };
+    let best = able.iter().map(worth).max()?;
+    able.retain(|at| worth(at) == best);
+    choose(roster, draw, job, Some(task), &able)
+}
+
+/// Whether the job's policy leaves it to the scheduler to judge the nodes.
+pub(crate) const fn is_weighted(job: &Job) -> bool {
+    matches!(
+        job.policy,
+        Policy::Balanced | Policy::Proven | Policy::Pool(_)
+    )
 }
 
 /// Whether the node has computed with the job's files, and says that it still holds them.
@@ -279,8 +316,8 @@ fn free_proven(
 
 /// Finds a free node that should get this seat instead of `at`, which asked for work. If `at` lost
 /// the task before, that is a node that never had it. Otherwise it is a node that holds the job's
-/// files, a proven node under `balanced`, or one that differs more from the task's other nodes
-/// under `diverse`.
+/// files, one that has stayed long, a proven node under `balanced`, or one that differs more from
+/// the task's other nodes under `diverse`.
 pub(crate) fn find_preferred(
     (roster, draw, rules): (&Roster, &mut Draw, Rules),
     (job, task): (&Job, &Task),
@@ -294,6 +331,11 @@ pub(crate) fn find_preferred(
         && let Some(holder) = find_holder((roster, draw, rules), (job, task), &Load::ALL)
     {
         return Some(holder);
+    }
+    if !holds_files(roster, job, at)
+        && let Some(stayer) = find_stayer((roster, draw, rules), (job, task), &Load::ALL)
+    {
+        return Some(stayer);
     }
     let may = |other: usize| may_have(roster, rules, (job, task), other);
     if job.policy == Policy::Diverse {

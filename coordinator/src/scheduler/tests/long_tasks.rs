@@ -7,7 +7,7 @@ use crate::scheduler::{
 use shared::ids::JobId;
 use shared::volunteer::protocol::{LEASE_MS, RESUME_MS};
 
-const SIX_HOURS: Needs = Needs {
+pub(super) const SIX_HOURS: Needs = Needs {
     memory_pages: 0,
     module_bytes: 0,
     files: None,
@@ -73,16 +73,23 @@ fn no_seat_of_a_short_task_waits_for_a_node_that_is_booked_with_long_ones() {
 }
 
 #[test]
-fn a_spare_seat_opens_only_for_a_node_that_is_late() {
+fn a_large_download_gets_an_early_seat_only_for_a_node_that_is_late() {
     let mut world = World::with(SchedulerConfig {
         tail: true,
         ..SchedulerConfig::default()
     });
     world.join_capable((1..=3).map(node), 1);
-    world.submit_with(job(1), SIX_HOURS);
-    world.compute_for(60);
+    world.submit_with(
+        job(1),
+        Needs {
+            module_bytes: 50 << 20,
+            wall_ms: 120_000,
+            ..SIX_HOURS
+        },
+    );
+    world.compute_for(2);
     world.vote(world.running[0], truth());
-    world.compute_for(60);
+    world.compute_for(2);
     assert_eq!(world.scheduler.counters().early_runs, 0);
     world.compute_for(1);
     assert_eq!(world.scheduler.counters().early_runs, 1);
@@ -109,8 +116,12 @@ fn a_first_vote_that_comes_at_once_does_not_make_the_drawn_seat_late() {
     world.join_capable((1..=3).map(newcomer), 1);
     world.submit_with(last_task(), SIX_HOURS);
     world.vote(world.running[0], lie(0));
+    let drawn = world.running[0];
     world.compute_for(60);
-    assert_eq!(world.running.len(), 1);
+    world.vote(world.running[1], lie(0));
+    world.compute_for(60);
+    assert_eq!(world.running, [drawn]);
+    assert!(world.decisions().is_empty());
 }
 
 #[test]

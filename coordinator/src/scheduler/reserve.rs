@@ -1,0 +1,45 @@
+//! Reserve: while short jobs are being posted, long tasks leave a slot free on some nodes
+//! (TRUST.md section 2).
+
+use super::Scheduler;
+use super::jobs::Job;
+use shared::ids::UnixMs;
+
+/// How long slots stay reserved after a short job has had work.
+const KEPT_MS: u64 = 5 * 60_000;
+/// One node in this many keeps a slot.
+const ONE_IN: usize = 4;
+/// Nodes that a task needs at the lowest trust level.
+const LEAST_NODES: usize = 3;
+
+#[derive(Debug, Default)]
+pub(super) struct Reserve {
+    until: UnixMs,
+    /// Nodes that may be booked with long tasks; `None` if all may.
+    pub(super) most_booked: Option<usize>,
+}
+
+impl Scheduler {
+    /// Begins or prolongs the reserve if this job is short and can use it.
+    pub(super) fn note_short_work(&mut self, job_at: usize) {
+        let is_short = |job: &Job| !job.needs.is_long() && job.census.may_start && job.has_work();
+        if self.jobs.get(job_at).is_some_and(is_short) && !self.config.is_released() {
+            self.reserve.until = self.now.plus(KEPT_MS);
+        }
+    }
+
+    pub(super) fn update_reserve(&mut self) {
+        let is_long = |job: &Job| job.needs.is_long();
+        let is_needed = self.now < self.reserve.until && self.jobs.iter().any(is_long);
+        self.reserve.most_booked = is_needed.then(|| {
+            let nodes = (0..self.roster.places()).filter_map(|at| self.roster.get(at));
+            let present = nodes.filter(|node| node.is_present());
+            let (nodes, slots) = present.fold((0_usize, 0), |(nodes, slots), node| {
+                (nodes + 1, slots + usize::from(node.usable_slots()))
+            });
+            // At least one node may be booked, in case no other takes a long job.
+            let kept = (nodes / ONE_IN).max(LEAST_NODES).min(slots / 2);
+            nodes.saturating_sub(kept).max(1)
+        });
+    }
+}
