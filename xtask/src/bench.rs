@@ -27,9 +27,9 @@ pub(crate) enum Bench {
     /// Trivial tasks a second, and the time of a small and a large map in Python, beside Dask.
     #[command(disable_help_flag = true)]
     Throughput(Flags),
-    /// The time of 1,000 tasks of a second on 64 volunteers behind a slow network.
+    /// The time of Python jobs on thirty stand-in laptops, beside the ideal.
     #[command(disable_help_flag = true)]
-    Makespan(Flags),
+    Room(Flags),
     /// Time and memory for 5 GiB of input, a million tasks and 20,000 sockets, beside a tenth.
     #[command(disable_help_flag = true)]
     Scale(Flags),
@@ -84,7 +84,7 @@ pub(crate) fn run(bench: &Bench) -> Result<()> {
     let (name, Flags { flags }) = match bench {
         Bench::Dispatch(flags) => ("dispatch", flags),
         Bench::Throughput(flags) => ("throughput", flags),
-        Bench::Makespan(flags) => ("makespan", flags),
+        Bench::Room(flags) => ("room", flags),
         Bench::Scale(flags) => ("scale", flags),
         Bench::Chaos(flags) => ("chaos", flags),
         Bench::Ledger(flags) => ("ledger", flags),
@@ -178,8 +178,21 @@ pub(crate) fn run(bench: &Bench) -> Result<()> {
         let install = || python::environment(&target, &["dask[distributed]"]);
         measure.env("MANYHANDS_PYTHON_ENVIRONMENT", step("Dask", install)?);
     }
+    if matches!(bench, Bench::Room(_)) {
+        prepare_room(&mut measure, &release.join("manyhands"), &target)?;
+    }
     let status = measure.status().context("cannot start the measurement")?;
     ensure!(status.success(), "the measurement ended with {status}");
+    Ok(())
+}
+
+fn prepare_room(measure: &mut Command, binary: &Path, target: &Path) -> Result<()> {
+    let program = step("the program python", || {
+        python::program(binary, target, &[])
+    })?;
+    let environment = step("Python packages", || python::environment(target, &[]))?;
+    measure.env("MANYHANDS_PYTHON", program);
+    measure.env("MANYHANDS_PYTHON_ENVIRONMENT", environment);
     Ok(())
 }
 

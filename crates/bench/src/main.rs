@@ -2,6 +2,7 @@
 //! and passes the flags on.
 
 mod browser;
+mod chance;
 mod chaos;
 mod dispatch;
 mod functions;
@@ -9,10 +10,10 @@ mod guests;
 mod job;
 mod latency;
 mod ledger;
-mod makespan;
 mod node;
 mod process;
 mod process_tree;
+mod room;
 mod scale;
 mod scheduler;
 mod sources;
@@ -42,8 +43,8 @@ enum Measurement {
     Dispatch(Measured<dispatch::Options>),
     /// Trivial tasks a second, and the time of a small and a large map in Python, beside Dask
     Throughput(Measured<throughput::Options>),
-    /// The time of 1,000 tasks of a second on 64 volunteers behind a slow network
-    Makespan(Measured<()>),
+    /// The time of Python jobs on thirty stand-in laptops, beside the ideal
+    Room(Measured<room::Options>),
     /// Time and memory for 5 GiB of input, a million tasks and 20,000 sockets, beside a tenth
     Scale(Measured<scale::Options>),
     /// A cluster with PostgreSQL, S3 and nginx, whose parts are killed or frozen and lose blobs
@@ -115,7 +116,9 @@ fn main() -> Result<()> {
         Measurement::Throughput(measured) => {
             measured.show(|options| runtime.block_on(throughput::run(options)))
         }
-        Measurement::Makespan(measured) => measured.show(|()| runtime.block_on(makespan::run())),
+        Measurement::Room(Measured { options, json }) => {
+            runtime.block_on(room::run(&options, json))
+        }
         Measurement::Scale(measured) => {
             measured.show(|options| runtime.block_on(scale::run(options)))
         }

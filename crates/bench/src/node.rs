@@ -42,18 +42,9 @@ struct Node {
     window: u16,
     /// Its vote on every task, without output. With `None` the output is the input.
     known: Option<Outcome>,
-    /// Set for a node with one slot, which runs its tasks one after the other.
-    timing: Option<Timing>,
     server: SocketAddr,
     /// For large inputs, from the first one on.
     http: Option<reqwest::Client>,
-}
-
-/// How long a task takes, and a message on its way in each direction.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Timing {
-    pub(super) task: Duration,
-    pub(super) delay: Duration,
 }
 
 /// Counters and latencies of nodes.
@@ -89,23 +80,7 @@ impl Volunteers {
         let work = |node: Node| {
             nodes.spawn(node.work(pause, stop.clone()));
         };
-        join_all(server, (count, CONNECT_AT_ONCE), SLOTS, work).await?;
-        Ok(Self { nodes, stop })
-    }
-
-    /// Lets `count` nodes with one slot join and work.
-    pub(super) async fn start_timed(
-        server: SocketAddr,
-        count: u32,
-        timing: Timing,
-    ) -> Result<Self> {
-        let stop = CancellationToken::new();
-        let mut nodes = JoinSet::new();
-        let work = |mut node: Node| {
-            node.timing = Some(timing);
-            nodes.spawn(node.work(Duration::ZERO, stop.clone()));
-        };
-        join_all(server, (count, CONNECT_AT_ONCE), 1, work).await?;
+        join_all(server, (count, CONNECT_AT_ONCE), work).await?;
         Ok(Self { nodes, stop })
     }
 
@@ -120,7 +95,7 @@ impl Volunteers {
         let mut nodes = JoinSet::new();
         for number in 0..count {
             let key = SecretKey::from_seed(&random_bytes());
-            let mut node = Node::join(server, key, number, SLOTS).await?;
+            let mut node = Node::join(server, key, number).await?;
             node.known = Some(outcome);
             nodes.spawn(node.work(Duration::ZERO, stop.clone()));
         }
@@ -168,7 +143,7 @@ impl Idlers {
         let idle = |node: Node| {
             nodes.spawn(node.idle(told.clone()));
         };
-        join_all(server, (count, at_once), SLOTS, idle).await?;
+        join_all(server, (count, at_once), idle).await?;
         for _ in 0..count {
             if timeout(TIMEOUT, events.recv()).await.is_err() {
                 while let Some(ended) = nodes.try_join_next() {
@@ -186,7 +161,6 @@ impl Idlers {
 async fn join_all(
     server: SocketAddr,
     (count, at_once): (u32, usize),
-    slots: u16,
     mut then: impl FnMut(Node),
 ) -> Result<()> {
     let mut joining = JoinSet::new();
@@ -197,7 +171,7 @@ async fn join_all(
             then(node??);
         }
         let key = SecretKey::from_seed(&Digest::of(&number.to_be_bytes()).0);
-        joining.spawn(Node::join(server, key, number, slots));
+        joining.spawn(Node::join(server, key, number));
     }
     while let Some(node) = joining.join_next().await {
         then(node??);
@@ -216,10 +190,10 @@ impl Network {
 
 impl Node {
     /// Connects and joins. It tries again after a refusal, as volunteers do.
-    async fn join(server: SocketAddr, key: SecretKey, number: u32, slots: u16) -> Result<Self> {
+    async fn join(server: SocketAddr, key: SecretKey, number: u32) -> Result<Self> {
         let began = Instant::now();
         loop {
-            let joining = Self::join_now(server, key.clone(), Network::of(number), slots);
+            let joining = Self::join_now(server, key.clone(), Network::of(number));
             match timeout(TIMEOUT, joining)
                 .await
                 .unwrap_or_else(|late| Err(late.into()))
@@ -232,20 +206,14 @@ impl Node {
         }
     }
 
-    async fn join_now(
-        server: SocketAddr,
-        key: SecretKey,
-        network: Network,
-        slots: u16,
-    ) -> Result<Self> {
+    async fn join_now(server: SocketAddr, key: SecretKey, network: Network) -> Result<Self> {
         let mut peer = Peer::connect(server, network.0).await?;
         peer.key = key;
-        let window = peer.join(slots).await?.window;
+        let window = peer.join(SLOTS).await?.window;
         Ok(Self {
             peer,
             window,
             known: None,
-            timing: None,
             server,
             http: None,
         })
@@ -293,14 +261,7 @@ impl Node {
                     done.votes = done.votes.saturating_add(count);
                     let cast = assignments.iter().map(|task| (task.nonce, Vote::Cast(now)));
                     open.extend(cast);
-                    if let Some(Timing { task, delay }) = self.timing {
-                        // Both delays pass beside the tasks before, if there are any.
-                        for assignment in assignments {
-                            let first = tokio::time::Instant::now() + delay * 2;
-                            let start = running.back().map_or(first, |last| first.max(last.0));
-                            running.push_back((start + task, vec![assignment]));
-                        }
-                    } else if pause.is_zero() {
+                    if pause.is_zero() {
                         self.answer(&assignments).await?;
                     } else {
                         running.push_back((tokio::time::Instant::now() + pause, assignments));
@@ -389,7 +350,7 @@ impl Node {
 }
 
 /// Waits until this time. With `None` it never returns.
-async fn until(time: Option<tokio::time::Instant>) {
+pub(super) async fn until(time: Option<tokio::time::Instant>) {
     match time {
         Some(time) => tokio::time::sleep_until(time).await,
         None => std::future::pending().await,

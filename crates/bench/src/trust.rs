@@ -5,7 +5,6 @@
 //! store. Every decision is checked by the rules of the ledger. The same seed gives the same
 //! figures.
 
-mod chance;
 mod charts;
 mod clock;
 mod conspiracy;

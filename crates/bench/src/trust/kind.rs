@@ -1,6 +1,6 @@
 //! Kinds of volunteers, from honest to hostile.
 
-use super::chance::Chance;
+use crate::chance::Chance;
 use serde::Serialize;
 use shared::ids::JobId;
 use std::collections::{HashMap, HashSet};

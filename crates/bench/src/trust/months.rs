@@ -3,13 +3,13 @@
 //!
 //! Each day the data has a new version, and a job over it takes the results of the job before.
 
-use super::chance::Chance;
 use super::course::Course;
 use super::kind::Kind;
 use super::ledger::{Fate, job};
 use super::population::{Group, MACHINES, part, people};
 use super::simulation::{Setting, run_on_day};
 use super::volunteer::who;
+use crate::chance::Chance;
 use anyhow::Result;
 use coordinator::scheduler::{Diversity, SchedulerConfig};
 use serde::Serialize;

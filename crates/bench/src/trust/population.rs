@@ -1,9 +1,9 @@
 //! Population of a simulation: how many volunteers of each kind there are, and on how many
 //! networks.
 
-use super::chance::Chance;
 use super::kind::Kind;
 use super::volunteer::Volunteer;
+use crate::chance::Chance;
 use coordinator::scheduler::Network;
 
 /// Spread of the machines: one in a hundred is three times as slow as the median, and one is three

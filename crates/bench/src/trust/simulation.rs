@@ -1,6 +1,5 @@
 //! Simulation loop: sends events to the scheduler and carries out its effects.
 
-use super::chance::Chance;
 use super::clock::Clock;
 use super::conspiracy::{Conspiracy, engines};
 use super::course::Course;
@@ -9,6 +8,7 @@ use super::kind::{Answer, Kind, Knowledge, SharedAnswers};
 use super::ledger::{Fate, Ledger};
 use super::volunteer::{SLOTS, Volunteer, who, whose};
 use super::vote::{REFEREE, outcome, signature};
+use crate::chance::Chance;
 use anyhow::{Context as _, Result, ensure};
 use coordinator::scheduler::{
     CaseId, Checked, Decision, Effect, Event, JobPlan, Lie, NodeId, NodeInfo, Refereed, Scheduler,

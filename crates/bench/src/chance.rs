@@ -13,7 +13,7 @@ impl Chance {
     }
 
     /// A number from 0 to below 1.
-    fn part(&mut self) -> f64 {
+    pub(super) fn part(&mut self) -> f64 {
         f64::from(self.0.next_u32()) / (f64::from(u32::MAX) + 1.0)
     }
 
