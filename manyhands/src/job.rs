@@ -31,6 +31,7 @@ mod reuse;
 mod share;
 mod shared_outputs;
 mod show;
+mod singles;
 mod standing;
 mod submit;
 mod task_time;
@@ -100,6 +101,9 @@ pub(super) enum JobCommand {
         before_help = "Examples:\n  manyhands job delete JOB\n  manyhands job delete JOB --token-file admin.token"
     )]
     Delete(JobArgs),
+    /// Print the ID of the job that runs lines of your job with files as a task each
+    #[command(hide = true, before_help = singles::EXAMPLES)]
+    Singles(singles::SinglesArgs),
 }
 
 impl JobCommand {
@@ -121,6 +125,7 @@ impl JobCommand {
             Self::Resume(args) => args.pause(false, console).await,
             Self::Priority(args) => args.run(console).await,
             Self::Delete(args) => args.delete(console).await,
+            Self::Singles(args) => Box::pin(args.run(console)).await,
         }
     }
 }

@@ -21,7 +21,7 @@ import numpy as np
 import pytest
 
 import manyhands
-from manyhands import _batch, _command, _job_files
+from manyhands import _batch, _command
 from manyhands.__main__ import make_parser
 from manyhands._check import comparison
 from manyhands._check.differences import first_difference
@@ -184,16 +184,18 @@ def test_only_pools_check_by_default_and_only_if_the_call_is_confined(monkeypatc
 
 
 @pytest.mark.parametrize(
-    ("count", "chunksize", "most"), [(200, None, None), (200, 7, None), (999, None, 3)]
+    ("chunksize", "most", "firsts"),
+    [
+        (None, None, [*range(64), *range(64, 128, 8), *range(128, 200, 16)]),
+        (7, None, range(0, 200, 7)),
+        (None, 3, range(65)),
+    ],
 )
-def test_the_checked_call_is_the_first_of_any_task(tmp_path, count, chunksize, most):
+def test_the_checked_call_is_the_first_of_any_task(chunksize, most, firsts):
+    """test_limits.py compares these positions with the command's cuts."""
     executor = manyhands.Pool(maxtasksperchild=most)._executor
-    batch = executor._batch_of(abs, zip(range(count)), chunksize)
-    _job_files.write(batch, tmp_path / "job")
-    lines = {batch.calls[comparison.index_of_call(batch)][0] for _ in range(10_000)}
-    files = (tmp_path / "job" / _job_files.CALLS).iterdir()
-    tasks = [file.read_text().splitlines()[:: chunksize or count] for file in files]
-    assert lines == {line for firsts in tasks for line in firsts}
+    batch = executor._batch_of(abs, zip(range(200)), chunksize)
+    assert {comparison.index_of_call(batch) for _ in range(3000)} == set(firsts)
 
 
 def test_by_default_the_call_changes_no_file_and_reaches_no_socket(tmp_path):

@@ -113,6 +113,7 @@ def test_advice_for_an_unedited_script_names_flags():
         answers.value_of(answer, None, Pickles(), has_flags=True)
     printed = dict.fromkeys(["task", "input", "log", "stdout"])
     printed.update(state="failed", error="too much output")
+    printed["limit"] = dict(name="output", task=None, suggested={"output": "64MiB"})
     assert "--limit output=64MiB" in finished.task_of(printed, has_flags=True).failure
 
 

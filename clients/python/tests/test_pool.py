@@ -21,7 +21,7 @@ import pytest
 
 import manyhands
 import without_server
-from manyhands import _batch, _job_files, _pool_results
+from manyhands import _batch, _pool_results, _sizing
 from manyhands._processes import ProcessExecutor
 from test_executor import UNMET_TRUST, until
 from travelling import inverse
@@ -29,12 +29,12 @@ from travelling import inverse
 
 @pytest.fixture
 def here(monkeypatch: pytest.MonkeyPatch) -> list[list[int]]:
-    """Computes jobs here. Returns the sizes of each job's files of calls."""
+    """Computes jobs here. Returns the sizes of each job's tasks."""
     jobs = []
 
     def post(batch: _batch.Batch, _: object) -> without_server.Job:
         job = without_server.Job(batch)
-        jobs.append(job.calls_per_file)
+        jobs.append(job.calls_per_task)
         return job
 
     monkeypatch.setattr(_batch.Batch, "post", post)
@@ -228,7 +228,7 @@ def test_imap_waits_for_its_input_keeps_its_variables_and_survives_errors() -> N
 def test_imap_reads_an_endless_iterable_only_so_far_ahead(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(_pool_results, "FEWEST_AHEAD", _job_files.TASKS)
+    monkeypatch.setattr(_pool_results, "FEWEST_AHEAD", _sizing.TASKS)
     numbers = itertools.count()
     with manyhands.Pool() as pool:
         results = pool.imap_unordered(abs, numbers)
@@ -261,7 +261,7 @@ def test_counts_of_workers_never_hold_calls_back(
             with executor._changed:  # One job, even if this process stalls.
                 values = parallel(joblib.delayed(abs)(n) for n in range(5))
             list(values)
-    assert here == [[1] * 200, [1] * 5]
+    assert (here[0][:100], here[1:]) == ([1] * 100, [[1] * 5])
 
 
 def test_maxtasksperchild_counts_calls_but_chunks_of_a_map(
@@ -269,7 +269,7 @@ def test_maxtasksperchild_counts_calls_but_chunks_of_a_map(
 ) -> None:
     with manyhands.Pool(1, maxtasksperchild=1) as pool:
         assert pool.map(abs, range(128)) == list(pool.imap(abs, range(128)))
-    assert (here[0], sum(here[1:], [])) == ([2] * 64, [1] * 128)
+    assert max(here[0]) > 1 and sum(here[1:], []) == [1] * 128
 
 
 def test_locks_queues_and_shared_values_are_refused_by_name() -> None:

@@ -157,7 +157,7 @@ def test_the_searches_of_sklearn_score_in_tasks_and_refit_here(pool):
         search.fit(pd.DataFrame(X), pd.Series(Y))
     assert search.cv_results_["mean_test_score"] == pytest.approx(expected)
     assert search.best_estimator_[-1].alpha == 0.1
-    assert sum(sum(job.calls_per_file) for job in pool.jobs) == 4
+    assert sum(sum(job.calls_per_task) for job in pool.jobs) == 4
 
 
 def test_pickles_name_nothing_private_and_no_default_of_a_package():

@@ -7,7 +7,7 @@ import tempfile
 import warnings
 from pathlib import Path
 
-from manyhands import _job, _job_files
+from manyhands import _job, _job_files, _sizing
 from manyhands._results import answers, finished
 
 # Like the program python, it seeds `random` with each line.
@@ -27,10 +27,10 @@ class Job(_job.Job):
         super().__init__(batch.settings.server, "0" * 64, batch.settings.outputs)
         batch.job, self._finished = self, batch.finished
         self._suspects.compare = lambda _: None  # Nobody lies here.
+        starts = [*_sizing.first_calls(batch), len(batch.calls)]
+        self.calls_per_task = [end - start for start, end in itertools.pairwise(starts)]
         with tempfile.TemporaryDirectory() as folder:
             _job_files.write(batch, Path(folder))
-            files = sorted(Path(folder, "manyhands/calls").iterdir())
-            self.calls_per_file = [file.read_text().count("\n") for file in files]
             python = [sys.executable, "-B", "-c", TASK]
             ran = subprocess.run(python, cwd=folder, env={}, capture_output=True)
         if ran.stderr:
@@ -39,7 +39,7 @@ class Job(_job.Job):
 
     def _tasks(self, *_):
         pairs = iter(answers.by_key(self.output).items())
-        for number, calls in enumerate(self.calls_per_file):
+        for number, calls in enumerate(self.calls_per_task):
             own, records = finished.split(dict(itertools.islice(pairs, calls)))
             yield finished.Task(number, own, [], records=records)
 

@@ -127,7 +127,7 @@ impl Chunk {
         Self { sha256, bytes }
     }
 
-    fn leaf(&self) -> Leaf {
+    pub fn leaf(&self) -> Leaf {
         Leaf::Chunk {
             sha256: self.sha256,
             len: self.bytes.len() as u64,

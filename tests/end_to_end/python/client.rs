@@ -109,6 +109,11 @@ fn the_client_says_what_it_has_recomputed_and_what_is_in_doubt() {
 }
 
 #[test]
+fn maps_survive_their_limits_and_a_restarted_script_catches_up() {
+    pytest("test_limits.py", &cluster(&["ann", "bob"]));
+}
+
+#[test]
 fn the_files_of_calls_come_back() {
     pytest("test_files.py", &cluster(&["ann", "bob"]));
 }

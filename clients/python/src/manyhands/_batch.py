@@ -27,8 +27,9 @@ from ._guest.values import text
 from ._job import JOB_ID, Job, Server
 from ._paths import Outputs
 from ._results.answers import Call
-from ._results.finished import FinishedCall, Task, finish
+from ._results.finished import FinishedCall, Task, fail, finish
 from ._results.sample import Budget, Sample
+from ._sizing import Estimates, Sizing
 
 T = TypeVar("T")
 
@@ -62,6 +63,7 @@ class Settings:
     # Whether one call runs on this machine too. With None, only if it can be confined.
     check: bool | None = False
     budget: Budget = field(default_factory=Budget)
+    estimates: Estimates = field(default_factory=dict)
 
 
 @dataclass
@@ -143,6 +145,7 @@ class Batch:
         self.settled = 0
         self.is_closed = False
         self.posting: Command | None = None
+        self.sizing: Sizing | None = None
         self.check = Check()
         # False for a job that runs without this process.
         self.is_followed = True
@@ -289,6 +292,11 @@ class Batch:
         except BaseException as error:  # noqa: BLE001
             # Such as `sys.exit` in a callback or a log handler. No future may be left waiting.
             problem = Error(f"{error!r} has ended the delivery of the job's results")
+        if self.sizing:
+            self.sizing.close()
+        if self.job and self.is_unwanted() and not self.job.summary and self.pending:
+            # The command may have posted a rerun just before it was interrupted.
+            cancel_quietly(self.job)
         self.check.stop()
         problem = self.failure or problem
         if isinstance(problem, VerificationFailed):
@@ -384,7 +392,10 @@ class Batch:
                 continue
             pickles = self.snapshots[self.snapshot_of.get(key.decode(), 0)].pickles
             value = functools.partial(job._value, task, key, call, pickles)
-            arrived.append((future, finish(index, call, value)))
+            if task.failure:
+                arrived.append((future, fail(index, call, task, pickles, self.mapped)))
+            else:
+                arrived.append((future, finish(index, call, value)))
         self.finished += [finished for _, finished in arrived]
         for future, finished in arrived:
             if future.resolve(finished.value, finished.error):
@@ -394,24 +405,25 @@ class Batch:
     def post(self, bar: Any) -> Job | None:
         """Returns None if all futures were cancelled meanwhile."""
         server = self.settings.server
-        with tempfile.TemporaryDirectory() as folder:
+        sizing = self.sizing or Sizing(self)
+        with contextlib.closing(sizing), tempfile.TemporaryDirectory() as folder:
             named = _job_files.write(self, Path(folder))
             args = ["job", "submit", *self.settings.flags, *named]
             budget = self.settings.budget if self.is_followed else Budget()
             sample = Sample(server.recompute, budget)
             if self.is_followed:
                 args += sample.keep_inputs()
-            if len(self.calls) <= _job_files.TASKS:
-                # A trial would take longer than a small job, whose tasks it cannot cut.
-                args.append("--no-trial")
+            args += sizing.flags(self)
             with self.lock:
                 if self.is_unwanted():
                     return None
                 self.posting = posting = server.command(args, Path(folder), bar)
             try:
                 posted = posting.answer()
+                sizing.close(posted.get("call_fuel"))
                 job = Job(server, posted["job_id"], self.settings.outputs)
                 job._sample, sample.task_count = sample, posted["task_count"]
+                bar.total = posted["task_count"]
             except BaseException as error:
                 # It may have been posted before the command was ended.
                 if found := JOB_ID.search("\n".join(posting.messages)):

@@ -25,6 +25,7 @@ from ._job import Job, Priority, Server
 from ._paths import Outputs
 from ._results.answers import Call
 from ._results.sample import Budget, Recompute, Sample, check_recompute
+from ._sizing import Sizing
 
 if TYPE_CHECKING:
     from ._joblib import Backend
@@ -138,7 +139,8 @@ class Executor(concurrent.futures.Executor):
             the path of your own `.js` or `.wasm` file, which becomes public.
         priority: `"low"`, `"normal"` or `"high"`. Among the jobs of your key, those of
             a higher priority get volunteers first.
-        limits: Such as `{"wall": "1h", "memory": "1GiB"}`, for each task.
+        limits: Such as `{"wall": "1h", "memory": "1GiB"}`, for each task. A task that
+            exceeds a limit that you have not set runs again with a higher one.
         seed: Changes all random numbers.
         fresh: Whether to compute again what earlier jobs have computed.
         recompute: How many random tasks of each job this machine recomputes in the
@@ -199,7 +201,11 @@ class Executor(concurrent.futures.Executor):
         needed = [one for one in (requirements, *paths.values()) if one is not None]
         self._settings = Settings(
             Server(
-                tuple(flags), _progress.is_wanted(progress), recompute, accept_doubt
+                tuple(flags),
+                _progress.is_wanted(progress),
+                recompute,
+                accept_doubt,
+                tuple(limits or ()),
             ),
             tuple(
                 flags_of(trust=trust, limit=limits, seed=seed, fresh=fresh, title=title)
@@ -472,6 +478,7 @@ class Executor(concurrent.futures.Executor):
         if futures:
             with self._changed:
                 self._check_running()
+                batch.sizing = Sizing(batch)
                 self._begin(batch, Batch.run)
         return futures
 

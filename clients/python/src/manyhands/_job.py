@@ -8,7 +8,7 @@ import tempfile
 import threading
 import warnings
 from collections.abc import Generator, Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal
 
@@ -17,11 +17,11 @@ from ._capture.pickling import Pickles
 from ._command import Command
 from ._errors import Error, VerificationFailed
 from ._paths import Outputs
-from ._results import finished
+from ._results import finished, singles
 from ._results.answers import Call
 from ._results.console import printable
 from ._results.delivery import Delivery
-from ._results.finished import FinishedCall, Task
+from ._results.finished import CALLS, FinishedCall, Task
 from ._results.sample import Recompute, Sample
 from ._results.suspects import Suspects
 
@@ -30,10 +30,12 @@ if TYPE_CHECKING:
 
 Priority = Literal["low", "normal", "high"]
 
-# Folder of the files with the calls. Their tasks have the same names.
-CALLS = "manyhands/calls"
 # What the command line is busy with, or why a job waits.
 STATE = re.compile(r"(.*…)|Job \w{64}: (?!\d+ tasks?$)(.*)")
+# How it announces that tasks run again with a higher limit.
+RERUN = "Rerun: "
+# The remedy for too few proven volunteers. It is shown even without a bar.
+TRUST_ROOM = "node trust-room"
 # The trial's advice does not apply to a job of calls, whose tasks report lost files themselves.
 LOST_FILES = "Warning: files that tasks write outside out/"
 # What the command line says of a job that it has posted.
@@ -49,6 +51,10 @@ class Server:
     shows_progress: bool
     recompute: Recompute = None
     accepts_doubt: bool = False
+    # The names of the limits that the user has set, which no rerun raises.
+    kept_limits: tuple[str, ...] = ()
+    # The states that have had a line of their own, without their numbers.
+    told: set[str] = field(default_factory=set)
 
     def reading_flags(self) -> list[str]:
         """Further flags for the commands that read results."""
@@ -68,11 +74,21 @@ class Server:
                 return
             if warning := warning_in(message):
                 warnings.warn(warning, stacklevel=1)
+            elif message.startswith(RERUN):
+                _progress.say(message)
             elif bar is not None and (found := STATE.fullmatch(message)):
-                bar.set_postfix_str(found[1] or found[2])
+                self.show_state(found[1] or found[2], bar)
 
         noun, verb, *rest = args
         return Command([noun, verb, "--json", *self.flags, *rest], folder, on_message)
+
+    def show_state(self, state: str, bar: "tqdm[Any]") -> None:
+        bar.set_postfix_str(state)
+        kind = TRUST_ROOM if TRUST_ROOM in state else re.sub(r"\d+", "", state)
+        needs_line = kind == TRUST_ROOM or not _progress.fits(bar, state)
+        if needs_line and kind not in self.told:
+            self.told.add(kind)
+            _progress.say(state)
 
 
 class Job:
@@ -82,7 +98,7 @@ class Job:
         self._server, self._delivery = server, Delivery(outputs or Outputs())
         #: With this, `Executor.job` returns to the job, from anywhere with the same key.
         self.id = id
-        #: What was verified, once there is a result: `in_doubt`, `recomputed` and more.
+        #: What was verified, once there is a result: `in_doubt`, `recomputed`, `time` and more.
         self.summary: dict[str, Any] | None = None
         # The calls that this process has received, unless all of them have succeeded.
         self._finished: list[FinishedCall] | None = None
@@ -91,6 +107,11 @@ class Job:
         self._suspects = Suspects(server.flags, id)
         # The command of that first wait.
         self._follower: Command | None = None
+        # Guards the two attributes below it.
+        self._lock = threading.Lock()
+        self._is_cancelled = False
+        # The latest job with single calls of this one.
+        self._singles: Job | None = None
 
     def __repr__(self) -> str:
         return f"<manyhands.Job {self.id}>"
@@ -98,18 +119,23 @@ class Job:
     def status(self) -> dict[str, Any]:
         """The server's unverified view of it, with `state`, `tasks` and `doubts`.
 
-        `selection_policies` lists the policy programs that its submitter has signed.
+        `selection_policies` lists the policy programs that its submitter has signed, and
+        `time_line` says where its time goes.
         """
         shown = self._server.command(["job", "show", "--", self.id]).answer()
-        names = ("reason", "waiting", "selection_policies")
+        names: tuple[str, ...] = ("reason", "waiting", "selection_policies")
+        names += ("activity", "took_ms", "time_line")
         return {**shown["job"], **{name: shown.get(name) for name in names}}
 
     def cancel(self) -> None:
-        self._server.command(["job", "cancel", "--", self.id]).answer()
+        with self._lock:
+            self._is_cancelled, running = True, self._singles or self
+        self._server.command(["job", "cancel", "--", running.id]).answer()
 
     def set_priority(self, priority: Priority) -> None:
         """Changes which of your jobs get volunteers first."""
-        self._server.command(["job", "priority", "--", self.id, priority]).answer()
+        running = self._singles or self
+        self._server.command(["job", "priority", "--", running.id, priority]).answer()
 
     def result(self) -> bytes:
         """Waits for the job, and returns its verified result. Ctrl-C ends only the wait."""
@@ -158,7 +184,7 @@ class Job:
         return _progress.bar(is_shown=self._server.shows_progress)
 
     def _why_unfinished(self) -> str:
-        status = self.status()
+        status = (self._singles or self).status()
         reason = f" ({status['reason']})" if status["reason"] else ""
         why = f"not all calls have a result: the job is {status['state']}{reason}"
         return printable(why)
@@ -167,12 +193,22 @@ class Job:
         """In their order. After a rerun, a task's last line counts."""
         self._suspects.is_stopped = False
         with self._bar() as bar:
-            tasks = {task.number: task for task in self._tasks(bar, flags)}
+            tasks = {task.position: task for task in self._tasks(bar, flags)}
             self._show_verdict(bar)
-        return [tasks[number] for number in sorted(tasks)]
+        return [tasks[position] for position in sorted(tasks)]
 
     def _tasks(self, bar: "tqdm[Any]", flags: list[str]) -> Generator[Task, None, None]:
         """Yields each task as soon as the command has verified it."""
+        budget = self._sample.budget if self._sample else None
+        calls: list[tuple[Task, bytes]] = []
+        yield from self._stream(bar, flags, calls)
+        waits = "--wait" in flags
+        yield from singles.run(self, calls, bar, budget, waits=waits)
+
+    def _stream(
+        self, bar: "tqdm[Any]", flags: list[str], calls: list[tuple[Task, bytes]]
+    ) -> Generator[Task, None, None]:
+        """Calls that have exceeded a limit together go to `calls` instead."""
         # The task that has answered each call, by the call's key.
         owners: dict[bytes, int] = {}
         with (
@@ -188,9 +224,11 @@ class Job:
                     continue
                 task = self._task_of(printed, owners)
                 bar.total = printed["task_count"]
-                bar.set_postfix_str("", refresh=False)
                 bar.update(int(task.is_decided))
-                yield task
+                if task.limit and len(task.lines) > 1:
+                    calls += singles.separate(task, finished.bytes_of(printed["input"]))
+                else:
+                    yield task
             command.check()
 
     def _task_of(self, printed: dict[str, Any], owners: dict[bytes, int]) -> Task:
@@ -217,8 +255,6 @@ class Job:
         self, task: Task, key: bytes, call: Call | None, pickles: Pickles
     ) -> Any:
         value = functools.partial(self._delivery.value, task, key, call, pickles)
-        if task.failure:
-            return value()
         try:
             return self._suspects.read(task.number, bool(task.answers.get(key)), value)
         except VerificationFailed as error:
@@ -231,6 +267,10 @@ class Job:
         sample = None
         if "--wait" in flags:
             sample, self._sample = self._sample, None
+            flags = [
+                *flags,
+                *(f"--keep-limit={one}" for one in self._server.kept_limits),
+            ]
         with contextlib.ExitStack() as stack:
             args = ["job", "results", *flags, *self._server.reading_flags()]
             if sample:
@@ -243,16 +283,22 @@ class Job:
             except VerificationFailed as error:
                 self._withdraw(error)
                 raise
+            except Error as error:
+                self._respell(error)
+                raise
+
+    def _respell(self, error: Error) -> None:
+        has_flags = self._delivery.outputs.has_flags
+        error.args = (_hints.in_message(str(error), has_flags=has_flags),)
 
     def _withdraw(self, error: VerificationFailed) -> None:
         """Drops the claim that the job is verified, and completes the error."""
-        has_flags = self._delivery.outputs.has_flags
-        error.args = (_hints.in_message(str(error), has_flags=has_flags),)
+        self._respell(error)
         error.job_id, self.summary = self.id, None
 
     def _stop_following(self) -> None:
-        if self._follower:
-            self._follower.interrupt()
+        if follower := (self._singles or self)._follower:
+            follower.interrupt()
 
     def _collect(self, bar: "tqdm[Any]", file: Path) -> None:
         watch = None
@@ -279,6 +325,9 @@ class Job:
             elif doubts is None:
                 state += " (this server does not report caught liars)"
             bar.set_postfix_str(f"{state}, {sample['tasks']} recomputed here")
+            if not bar.disable and (time := self.summary.get("time")):
+                bar.close()
+                _progress.say(time["message"])
 
 
 def warning_in(message: str) -> str | None:
@@ -302,5 +351,4 @@ def count(watch: Command, bar: "tqdm[Any]") -> None:
             bar.update(tasks["accepted"] + tasks["stored"] + tasks["failed"] - bar.n)
             bar.refresh()
         elif event["event"] == "task.accepted" and bar.n < (bar.total or 0):
-            bar.set_postfix_str("", refresh=False)
             bar.update()

@@ -10,15 +10,13 @@ from ._capture import imports, large_arguments, package_plan
 from ._capture.usage import Usage
 from ._errors import CannotTravel
 from ._guest import wire
-from ._job import CALLS
 from ._paths import in_task
 from ._results import console
+from ._results.finished import CALLS
 
 if TYPE_CHECKING:
     from ._batch import Batch
 
-# Calls are spread over at least half as many tasks, and over more if they are heavy.
-TASKS = 64
 # The user's own modules may import this package.
 PACKAGE = """CannotTravel = Error = RemoteError = VerificationFailed = Exception
 Executor = Job = Pool = local = object
@@ -49,13 +47,6 @@ def used_packages(batch: "Batch") -> dict[str, str | None]:
     own = imports.sort(modules_of(batch), [])[1]
     usages = (Usage(one.pickles, own) for one in batch.snapshots)
     return {name: place for one in usages for name, place in one.packages().items()}
-
-
-def calls_per_task(batch: "Batch") -> int:
-    """The command may cut tasks further. A power of two keeps the cuts as calls are added."""
-    tasks = max(TASKS, 2 * batch.settings.workers)
-    size = 1 << ((len(batch.calls) - 1) // tasks).bit_length()
-    return batch.chunksize or min(size, batch.settings.most_calls or size)
 
 
 def may_climb(sources: list[str]) -> bool:
@@ -148,16 +139,11 @@ def write(batch: "Batch", folder: Path) -> list[str]:
         logging=console.logging_settings(),
     )
     (folder / "manyhands_job.py").write_text(header + script, "utf-8", newline="\n")
-    # No task has lines of two files.
-    size = calls_per_task(batch)
-    per_file = len(batch.calls) if batch.chunksize else size
-    for start in range(0, len(batch.calls), per_file):
-        with open(folder / CALLS / f"{start:012}", "w", newline="\n") as calls:
-            calls.writelines(map(arguments.input_line, lines[start : start + per_file]))
+    with open(folder / CALLS / "all", "w", newline="\n") as calls:
+        calls.writelines(map(arguments.input_line, lines))
     return [
         "--function=manyhands_job.py",
         f"--input={CALLS}",
-        *([f"--split=lines:count={size}"] if batch.chunksize else []),
         *(
             f"--files={name}"
             for name in [wire.SETUP, *copied, *shared, *settings.files]

@@ -81,6 +81,10 @@ class Pool:
         """The jobs that the pool has posted so far."""
         return self._executor.jobs
 
+    def job(self, id: str) -> Job:
+        """See `Executor.job`."""
+        return self._executor.job(id)
+
     def apply(
         self,
         func: Callable[..., T],

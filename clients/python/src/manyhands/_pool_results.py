@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from ._batch import Batch
 from ._errors import Error, VerificationFailed
-from ._job_files import TASKS
 from ._results.answers import Call
+from ._sizing import TASKS
 
 if TYPE_CHECKING:
     from ._pool import Pool

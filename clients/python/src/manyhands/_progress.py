@@ -1,10 +1,15 @@
-"""A progress bar for terminals and notebooks."""
+"""A progress bar and notices, for terminals and notebooks."""
 
 import importlib.util
 import sys
 from typing import Any
 
 from tqdm import tqdm
+
+# The command estimates the time left, so tqdm's own estimate is left out.
+FORMAT = "{desc}: {n_fmt}/{total_fmt} tasks |{bar}|{postfix}"
+# The columns that this needs besides the postfix.
+BAR_COLUMNS = 36
 
 
 def in_notebook() -> bool:
@@ -21,5 +26,16 @@ def bar(*, is_shown: bool) -> "tqdm[Any]":
         from tqdm import notebook
 
         make = notebook.tqdm
-    made: tqdm[Any] = make(desc="manyhands", unit="task", disable=not is_shown)
+    made: tqdm[Any] = make(desc="manyhands", bar_format=FORMAT, disable=not is_shown)
     return made
+
+
+def fits(bar: "tqdm[Any]", postfix: str) -> bool:
+    """A terminal's bar is cut at its width."""
+    columns = getattr(bar, "ncols", None)
+    return not columns or len(postfix) + BAR_COLUMNS <= columns
+
+
+def say(notice: str) -> None:
+    """Not a warning, because a filter could turn it into the job's failure."""
+    tqdm.write(f"manyhands: {notice}", file=sys.stderr)

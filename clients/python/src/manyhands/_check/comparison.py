@@ -14,9 +14,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from .. import _command, _job_files, _windows
-from .._guest import loading
-from .._results.answers import Call
+from .. import _command, _job_files, _sizing, _windows
 from .._results.console import printable
 from . import call_process
 from .differences import Difference, brief, cut, first_difference, order, shown
@@ -89,7 +87,7 @@ class Check:
         has_flags = batch.settings.outputs.has_flags
         self.off_option = "--no-check" if has_flags else "check=False"
         chosen = self.line, call, _ = batch.calls[index_of_call(batch)]
-        function = function_of(call, batch.mapped)
+        function = call.unwrapped(batch.mapped).function
         self.name = str(getattr(function, "__qualname__", type(function).__qualname__))
         self.code, self.input = getattr(function, "__code__", None), call.input
         if claims.setdefault((self.name, self.code), self) is self:
@@ -235,20 +233,9 @@ class Check:
 def index_of_call(batch: "Batch") -> int:
     """A call that volunteers cannot predict.
 
-    It is the first of its task (see `_job_files.write`), so it sees nothing that other
-    calls have left in variables.
+    It is the first of its task, so it sees nothing that other calls have left in variables.
     """
-    return secrets.choice(range(0, len(batch.calls), _job_files.calls_per_task(batch)))
-
-
-def function_of(call: Call, mapped: object) -> object:
-    """The user's function, without the wrappers of joblib and `functools.partial`."""
-    function = mapped if call.function is None else call.function
-    if function is loading.call_all:
-        function = call.args[0][0][0]
-    while isinstance(function, functools.partial):
-        function = function.func
-    return function
+    return secrets.choice(_sizing.first_calls(batch))
 
 
 def seed_of(batch: "Batch") -> str:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 import linecache
+import os
+import sys
 import traceback
 import types
 
@@ -77,6 +79,27 @@ def drop_outer_context(error: BaseException) -> None:
             if earlier is not None and id(earlier) not in seen:
                 seen.add(id(earlier))
                 chain.append(earlier)
+
+
+def exit_if_out_of_memory(error: BaseException) -> None:
+    """Ends the task after a failed allocation, because only a failed task is run again."""
+    if not isinstance(error, MemoryError) or sys.platform not in ("emscripten", "wasi"):
+        return
+    from opcode import opname
+
+    trace = error.__traceback__
+    while trace and trace.tb_next:
+        trace = trace.tb_next
+    step = trace and opname[trace.tb_frame.f_code.co_code[trace.tb_lasti]]
+    # More memory helps neither a `raise` statement nor deeply nested source code.
+    if step == "RAISE_VARARGS" or message_of(error).startswith("Parser stack"):
+        return
+    try:
+        os.write(2, str(describe(error)["traceback"]).encode(errors="replace"))
+        # The sandbox must have refused memory, but Python refuses absurd sizes by itself.
+        bytearray(sys.maxsize - 100)
+    finally:
+        os._exit(1)
 
 
 def describe(error: BaseException) -> dict[str, object]:

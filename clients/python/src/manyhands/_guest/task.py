@@ -183,6 +183,7 @@ def run(line: str) -> str:
         is_watching = False
         from . import errors, values
 
+        errors.exit_if_out_of_memory(error)
         answer = f'"error":{values.to_json(errors.describe(error))}'
         missing = error if isinstance(error, FileNotFoundError) else None
     if state.has_used_files or missing:

@@ -16,6 +16,7 @@ from .._capture import package_plan, source_code
 from .._capture.pickling import Pickles
 from .._errors import Error, RemoteError, RemoteTraceback, UnknownClass
 from .._guest.errors import slots_of
+from .._guest.loading import call_all
 from .._guest.stand_ins import IN_SCRIPT
 from .._paths import NO_HOME
 from . import classes, console, versions
@@ -48,6 +49,25 @@ class Call:
         if self.kwargs:
             return self.args, self.kwargs
         return self.args[0] if len(self.args) == 1 else self.args
+
+    def unwrapped(self, mapped: object) -> "Call":
+        """The user's call, without the wrappers of joblib and `functools.partial`."""
+        function = mapped if self.function is None else self.function
+        args, kwargs = self.args, self.kwargs
+        if function is call_all:
+            function, args, kwargs = args[0][0]
+        while isinstance(function, functools.partial):
+            args, kwargs = (*function.args, *args), {**function.keywords, **kwargs}
+            function = function.func
+        return Call(function, args, kwargs)
+
+    def spelled(self, mapped: object) -> str:
+        call = self.unwrapped(mapped)
+        given = [*map(reprlib.repr, call.args)]
+        given += [f"{key}={reprlib.repr(one)}" for key, one in call.kwargs.items()]
+        text = f"{getattr(call.function, '__name__', 'f')}({', '.join(given)})"
+        is_batch = self.function is call_all and len(self.args[0]) > 1
+        return f"joblib's batch from {text} on" if is_batch else text
 
 
 def by_key(output: bytes) -> dict[bytes, bytes]:
@@ -148,7 +168,7 @@ def exception_of(
         option = _hints.option("files", "PATH", has_flags=has_flags)
         error.args = (f"{message} On volunteers, {NO_HOME}, and add {option}",)
     if kind is MemoryError:
-        more = _hints.limit("memory", "1GiB", has_flags=has_flags)
+        more = _hints.limits({"memory": "1GiB"}, has_flags=has_flags)
         text += f"Tasks get more memory with {more}.\n"
     if call:
         vars(error)["input"] = call.input

@@ -79,7 +79,7 @@ class Delivery:
 
     def __init__(self, outputs: Outputs) -> None:
         self.outputs, self.lock = outputs, threading.RLock()
-        self.received: set[int] = set()
+        self.received: set[tuple[int, int]] = set()
         # The keys of the calls whose output has been shown.
         self.shown: set[bytes] = set()
         # The folders of the lost files so far, each with whether a call has appended there.
@@ -98,7 +98,7 @@ class Delivery:
         """Like `value_of`, but the task's files arrive first."""
         self.receive(task)
         if not (answer := task.answers.get(key)):
-            raise Error(task.failure or f"task {task.number} did not answer this call")
+            raise Error(f"task {task.number} did not answer this call")
         is_new = key not in self.shown
         self.shown.add(key)
         try:
@@ -114,7 +114,7 @@ class Delivery:
 
     def receive(self, task: Task) -> None:
         with self.lock:
-            if not task.records or task.number in self.received:
+            if not task.records or task.position in self.received:
                 return
             record = Record()
             for key, entries in task.records.items():
@@ -130,7 +130,7 @@ class Delivery:
                             self.searches.check(path, pattern)
                 self.store_all(record, refused)
             self.errors |= refused
-            self.received.add(task.number)
+            self.received.add(task.position)
 
     @contextlib.contextmanager
     def blaming(self, key: bytes) -> Iterator[None]:

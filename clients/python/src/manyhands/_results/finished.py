@@ -1,6 +1,7 @@
 """Reads the lines of `job results --stream` (docs/jobs.md) as tasks and their calls."""
 
 import binascii
+import contextlib
 import functools
 import io
 import pickle
@@ -13,16 +14,14 @@ from .. import _hints
 from .._capture.pickling import Pickles
 from .._errors import Error, VerificationFailed
 from .._guest.wire import key_of
-from .answers import Call, by_key
+from .answers import Call, by_key, remote_class
 from .console import printable
 
 # Users may keep pickles of `FinishedCall` from version 0.4.0, which name this module.
 sys.modules["manyhands._finished"] = sys.modules[__name__]
 
-TOO_MUCH_OUTPUT = (
-    "A task's output includes the values and files of all its calls. Pass chunksize=1 to map, "
-    "or use {} if the server's --max-output allows it."
-)
+# Folder of the files with the calls. Their tasks have the same names.
+CALLS = "manyhands/calls"
 
 # What the pickles of inputs may call, by module.
 DATA_TYPES = {
@@ -63,6 +62,14 @@ class Task:
     is_decided: bool = True
     # The records of `_guest.files`, by the keys of their calls.
     records: dict[bytes, bytes] = field(default_factory=dict)
+    # The name of the limit that it has exceeded.
+    limit: str | None = None
+    # For a call that `singles` has taken out of this task, its position there.
+    place: int = 0
+
+    @property
+    def position(self) -> tuple[int, int]:
+        return self.number, self.place
 
     @functools.cached_property
     def keys(self) -> list[bytes]:
@@ -97,12 +104,12 @@ def bytes_of(content: dict[str, str] | None) -> bytes:
 
 def task_of(printed: dict[str, Any], *, has_flags: bool) -> Task:
     lines = bytes_of(printed["input"]).decode(errors="replace").splitlines()
-    failure = None
+    failure, limit = None, printed.get("limit")
     if printed["state"] == "failed":
         failure = f"its task has failed: {printed['error']}\n{printed['log'] or ''}"
-        if "output" in printed["error"]:
-            more = _hints.limit("output", "64MiB", has_flags=has_flags)
-            failure = f"{failure.rstrip()}\n{TOO_MUCH_OUTPUT.format(more)}"
+        if limit:
+            more = advice(limit, printed["task"], len(lines), has_flags=has_flags)
+            failure = f"{failure.rstrip()}\n{more}"
     answers, records = split(by_key(bytes_of(printed["stdout"])))
     return Task(
         printed["task"],
@@ -111,7 +118,37 @@ def task_of(printed: dict[str, Any], *, has_flags: bool) -> Task:
         failure and printable(failure.rstrip()),
         printed["state"] != "undecided",
         records,
+        limit and limit["name"],
     )
+
+
+def advice(limit: dict[str, Any], task: int, calls: int, *, has_flags: bool) -> str:
+    name, text = limit["name"], ""
+    if calls > 1:
+        text += f"The task had {calls} calls, and this one has not run alone. "
+    elif limit["task"] != task:
+        text += "Other calls have exceeded a limit too. "
+    if name == "output":
+        text += "Bytes, arrays and files take a third more than their size. "
+    option = _hints.limits(limit["suggested"] or {name: "…"}, has_flags=has_flags)
+    if not limit["suggested"]:
+        return f"{text}This server allows no higher {option}: make each call smaller."
+    receiver = "python -m manyhands" if has_flags else "the Pool or Executor"
+    return f"{text}To allow more, pass {option} to {receiver}."
+
+
+def fail(
+    index: int, call: Call | None, task: Task, pickles: Pickles, mapped: object = None
+) -> FinishedCall:
+    """A call of a task that has failed."""
+    name = f"call {index}"
+    with contextlib.suppress(ValueError):  # An integer has too many digits to print.
+        name += f", {call.spelled(mapped)}" if call else ""
+    kind = remote_class(MemoryError) if task.limit == "memory" else Error
+    error = kind(printable(f"{name}: {pickles.translate(task.failure or '')}"))
+    if call:
+        vars(error)["input"] = call.input
+    return FinishedCall(index, call.input if call else Unavailable(), error=error)
 
 
 def split(lines: dict[bytes, bytes]) -> tuple[dict[bytes, bytes], dict[bytes, bytes]]:
@@ -157,5 +194,8 @@ def calls_of(
         for place, key in enumerate(task.keys if task.is_decided else []):
             call = call_of(task.lines[place]) if with_input else None
             value = functools.partial(value_of, task, key, call, pickles)
-            yield finish(first + place, call, value)
+            if task.failure:
+                yield fail(first + place, call, task, pickles)
+            else:
+                yield finish(first + place, call, value)
         first += len(task.keys)

@@ -22,14 +22,20 @@ class Suspects:
         self.received: dict[int, bytes] = {}
         # What `recompute` has returned, by symptom.
         self.remarks: dict[str, str] = {}
-        # Guards the two attributes below it.
+        # Guards the three attributes below it.
         self.lock = threading.Lock()
         self.commands: list[Command] = []
         self.is_stopped = False
+        # For each failed task, the tasks of other jobs that have run its calls (`singles`).
+        self.singles: dict[int, dict[Suspects, set[int]]] = {}
 
     def note(self, printed: dict[str, Any]) -> None:
         """Takes a line of the job's stream."""
         self.received[printed["task"]] = digest_of(printed)
+
+    def delegate(self, failed: int, other: "Suspects", task: int) -> None:
+        with self.lock:
+            self.singles.setdefault(failed, {}).setdefault(other, set()).add(task)
 
     def recompute(self, tasks: Iterable[int], symptom: str) -> str:
         """Raises `VerificationFailed` if a task is wrong.
@@ -39,7 +45,8 @@ class Suspects:
         """
         if symptom not in self.remarks:
             try:
-                self.compare(set(tasks))
+                if own := {task for task in tasks if not self.compare_singles(task)}:
+                    self.compare(own)
                 self.remarks[symptom] = ""
             except VerificationFailed:
                 raise
@@ -65,6 +72,20 @@ class Suspects:
             self.is_stopped = True
             for command in self.commands:
                 command.interrupt()
+            for other in set().union(*self.singles.values()):
+                other.stop()
+
+    def compare_singles(self, task: int) -> bool:
+        """Returns False if the task has none."""
+        with self.lock:
+            jobs = [(job, {*own}) for job, own in self.singles.get(task, {}).items()]
+        for other, tasks in jobs:
+            try:
+                other.compare(tasks)
+            except VerificationFailed as error:
+                error.tasks = tuple(sorted(self.singles))
+                raise
+        return bool(jobs)
 
     def compare(self, tasks: set[int]) -> None:
         args = ["job", "results", "--json", *self.server_flags, "--stream", "--partial"]
