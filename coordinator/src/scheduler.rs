@@ -70,6 +70,9 @@ use std::panic::Location;
 use verdicts::OutputRequests;
 use votes::Vote;
 
+/// Up to this many throttled jobs, every event checks whether they may go on. Otherwise ticks do.
+const FEW_THROTTLED: usize = 4;
+
 /// The same seed and events always give the same effects.
 #[derive(Debug)]
 pub struct Scheduler {
@@ -239,7 +242,9 @@ impl Scheduler {
     fn follow_up(&mut self) {
         loop {
             self.apply_rank_changes();
-            self.resume_throttled();
+            if self.throttled.len() <= FEW_THROTTLED {
+                self.resume_throttled();
+            }
             if self.to_tally.is_empty() {
                 return self.call_referee();
             }
@@ -269,6 +274,7 @@ impl Scheduler {
         self.check_jobs();
         self.use_idle_slots();
         self.run_tail();
+        self.resume_throttled();
     }
 
     /// Adds a fact to the record of a node.

@@ -12,6 +12,7 @@ use super::votes::Holder;
 use super::{Scheduler, bug};
 use shared::ids::{SeatNonce, UnixMs};
 use shared::job::Policy;
+use smallvec::SmallVec;
 
 /// Random nodes that are tried before a search.
 const TRIES: usize = 32;
@@ -200,7 +201,10 @@ impl Scheduler {
 
     /// The oldest of a node's waiting seats that it can take now.
     fn next_lot(&self, at: usize) -> Option<usize> {
-        let node = self.roster.get(at).filter(|node| node.free() > 0)?;
+        let node = self
+            .roster
+            .get(at)
+            .filter(|node| !node.lots.is_empty() && node.free() > 0)?;
         let must_wait = |job: &Job| self.rules().keep_last_slot(node, job);
         let mut lots = node.lots.iter();
         lots.position(|lot| !self.jobs.get(lot.job).is_some_and(must_wait))
@@ -300,11 +304,11 @@ fn sample_all(
     job: &Job,
     enough: usize,
     fits: impl Fn(&usize) -> bool,
-) -> Vec<usize> {
+) -> SmallVec<[usize; COMPARED]> {
     let places = roster.candidates(job);
     if places > TRIES || enough == 1 {
         let tried = (0..TRIES.min(places)).map(|_| roster.candidate(job, draw.below(places)));
-        let found: Vec<usize> = tried.filter(&fits).take(enough).collect();
+        let found: SmallVec<[usize; COMPARED]> = tried.filter(&fits).take(enough).collect();
         if !found.is_empty() {
             return found;
         }
@@ -315,7 +319,7 @@ fn sample_all(
         _ => None,
     };
     let from = draw.below(places);
-    let mut found: Vec<usize> = if let Some(group) = group {
+    let mut found: SmallVec<[usize; COMPARED]> = if let Some(group) = group {
         let members = group.range(from..).chain(group.range(..from));
         members.copied().take(SEARCHED).filter(fits).collect()
     } else {

@@ -463,7 +463,7 @@ pub(super) fn find(
 ) -> SearchResult {
     let best = best_suit(job);
     // The pool may be full of tasks that this node must wait for. Let it open others instead.
-    let ahead = if job.leavers.waits(&node.key, rules.now) {
+    let ahead = if job.pool().len() >= depth.ahead && job.leavers.waits(&node.key, rules.now) {
         depth.open
     } else {
         depth.ahead

@@ -237,8 +237,8 @@ impl Task {
 
     /// Whether its votes differ from each other, or from the result that they check.
     pub(crate) fn is_contested(&self) -> bool {
-        let mut outcomes = self.counted_votes().map(|counted| counted.outcome);
-        let checked = self.check.as_ref().map(|check| check.sealed.outcome);
+        let mut outcomes = self.counted_votes().map(|counted| &counted.outcome);
+        let checked = self.check.as_ref().map(|check| &check.sealed.outcome);
         let first = checked.or_else(|| outcomes.next());
         outcomes.any(|outcome| Some(outcome) != first)
     }

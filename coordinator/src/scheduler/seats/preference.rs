@@ -4,7 +4,7 @@
 
 use super::eligible::{Rules, may_take, needs_proven, program_weight};
 use crate::scheduler::draw::Draw;
-use crate::scheduler::jobs::{Job, Task};
+use crate::scheduler::jobs::{Job, Seating, Task};
 use crate::scheduler::nodes::{Load, Node, Roster};
 use crate::scheduler::votes::Holder;
 use shared::job::Policy;
@@ -54,8 +54,9 @@ fn pick_other(
     {
         return Some(at);
     }
-    // The other policies keep their random draws, so that released event logs still replay.
-    let only_proven = job.has_policy_program() && needs_proven(rules, job, task);
+    // The other seats keep their random draws, so that released event logs still replay.
+    let only_proven = (job.has_policy_program() || task.seating == Seating::First)
+        && needs_proven(rules, job, task);
     loads.iter().find_map(|load| {
         let able = sample_among(roster, draw, job, (*load, only_proven), may);
         choose(roster, draw, job, Some(task), &able)
