@@ -145,10 +145,8 @@ pub(crate) fn run(bench: &Bench) -> Result<()> {
     {
         // It also installs npm, which brings node.
         step("zig and esbuild", || tools::compilers(&target))?;
-        measure.env(
-            "MANYHANDS_PYTHON",
-            step("the program python", || python(&[]))?,
-        );
+        let program = step("the program python", || python(&[]))?;
+        measure.env("MANYHANDS_PYTHON", program);
     }
     if matches!(bench, Bench::Workloads(_)) {
         step("zlib", tools::zlib)?;

@@ -38,7 +38,7 @@ pub(super) async fn attend(room: &Room) -> Result<()> {
     match room.scenario.crowd {
         Crowd::Late => {
             room.until(|log| log.maps.iter().any(|map| map.posted.is_some()))
-                .await
+                .await;
         }
         Crowd::Web => room.until(|log| !log.maps.is_empty()).await,
         Crowd::Steady | Crowd::Mixed => {}
