@@ -2,6 +2,7 @@
 
 use crate::console::Console;
 use guest_runner::local_run::GuestFailed;
+use shared::job::split::Counts;
 use shared::submitter::sizing::{TaskFuel, TaskSize};
 use shared::text::fuel_words::instructions;
 use submitter::local_trial::{LocalTrial, blocking};
@@ -15,31 +16,31 @@ pub(super) fn size_tasks(
     console: &Console,
 ) -> Sizing<GuestFailed> {
     let notice = "Measuring the work on this machine…";
-    let sizing = console.say_if_slow(notice, || blocking(trial.size_tasks(max_tasks)));
+    let sizing = console.say_if_slow(notice, || blocking(trial.size_tasks(max_tasks, None)));
     let (option, before) = match &trial.input.cut {
         InputCut::Split(split) => ("--split", split.to_string()),
         InputCut::Range(range) => ("--chunk", range.chunk.to_string()),
     };
-    let with_units = |units: u64| match &trial.input.cut {
+    let with_units = |units: Counts| match &trial.input.cut {
         InputCut::Split(split) => format!("{option} {}", split.clone().with_count(units)),
         InputCut::Range(_) => format!("{option} {units}"),
     };
-    match sizing.size {
-        TaskSize::Default => {}
-        TaskSize::DependsOnCut => console.say(&format!(
+    match (sizing.choice.size, sizing.choice.counts.clone()) {
+        (TaskSize::DependsOnCut, _) => console.say(&format!(
             "Warning: the work is heavy, but its tasks stay large, because smaller ones give \
              another result. If that does not matter, name a size, such as {}",
-            with_units(1)
+            with_units(Counts::from(1))
         )),
-        TaskSize::Units(units) => {
+        (TaskSize::Smaller { is_checked }, Some(units)) => {
             let now = with_units(units);
             console.say(&format!(
                 "The work is heavy, so it is cut as with {now} instead of {before}."
             ));
-            if sizing.fuel.is_some_and(|task| task.is_lower_bound) {
+            if !is_checked {
                 console.say("The trial could not check whether the result depends on this cut.");
             }
         }
+        _ => {}
     }
     sizing
 }

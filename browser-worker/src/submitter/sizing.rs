@@ -7,13 +7,14 @@ use super::trial::{messages, trial_of};
 use futures_util::FutureExt as _;
 use futures_util::future::{LocalBoxFuture, Shared};
 use page_protocol::submit::{Draft, ErrorCode, InputDraft, PageError, TaskSizing, TrialFailure};
+use shared::job::split::Counts;
 use shared::submitter::job_request::JobRequest;
 use std::cell::RefCell;
 use std::rc::Rc;
 use submitter::trial::can_measure;
 
-/// The size of tasks, and how the first one has failed, if it has.
-type Measured = (TaskSizing, Option<TrialFailure>);
+/// The size of tasks, the counts of smaller ones, and how the first one has failed, if it has.
+type Measured = (TaskSizing, Option<Counts>, Option<TrialFailure>);
 
 /// The last sizing. It goes on while the user edits what does not matter to it, such as the title.
 #[derive(Debug, Default)]
@@ -78,7 +79,7 @@ fn is_same_work(one: &Prepared, other: &Prepared) -> bool {
     one.request == request
         && one.draft.input == other.draft.input
         && one.facts.task_count == other.facts.task_count
-        && one.trial_input.first.bytes == other.trial_input.first.bytes
+        && one.trial_input == other.trial_input
 }
 
 /// Whether sizing may change the tasks, and not only measure them.
@@ -98,7 +99,7 @@ const fn size_field(input: &mut InputDraft) -> Option<&mut String> {
 }
 
 /// The draft with so many lines, rows or numbers for each task.
-pub(super) fn with_units(prepared: &Prepared, units: u64) -> Draft {
+pub(super) fn with_units(prepared: &Prepared, units: Counts) -> Draft {
     let mut draft = prepared.draft.clone();
     if let Some(size) = size_field(&mut draft.input) {
         *size = match prepared.split() {
@@ -111,16 +112,16 @@ pub(super) fn with_units(prepared: &Prepared, units: u64) -> Draft {
 
 async fn size(api: Rc<Api>, prepared: Rc<Prepared>, stop: Stop) -> Result<Measured, PageError> {
     if !can_measure(prepared.program.rewriter) {
-        return Ok((TaskSizing::UNKNOWN, None));
+        return Ok((TaskSizing::UNKNOWN, None, None));
     }
     let trial = match trial_of(&api, &prepared, stop).await {
         Ok(trial) => trial,
         Err(error) if error.is_temporary() => return Err(error),
         // Volunteers may run what this browser cannot.
-        Err(_) => return Ok((TaskSizing::UNKNOWN, None)),
+        Err(_) => return Ok((TaskSizing::UNKNOWN, None, None)),
     };
     let max_tasks = may_cut(&prepared).then_some(api.status().limits.tasks);
-    let sizing = trial.size_tasks(max_tasks).await;
+    let sizing = trial.size_tasks(max_tasks, None).await;
     let interrupts = |error: &PageError| error.is_temporary() || error.code == ErrorCode::Stopped;
     if let Some(error) = sizing.errors.into_iter().rfind(interrupts) {
         return Err(error);
@@ -128,15 +129,15 @@ async fn size(api: Rc<Api>, prepared: Rc<Prepared>, stop: Stop) -> Result<Measur
     // A program may fail on a part of a task and still do the whole.
     let failed = sizing
         .failed
-        .filter(|_| sizing.fuel.is_none_or(|task| task.is_lower_bound));
+        .filter(|_| sizing.choice.fuel.is_none_or(|task| task.is_lower_bound));
     let failure = failed.map(|run| TrialFailure {
         outcome: run.outcome,
         stderr: messages(&run, Some(&prepared.trial_input.first)),
     });
     let measured = TaskSizing {
-        size: sizing.size,
-        fuel: sizing.fuel,
+        size: sizing.choice.size,
+        fuel: sizing.choice.fuel,
         speed: prepared.program.speed,
     };
-    Ok((measured, failure))
+    Ok((measured, sizing.choice.counts, failure))
 }

@@ -92,7 +92,7 @@ async fn cut(
     let total: u64 = files.blobs.iter().map(chunks::len).sum();
     let mut inputs = files.tasks(limits.chunk_bytes)?;
     let mut facts = empty_facts(files.split.to_string());
-    let (mut leaves, mut first) = (Vec::new(), Vec::new());
+    let (mut leaves, mut first) = (Vec::new(), None::<TrialInput>);
     let mut yield_at = YIELD_EVERY_BYTES;
     while let Some(task) = inputs.next().transpose().map_err(of_reading)? {
         let len = task.bytes.len() as u64;
@@ -103,11 +103,14 @@ async fn cut(
         facts.task_count = facts.task_count.saturating_add(1);
         facts.total_bytes = facts.total_bytes.saturating_add(len);
         facts.longest_bytes = facts.longest_bytes.max(len);
-        if first.len() < PREVIEW_TASKS {
+        if facts.first.len() < PREVIEW_TASKS {
             facts
                 .first
                 .push(preview_task(&task, !files.blobs.is_empty()));
-            first.push(task);
+        }
+        match &mut first {
+            Some(input) => input.add(&task),
+            None => first = Some(TrialInput::of_first(files.split.clone(), task)),
         }
         if facts.total_bytes >= yield_at {
             yield_at = facts.total_bytes.saturating_add(YIELD_EVERY_BYTES);
@@ -119,7 +122,6 @@ async fn cut(
     }
     facts.notes = inputs.notes().list();
     let leaves = leaves.into();
-    let first = TrialInput::of_tasks(files.split.clone(), first);
     let first = first.expect("an input without tasks is an error");
     Ok((CutFiles { files, leaves }, facts, Rc::new(first)))
 }

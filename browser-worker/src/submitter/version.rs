@@ -89,7 +89,7 @@ impl VersionCache {
             source: Some(name),
             ..empty_facts(source.split.clone())
         };
-        let first = TrialInput::of_source(split.clone(), first.to_vec(), source.chunk_count, DATA);
+        let first = TrialInput::of_source(split.clone(), first.to_vec(), DATA);
         let version = Version {
             id,
             source: Rc::new(source),

@@ -10,7 +10,7 @@ mod tests;
 use bytes::Bytes;
 use shared::guest::files::TaskLabel;
 use shared::job::input::{InputCutter, InputProblem};
-use shared::job::split::{MAX_CHUNK_LIMIT, SplitSpec};
+use shared::job::split::{Counts, MAX_CHUNK_LIMIT, SplitSpec};
 use shared::job::sweep::TextParameters;
 
 /// Name of the recovered table of parameters.
@@ -118,6 +118,7 @@ fn files_of(chunks: &[Task<'_>], kind: &SplitSpec) -> Option<(Vec<RecoveredFile>
         usual.clone(),
         kind.clone().with_size(longest),
         usual.clone().with_count(lines.count() as u64),
+        usual.clone().with_count(sampled_counts(chunks, kind)?),
     ];
     let by_name = chunks.chunk_by(|one, other| one.label.name == other.label.name);
     let by_name: Vec<_> = by_name.collect();
@@ -129,6 +130,25 @@ fn files_of(chunks: &[Task<'_>], kind: &SplitSpec) -> Option<(Vec<RecoveredFile>
     }
     // Nothing says where a file has ended, so each chunk becomes one.
     checked_files(&chunks.chunks(1).collect::<Vec<_>>(), usual)
+}
+
+/// The counts that a trial may have chosen. It changes them only at powers of two.
+fn sampled_counts(chunks: &[Task<'_>], kind: &SplitSpec) -> Option<Counts> {
+    let (mut steps, mut position) = (vec![(0, 1)], 0_u64);
+    for chunk in chunks {
+        if position.is_power_of_two() {
+            steps.push((position, 1));
+        }
+        let lines = lines_of(chunk.data).skip(header_lines(kind)).count() as u64;
+        let (_, count) = steps.last_mut()?;
+        *count = lines.next_power_of_two().max(*count);
+        position += lines;
+    }
+    let mut counts = Counts::from(steps.first()?.1);
+    for (position, count) in steps {
+        counts.set_after(position, count);
+    }
+    Some(counts)
 }
 
 /// Makes a file of each group of chunks. `None` unless the split cuts it into them again.
@@ -164,11 +184,17 @@ fn checked_files(
                 file.extend_from_slice(line);
             }
         }
-        if !is_cut_into(&name, &file, &split, chunks).unwrap_or(false) {
-            return None;
-        }
         files.push((name, file));
     }
+    let limit = usize::try_from(MAX_CHUNK_LIMIT).unwrap_or(usize::MAX);
+    let mut cutter = InputCutter::new(&split, limit).ok()?;
+    for ((name, file), chunks) in files.iter().zip(groups) {
+        cutter.open(name, file.as_slice()).ok()?;
+        if !is_cut_into(&mut cutter, chunks).ok()? {
+            return None;
+        }
+    }
+    drop(cutter);
     Some((files, split))
 }
 
@@ -181,15 +207,7 @@ fn header_lines(split: &SplitSpec) -> usize {
     usize::from(matches!(split, SplitSpec::Csv { .. }))
 }
 
-fn is_cut_into(
-    name: &str,
-    file: &[u8],
-    split: &SplitSpec,
-    chunks: &[Task<'_>],
-) -> Result<bool, InputProblem> {
-    let limit = usize::try_from(MAX_CHUNK_LIMIT).unwrap_or(usize::MAX);
-    let mut cutter = InputCutter::new(split, limit)?;
-    cutter.open(name, file)?;
+fn is_cut_into(cutter: &mut InputCutter<'_>, chunks: &[Task<'_>]) -> Result<bool, InputProblem> {
     let mut expected = chunks.iter();
     let (mut is_same, mut has_more) = (true, true);
     while is_same && has_more {

@@ -136,7 +136,8 @@ pub(crate) struct SubmitArgs {
     /// certificate records this
     #[arg(long, help_heading = "Job")]
     pub(super) referee: bool,
-    /// Limit for each task: fuel=N, memory=SIZE, output=SIZE or wall=TIME; can be repeated
+    /// Limit for each task: fuel=N, memory=SIZE, output=SIZE or wall=TIME; can be repeated.
+    /// With --wait, tasks that exceed a limit you did not set are rerun with up to ten times as much
     /// [default: the program's limits, or the original job's for a rerun]
     #[arg(long = "limit", help_heading = "Job", value_name = "NAME=VALUE")]
     pub(super) limits: Vec<LimitArg>,
@@ -303,7 +304,7 @@ impl SubmitArgs {
         posting.await;
         let kept = self.keep_sample(&session, &prepared);
         if !self.wait {
-            let summary = json!({ "job_id": id, "task_count": prepared.task_count(), "program": name(&program) });
+            let summary = self.trial.summary(&prepared, &name(&program), trial);
             session.print.show(&summary, || id.to_string())?;
             tell_reuse(&session, &prepared).await;
             return Ok(());
@@ -375,6 +376,7 @@ impl SubmitArgs {
         let (plan, scratch) = (SamplePlan::of_poster(kept), session.scratch.clone());
         let origin = Origin::Server(Arc::clone(&session.client));
         let mut reading = collecting.start_reading(&self.output, plan, origin, scratch);
+        reading.reruns.kept = self.limits.iter().map(|limit| limit.kind()).collect();
         collecting.read(session, &mut reading, true).await?;
         let how = (session.print.is_json(), &session.console);
         let summary = Box::pin(collecting.finish(reading, Some(session), how)).await?;

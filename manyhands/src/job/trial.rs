@@ -13,6 +13,7 @@ use anyhow::{Context as _, Result};
 use bytes::Bytes;
 use clap::Args;
 use guest_runner::local_run::{GuestFailed, LocalJob};
+use serde_json::{Value, json};
 use shared::api::programs::ProgramView;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::Digest;
@@ -20,10 +21,13 @@ use shared::program::function::FunctionInput;
 use shared::program::local::LocalProgram;
 use shared::program::manifest::{Manifest, Reduce};
 use shared::program::notes::Notes;
-use shared::submitter::sizing::{TaskFuel, TaskSize};
+use shared::submitter::raising::LimitKind;
+use shared::submitter::sizing::{Choice, PoolCalls, TaskFuel, TaskSize};
+use shared::vote::outcome::Status;
+use std::num::NonZeroU64;
 use std::sync::Arc;
-use submitter::local_trial::LocalTrial;
-use submitter::submission::{Submission, SubmissionInput};
+use submitter::local_trial::{LocalTrial, blocking};
+use submitter::submission::{PreparedJob, Submission, SubmissionInput};
 use submitter::trial::can_measure;
 
 #[derive(Debug, Default, Args)]
@@ -31,6 +35,36 @@ pub(super) struct TrialArgs {
     /// Skip the trial on this machine, which checks a function and sizes tasks
     #[arg(long, help_heading = "Job")]
     no_trial: bool,
+    /// The lines are the independent calls of a pool; the first N get a task each
+    #[arg(long, hide = true, value_name = "N", requires = "function", conflicts_with_all = ["no_trial", "split", "range", "source"])]
+    pool: Option<u64>,
+    /// Most calls of a task
+    #[arg(long, hide = true, value_name = "N", requires = "pool")]
+    pool_most: Option<NonZeroU64>,
+    /// The `call_fuel` of an earlier job with this function
+    #[arg(long, hide = true, value_name = "N", requires = "pool")]
+    pool_fuel: Option<u64>,
+}
+
+impl TrialArgs {
+    /// What `--json` prints about a job that was posted.
+    pub(super) fn summary(&self, job: &PreparedJob, program: &str, trial: TrialReport) -> Value {
+        let mut summary =
+            json!({ "job_id": job.id(), "task_count": job.task_count(), "program": program });
+        if let Some(fields) = summary.as_object_mut().filter(|_| self.pool.is_some()) {
+            fields.insert("call_fuel".into(), json!(trial.call_fuel));
+            fields.insert("split".into(), json!(job.input().split()));
+        }
+        summary
+    }
+
+    fn pool(&self) -> Option<PoolCalls> {
+        Some(PoolCalls {
+            single: self.pool?,
+            most: self.pool_most.map_or(u64::MAX, NonZeroU64::get),
+            known_fuel: self.pool_fuel,
+        })
+    }
 }
 
 /// What a trial has found.
@@ -40,11 +74,14 @@ pub(super) struct TrialReport {
     pub(super) task: Option<TaskFuel>,
     /// The user has been told about any size but the default.
     pub(super) size: TaskSize,
+    /// See [`Choice::call_fuel`].
+    pub(super) call_fuel: Option<u64>,
 }
 
 const NOT_TRIED: TrialReport = TrialReport {
     task: None,
     size: TaskSize::Default,
+    call_fuel: None,
 };
 
 /// What the options of the command mean for its trial.
@@ -54,6 +91,9 @@ struct TrialOptions {
     console: Console,
     /// Most tasks of a job, if the trial may choose their size.
     max_tasks: Option<u32>,
+    pool: Option<PoolCalls>,
+    /// The limits that the user has set. `None` unless the command waits, and so raises the others.
+    kept_limits: Option<Vec<LimitKind>>,
     is_source: bool,
     is_one_task: bool,
     /// Whether everybody can read the result.
@@ -88,6 +128,10 @@ pub(super) async fn try_job(
             function: function.cloned(),
             console: session.console.clone(),
             max_tasks: may_cut.then_some(session.client.status().limits.tasks),
+            pool: args.trial.pool(),
+            kept_limits: args
+                .wait
+                .then(|| args.limits.iter().map(|limit| limit.kind()).collect()),
             is_source,
             is_one_task: args.is_one_task,
             is_public: args.listing.shows_result(),
@@ -122,15 +166,19 @@ pub(super) async fn try_job(
             };
             options.run(&LocalTrial::of_job(&job, &input), &debuggee, measures)
         });
-        let report = running.await.context("the trial has panicked")??;
-        if let TaskSize::Units(units) = report.size {
+        let choice = running.await.context("the trial has panicked")??;
+        if let Some(units) = choice.counts {
             match &mut submission.input {
                 SubmissionInput::Files(files) => Arc::make_mut(files).limit_count(units),
-                SubmissionInput::Range(range) => range.chunk = units,
+                SubmissionInput::Range(range) => range.chunk = units.first(),
                 SubmissionInput::Source { .. } => {}
             }
         }
-        Ok(report)
+        Ok(TrialReport {
+            task: choice.fuel,
+            size: choice.size,
+            call_fuel: choice.call_fuel,
+        })
     };
     match Box::pin(trying).await {
         Err(error) if function.is_none() => {
@@ -184,26 +232,40 @@ impl TrialOptions {
         trial: &LocalTrial<'_>,
         debuggee: &Debuggee<'_>,
         measures: bool,
-    ) -> Result<TrialReport> {
-        let mut report = NOT_TRIED;
-        if let Some(function) = &self.function {
-            report.task = self.check_function(trial, debuggee, function)?;
+    ) -> Result<Choice> {
+        if self.pool.is_some() {
+            // A pool itself reports what its calls raise, print and write.
+            return Ok(blocking(trial.size_tasks(self.max_tasks, self.pool)).choice);
         }
-        if measures && report.task.is_none() {
-            (report.size, report.task) = self.measure(trial, debuggee);
+        let mut choice = Choice::default();
+        if let Some(function) = &self.function {
+            choice.fuel = self.check_function(trial, debuggee, function)?;
+        }
+        let may_cut_others =
+            self.max_tasks.is_some() && trial.input.second.is_some() && trial.input.is_divisible();
+        if measures && (choice.fuel.is_none() || may_cut_others) {
+            choice = self.measure(trial, debuggee);
         }
         for warning in trial.sandbox.lost_files().warnings() {
             self.console.say(&warning);
         }
-        Ok(report)
+        Ok(choice)
+    }
+
+    /// Whether a task that ends like this is run again with a higher limit.
+    fn is_rerun(&self, status: Status) -> bool {
+        let kind = match status {
+            Status::OutOfMemory => LimitKind::Memory,
+            Status::OutputTooLarge => LimitKind::Output,
+            _ => return false,
+        };
+        self.kept_limits
+            .as_ref()
+            .is_some_and(|kept| !kept.contains(&kind))
     }
 
     /// Chooses the size of tasks, and finds the fuel of one.
-    fn measure(
-        &self,
-        trial: &LocalTrial<'_>,
-        debuggee: &Debuggee<'_>,
-    ) -> (TaskSize, Option<TaskFuel>) {
+    fn measure(&self, trial: &LocalTrial<'_>, debuggee: &Debuggee<'_>) -> Choice {
         let sizing = size_tasks(trial, self.max_tasks, &self.console);
         let mut failures = sizing
             .failed
@@ -211,7 +273,7 @@ impl TrialOptions {
             .into_iter()
             .chain(sizing.errors);
         if let Some(mut failed) = failures.next()
-            && sizing.fuel.is_none_or(|task| task.is_lower_bound)
+            && sizing.choice.fuel.is_none_or(|task| task.is_lower_bound)
         {
             let details = debuggee.explain(&mut failed, &self.console);
             let why = match &self.function {
@@ -224,11 +286,11 @@ impl TrialOptions {
             self.console
                 .say(&format!("Warning: in the trial, {why}{details}"));
         }
-        if let Some(task) = sizing.fuel {
-            let is_uncut = sizing.size == TaskSize::Default && !self.is_source;
+        if let Some(task) = sizing.choice.fuel {
+            let is_uncut = sizing.choice.size == TaskSize::Default && !self.is_source;
             let is_divisible = is_uncut && trial.input.is_divisible();
             warn_of_long_tasks(task, trial.fuel_limit, is_divisible, &self.console);
         }
-        (sizing.size, sizing.fuel)
+        sizing.choice
     }
 }

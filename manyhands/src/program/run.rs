@@ -503,11 +503,11 @@ fn cut_heavy_work(job: &LocalJob, input: &mut ProgramInput, console: &Console) {
     let Some(first) = first.filter(TrialInput::is_divisible) else {
         return;
     };
-    let sizing = size_tasks(&LocalTrial::of_job(job, &first), Some(MAX_TASKS), console);
-    match (sizing.size, input) {
-        (TaskSize::Units(units), ProgramInput::Files(files)) => files.limit_count(units),
-        (TaskSize::Units(units), ProgramInput::Range(range)) => range.chunk = units,
-        (TaskSize::Default | TaskSize::DependsOnCut, _) => {}
+    let sizing = size_tasks(&LocalTrial::of_job(job, &first), Some(MAX_TASKS), console).choice;
+    match (sizing.counts, input) {
+        (Some(units), ProgramInput::Files(files)) => files.limit_count(units),
+        (Some(units), ProgramInput::Range(range)) => range.chunk = units.first(),
+        (None, _) => {}
     }
     if let Some(task) = sizing.fuel {
         warn_of_long_tasks(

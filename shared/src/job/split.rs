@@ -2,6 +2,7 @@
 //!
 //! [`Splitter`] has the rules of each kind of split. [`crate::job::leaf::RangeInput`] cuts ranges.
 
+mod counts;
 mod csv;
 mod fasta;
 mod halves;
@@ -13,6 +14,7 @@ mod units;
 #[cfg(test)]
 mod tests;
 
+pub use counts::Counts;
 pub use halves::halves;
 pub(crate) use halves::unit_bounds;
 pub use spec::{MAX_SEPARATOR_BYTES, ParseSplitError, SplitSpec};
@@ -207,7 +209,7 @@ impl Splitter {
             })?;
         // With a count alone, no number of bytes ends a chunk.
         let size = spec.size().map_or(usize::MAX, |_| size);
-        let count = spec.count();
+        let count = spec.counts().cloned();
         let steady = spec.is_steady().then(|| SteadyCuts::new(size));
         let (kind, missing) = match spec {
             SplitSpec::Bytes { .. } => (Kind::Fixed(Fixed::new(size)), "bytes"),

@@ -1,23 +1,24 @@
 //! Sizing: finds the fuel of a task by trial runs, and cuts heavy work into tasks of about 10 s.
 //!
-//! Only fuel counts, only the beginning of the input is run, and sizes are powers of two. So the
+//! Only fuel counts, samples have fixed positions, and each decides only the cuts after it. So the
 //! same command cuts alike on every machine, also with more input, and results can be reused.
 
-mod first_task;
+mod sampling;
+mod separation;
+mod task_units;
 #[cfg(test)]
 mod tests;
 
-pub use first_task::FirstTask;
+pub use task_units::TaskUnits;
 
-use super::folding::joining::is_open_text;
 use super::time_estimate::{USUAL_FUEL_PER_SECOND, scaled};
 use crate::guest::argv::Stage;
 use crate::guest::files::TaskOutput;
 use crate::ids::Digest;
-use crate::job::leaf::RangeInput;
+use crate::job::split::Counts;
+use sampling::Sample;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use std::ops::Range;
 
 /// Fuel of a run for which nobody has to wait: about a second in an interpreter.
 pub const QUICK_FUEL: u64 = 1_000_000_000;
@@ -25,12 +26,10 @@ pub const QUICK_FUEL: u64 = 1_000_000_000;
 pub const QUICK_BYTES: u64 = 16 << 10;
 /// Heavy work is cut into tasks of half to all of this fuel, besides their start.
 const TASK_FUEL: u64 = 10 * USUAL_FUEL_PER_SECOND;
-/// A unit with more fuel is a task of its own, however much more it needs.
+/// Most fuel that the trial spends on one unit.
 const UNIT_FUEL: u64 = TASK_FUEL / 2;
-/// Work of a sample that is enough to call a task light.
-const LIGHT_SAMPLE_FUEL: u64 = QUICK_FUEL / 32;
-/// A sample has at most this many times the units of the one before.
-const MAX_GROWTH: u64 = 64;
+/// Work that an early sample may use. After a sample that needs more, each unit is a task.
+const SAMPLE_FUEL: u64 = USUAL_FUEL_PER_SECOND;
 
 /// How a trial run has ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -44,6 +43,8 @@ pub enum TrialEnd {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct TrialOutput {
     fuel: u64,
+    /// Length of the output, with its files.
+    bytes: u64,
     stdout: Vec<u8>,
     files: BTreeSet<(String, Digest)>,
 }
@@ -61,6 +62,7 @@ impl TrialEnd {
             .map(|(path, bytes)| (path.to_owned(), Digest::of(bytes)));
         Self::Done(TrialOutput {
             fuel,
+            bytes: output.len() as u64,
             stdout: stdout.to_vec(),
             files: files.collect(),
         })
@@ -74,7 +76,7 @@ impl TrialEnd {
     }
 }
 
-/// Estimated fuel of a task.
+/// Estimated fuel of an average task.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TaskFuel {
     pub fuel: u64,
@@ -83,280 +85,261 @@ pub struct TaskFuel {
 }
 
 /// How to cut a job whose submitter has named no size.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TaskSize {
     /// The program's default: the work is light, or the trial cannot tell.
+    #[default]
     Default,
     /// The program's default, although the work is heavy: smaller tasks give another result.
     DependsOnCut,
-    /// So many lines, rows or numbers for each task.
-    Units(u64),
+    /// Smaller tasks. `is_checked`: whether they are known to give the same result.
+    Smaller { is_checked: bool },
 }
 
-/// By what to multiply tasks of `count` numbers, so that the range has at most `max_tasks`.
-pub fn range_factor(range: RangeInput, count: u64, max_tasks: u32) -> u64 {
-    let tasks = range.end.abs_diff(range.start).div_ceil(count);
-    tasks.div_ceil(max_tasks.max(1).into())
+/// What the trial has chosen.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Choice {
+    pub size: TaskSize,
+    /// Lines, rows or numbers of the smaller tasks. For a range it has no changes.
+    pub counts: Option<Counts>,
+    /// `None` if the program fails.
+    pub fuel: Option<TaskFuel>,
+    /// What a pool should pass as [`PoolCalls::known_fuel`] next time.
+    pub call_fuel: Option<u64>,
 }
 
-/// Trial runs on the first task of a job.
+/// The lines are the calls of a pool, which are independent of each other.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct PoolCalls {
+    /// So many of the first calls are tasks of their own.
+    pub single: u64,
+    /// Most calls of a task.
+    pub most: u64,
+    /// Fuel of a call in an earlier map. If the first sample confirms it, no other is taken.
+    pub known_fuel: Option<u64>,
+}
+
+/// Trial runs on the input of a job.
 #[derive(Debug)]
 pub struct Sizer<'a, R> {
-    task: FirstTask<'a>,
+    tasks: &'a [TaskUnits<'a>],
+    units: u64,
     fuel_limit: u64,
     run: R,
-}
-
-/// What a run on the first units has shown.
-struct Sample {
-    units: u64,
-    /// `None` if it ran out of fuel.
-    output: Option<TrialOutput>,
+    pool: Option<PoolCalls>,
     /// Fuel that a task needs however small it is.
     start: u64,
-    /// The other fuel.
-    work: u64,
+    is_sampling: bool,
+    /// The input, fuel and end of the runs that find the start, which later steps would repeat.
+    kept_runs: Vec<(Vec<u8>, u64, TrialEnd)>,
 }
 
-impl Sample {
-    /// `None` if the run has failed. `given` is its fuel, and `first` that of the first unit alone.
-    fn new(units: u64, end: TrialEnd, given: u64, first: Option<u64>) -> Option<Self> {
-        let fuel = match &end {
-            TrialEnd::Done(output) => output.fuel,
-            TrialEnd::OutOfFuel => given,
-            TrialEnd::Failed => return None,
-        };
-        let work = first.map_or(fuel, |first| {
-            scaled(fuel.saturating_sub(first), units, units - 1).min(fuel)
-        });
-        Some(Self {
+impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
+    /// `tasks` are those of the default size that [have a sample](TaskUnits::has_sample), and the
+    /// first divisible one, of an input with so many `units`. `run` runs a stage as the job would,
+    /// on an input and with so much fuel. It adds the label, if the job has labels.
+    pub const fn new(tasks: &'a [TaskUnits<'a>], units: u64, fuel_limit: u64, run: R) -> Self {
+        Self {
+            tasks,
             units,
-            output: end.output(),
-            start: fuel - work,
-            work,
-        })
+            fuel_limit,
+            run,
+            pool: None,
+            start: 0,
+            is_sampling: false,
+            kept_runs: Vec::new(),
+        }
     }
 
-    fn task_fuel(&self, units: u64) -> TaskFuel {
-        TaskFuel {
-            fuel: scaled(self.work, units, self.units).saturating_add(self.start),
-            is_lower_bound: self.output.is_none(),
+    /// Measures the work. With `max_tasks`, it may choose smaller tasks.
+    pub async fn choose(mut self, max_tasks: Option<u32>) -> Choice {
+        if !self.first_divisible().is_divisible() {
+            return self.run_first_task(UNIT_FUEL).await;
         }
+        // Under a lower limit no task is long. Any other limit has no say in the cuts.
+        let max_tasks = max_tasks.filter(|_| self.fuel_limit >= SAMPLE_FUEL);
+        if max_tasks.is_some() {
+            self.fuel_limit = u64::MAX;
+        }
+        if self.first().is_within(QUICK_BYTES) {
+            let whole = self.run_first_task(QUICK_FUEL).await;
+            let is_enough = max_tasks.is_none() || self.first().units() == self.units;
+            let is_known = whole
+                .fuel
+                .is_none_or(|task| is_enough && !task.is_lower_bound);
+            if is_known || self.fuel_limit <= QUICK_FUEL {
+                return whole;
+            }
+        }
+        // A program may fail on a part of a task and still do the whole.
+        let Some(has_start) = self.find_start().await else {
+            return self.run_first_task(QUICK_FUEL).await;
+        };
+        if !has_start && !self.run_empty().await {
+            // The start is what takes long, and more tasks would only repeat it.
+            return Choice::uncut(UNIT_FUEL.min(self.fuel_limit), true);
+        }
+        let samples = self.samples(true, max_tasks.is_none()).await;
+        let (Some(max_tasks), Some(steps)) = (max_tasks, self.steps(&samples)) else {
+            let has_failed = samples.iter().any(|sample| sample.has_failed);
+            if has_failed && self.run_first_task(QUICK_FUEL).await.fuel.is_none() {
+                return Choice::default();
+            }
+            return self.estimate(&samples, TaskSize::Default, None);
+        };
+        let is_quick = |one: &&Sample| one.assumed <= 2 * QUICK_FUEL / one.position;
+        let quick = samples.iter().take_while(is_quick).last();
+        match self.check_cut(quick.map_or(0, |one| one.position)).await {
+            Some(size) => self.estimate(&samples, size, self.counts(&steps, max_tasks)),
+            None => self.estimate(&samples, TaskSize::DependsOnCut, None),
+        }
+    }
+
+    /// Spreads the calls of a pool over tasks, however light they are.
+    pub async fn spread(mut self, pool: PoolCalls, max_tasks: u32) -> Choice {
+        (self.pool, self.fuel_limit) = (Some(pool), u64::MAX);
+        let has_started = self.run_empty().await;
+        let samples = self.samples(has_started, false).await;
+        let mut steps = vec![(0, 1)];
+        for sample in samples.iter().filter(|one| one.position >= pool.single) {
+            // Tasks grow with the calls before them, so that a map of any length fills a room.
+            // Those of less than a second grow sooner.
+            let short = sample
+                .count_for(sample.good_work / 10)
+                .min(sample.position / 8);
+            let mut count = short.max(sample.position / 64);
+            if sample.assumed > 0 {
+                count = count.min(sample.count());
+            }
+            steps.push((sample.position, count));
+        }
+        let size = TaskSize::Smaller { is_checked: true };
+        // One slow call early in this map must not make each call of the next a task.
+        let fuels = samples.iter().map(|sample| sample.assumed);
+        let highest = fuels.reduce(|before, fuel| before.min(SAMPLE_FUEL).max(fuel));
+        Choice {
+            call_fuel: highest.filter(|fuel| *fuel > 0),
+            ..self.estimate(&samples, size, self.counts(&steps, max_tasks))
+        }
+    }
+
+    /// Positions from 0 on, each with the count after it. `None` if no task is heavy.
+    fn steps(&self, samples: &[Sample]) -> Option<Vec<(u64, u64)>> {
+        // A higher count would end no task before the next sample, which knows more.
+        let cuts = |sample: &Sample| sample.assumed > 0 && sample.count() < sample.next;
+        let heavy = samples.iter().filter(|one| cuts(one)).find_map(|sample| {
+            self.task_at(sample.position).filter(|task| {
+                let work = sample.assumed.saturating_mul(task.units());
+                sample.is_lower_bound || work / 2 > sample.good_work
+            })
+        })?;
+        let later = samples
+            .iter()
+            .skip_while(|one| one.position <= heavy.offset || !cuts(one));
+        let mut steps: Vec<_> = later.map(|one| (one.position, one.count())).collect();
+        let (position, first) = *steps.first()?;
+        if heavy.is_range() {
+            // A signed range has one size. Later samples change it only if it is far too large.
+            let first = first.min(heavy.units());
+            let least = steps.iter().map(|(_, count)| *count).min()?;
+            let is_too_large = least == 1 || least <= first / 8 || first == heavy.units();
+            return Some(vec![(0, if is_too_large { least } else { first })]);
+        }
+        steps.insert(0, (0, first.max(position)));
+        Some(steps)
+    }
+
+    /// Raises the lowest counts if there would be too many tasks.
+    fn counts(&self, steps: &[(u64, u64)], max_tasks: u32) -> Option<Counts> {
+        let most = self.pool.map_or(u64::MAX, |pool| pool.most);
+        let mut least = 1_u64;
+        loop {
+            let mut counts = Counts::from(steps.first()?.1.max(least).min(most));
+            for (position, count) in steps {
+                counts.set_after(*position, least.max(*count).min(most));
+            }
+            if counts.chunks(self.units) <= u64::from(max_tasks) || least >= self.units {
+                return Some(counts);
+            }
+            least = least.saturating_mul(2);
+        }
+    }
+
+    /// Each sample stands for the units up to the next one.
+    fn estimate(&self, samples: &[Sample], size: TaskSize, counts: Option<Counts>) -> Choice {
+        let (mut work, mut done) = (0_u64, 0);
+        for sample in samples {
+            let end = self.units.min(sample.next - 1);
+            work = work.saturating_add(sample.measured.saturating_mul(end - done));
+            done = end;
+        }
+        let task_work = match &counts {
+            Some(counts) => work / counts.chunks(self.units),
+            None => scaled(work, self.first().units(), self.units),
+        };
+        let fuel = Some(TaskFuel {
+            fuel: task_work.saturating_add(self.start),
+            is_lower_bound: samples.iter().any(|sample| sample.is_lower_bound),
+        });
+        Choice {
+            size,
+            counts,
+            fuel,
+            call_fuel: None,
+        }
+    }
+
+    fn first(&self) -> &'a TaskUnits<'a> {
+        self.tasks.first().expect("a job has a task")
+    }
+
+    /// The first task of all, if none is divisible.
+    fn first_divisible(&self) -> &'a TaskUnits<'a> {
+        let found = self.tasks.iter().find(|task| task.is_divisible());
+        found.unwrap_or(self.first())
     }
 
     /// Work of a good task. A long start makes it larger, so that little is spent on starting.
     fn good_work(&self) -> u64 {
-        TASK_FUEL.max(self.start.saturating_mul(4))
+        TASK_FUEL.max(4 * self.start)
     }
 
-    fn is_heavy(&self, units: u64) -> bool {
-        scaled(self.work, units, self.units) / 2 > self.good_work()
+    fn unit_fuel(&self) -> u64 {
+        self.good_work() / 2
     }
 
-    /// The largest power of two of units that need at most this work, or 1.
-    fn units_for(&self, work: u64) -> u64 {
-        1 << scaled(work, self.units, self.work).max(1).ilog2()
+    async fn run_first_task(&mut self, fuel: u64) -> Choice {
+        let task = self.first();
+        match self.map(task.input(0..task.units()), fuel).await {
+            TrialEnd::Done(output) => Choice::uncut(output.fuel, false),
+            TrialEnd::OutOfFuel => Choice::uncut(fuel.min(self.fuel_limit), true),
+            TrialEnd::Failed => Choice::default(),
+        }
+    }
+
+    async fn map(&mut self, input: Vec<u8>, fuel: u64) -> TrialEnd {
+        let fuel = fuel.min(self.fuel_limit);
+        for (kept, given, end) in &self.kept_runs {
+            if *kept == input && (fuel <= *given || *end != TrialEnd::OutOfFuel) {
+                return end.clone();
+            }
+        }
+        let end = (self.run)(Stage::Map, input.clone(), fuel).await;
+        if fuel >= UNIT_FUEL.min(self.fuel_limit) && !self.is_sampling {
+            self.kept_runs.push((input, fuel, end.clone()));
+        }
+        end
     }
 }
 
-impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
-    /// `run` runs a stage as the job would, on an input and with so much fuel. It adds the label, if
-    /// the job has labels. `fuel_limit` is that of the job.
-    pub const fn new(task: FirstTask<'a>, fuel_limit: u64, run: R) -> Self {
+impl Choice {
+    fn uncut(fuel: u64, is_lower_bound: bool) -> Self {
         Self {
-            task,
-            fuel_limit,
-            run,
+            fuel: Some(TaskFuel {
+                fuel,
+                is_lower_bound,
+            }),
+            ..Self::default()
         }
-    }
-
-    /// Fuel of a task of a job that is cut already. `None` if it fails. `is_only`: whether the job
-    /// has no other task.
-    pub async fn measure(mut self, is_only: bool) -> Option<TaskFuel> {
-        let unit_fuel = if self.task.is_whole() && !is_only {
-            // Such tasks are often long, and only their end tells how long.
-            2 * TASK_FUEL
-        } else {
-            UNIT_FUEL
-        };
-        let sample = self.sample(unit_fuel).await?;
-        // A single unit that has not ended may have spent all its fuel on the start.
-        Some(sample.task_fuel(if sample.units == 1 {
-            1
-        } else {
-            self.task.units()
-        }))
-    }
-
-    /// Chooses the size of tasks. Also returns the fuel of such a task, unless the program fails.
-    pub async fn choose(mut self) -> (TaskSize, Option<TaskFuel>) {
-        let units = self.task.units();
-        if !self.task.is_divisible() || self.fuel_limit < TASK_FUEL {
-            return (TaskSize::Default, self.measure(true).await);
-        }
-        // If possible, enough to show that the default task would run out of fuel.
-        let unit_fuel = (self.fuel_limit / units + 1).clamp(UNIT_FUEL + 1, 2 * TASK_FUEL);
-        let Some(sample) = self.sample(unit_fuel).await else {
-            return (TaskSize::Default, None);
-        };
-        let Some(start) = self.start_fuel(&sample).await else {
-            // The start is what takes long, and more tasks would only repeat it.
-            return (TaskSize::Default, Some(sample.task_fuel(1)));
-        };
-        let uncut = sample.task_fuel(units);
-        // Without an output to compare, only a task that would give no result at all is cut.
-        if !sample.is_heavy(units) || (uncut.is_lower_bound && uncut.fuel <= self.fuel_limit) {
-            return (TaskSize::Default, Some(uncut));
-        }
-        let count = match &sample.output {
-            Some(output) if self.can_cut(sample.units, output).await != Some(true) => {
-                return (TaskSize::DependsOnCut, Some(uncut));
-            }
-            Some(_) => sample.units_for(sample.good_work()),
-            None => {
-                let next = sample.units..sample.units + 1;
-                // If the other units need more than this, the default task runs out of fuel.
-                let share = (self.fuel_limit / units).max(QUICK_FUEL);
-                if self.map(next, start.saturating_add(share)).await != TrialEnd::OutOfFuel {
-                    // One heavy unit may prepare what the others need.
-                    return (TaskSize::Default, Some(sample.task_fuel(sample.units)));
-                }
-                1
-            }
-        };
-        (TaskSize::Units(count), Some(sample.task_fuel(count)))
-    }
-
-    /// Fuel of the program's start, or more. `None` if the start alone outlasts its trial.
-    async fn start_fuel(&mut self, sample: &Sample) -> Option<u64> {
-        if sample.units > 1 {
-            return Some(sample.start);
-        }
-        match self.map(0..0, UNIT_FUEL / 2).await {
-            TrialEnd::Done(empty) => Some(empty.fuel),
-            TrialEnd::Failed => Some(UNIT_FUEL / 2),
-            TrialEnd::OutOfFuel => None,
-        }
-    }
-
-    /// Runs a part of the task, or all of it if it is small or the program fails on a part.
-    async fn sample(&mut self, unit_fuel: u64) -> Option<Sample> {
-        let units = self.task.units();
-        if units == 1 {
-            return self.run_first(1, unit_fuel, None).await;
-        }
-        if self.task.is_within(QUICK_BYTES) {
-            let whole = self.run_first(units, QUICK_FUEL, None).await?;
-            if whole.output.is_some() || unit_fuel.min(self.fuel_limit) <= QUICK_FUEL {
-                return Some(whole);
-            }
-        }
-        match self.grow_sample(unit_fuel).await {
-            Some(sample) => Some(sample),
-            None => self.run_first(units, QUICK_FUEL, None).await,
-        }
-    }
-
-    /// Runs more and more units, until their work can be told from the start of the program.
-    async fn grow_sample(&mut self, unit_fuel: u64) -> Option<Sample> {
-        let all = self.task.units();
-        let mut sample = self.run_first(1, unit_fuel, None).await?;
-        let first = sample.work;
-        let mut may_jump = true;
-        while sample.output.is_some() && sample.units < all {
-            // Small data is here only because the quick run has not ended.
-            let seems_light = !sample.is_heavy(all) && !self.task.is_within(QUICK_BYTES);
-            let enough = if seems_light {
-                LIGHT_SAMPLE_FUEL
-            } else {
-                QUICK_FUEL
-            };
-            if sample.units > 1 && sample.work >= enough {
-                break;
-            }
-            let double = sample.units.saturating_mul(2);
-            let far = sample
-                .units_for(2 * enough)
-                .min(sample.units.saturating_mul(MAX_GROWTH));
-            let jumps = may_jump && far > double;
-            let (units, more) = if jumps {
-                (far, 4 * QUICK_FUEL)
-            } else {
-                (double, 2 * unit_fuel)
-            };
-            let larger = self
-                .run_first(units.min(all), first + more, Some(first))
-                .await?;
-            if jumps && larger.output.is_none() {
-                // Later units are heavier than the first ones.
-                may_jump = false;
-            } else {
-                sample = larger;
-            }
-        }
-        Some(sample)
-    }
-
-    /// Whether the halves of the first units give the same result as these `together`. `None` if a
-    /// run fails.
-    async fn can_cut(&mut self, units: u64, together: &TrialOutput) -> Option<bool> {
-        let fuel = 4 * together.fuel + QUICK_FUEL;
-        let (front, back) = (0..units / 2, units / 2..units);
-        let one = self.map(front.clone(), fuel).await.output()?;
-        let other = self.map(back.clone(), fuel).await.output()?;
-        if !self.agree(together, &[&one, &other]).await? {
-            return Some(false);
-        }
-        // A program that sorts or drops repeats shows it only on lines that give it a reason.
-        let mixed = self
-            .task
-            .joined(&[front.clone(), front.clone(), back, front]);
-        let Some(mixed) = mixed.filter(|_| together.fuel <= UNIT_FUEL) else {
-            return Some(true);
-        };
-        let mixed = self.run_stage(Stage::Map, mixed, fuel).await.output()?;
-        self.agree(&mixed, &[&one, &one, &other, &one]).await
-    }
-
-    /// Whether one task gives the same result as several. `None` if only a reduce stage could make
-    /// them the same, and there is none or it fails.
-    async fn agree(&mut self, whole: &TrialOutput, parts: &[&TrialOutput]) -> Option<bool> {
-        let mut joined = TrialOutput::default();
-        for part in parts {
-            if is_open_text(&joined.stdout) && !part.stdout.is_empty() {
-                joined.stdout.push(b'\n');
-            }
-            joined.stdout.extend_from_slice(&part.stdout);
-            joined.files.extend(part.files.iter().cloned());
-        }
-        if joined.files != whole.files {
-            return Some(false);
-        }
-        if joined.stdout == whole.stdout {
-            return Some(true);
-        }
-        let one = self
-            .run_stage(Stage::Reduce, whole.stdout.clone(), UNIT_FUEL)
-            .await
-            .output()?;
-        let other = self
-            .run_stage(Stage::Reduce, joined.stdout, UNIT_FUEL)
-            .await
-            .output()?;
-        Some(one.stdout == other.stdout)
-    }
-
-    async fn run_first(&mut self, units: u64, fuel: u64, first: Option<u64>) -> Option<Sample> {
-        let end = self.map(0..units, fuel).await;
-        Sample::new(units, end, fuel.min(self.fuel_limit), first)
-    }
-
-    async fn map(&mut self, units: Range<u64>, fuel: u64) -> TrialEnd {
-        let input = self.task.input(units);
-        self.run_stage(Stage::Map, input, fuel).await
-    }
-
-    async fn run_stage(&mut self, stage: Stage, input: Vec<u8>, fuel: u64) -> TrialEnd {
-        (self.run)(stage, input, fuel.min(self.fuel_limit)).await
     }
 }

@@ -87,6 +87,16 @@ fn heavy_work_is_cut_alike_by_both_commands_unless_a_split_is_named() {
     for part in ["stopped before its end", "): more than 3 seconds"] {
         assert!(said.contains(part), "{said}");
     }
+    // Slow lines after quick ones get a task each, also if the limit would allow one long task.
+    let slow = format!("{}\n", "1".repeat(200));
+    cluster
+        .user
+        .file("lines", "1\n".repeat(7) + &slow.repeat(5));
+    let ran = cluster
+        .run(&[&submit[..], &["--limit", "wall=1h"]].concat())
+        .ended(0);
+    assert_eq!(ran.json()["task_count"], 5, "{}", ran.stderr);
+    assert!(ran.stderr.contains(":count=8,1@8 "), "{}", ran.stderr);
 }
 
 #[test]

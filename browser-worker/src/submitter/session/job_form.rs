@@ -26,7 +26,6 @@ use shared::program::is_ad_hoc_name;
 use shared::program::manifest::{MAX_MANIFEST_BYTES, Manifest};
 use shared::program::notes::{Notes, PythonSet};
 use shared::program::python::trusted_sets;
-use shared::submitter::sizing::TaskSize;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use web_sys::Blob;
@@ -307,20 +306,20 @@ impl JobForm {
     /// Measures the tasks, cuts heavy ones, and tells the page.
     async fn size(&self, number: u32, prepared: &Rc<Prepared>) -> Result<Rc<Prepared>, PageError> {
         let api = self.account.api().await?;
-        let (sizing, failure) = self.sizing.size(&api, prepared).await?;
+        let (sizing, counts, failure) = self.sizing.size(&api, prepared).await?;
         let is_newest = || self.newest.get() == number;
         if let Some(failure) = failure.filter(|_| is_newest()).map(Box::new) {
             self.has_failed.set(true);
             self.port
                 .post(&FromSubmitter::TrialFailed { number, failure });
         }
-        let made = match sizing.size {
-            TaskSize::Units(units) if is_newest() => {
+        let made = match counts {
+            Some(units) if is_newest() => {
                 self.make_tasks(&with_units(prepared, units), |_, _| is_newest())
                     .await
             }
-            TaskSize::Units(_) => Err(PageError::new(ErrorCode::Stopped, "another draft came")),
-            TaskSize::Default | TaskSize::DependsOnCut => Ok(Prepared::clone(prepared)),
+            Some(_) => Err(PageError::new(ErrorCode::Stopped, "another draft came")),
+            None => Ok(Prepared::clone(prepared)),
         };
         let made = made.map(|mut sized| {
             // A copy of the job is sized anew.

@@ -21,7 +21,7 @@ use platform::files::identity;
 use platform::paths::{sort_key, without_drive};
 use shared::job::MAX_TASKS;
 use shared::job::input::{ChunkPlace, InputCutter, InputNotes, InputProblem};
-use shared::job::split::{SplitError, SplitSpec, Splitter};
+use shared::job::split::{Counts, SplitError, SplitSpec, Splitter};
 use shared::source::assembly::Assembly;
 use shared::submitter::job_files::task_path;
 use std::collections::BTreeSet;
@@ -179,7 +179,7 @@ impl InputFiles {
     }
 
     /// Ends each chunk after so many lines or rows at the latest.
-    pub fn limit_count(&mut self, count: u64) {
+    pub fn limit_count(&mut self, count: Counts) {
         self.split = self.split.clone().with_count(count);
     }
 
@@ -249,7 +249,7 @@ impl InputFiles {
         Ok(TaskReader::new(self.files.clone(), cutter))
     }
 
-    /// Reads the first tasks. Blocks. `None` if something is wrong with the first one, which is
+    /// Reads tasks to try. Blocks. `None` if something is wrong with the first one, which is
     /// reported when all of the input is read.
     pub fn for_trial(&self) -> Option<TrialInput> {
         let mut tasks = self.tasks().ok()?;

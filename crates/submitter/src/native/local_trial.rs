@@ -73,14 +73,14 @@ impl From<Run> for GuestFailed {
 impl SubmissionInput {
     /// `None` if there is nothing to try the program on.
     pub async fn for_trial(&self, client: &ApiClient) -> Result<Option<TrialInput>, ClientError> {
-        let (id, source) = match self {
+        let id = match self {
             Self::Files(files) => {
                 let files = Arc::clone(files);
                 let reading = tokio::task::spawn_blocking(move || files.for_trial());
                 return Ok(reading.await.expect("reading the input does not panic"));
             }
             Self::Range(range) => return Ok(Some(TrialInput::of_range(*range))),
-            Self::Source { id, source } => (*id, source),
+            Self::Source { id, .. } => *id,
         };
         let view = client.source(&id.to_string()).await?;
         let chunks = client.source_chunks(&view.version).await?;
@@ -89,7 +89,7 @@ impl SubmissionInput {
             return Ok(None);
         };
         let first = client.source_blob(id, *sha256, *len).await?.to_vec();
-        let input = TrialInput::of_source(split, first, source.chunk_count, "the source");
+        let input = TrialInput::of_source(split, first, "the source");
         Ok(Some(input))
     }
 }

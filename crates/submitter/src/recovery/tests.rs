@@ -59,6 +59,14 @@ fn a_table_comes_back_as_one_file_with_one_header() {
 }
 
 #[test]
+fn a_count_that_changes_comes_back() {
+    let chunks = ["1\n2\n", "3\n4\n", "5\n", "6\n"];
+    let found = of_chunks(&chunks, &["lines:1MiB"]).unwrap();
+    assert_eq!(found.files, [file("input.txt", &chunks.concat())]);
+    assert_eq!(found.split, Some(split("lines:1MiB:count=2,1@4")));
+}
+
+#[test]
 fn the_usual_size_stays_if_it_gives_the_same_tasks() {
     let found = of_chunks(&["one\ntwo\n"], &["lines:1MiB"]).unwrap();
     assert_eq!(found.files, [file("input.txt", "one\ntwo\n")]);

@@ -1,22 +1,29 @@
-//! The beginning of a job's input, on which its program is tried.
+//! The parts of a job's input, on which its program is tried.
 
 use crate::input::TaskInput;
 use shared::job::input::ChunkPlace;
 use shared::job::leaf::RangeInput;
 use shared::job::split::{SplitSpec, Splitter, halves};
-use shared::submitter::sizing::{FirstTask, QUICK_BYTES};
+use shared::submitter::sizing::{QUICK_BYTES, TaskUnits};
 
 /// A quick check of a function uses so many numbers of a range.
 const QUICK_NUMBERS: u64 = 1024;
+/// Samples come from so much of the input, so that a large one is not read once more, bytes.
+const SAMPLED_BYTES: usize = 64 << 20;
 
-/// The first tasks of a job.
+/// The first tasks of a job, and the later ones that have samples.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TrialInput {
     pub cut: InputCut,
     pub first: TaskInput,
     /// `None` if there is none, and for ranges and shared data.
     pub second: Option<TaskInput>,
-    pub(super) is_only_task: bool,
+    /// The data of later tasks, each after the number of lines or rows before it.
+    later: Vec<(u64, Vec<u8>)>,
+    /// Lines, rows or numbers that were seen.
+    pub(super) unit_count: u64,
+    bytes: usize,
+    is_divisible: bool,
 }
 
 /// How the input of a job is cut into tasks.
@@ -27,48 +34,90 @@ pub enum InputCut {
 }
 
 impl TrialInput {
-    /// Takes the first two tasks of files. `None` if there is no task.
+    /// Takes as many tasks of files as it needs. `None` if there is no task.
     pub fn of_tasks(split: SplitSpec, tasks: impl IntoIterator<Item = TaskInput>) -> Option<Self> {
         let mut tasks = tasks.into_iter();
-        let (first, second) = (tasks.next()?, tasks.next());
-        Some(Self {
-            cut: InputCut::Split(split),
-            is_only_task: second.is_none(),
-            first,
-            second,
-        })
+        let mut input = Self::of_first(split, tasks.next()?);
+        while input.wants_more()
+            && let Some(task) = tasks.next()
+        {
+            input.add(&task);
+        }
+        Some(input)
     }
 
-    /// The `first` of so many `chunks` of shared data, which messages call `name`.
-    pub fn of_source(split: SplitSpec, first: Vec<u8>, chunks: u32, name: &str) -> Self {
+    pub fn of_first(split: SplitSpec, first: TaskInput) -> Self {
+        let unit_count = TaskUnits::of_chunk(first.parts().1, &split, 0).units();
         Self {
             cut: InputCut::Split(split),
-            first: TaskInput::unlabelled(first, Some(ChunkPlace::start_of(name))),
+            bytes: first.bytes.len(),
+            first,
             second: None,
-            is_only_task: chunks == 1,
+            later: Vec::new(),
+            unit_count,
+            is_divisible: unit_count > 1,
         }
+    }
+
+    /// The `first` chunk of shared data, which messages call `name`.
+    pub fn of_source(split: SplitSpec, first: Vec<u8>, name: &str) -> Self {
+        let place = Some(ChunkPlace::start_of(name));
+        Self::of_first(split, TaskInput::unlabelled(first, place))
     }
 
     pub fn of_range(range: RangeInput) -> Self {
-        let task = FirstTask::of_range(range);
+        let task = TaskUnits::of_range(range);
+        let first = TaskInput::unlabelled(task.input(0..task.units()), None);
         Self {
             cut: InputCut::Range(range),
-            first: TaskInput::unlabelled(task.input(0..task.units()), None),
-            second: None,
-            is_only_task: range.task_count() == Some(1),
+            unit_count: range.end.abs_diff(range.start),
+            is_divisible: task.is_divisible(),
+            ..Self::of_first(SplitSpec::Files, first)
         }
     }
 
-    /// Whether the first task has several lines, rows or numbers.
-    pub fn is_divisible(&self) -> bool {
-        self.units().is_divisible()
+    /// Takes note of the next task.
+    pub fn add(&mut self, task: &TaskInput) {
+        let (InputCut::Split(split), true) = (&self.cut, self.wants_more()) else {
+            return;
+        };
+        self.second.get_or_insert_with(|| task.clone());
+        self.bytes += task.bytes.len();
+        // A sweep repeats each chunk for its other points.
+        let point = |task: &TaskInput| task.parts().0.map(|label| label.parameters);
+        if point(task) != point(&self.first) {
+            return;
+        }
+        let data = task.parts().1;
+        let units = TaskUnits::of_chunk(data, split, self.unit_count);
+        if units.has_sample() || (units.is_divisible() && !self.is_divisible) {
+            self.later.push((self.unit_count, data.to_vec()));
+        }
+        self.is_divisible |= units.is_divisible();
+        self.unit_count += units.units();
     }
 
-    pub(super) fn units(&self) -> FirstTask<'_> {
-        match &self.cut {
-            InputCut::Split(split) => FirstTask::of_chunk(self.data(), split),
-            InputCut::Range(range) => FirstTask::of_range(*range),
+    fn wants_more(&self) -> bool {
+        use SplitSpec::{Csv, Lines};
+        let has_units = matches!(self.cut, InputCut::Split(Lines { .. } | Csv { .. }));
+        self.second.is_none() || (has_units && self.bytes < SAMPLED_BYTES)
+    }
+
+    /// Whether a task has several lines, rows or numbers.
+    pub const fn is_divisible(&self) -> bool {
+        self.is_divisible
+    }
+
+    pub(super) fn sampled_tasks(&self) -> Vec<TaskUnits<'_>> {
+        let split = match &self.cut {
+            InputCut::Split(split) => split,
+            InputCut::Range(range) => return vec![TaskUnits::of_range(*range)],
+        };
+        let mut tasks = vec![TaskUnits::of_chunk(self.data(), split, 0)];
+        for (offset, data) in &self.later {
+            tasks.push(TaskUnits::of_chunk(data, split, *offset));
         }
+        tasks
     }
 
     /// The input of the first task, without its label.
@@ -88,7 +137,7 @@ impl TrialInput {
         let data = self.data();
         match &self.cut {
             InputCut::Range(range) => {
-                let task = FirstTask::of_range(*range);
+                let task = TaskUnits::of_range(*range);
                 task.input(0..task.units().min(QUICK_NUMBERS))
             }
             InputCut::Split(_) if data.len() as u64 <= QUICK_BYTES => data.to_vec(),

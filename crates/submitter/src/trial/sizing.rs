@@ -3,16 +3,14 @@
 use super::{InputCut, Run, Sandbox, Trial};
 use shared::guest::argv::Stage;
 use shared::guest::rewrite::FIRST_REWRITER;
-use shared::submitter::sizing::{Sizer, TaskFuel, TaskSize, TrialEnd, range_factor};
+use shared::submitter::sizing::{Choice, PoolCalls, Sizer, TrialEnd};
 
 /// What trial runs say about the size of tasks. `E` is the error of the sandbox.
 #[derive(Debug)]
 pub struct Sizing<E> {
-    pub size: TaskSize,
-    /// Fuel of a task of that size. `None` if the program fails.
-    pub fuel: Option<TaskFuel>,
-    /// The first run of `map` that has failed. A program may fail on a part of a task and still do
-    /// the whole.
+    pub choice: Choice,
+    /// The first run of `map` that has failed on the beginning of the input. A program may fail on
+    /// a part of a task and still do the whole.
     pub failed: Option<Run>,
     /// Why runs had no outcome. They count as failed.
     pub errors: Vec<E>,
@@ -26,9 +24,21 @@ pub const fn can_measure(rewriter: u16) -> bool {
 
 impl<S: Sandbox> Trial<'_, S> {
     /// Finds the fuel of a task. With `max_tasks`, it may choose smaller tasks for heavy work.
-    pub async fn size_tasks(&self, max_tasks: Option<u32>) -> Sizing<S::Error> {
+    pub async fn size_tasks(
+        &self,
+        max_tasks: Option<u32>,
+        pool: Option<PoolCalls>,
+    ) -> Sizing<S::Error> {
         let (mut failed, mut errors) = (None, Vec::new());
+        let tasks = self.input.sampled_tasks();
+        let empty = tasks.first().map(|task| task.input(0..0));
         let run = async |stage: Stage, data: Vec<u8>, fuel: u64| {
+            // Messages count lines from the beginning, and a later part may fail only by itself.
+            let begins = match &self.input.cut {
+                InputCut::Split(_) => self.input.data().starts_with(&data),
+                InputCut::Range(range) => data.starts_with(format!("{} ", range.start).as_bytes()),
+            };
+            let is_told = data == self.input.data() || (begins && Some(&data) != empty.as_ref());
             let input = match stage {
                 Stage::Map => self.input.labelled(0, &data),
                 Stage::Reduce if self.has_reduce => data,
@@ -40,32 +50,19 @@ impl<S: Sandbox> Trial<'_, S> {
                     return TrialEnd::done(run.outcome.fuel, &run.output, is_map && self.has_files);
                 }
                 Ok(run) if !run.has_failed() => return TrialEnd::OutOfFuel,
-                Ok(run) if is_map && failed.is_none() => failed = Some(run),
+                Ok(run) if is_map && is_told && failed.is_none() => failed = Some(run),
                 Ok(_) => {}
                 Err(error) => errors.push(error),
             }
             TrialEnd::Failed
         };
-        let units = self.input.units();
-        let max_tasks = max_tasks.filter(|_| units.is_divisible());
-        let sizer = Sizer::new(units, self.fuel_limit, run);
-        let (mut size, mut fuel) = match max_tasks {
-            Some(_) => sizer.choose().await,
-            None => (
-                TaskSize::Default,
-                sizer.measure(self.input.is_only_task).await,
-            ),
+        let sizer = Sizer::new(&tasks, self.input.unit_count, self.fuel_limit, run);
+        let choice = match pool.zip(max_tasks) {
+            Some((pool, max_tasks)) => sizer.spread(pool, max_tasks).await,
+            None => sizer.choose(max_tasks).await,
         };
-        if let (InputCut::Range(range), Some(max_tasks), TaskSize::Units(units), Some(task)) =
-            (&self.input.cut, max_tasks, &mut size, &mut fuel)
-        {
-            let factor = range_factor(*range, *units, max_tasks);
-            *units = units.saturating_mul(factor);
-            task.fuel = task.fuel.saturating_mul(factor);
-        }
         Sizing {
-            size,
-            fuel,
+            choice,
             failed,
             errors,
         }

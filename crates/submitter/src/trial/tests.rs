@@ -8,7 +8,7 @@ use shared::job::MAX_FUEL;
 use shared::job::leaf::RangeInput;
 use shared::program::JAVASCRIPT;
 use shared::submitter::reports::LikelyFault;
-use shared::submitter::sizing::{QUICK_FUEL, TaskSize};
+use shared::submitter::sizing::QUICK_FUEL;
 use std::convert::Infallible;
 
 /// Each stage returns its output and its fuel, or `None` if it fails.
@@ -125,7 +125,7 @@ fn a_sum_of_fractions_does_not_depend_on_the_cut() {
     };
     // In one task the sum is 0.7000000000000001. Cut in the middle, it is 0.7.
     let amounts = b"0.1\n0.1\n0.4\n0.1\n".to_vec();
-    let input = TrialInput::of_source("lines:1MiB".parse().unwrap(), amounts, 1, "data");
+    let input = TrialInput::of_source("lines:1MiB".parse().unwrap(), amounts, "data");
     let stages = Stages {
         map: add,
         reduce: add,
@@ -145,7 +145,7 @@ fn the_second_task_is_tried_if_the_first_may_give_only_one_result() {
 #[test]
 fn a_quick_check_uses_the_whole_task_only_if_the_function_fails_on_its_beginning() {
     let lines = "line\n".repeat(10_000).into();
-    let input = TrialInput::of_source("lines:1MiB".parse().unwrap(), lines, 1, "data");
+    let input = TrialInput::of_source("lines:1MiB".parse().unwrap(), lines, "data");
     let check = |map| {
         let found = found(trial(Stages { map, ..COPY }, &input).check_function_quickly(JAVASCRIPT));
         (found.is_whole_task, found.map.outcome.status)
@@ -170,8 +170,25 @@ fn heavy_numbers_are_cut_into_no_more_tasks_than_allowed() {
     let (start, end, chunk) = (0, 64, 64);
     let input = TrialInput::of_range(RangeInput { start, end, chunk });
     let trial = trial(Stages { map, ..COPY }, &input);
-    let size = |max_tasks| trial.size_tasks(max_tasks).now_or_never().unwrap().size;
-    assert_eq!(size(Some(64)), TaskSize::Units(1));
-    assert_eq!(size(Some(16)), TaskSize::Units(4));
-    assert_eq!(size(None), TaskSize::Default);
+    assert_eq!(counts(&trial, Some(64)).unwrap(), "1");
+    assert_eq!(counts(&trial, Some(16)).unwrap(), "4");
+    assert_eq!(counts(&trial, None), None);
+}
+
+fn counts(trial: &Trial<'_, Stages>, max_tasks: Option<u32>) -> Option<String> {
+    let sizing = trial.size_tasks(max_tasks, None).now_or_never().unwrap();
+    Some(sizing.choice.counts?.to_string())
+}
+
+#[test]
+fn slow_lines_are_found_in_a_later_file() {
+    let map = |lines: &str| {
+        let slow = lines.matches("slow").count() as u64;
+        Some((lines.to_owned(), slow * 30 * QUICK_FUEL))
+    };
+    let files = [("a", "1\n"), ("b", "2\n3\n"), ("c", "slow\nslow\nslow\n")];
+    let tasks = reader(&files, "lines:99").map(Result::unwrap);
+    let input = TrialInput::of_tasks("lines:99".parse().unwrap(), tasks).unwrap();
+    let trial = trial(Stages { map, ..COPY }, &input);
+    assert_eq!(counts(&trial, Some(64)).unwrap(), "4,1@4");
 }

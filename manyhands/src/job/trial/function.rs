@@ -42,6 +42,7 @@ impl TrialOptions {
         };
         let found = match blocking(trial.check_function_quickly(program)) {
             Ok(found) if found.map.is_success => found,
+            Ok(found) if self.is_rerun(found.map.outcome.status) => return Ok(None),
             Ok(found) if found.map.has_failed() => {
                 let why = explain(found.map, place);
                 return Err(usage(format!("{why}\nNothing was posted.")));

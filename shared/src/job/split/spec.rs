@@ -1,5 +1,6 @@
 //! Split syntax, such as `lines:64KiB`: the same in manifests, on the command line and on the page.
 
+use super::Counts;
 use std::fmt;
 use std::str::FromStr;
 
@@ -19,7 +20,7 @@ const STEADY: &str = ":steady";
 ///
 /// The forms are `lines:SIZE[:steady]`, `bytes:SIZE`, `records:SEP:SIZE[:steady]`,
 /// `csv:SIZE[:steady]`, `fasta:SIZE[:overlap=N]` and `files`. `lines[:SIZE]:count=N` and
-/// `csv[:SIZE]:count=N` end a chunk after N lines or rows.
+/// `csv[:SIZE]:count=N` end a chunk after N lines or rows. See [`Counts`] for an N that changes.
 ///
 /// SIZE is a decimal number of at least 1, in bytes. A suffix changes the unit: `K` or `KiB`
 /// (1024), `M` or `MiB` (1024²), `G` or `GiB` (1024³). Other suffixes (`k`, `KB`, `MB`) are
@@ -40,7 +41,7 @@ pub enum SplitSpec {
         /// Whether the content decides where chunks end, so that an edit changes few of them.
         steady: bool,
         /// Most lines of a chunk. Not for steady cuts.
-        count: Option<u64>,
+        count: Option<Counts>,
     },
     /// Exactly `size` bytes. The last chunk of a file may have fewer.
     Bytes {
@@ -64,7 +65,7 @@ pub enum SplitSpec {
         /// As for lines.
         steady: bool,
         /// Most records of a chunk, without the header. Not for steady cuts.
-        count: Option<u64>,
+        count: Option<Counts>,
     },
     /// Whole FASTA records, as many as fit into `size` bytes. A record of more than `size` residues
     /// is cut.
@@ -113,19 +114,23 @@ impl SplitSpec {
         }
     }
 
-    /// Most lines or rows of a chunk, if the split counts them.
-    pub const fn count(&self) -> Option<u64> {
+    /// Most lines or rows of the first chunk, if the split counts them.
+    pub fn count(&self) -> Option<u64> {
+        self.counts().map(Counts::first)
+    }
+
+    pub(super) const fn counts(&self) -> Option<&Counts> {
         match self {
-            Self::Lines { count, .. } | Self::Csv { count, .. } => *count,
+            Self::Lines { count, .. } | Self::Csv { count, .. } => count.as_ref(),
             _ => None,
         }
     }
 
     /// Returns the split with at most so many lines or rows in a chunk, if this kind counts them.
     #[must_use]
-    pub fn with_count(mut self, new: u64) -> Self {
+    pub fn with_count(mut self, new: impl Into<Counts>) -> Self {
         if let Self::Lines { count, steady, .. } | Self::Csv { count, steady, .. } = &mut self {
-            (*count, *steady) = (Some(new), false);
+            (*count, *steady) = (Some(new.into()), false);
         }
         self
     }
@@ -258,14 +263,13 @@ fn parse(text: &str) -> Result<SplitSpec, String> {
 }
 
 /// Reads `SIZE`, `count=N` or `SIZE:count=N`.
-fn parse_size_and_count(text: &str, steady: bool) -> Result<(u64, Option<u64>), String> {
+fn parse_size_and_count(text: &str, steady: bool) -> Result<(u64, Option<Counts>), String> {
     let (size, count) = match (text.strip_prefix("count="), text.split_once(":count=")) {
         (Some(count), _) => (ANY_SIZE, count),
         (None, Some((size, count))) => (parse_size(size)?, count),
         (None, None) => return Ok((parse_size(text)?, None)),
     };
-    match parse_number(count)? {
-        0 => Err("the count must be at least 1".to_owned()),
+    match count.parse::<Counts>()? {
         _ if steady => Err("a split with a count cannot be steady".to_owned()),
         count => Ok((size, Some(count))),
     }
@@ -290,7 +294,7 @@ fn parse_fasta(rest: &str) -> Result<SplitSpec, String> {
 }
 
 /// Accepts only digits. `u64::from_str` would also accept a `+`.
-fn parse_number(text: &str) -> Result<u64, String> {
+pub(super) fn parse_number(text: &str) -> Result<u64, String> {
     if text.is_empty() || !text.bytes().all(|byte| byte.is_ascii_digit()) {
         return Err(format!("{text:?} is not a number"));
     }
@@ -382,7 +386,7 @@ impl fmt::Display for SplitSpec {
         if let Some(size) = self.size() {
             write_size(f, size)?;
         }
-        if let Some(count) = self.count() {
+        if let Some(count) = self.counts() {
             write!(f, ":count={count}")?;
         }
         match self {

@@ -2,7 +2,7 @@
 
 use super::csv::CsvScanner;
 use super::steady::SteadyCuts;
-use super::{Position, Sink, SplitError};
+use super::{Counts, Position, Sink, SplitError};
 
 /// Finds where units end.
 #[derive(Debug)]
@@ -115,9 +115,11 @@ pub(super) struct Units {
     /// Set if the content decides where chunks end.
     steady: Option<SteadyCuts>,
     /// Most units of a chunk. Never set together with `steady`.
-    count: Option<u64>,
+    count: Option<Counts>,
     /// Units that have ended since the last chunk.
     ended: u64,
+    /// Units that have ended in all files.
+    position: u64,
     /// The CSV header, with which every chunk begins. Empty for other kinds.
     header: Vec<u8>,
     /// The header, whole units, then the beginning of the current unit.
@@ -135,7 +137,7 @@ impl Units {
         size: usize,
         limit: usize,
         steady: Option<SteadyCuts>,
-        count: Option<u64>,
+        count: Option<Counts>,
     ) -> Self {
         Self {
             scanner,
@@ -144,6 +146,7 @@ impl Units {
             steady,
             count,
             ended: 0,
+            position: 0,
             header: Vec::new(),
             chunk: Vec::new(),
             whole: 0,
@@ -219,9 +222,12 @@ impl Units {
             return Ok(());
         }
         self.ended += 1;
+        self.position += 1;
+        let count = self.count.as_ref();
+        let is_full = count.is_some_and(|count| count.is_full(self.ended, self.position));
         if let Some(steady) = &mut self.steady {
             steady.push(self.chunk.get(begin..).unwrap_or_default());
-        } else if self.whole >= self.size || Some(self.ended) == self.count {
+        } else if self.whole >= self.size || is_full {
             self.emit_full_chunk(sink)?;
         }
         Ok(())

@@ -1,12 +1,16 @@
-//! The first task of a job, of whose lines, rows or numbers a trial makes smaller tasks.
+//! A task of the default size, of whose lines, rows or numbers a trial makes smaller tasks.
 
 use crate::job::leaf::{RangeInput, range_line};
 use crate::job::split::{SplitSpec, unit_bounds};
 use std::ops::Range;
 
-/// The input of a job's first task. Its units are lines, rows or numbers.
+/// The input of a task, or a whole range. Its units are lines, rows or numbers.
 #[derive(Debug, Clone)]
-pub struct FirstTask<'a>(Units<'a>);
+pub struct TaskUnits<'a> {
+    /// Units of the job's input before it.
+    pub(super) offset: u64,
+    units: Units<'a>,
+}
 
 #[derive(Debug, Clone)]
 enum Units<'a> {
@@ -14,34 +18,39 @@ enum Units<'a> {
         chunk: &'a [u8],
         /// Where each unit begins, and where the last one ends. A header comes before them.
         bounds: Vec<usize>,
-        is_whole: bool,
     },
     Numbers(RangeInput),
 }
 
-impl<'a> FirstTask<'a> {
+impl<'a> TaskUnits<'a> {
     /// A chunk without its label. Only those of `lines` and `csv` have several units.
-    pub fn of_chunk(chunk: &'a [u8], split: &SplitSpec) -> Self {
+    pub fn of_chunk(chunk: &'a [u8], split: &SplitSpec, offset: u64) -> Self {
         let bounds = unit_bounds(chunk, split);
-        Self(Units::Data {
-            chunk,
-            bounds,
-            is_whole: *split == SplitSpec::Files,
-        })
-    }
-
-    /// An input that cannot be cut, such as a point of a sweep.
-    pub fn whole(input: &'a [u8]) -> Self {
-        Self::of_chunk(input, &SplitSpec::Files)
+        let units = Units::Data { chunk, bounds };
+        Self { offset, units }
     }
 
     pub const fn of_range(range: RangeInput) -> Self {
-        Self(Units::Numbers(range))
+        let units = Units::Numbers(range);
+        Self { offset: 0, units }
     }
 
-    /// Number of units, at least 1.
+    /// Whether it has a unit whose position is a power of two.
+    pub fn has_sample(&self) -> bool {
+        self.contains((self.offset + 1).next_power_of_two())
+    }
+
+    /// Whether it has the unit at this position of the job's input, from 1.
+    pub(super) fn contains(&self, position: u64) -> bool {
+        match &self.units {
+            Units::Data { .. } => position > self.offset && position - self.offset <= self.units(),
+            Units::Numbers(range) => position <= range.end.abs_diff(range.start),
+        }
+    }
+
+    /// Number of units of one task, at least 1.
     pub fn units(&self) -> u64 {
-        match &self.0 {
+        match &self.units {
             Units::Data { bounds, .. } => bounds.len() as u64 - 1,
             Units::Numbers(range) => range.chunk.min(range.end.abs_diff(range.start)),
         }
@@ -54,7 +63,7 @@ impl<'a> FirstTask<'a> {
 
     /// The input of a task that has only these units.
     pub fn input(&self, units: Range<u64>) -> Vec<u8> {
-        if let Units::Numbers(range) = &self.0 {
+        if let Units::Numbers(range) = &self.units {
             let number = |unit| range.start.saturating_add_unsigned(unit);
             return range_line(number(units.start), number(units.end)).into_bytes();
         }
@@ -63,7 +72,7 @@ impl<'a> FirstTask<'a> {
 
     /// The input of a task with these parts in a row. `None` for a range, which has only one.
     pub(super) fn joined(&self, parts: &[Range<u64>]) -> Option<Vec<u8>> {
-        let Units::Data { chunk, bounds, .. } = &self.0 else {
+        let Units::Data { chunk, bounds } = &self.units else {
             return None;
         };
         let bound = |unit: u64| bounds.get(usize::try_from(unit).ok()?).copied();
@@ -74,13 +83,12 @@ impl<'a> FirstTask<'a> {
         Some(input)
     }
 
-    /// Whether it is a whole file or a point of a sweep.
-    pub(super) const fn is_whole(&self) -> bool {
-        matches!(self.0, Units::Data { is_whole: true, .. })
+    pub(super) const fn is_range(&self) -> bool {
+        matches!(self.units, Units::Numbers(_))
     }
 
     /// Whether it is data of at most so many bytes.
     pub(super) const fn is_within(&self, bytes: u64) -> bool {
-        matches!(&self.0, Units::Data { chunk, .. } if chunk.len() as u64 <= bytes)
+        matches!(&self.units, Units::Data { chunk, .. } if chunk.len() as u64 <= bytes)
     }
 }
