@@ -244,11 +244,12 @@ impl Scheduler {
         let has_lots = |job: &Job| !job.is_together || job.lots.waiting > 0;
         let is_needed = self.jobs.iter().any(has_lots);
         let places = if is_needed { self.roster.places() } else { 0 };
-        let mut quiet_ms: Vec<u64> = (0..places)
-            .filter_map(|at| self.roster.get(at))
-            .filter(|node| !node.in_flight.is_empty() && !node.is_booked())
-            .map(|node| self.now.since(node.moved_at))
-            .collect();
+        let (mut quiet_ms, mut with_lots) = (Vec::new(), Vec::new());
+        for (at, node) in (0..places).filter_map(|at| Some((at, self.roster.get(at)?))) {
+            let may_be_late = !node.in_flight.is_empty() && !node.is_booked();
+            quiet_ms.extend(may_be_late.then(|| self.now.since(node.moved_at)));
+            with_lots.extend((!node.lots.is_empty()).then_some(at));
+        }
         quiet_ms.sort_unstable();
         for (at, job) in self.jobs.iter_mut() {
             let in_time = quiet_ms.partition_point(|ms| *ms <= job.lots.patience_ms());
@@ -256,7 +257,7 @@ impl Scheduler {
             job.lots.growth += GROWTH_PER_TICK * usize::from(job.lots.waiting > 0);
             self.throttled.extend(job.is_throttled().then_some(at));
         }
-        for at in 0..places {
+        for at in with_lots {
             self.serve_lots(at);
         }
     }

@@ -59,9 +59,6 @@ impl Scheduler {
         for lot in &node.lots {
             self.draw_again(id, *lot);
         }
-        for nonce in node.settled() {
-            self.assignments.remove(*nonce);
-        }
         self.reputations.leave(self.now, node.key, node.lately);
         self.released.tie_breaks.node_left(id);
         self.close_output_requests(id);

@@ -9,7 +9,7 @@ use super::event::NodeId;
 use super::jobs::{Phase, SeatState, Seating, Task};
 use super::nodes::{smooth, speed};
 use super::reputation::{Conduct, Source};
-use super::seats::{AssignmentState, LateVote, SettledVote};
+use super::seats::{Assignment, AssignmentState, LateVote, SettledVote};
 use super::votes::CountedVote;
 use super::{Scheduler, bug};
 use shared::ids::{JobId, NodeKey, SeatNonce};
@@ -167,20 +167,16 @@ impl Scheduler {
             self.record(key, fact);
         }
         self.reputations.count_unsettled(&key, false);
-        let Some(at) = self.roster.find(node) else {
-            self.assignments.remove(nonce);
-            return;
-        };
-        if let Some(assignment) = self.assignments.get_mut(nonce) {
-            assignment.state = AssignmentState::Settled(Box::new(SettledVote {
-                told: node,
+        if let Some(Assignment { seat, .. }) = self.assignments.remove(nonce)
+            && let Some(at) = self.roster.find(node)
+            && let Some(node) = self.roster.get_mut(at)
+        {
+            node.remember(SettledVote {
+                seat,
                 outcome,
                 signature,
                 settlement,
-            }));
-        }
-        if let Some(oldest) = self.roster.settled(at, nonce) {
-            self.assignments.remove(oldest);
+            });
         }
     }
 

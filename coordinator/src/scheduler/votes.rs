@@ -7,7 +7,7 @@ pub(super) use counted::{CountedVote, Holder, SeatedVote};
 use super::effect::{DoubleVote, NodeFact};
 use super::event::{Network, NodeId, SeatRef};
 use super::jobs::{SeatState, Task};
-use super::seats::{AssignmentState, LateVote, ReturnReason};
+use super::seats::{AssignmentState, LateVote, ReturnReason, SettledVote};
 use super::{Scheduler, bug};
 use shared::ids::{NodeKey, SeatNonce, Signature};
 use shared::volunteer::protocol::Settlement;
@@ -55,7 +55,7 @@ impl Scheduler {
                 let task = self.jobs.task(assignment.job, assignment.seat.task);
                 task.is_some_and(Task::is_undecided)
             }
-            AssignmentState::Cancelled(_) | AssignmentState::Settled(_) => false,
+            AssignmentState::Cancelled(_) => false,
         }
     }
 
@@ -65,7 +65,10 @@ impl Scheduler {
         };
         let (key, network) = (node.key, node.network);
         let Some(assignment) = self.assignments.get_mut(nonce) else {
-            return self.tell_superseded((id, key, nonce), NodeFact::Superseded);
+            return match node.settled(nonce) {
+                Some(&settled) => self.voted_after_settling(id, (key, network), settled, vote),
+                None => self.tell_superseded((id, key, nonce), NodeFact::Superseded),
+            };
         };
         if assignment.key != key {
             return self.tell_superseded((id, key, nonce), NodeFact::Replayed);
@@ -104,20 +107,28 @@ impl Scheduler {
                     self.voted_late(seat, vote.signed(key, seat), verdict);
                 }
             }
-            AssignmentState::Settled(settled) => {
-                let settlement = settled.settlement;
-                let is_double = settled.outcome != vote.outcome;
-                if is_double {
-                    let first = (settled.outcome, settled.signature);
-                    self.record(key, double_vote(seat, first, vote));
-                } else if settled.told == id {
-                    self.record(key, NodeFact::Replayed);
-                }
-                self.tell_result((id, key, nonce), settlement);
-                if is_double {
-                    self.ban_double_voter((key, network), seat);
-                }
-            }
+        }
+    }
+
+    fn voted_after_settling(
+        &mut self,
+        id: NodeId,
+        (key, network): (NodeKey, Network),
+        settled: SettledVote,
+        vote: Vote,
+    ) {
+        let (seat, is_double) = (settled.seat, settled.outcome != vote.outcome);
+        if is_double {
+            self.record(
+                key,
+                double_vote(seat, (settled.outcome, settled.signature), vote),
+            );
+        } else {
+            self.record(key, NodeFact::Replayed);
+        }
+        self.tell_result((id, key, seat.nonce), settled.settlement);
+        if is_double {
+            self.ban_double_voter((key, network), seat);
         }
     }
 

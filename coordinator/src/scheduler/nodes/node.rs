@@ -5,10 +5,15 @@ use super::speed::{Pace, Speeds};
 use crate::scheduler::event::{Network, NodeId};
 use crate::scheduler::lots::Lot;
 use crate::scheduler::released::RecentSeats;
+use crate::scheduler::seats::SettledVote;
 use shared::ids::{Digest, NodeKey, SeatNonce, SubmitterKey, UnixMs};
 use shared::selection::Class;
 use shared::volunteer::protocol::{Capacity, IdleReason};
 use smallvec::SmallVec;
+use std::collections::VecDeque;
+
+/// Settled assignments remembered for each node, so that a repeated vote gets the same answer.
+const REMEMBERED: usize = 8;
 
 /// Its short lists are inline, because each separate allocation costs a cache miss for every vote.
 #[derive(Debug)]
@@ -70,8 +75,8 @@ pub(crate) struct Node {
     pub(crate) counted_at_work: bool,
     /// Only in a replay: seats that it got as a newcomer.
     pub(crate) lately: RecentSeats,
-    /// Settled assignments, oldest first.
-    pub(super) settled: SmallVec<[SeatNonce; 8]>,
+    /// Oldest first.
+    pub(super) settled: VecDeque<SettledVote>,
     pub(super) place: Option<FreeIndex>,
 }
 
@@ -141,7 +146,15 @@ impl Node {
         }
     }
 
-    pub(crate) fn settled(&self) -> impl Iterator<Item = &SeatNonce> {
-        self.settled.iter()
+    pub(crate) fn settled(&self, nonce: SeatNonce) -> Option<&SettledVote> {
+        self.settled.iter().find(|vote| vote.seat.nonce == nonce)
+    }
+
+    pub(crate) fn remember(&mut self, vote: SettledVote) {
+        if self.settled.len() == REMEMBERED {
+            self.settled.pop_front();
+        }
+        self.settled.reserve_exact(REMEMBERED - self.settled.len());
+        self.settled.push_back(vote);
     }
 }

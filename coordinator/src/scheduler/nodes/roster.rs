@@ -17,14 +17,12 @@ use shared::volunteer::protocol::Capacity;
 use slab::Slab;
 use smallvec::SmallVec;
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, BinaryHeap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap, HashMap, VecDeque};
 use std::hash::BuildHasher as _;
 
 /// Maximum number of assignments that a node may hold, whatever it reports. With more, one node
 /// could take a job's tasks away from others.
 const MAX_WINDOW: u16 = 256;
-/// Settled assignments remembered for each node, so that a repeated vote gets the same answer.
-const REMEMBERED: usize = 8;
 
 /// Nodes can claim any number of slots, so totals count no more than this of each.
 const COUNTED_SLOTS: u16 = 8;
@@ -129,7 +127,7 @@ impl Roster {
             lately: RecentSeats::default(),
             counted_held: 0,
             counted_at_work: false,
-            settled: SmallVec::new(),
+            settled: VecDeque::new(),
             place: None,
         });
         if let Some(node) = self.nodes.get(at) {
@@ -489,16 +487,6 @@ impl Roster {
         if until != UnixMs(u64::MAX) {
             self.leases.push(Reverse((until, at)));
         }
-    }
-
-    /// Remembers a settled assignment. Returns one that must be forgotten, if any.
-    pub(crate) fn settled(&mut self, at: usize, nonce: SeatNonce) -> Option<SeatNonce> {
-        let Some(node) = self.nodes.get_mut(at) else {
-            return bug("a node changes that is not connected");
-        };
-        let oldest = (node.settled.len() == REMEMBERED).then(|| node.settled.remove(0));
-        node.settled.push(nonce);
-        oldest
     }
 
     /// Updates the position of a node among the free ones and the totals of its network.

@@ -11,7 +11,7 @@ use std::collections::VecDeque;
 
 const MAX_CANCELLED: usize = 100_000;
 
-/// An assignment, from its start until its vote is forgotten.
+/// An assignment, from its start until its vote is settled.
 #[derive(Debug)]
 pub(crate) struct Assignment {
     pub(crate) seat: SeatRef,
@@ -29,8 +29,6 @@ pub(crate) enum AssignmentState {
     Voted,
     /// The verdict came before the vote.
     Cancelled(Box<Cancelled>),
-    /// The vote is settled. Kept in case the node sends it again.
-    Settled(Box<SettledVote>),
 }
 
 /// A seat stays assigned while its node sends heartbeats, up to a limit.
@@ -65,10 +63,10 @@ pub(crate) struct Cancelled {
     pub(crate) late: Option<(NodeId, bool)>,
 }
 
-#[derive(Debug)]
+/// A settled vote, which is kept with its connection in case the node sends it again.
+#[derive(Debug, Clone, Copy)]
 pub(crate) struct SettledVote {
-    /// The connection that was told the result. An honest node does not repeat the vote there.
-    pub(crate) told: NodeId,
+    pub(crate) seat: SeatRef,
     pub(crate) outcome: Outcome,
     pub(crate) signature: Signature,
     pub(crate) settlement: Settlement,
