@@ -2,6 +2,7 @@
 //! a submitter with the command line.
 
 mod answers;
+pub(crate) mod auto_rerun;
 mod guests;
 mod input_from;
 pub(crate) mod job_files;

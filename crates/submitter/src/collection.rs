@@ -21,6 +21,7 @@ use shared::submitter::equal_runs::Answer;
 use shared::submitter::folding::Piece;
 use shared::submitter::job_results::{Decisions, TaskFate, Votes};
 use shared::submitter::output_tree::{StoredOutput, is_plain_text};
+use shared::submitter::raising::Overruns;
 use shared::submitter::reports::Checked;
 use shared::submitter::subset::{FailureCounts, MAX_SUBSETS, failed, merge_by_leaf, rank};
 use shared::submitter::verified_job::{
@@ -283,6 +284,15 @@ impl<H: Host> Collection<H> {
     /// Why tasks have no output.
     pub const fn lacking(&self) -> FailureCounts {
         self.lacking
+    }
+
+    /// The tasks that have no output because of a limit.
+    pub fn overruns(&self) -> Overruns<'_> {
+        let reruns = self
+            .jobs()
+            .skip(1)
+            .map(|job| (job.job(), job.parent_tasks()));
+        Overruns::new(self.job().job(), reruns.collect(), self.tasks())
     }
 
     /// Decided tasks without output.

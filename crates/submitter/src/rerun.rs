@@ -6,7 +6,7 @@ use crate::upload::{SubmitError, sign_job, submit};
 use shared::api::jobs::{Priority, SubmitJob};
 use shared::ids::JobNonce;
 use shared::job::leaf::encode_list;
-use shared::job::{Limits, Policy};
+use shared::job::{Job, Limits, Policy};
 use shared::submitter::subset;
 use shared::submitter::verified_job::VerifiedJob;
 use std::sync::Arc;
@@ -39,13 +39,33 @@ pub async fn rerun<T: Transport>(
     job.submitter_key = client.submitter_key().ok_or(SubmitError::NoKey)?;
     job.trust = otherwise.trust;
     job.policy = otherwise.policy;
+    post_subset(
+        client,
+        parent,
+        job,
+        tasks,
+        otherwise.title,
+        otherwise.priority,
+    )
+    .await
+}
+
+/// Like [`rerun`], for a `job` that is already built.
+pub async fn post_subset<T: Transport>(
+    client: &Client<T>,
+    parent: &VerifiedJob,
+    job: Job,
+    tasks: &[u32],
+    title: String,
+    priority: Option<Priority>,
+) -> Result<Arc<VerifiedJob>, SubmitError> {
     let signed = sign_job(client, job).await?;
     let leaves = encode_list(&subset::leaves(tasks).collect::<Vec<_>>());
     let request = SubmitJob {
         job: signed.encode(),
         leaves,
-        title: otherwise.title,
-        priority: otherwise.priority,
+        title,
+        priority,
     };
     let verified = parent.subset(signed.id(), &request.job, &request.leaves)?;
     let submitted = submit(client, signed.id(), &request).await?;

@@ -6,8 +6,10 @@ use crate::coordinator_args::CoordinatorArgs;
 use anyhow::Result;
 use platform::clock::Clock;
 use shared::api::jobs::{CancelJob, JobState, JobView};
+use shared::api::problem::ProblemCode;
 use shared::ids::JobId;
-use shared::job::Cancel;
+use shared::job::{Cancel, SignedJob};
+use shared::submitter::raising::is_automatic;
 use shared::text::plural::counted_as;
 use submitter::connection::ApiClient;
 use submitter::error::ClientError;
@@ -16,7 +18,7 @@ impl JobArgs {
     pub(super) async fn cancel(&self, console: &Console) -> Result<()> {
         let job_id = self.job.resolve(&self.coordinator, console).await?;
         let session = self.coordinator.connect_as_submitter(console).await?;
-        let job = cancel(&session.client, job_id, &self.coordinator).await?;
+        let job = cancel_with_reruns(&session.client, job_id, &self.coordinator).await?;
         session.print.show(&job, || {
             let done = job.tasks.accepted.saturating_add(job.tasks.stored);
             let now = match job.state {
@@ -24,11 +26,37 @@ impl JobArgs {
                 ended => ended.as_str(),
             };
             let (id, tasks) = (job.job_id, counted_as(job.task_count, "task is", "tasks are"));
+            let whole = job.parent.unwrap_or(id);
             format!(
-                "job {id} is {now}; {done} of {tasks} done, read them with: manyhands job results {id} --partial"
+                "job {id} is {now}; {done} of {tasks} done, read them with: manyhands job results {whole} --partial"
             )
         })
     }
+}
+
+/// Also cancels the job's automatic reruns. If the job itself has ended, returns such a rerun.
+async fn cancel_with_reruns(
+    client: &ApiClient,
+    id: JobId,
+    coordinator: &CoordinatorArgs,
+) -> Result<JobView> {
+    let has_ended = |error: &ClientError| error.code() == Some(ProblemCode::JobEnded);
+    let (view, mut cancelled) = match cancel(client, id, coordinator).await {
+        Ok(view) => (view.clone(), Ok(view)),
+        Err(error) if has_ended(&error) => (client.job(id).await?, Err(error)),
+        Err(error) => return Err(error.into()),
+    };
+    let decode = |view: &JobView| SignedJob::decode(client.chain(), &view.job);
+    for rerun in &view.subsets {
+        let rerun = client.job(*rerun).await?;
+        if !rerun.state.has_ended() && is_automatic(decode(&rerun)?.job(), decode(&view)?.job()) {
+            match cancel(client, rerun.job_id, coordinator).await {
+                Err(error) if has_ended(&error) => {}
+                answer => cancelled = cancelled.or(Ok(answer?)),
+            }
+        }
+    }
+    Ok(cancelled?)
 }
 
 pub(super) async fn cancel(

@@ -17,6 +17,7 @@ use clap::Args;
 use serde_json::{Value, json};
 use shared::api::problem::ProblemCode;
 use shared::ids::JobId;
+use shared::submitter::raising::LimitKind;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -49,9 +50,12 @@ pub(crate) struct ResultsArgs {
     /// ID of the job
     #[arg(required_unless_present_any = ["from", "link"])]
     job: Option<IdArg<JobId>>,
-    /// Wait until the job ends
+    /// Wait until the job ends. If it is your own, rerun tasks that exceed a limit you did not set
     #[arg(long, help_heading = "Result", conflicts_with = "from")]
     wait: bool,
+    /// Do not raise this limit for a rerun: fuel, memory, output or wall; can be repeated
+    #[arg(long, help_heading = "Result", value_name = "NAME", value_delimiter = ',', value_parser = LimitKind::from_name)]
+    keep_limit: Vec<LimitKind>,
     /// Print a line of JSON for each task as soon as it is verified, instead of one result
     #[arg(long, help_heading = "Result", conflicts_with_all = ["output", "output_dir", "format", "header"])]
     stream: bool,
@@ -86,6 +90,7 @@ impl ResultsArgs {
         Self {
             job: Some(IdArg::Whole(job)),
             wait: true,
+            keep_limit: Vec::new(),
             stream: false,
             with_input: false,
             from: None,
@@ -261,6 +266,7 @@ impl ResultsArgs {
         let origin = Origin::Server(Arc::clone(&session.client));
         let mut reading = collecting.start_reading(output, plan, origin, session.scratch.clone());
         reading.stream = self.task_stream();
+        reading.reruns.kept.clone_from(&self.keep_limit);
         if let Some(stream) = &reading.stream {
             stream.check_key(&session.client, collecting.collection.job())?;
         }

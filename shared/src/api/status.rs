@@ -5,7 +5,7 @@ use crate::guest::files::MAX_FILES_BYTES;
 use crate::guest::module_check::MAX_MODULE_BYTES;
 use crate::guest::rewrite::FIRST_REWRITER;
 use crate::ids::{ChainId, JobId, LeaderKey, UnixMs};
-use crate::job::{BASE_MEMORY_PAGES, Limits, MAX_FUEL, MAX_MEMORY_PAGES, MAX_WALL_MS};
+use crate::job::{BASE_MEMORY_PAGES, Limits, MAX_MEMORY_PAGES, MAX_WALL_MS};
 use serde::{Deserialize, Serialize};
 
 /// Status of the coordinator.
@@ -266,17 +266,6 @@ impl ServerLimits {
             self.module_bytes,
             "--max-module",
         )
-    }
-
-    /// Whether tasks cannot get more of a limit than `limits` give them. `name` is that of
-    /// `--limit`.
-    pub fn is_highest(&self, name: &str, limits: &Limits) -> bool {
-        match name {
-            "fuel" => limits.fuel >= MAX_FUEL,
-            "memory" => limits.memory_pages >= self.memory_pages,
-            "output" => limits.output_bytes >= self.output_bytes,
-            _ => limits.wall_ms >= self.wall_ms,
-        }
     }
 }
 

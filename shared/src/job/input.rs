@@ -200,8 +200,7 @@ impl<'a> InputCutter<'a> {
             if self.is_by_file {
                 self.places.push(file.place.clone());
             } else if let Rules::Text(kind @ (TextKind::Lines | TextKind::Csv)) = self.rules {
-                self.places.push(file.place.clone());
-                file.place.pass(&chunk, kind);
+                self.places.push(file.place.pass(&chunk, kind));
             }
             emit(chunk);
         };

@@ -10,6 +10,7 @@ use crate::job::{
 };
 use crate::source::Source;
 use crate::submitter::folding::joining;
+use crate::submitter::raising::LimitKind;
 use std::collections::BTreeSet;
 use std::str::FromStr;
 
@@ -213,6 +214,17 @@ pub enum LimitArg {
     MemoryPages(u32),
     OutputBytes(u32),
     WallMs(u32),
+}
+
+impl LimitArg {
+    pub const fn kind(self) -> LimitKind {
+        match self {
+            Self::Fuel(_) => LimitKind::Fuel,
+            Self::MemoryPages(_) => LimitKind::Memory,
+            Self::OutputBytes(_) => LimitKind::Output,
+            Self::WallMs(_) => LimitKind::Wall,
+        }
+    }
 }
 
 impl FromStr for LimitArg {

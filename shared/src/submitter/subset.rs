@@ -4,10 +4,9 @@
 use crate::api::status::ServerLimits;
 use crate::ids::{JobId, JobNonce, UnixMs};
 use crate::job::leaf::{Leaf, input_root};
-use crate::job::{Input, Job, Limits, MAX_FUEL};
+use crate::job::{Input, Job, Limits};
 use crate::submitter::job_results::{Decisions, TaskFate};
-use crate::vote::fail::FailReason;
-use crate::vote::outcome::Status;
+use crate::submitter::raising::{self, LimitKind};
 use serde::{Deserialize, Serialize};
 
 /// Maximum number of subset jobs of one job that a coordinator accepts, because each view of the
@@ -211,64 +210,29 @@ impl FailureCounts {
     pub fn of<P>(tasks: &[TaskFate<P>]) -> Self {
         let mut counts = Self::default();
         for fate in tasks {
-            let slot = match fate {
-                TaskFate::Open | TaskFate::Ok(_) => continue,
-                TaskFate::NotOk(outcome) => match outcome.status {
-                    Status::OutOfFuel => &mut counts.fuel,
-                    Status::OutOfMemory => &mut counts.memory,
-                    Status::OutputTooLarge => &mut counts.output,
-                    Status::Ok | Status::Exit | Status::Trap => &mut counts.other,
-                },
-                TaskFate::Failed(FailReason::Unable) => &mut counts.unable,
-                TaskFate::Failed(FailReason::NoMajority) => &mut counts.other,
+            let slot = match LimitKind::passed_by(fate) {
+                Some(LimitKind::Fuel) => &mut counts.fuel,
+                Some(LimitKind::Memory) => &mut counts.memory,
+                Some(LimitKind::Output) => &mut counts.output,
+                Some(LimitKind::Wall) => &mut counts.unable,
+                None if matches!(fate, TaskFate::Open | TaskFate::Ok(_)) => continue,
+                None => &mut counts.other,
             };
             *slot = slot.saturating_add(1);
         }
         counts
     }
 
-    /// Limits with which the tasks should get through: more than `limits` of what was lacking, and
-    /// at most what the server offers.
-    ///
-    /// A high limit of output costs nothing unless it is used. Volunteers that offer less memory or
-    /// time than the limit get no tasks, so these grow in steps.
+    /// The next limits to try for these tasks.
     pub fn raise(&self, limits: Limits, offered: &ServerLimits) -> Limits {
-        let mut raised = limits;
-        if self.fuel > 0 {
-            raised.fuel = limits.fuel.saturating_mul(10).min(MAX_FUEL);
-        }
-        if self.memory > 0 {
-            raised.memory_pages = limits
-                .memory_pages
-                .saturating_mul(2)
-                .min(offered.memory_pages);
-        }
-        if self.output > 0 {
-            raised.output_bytes = limits.output_bytes.max(offered.output_bytes);
-        }
-        if self.unable > 0 {
-            let usual = Limits::default().wall_ms;
-            let longer = if limits.wall_ms < usual {
-                usual
-            } else {
-                limits.wall_ms.saturating_mul(5)
-            };
-            raised.wall_ms = longer.min(offered.wall_ms);
-        }
-        raised
+        raising::raise(limits, &self.limits().collect::<Vec<_>>(), offered)
     }
 
-    /// Names of the limits that were too low, as `--limit` has them.
-    pub fn limits(&self) -> impl Iterator<Item = &'static str> {
-        let counts = [
-            (self.fuel, "fuel"),
-            (self.memory, "memory"),
-            (self.output, "output"),
-            (self.unable, "wall"),
-        ];
-        counts
-            .into_iter()
-            .filter_map(|(count, name)| (count > 0).then_some(name))
+    /// The limits that were too low.
+    pub fn limits(&self) -> impl Iterator<Item = LimitKind> {
+        let counts = [self.fuel, self.memory, self.output, self.unable];
+        let kinds = LimitKind::ALL.into_iter().zip(counts);
+        kinds.filter_map(|(kind, count)| (count > 0).then_some(kind))
     }
 }
 

@@ -10,6 +10,17 @@ pub fn bytes(count: u64) -> String {
     format!("{}.{} {unit}", tenths / 10, tenths % 10)
 }
 
+/// A size as users type it: in MiB or KiB, if that is exact.
+pub fn exact(count: u64) -> String {
+    if count > 0 && count.is_multiple_of(1 << 20) {
+        format!("{}MiB", count >> 20)
+    } else if count > 0 && count.is_multiple_of(1 << 10) {
+        format!("{}KiB", count >> 10)
+    } else {
+        count.to_string()
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::bytes;

@@ -1,7 +1,9 @@
 //! Failed tasks run again in browsers with other limits, started from the page that shows them.
 
+use crate::jobs::auto_rerun::{JOB, LINES, prepare};
 use tests::browser::Browser;
 use tests::cluster::Cluster;
+use tests::command_line::words;
 use tests::programs::{self, HARD_WORK};
 
 /// Twelve lines of 4 KiB. Of the words in lines 1, 4, 7 and 10 all are different, in the others all
@@ -130,4 +132,31 @@ fn browsers_run_tasks_again_as_their_parent_ran_them() {
     for browser in browsers {
         browser.close();
     }
+}
+
+#[test]
+fn a_browser_computes_the_automatic_reruns_of_a_waiting_command() {
+    let mut cluster = Cluster::start(&[]);
+    // Each task needs the votes of both.
+    cluster.add_volunteers(&["ann"]);
+    let browser = Browser::start_volunteering(&cluster.url());
+    prepare(&cluster, programs::hard_working(), LINES);
+    let job = cluster.submit(&words(JOB));
+    assert_eq!(cluster.result(&job), LINES.as_bytes());
+    assert_eq!(cluster.job(&job).subsets.len(), 2);
+    browser.close();
+}
+
+#[test]
+fn one_click_reruns_with_more_memory_and_the_page_says_whom_that_excludes() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    prepare(&cluster, programs::echo(), LINES);
+    let job = cluster.submit(&words(&format!("{JOB} --limit memory=4MiB")));
+    let browser = Browser::start();
+    browser.open_job(&format!("{}/jobs/{job}", cluster.url()), &cluster.user);
+    browser.until_text("#again-memory-why", "3 tasks needed more");
+    browser.until_text("#again-excludes", "Volunteers who offer less");
+    browser.click("#again-post");
+    assert_eq!(browser.result_as(&job, "bin"), cluster.result(&job));
 }

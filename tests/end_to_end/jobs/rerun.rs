@@ -175,7 +175,7 @@ fn tasks_that_ran_out_of_fuel_say_what_their_limit_was_and_run_again_with_more()
     assert!(events.contains("task 3: accepted\n"), "{events}");
 
     let failed = results(&cluster, &job).ended(1).stderr;
-    for words in ["3 of 9 tasks have no output", ended, "--limit fuel=MORE"] {
+    for words in ["3 of 9 tasks have no output", ended, "--limit fuel=1000000"] {
         assert!(failed.contains(words), "{failed}");
     }
     let view = cluster.job(&job);

@@ -38,6 +38,7 @@ again-lack-fuel =
         [one] { $count } task reached its limit of { $limit }, so this limit is now higher for the rerun.
        *[other] { $count } tasks reached their limit of { $limit }, so this limit is now higher for the rerun.
     }
+again-excludes = Volunteers who offer less memory or time than this won’t get these tasks.
 again-highest = The tasks need more than the server allows. Use “Change and post again” below, with smaller tasks.
 again-lack-other =
     { $count ->

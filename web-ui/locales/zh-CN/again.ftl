@@ -14,6 +14,7 @@ again-lack-memory = { $count } 个任务需要超过 { $limit }，因此已提�
 again-lack-output = { $count } 个任务写出的内容超过 { $limit }，因此已提高此限制。
 again-lack-wall = 有 { $count } 个任务，太多志愿者无法完成。通常是因为耗时超过 { $limit } 秒，因此已提高此限制。
 again-lack-fuel = { $count } 个任务达到了 { $limit }的限制，因此已提高。
+again-excludes = 提供的内存或时间低于此限制的志愿者不会获得这些任务。
 again-highest = 任务需要更多，但服务器不允许更高。请使用下方的“修改后重新发布”，并把任务分得更小。
 again-lack-other = { $count } 个任务以其他方式失败，更改限制没有帮助。
 again-useless = 更改限制没有帮助：同一程序会以同样的方式失败。要更改参数或数据，请使用下方的“修改后重新发布”。

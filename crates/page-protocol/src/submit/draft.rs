@@ -16,6 +16,7 @@ use shared::submitter::sample::Recompute;
 use shared::submitter::sizing::{TaskFuel, TaskSize};
 use shared::submitter::time_estimate::SplitAdvice;
 use shared::text::shell::quoted;
+use shared::text::size_words;
 use std::collections::BTreeMap;
 
 /// A draft of a job. All fields are as the user typed them.
@@ -264,8 +265,8 @@ impl LimitsDraft {
     pub fn of(limits: &Limits) -> Self {
         Self {
             fuel: limits.fuel.to_string(),
-            memory: size(u64::from(limits.memory_pages) << 16),
-            output: size(limits.output_bytes.into()),
+            memory: size_words::exact(u64::from(limits.memory_pages) << 16),
+            output: size_words::exact(limits.output_bytes.into()),
             wall: limits.wall_ms.div_ceil(1000).to_string(),
         }
     }
@@ -313,17 +314,6 @@ impl LimitsDraft {
             ("wall", self.wall.trim()),
         ];
         all.into_iter().filter(|(_, value)| !value.is_empty())
-    }
-}
-
-/// Writes a size in MiB or KiB, if that is exact.
-fn size(bytes: u64) -> String {
-    if bytes > 0 && bytes.is_multiple_of(1 << 20) {
-        format!("{}MiB", bytes >> 20)
-    } else if bytes > 0 && bytes.is_multiple_of(1 << 10) {
-        format!("{}KiB", bytes >> 10)
-    } else {
-        bytes.to_string()
     }
 }
 

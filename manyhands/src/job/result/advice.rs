@@ -5,7 +5,7 @@ use shared::api::status::ServerLimits;
 use shared::ids::JobId;
 use shared::job::Limits;
 use shared::submitter::job_results::TaskFate;
-use shared::submitter::subset::FailureCounts;
+use shared::submitter::raising::{Overrun, highest, options, raise};
 use shared::vote::outcome::Status;
 
 /// Advice for job `id`, some of whose tasks have no output. `first` is the first of them. `view` is
@@ -14,10 +14,9 @@ pub(super) fn advice<P>(
     id: JobId,
     view: Option<&JobView>,
     is_function: bool,
-    server: &ServerLimits,
-    limits: Limits,
     tasks: &[TaskFate<P>],
     first: u32,
+    about_limits: Vec<String>,
 ) -> String {
     match view {
         Some(view) if !view.state.has_ended() => match &view.reason {
@@ -38,7 +37,7 @@ pub(super) fn advice<P>(
     if !is_function {
         advice.extend(codes(tasks));
     }
-    advice.extend(more(id, server, limits, FailureCounts::of(tasks)));
+    advice.extend(about_limits);
     advice.join("; ")
 }
 
@@ -54,40 +53,56 @@ fn codes<P>(tasks: &[TaskFate<P>]) -> Option<String> {
 }
 
 /// Suggests higher limits. If a limit is already at its maximum, suggests smaller tasks.
-fn more(
+pub(super) fn more(
     id: JobId,
     server: &ServerLimits,
     limits: Limits,
-    lacking: FailureCounts,
+    worst: &[Overrun],
+    is_owner: bool,
 ) -> Option<String> {
-    let (highest, low): (Vec<_>, Vec<_>) = lacking
-        .limits()
-        .partition(|name| server.is_highest(name, &limits));
-    if !highest.is_empty() {
-        let names = highest.join(" and ");
+    if let Some(one) = worst
+        .iter()
+        .find(|one| one.kind.is_highest(one.limits, server))
+    {
+        let name = one.kind.name();
         return Some(format!(
-            "the limit of {names} is already the highest: submit the input again with smaller tasks (--split or --chunk)"
+            "the limit of {name} is already the highest: submit the input again with smaller tasks (--split or --chunk)"
         ));
     }
-    let more: Vec<_> = low
+    let raised: Vec<_> = worst
         .iter()
-        .map(|name| format!("--limit {name}=MORE"))
+        .map(|one| raise(one.limits, &[one.kind], server))
         .collect();
-    let more = more.join(" ");
-    (!more.is_empty()).then(|| {
-        format!("run them again with other limits: manyhands job submit --rerun {id} {more}")
+    let flags = options(limits, highest(&raised)).into_iter();
+    let flags: Vec<_> = flags
+        .map(|(name, value)| format!(" --limit {name}={value}"))
+        .collect();
+    let (who, flags) = (
+        if is_owner { "" } else { "the submitter can " },
+        flags.concat(),
+    );
+    (!worst.is_empty()).then(|| {
+        format!("{who}run them again with other limits: manyhands job submit --rerun {id}{flags}")
     })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use shared::submitter::raising::LimitKind;
     use shared::vote::outcome::Outcome;
 
     fn advice_for(outcome: Outcome, limits: Limits) -> String {
         let tasks: [TaskFate<()>; 2] = [TaskFate::Ok(()), TaskFate::NotOk(outcome)];
         let server = ServerLimits::default();
-        advice(JobId([1; 32]), None, false, &server, limits, &tasks, 1)
+        let id = JobId([1; 32]);
+        let worst = LimitKind::passed_by(&tasks[1]).map(|kind| Overrun {
+            task: 1,
+            kind,
+            limits,
+        });
+        let more = more(id, &server, limits, worst.as_slice(), true);
+        advice(id, None, false, &tasks, 1, more.into_iter().collect())
     }
 
     #[test]
@@ -101,7 +116,9 @@ mod tests {
             ..Limits::default()
         };
         let low = advice_for(too_large, low);
-        assert!(low.contains("--limit output=MORE"), "{low}");
+        assert!(low.contains("--limit output=16MiB"), "{low}");
+        let slow = advice_for(Outcome::failed(Status::OutOfFuel, 1), Limits::default());
+        assert!(slow.ends_with("01 --limit wall=20min"), "{slow}");
         let trap = advice_for(Outcome::failed(Status::Trap, 1), Limits::default());
         assert!(trap.ends_with("--task 1"), "no limit helps: {trap}");
     }

@@ -1,6 +1,7 @@
 //! Reads a job from a coordinator until its results are final: waits for the job and for repairs,
 //! and starts again if a certificate is declared void.
 
+use super::reruns::AutoReruns;
 use super::sample::Sample;
 use super::stream::PAUSE_FACTOR;
 use super::{OutputArgs, ResultCollector, TaskStream};
@@ -34,6 +35,7 @@ pub(in crate::job) struct Reading<'a> {
     pub(super) args: &'a OutputArgs,
     pub(super) sample: Sample,
     pub(in crate::job) stream: Option<TaskStream>,
+    pub(in crate::job) reruns: AutoReruns,
     /// The command to repeat this, for error messages.
     pub(in crate::job) again: String,
 }
@@ -61,6 +63,7 @@ impl ResultCollector {
         reading: &mut Reading<'_>,
         waits: bool,
     ) -> Result<()> {
+        reading.reruns.is_enabled = waits && self.is_owner(session);
         let (notice, mut tries) = (session.console.notice(), TRIES);
         loop {
             let error = match Box::pin(self.read_once(session, reading, waits)).await {
@@ -186,6 +189,9 @@ impl ResultCollector {
                 waited += 1;
             } else if self.was_reopened(session).await? {
                 waited = 0;
+            } else if Box::pin(self.rerun(session, &mut reading.reruns, true)).await? {
+                // The last results of the job must not wait for the rerun.
+                self.fetch_into(session, reading).await?;
             } else {
                 return Ok(());
             }
@@ -222,8 +228,8 @@ impl ResultCollector {
             let skips = |doubts: Doubts| is_decided && skips_repair(reading.args, doubts.obstacle);
             let has_ended = view.state.has_ended() || view.doubts.is_some_and(skips);
             jobs.update(view);
+            jobs.update_subsets(client, &mut self.collection).await?;
             if has_ended {
-                jobs.update_subsets(client, &mut self.collection).await?;
                 bar.say("verifying");
                 if jobs.has_ended() {
                     self.fetch(session).await?;
@@ -239,6 +245,7 @@ impl ResultCollector {
             let worth_fetching = jobs.worth_fetching(&self.collection, enough);
             if !worth_fetching.is_empty() || (is_due && self.has_doubts()) {
                 self.fetch_into(session, reading).await?;
+                Box::pin(self.rerun(session, &mut reading.reruns, false)).await?;
             } else if is_due {
                 let withheld = self.withheld(reading.args);
                 reading

@@ -15,6 +15,7 @@ use shared::submitter::backing::Backing;
 use shared::submitter::folding::joining::Joining;
 use shared::submitter::job_results::{NoOutput, TaskFate};
 use shared::submitter::output_tree::StoredOutput;
+use shared::submitter::raising::{LimitKind, Overrun, options, raise};
 use shared::submitter::verified_job::VerifiedJob;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -51,6 +52,14 @@ struct TaskLine {
     error: Option<String>,
     log: Option<String>,
     input: Option<Content>,
+    limit: Option<PassedLimit>,
+}
+
+#[derive(Debug, Serialize)]
+struct PassedLimit {
+    name: &'static str,
+    task: u32,
+    suggested: BTreeMap<&'static str, String>,
 }
 
 #[derive(Debug, Clone, Copy, Serialize)]
@@ -125,6 +134,7 @@ impl TaskStream {
             self.outputs
                 .extend(result.map(|result| (task, result.backing.clone())));
         }
+        let worst = collection.overruns().worst();
         for (task, why) in missing {
             let has_failed = why != NoOutput::Undecided;
             let is_wanted = if has_failed {
@@ -133,7 +143,15 @@ impl TaskStream {
                 is_last
             };
             if is_wanted {
-                let described = self.describe_missing(&job, task, why, session).await?;
+                let mut described = self
+                    .describe_missing(collection, task, why, session)
+                    .await?;
+                let kind = collection
+                    .tasks()
+                    .get(task as usize)
+                    .and_then(LimitKind::passed_by);
+                let overrun = worst.iter().find(|one| Some(one.kind) == kind);
+                described.limit = overrun.map(|one| PassedLimit::of(one, &job, session));
                 show(&serde_json::to_string(&described)?)?;
             }
         }
@@ -189,11 +207,12 @@ impl TaskStream {
 
     async fn describe_missing(
         &self,
-        job: &VerifiedJob,
+        collection: &SpooledCollection,
         task: u32,
         why: NoOutput,
         session: Option<&Session>,
     ) -> Result<TaskLine> {
+        let job = collection.job();
         let has_failed = why != NoOutput::Undecided;
         let state = if has_failed {
             TaskState::Failed
@@ -211,7 +230,10 @@ impl TaskStream {
             added?;
         }
         if has_failed {
-            let log = agreed_log(session, job.id(), task).await;
+            let (run, task) = collection
+                .result_of(task)
+                .map_or((job, task), |last| (last.job, last.task));
+            let log = agreed_log(session, run.id(), task).await;
             described.log = log.map(|log| plain_lines(&log));
         }
         Ok(described)
@@ -231,6 +253,7 @@ impl TaskLine {
             error: None,
             log: None,
             input: None,
+            limit: None,
         }
     }
 
@@ -265,6 +288,24 @@ impl TaskLine {
         };
         self.input = Some(Content::of(input));
         Ok(())
+    }
+}
+
+impl PassedLimit {
+    fn of(worst: &Overrun, job: &VerifiedJob, session: Option<&Session>) -> Self {
+        let server = super::offered(session);
+        let mut suggested = options(
+            job.job().limits,
+            raise(worst.limits, &[worst.kind], &server),
+        );
+        if worst.kind.is_highest(worst.limits, &server) {
+            suggested.clear();
+        }
+        Self {
+            name: worst.kind.name(),
+            task: worst.task,
+            suggested,
+        }
     }
 }
 

@@ -34,15 +34,26 @@ impl ChunkPlace {
         }
     }
 
-    /// Moves on to the chunk after this one.
-    pub(super) fn pass(&mut self, chunk: &[u8], kind: TextKind) {
+    /// Returns the place of this chunk, and moves on to the next one.
+    pub(super) fn pass(&mut self, chunk: &[u8], kind: TextKind) -> Self {
         let lines = |text: &[u8]| text.split_inclusive(|byte| *byte == b'\n').count() as u64;
         let (header, records) = chunk.split_at(match kind {
             TextKind::Csv => csv_header_len(chunk),
             TextKind::Lines | TextKind::Fasta => 0,
         });
         self.header_lines = lines(header);
+        let place = self.clone();
         self.lines_before += lines(records);
+        place
+    }
+
+    /// Names the lines of the file that a chunk of so many lines has.
+    pub fn describe(&self, lines: u64) -> String {
+        let before = self.lines_above + self.lines_before;
+        match (before + self.header_lines + 1, before + lines) {
+            (first, last) if first < last => format!("lines {first} to {last} of {}", self.file),
+            (first, _) => format!("line {first} of {}", self.file),
+        }
     }
 
     /// Rewrites the messages of a function, so that they name lines of the file.
@@ -70,5 +81,18 @@ impl ChunkPlace {
         };
         let line = line.checked_add(self.lines_above + before)?;
         Some(format!("{beginning}line {line} of {}{problem}", self.file))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_lines_of_a_chunk_are_named_without_the_header() {
+        let mut place = ChunkPlace::start_of("a.csv");
+        let mut pass = |chunk: &[u8]| place.pass(chunk, TextKind::Csv);
+        assert_eq!(pass(b"n\n1\n").describe(2), "line 2 of a.csv");
+        assert_eq!(pass(b"n\n2\n3\n").describe(3), "lines 3 to 4 of a.csv");
     }
 }

@@ -7,7 +7,8 @@ use crate::ids::{ChainId, Digest, JobSeed, SubmitterKey};
 use crate::job::leaf::{RangeInput, encode_list};
 use crate::job::{ArgvMode, Policy, SignedJob};
 use crate::submitter::verified_job::{VerifiedJob, VerifyError};
-use crate::vote::outcome::Outcome;
+use crate::vote::fail::FailReason;
+use crate::vote::outcome::{Outcome, Status};
 use proptest::collection::{btree_set, vec};
 use proptest::prelude::*;
 

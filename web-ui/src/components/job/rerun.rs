@@ -17,6 +17,7 @@ use page_protocol::submit::{
 use shared::api::status::ServerLimits;
 use shared::ids::JobId;
 use shared::job::Limits;
+use shared::submitter::raising::LimitKind;
 use shared::submitter::subset::FailureCounts;
 use yew::prelude::*;
 
@@ -133,8 +134,8 @@ fn Form(props: &FormProps) -> Html {
             </div>
         }
     };
-    let lack = |name: &str, count: u32, words: fn(&Texts, u32, &Limits) -> String| {
-        if count > 0 && props.offered.is_highest(name, &last) {
+    let lack = |kind: LimitKind, count: u32, words: fn(&Texts, u32, &Limits) -> String| {
+        if count > 0 && kind.is_highest(last, &props.offered) {
             return Some(texts.say("again-highest"));
         }
         (count > 0).then(|| words(&texts, count, &last))
@@ -144,25 +145,25 @@ fn Form(props: &FormProps) -> Html {
             <p>{ texts.say_with("again-failed", [("count", props.failed.into())]) }</p>
             <div class="fields">
                 { field("again-memory", texts.say("again-memory"), &limits.memory,
-                    lack("memory", lacking.memory, |texts, count, last| texts.say_with("again-lack-memory", [
+                    lack(LimitKind::Memory, lacking.memory, |texts, count, last| texts.say_with("again-lack-memory", [
                         ("count", count.into()),
                         ("limit", bytes(texts, u64::from(last.memory_pages) << 16).into()),
                     ])),
                     |limits, value| limits.memory = value) }
                 { field("again-output", texts.say("again-output"), &limits.output,
-                    lack("output", lacking.output, |texts, count, last| texts.say_with("again-lack-output", [
+                    lack(LimitKind::Output, lacking.output, |texts, count, last| texts.say_with("again-lack-output", [
                         ("count", count.into()),
                         ("limit", bytes(texts, last.output_bytes.into()).into()),
                     ])),
                     |limits, value| limits.output = value) }
                 { field("again-wall", texts.say("again-wall"), &limits.wall,
-                    lack("wall", lacking.unable, |texts, count, last| texts.say_with("again-lack-wall", [
+                    lack(LimitKind::Wall, lacking.unable, |texts, count, last| texts.say_with("again-lack-wall", [
                         ("count", count.into()),
                         ("limit", last.wall_ms.div_ceil(1000).into()),
                     ])),
                     |limits, value| limits.wall = value) }
                 { field("again-fuel", texts.say("again-fuel"), &limits.fuel,
-                    lack("fuel", lacking.fuel, |texts, count, last| texts.say_with("again-lack-fuel", [
+                    lack(LimitKind::Fuel, lacking.fuel, |texts, count, last| texts.say_with("again-lack-fuel", [
                         ("count", count.into()),
                         ("limit", instructions(texts, last.fuel).into()),
                     ])),
@@ -170,6 +171,9 @@ fn Form(props: &FormProps) -> Html {
             </div>
             if lacking.other > 0 && lacking.limits().next().is_some() {
                 <p class="note">{ texts.say_with("again-lack-other", [("count", lacking.other.into())]) }</p>
+            }
+            if raised.memory_pages > last.memory_pages || raised.wall_ms > last.wall_ms {
+                <p id="again-excludes" class="note">{ texts.say("again-excludes") }</p>
             }
             <div class="row">
                 <button type="submit" id="again-post" class="primary" disabled={is_posting}>{ texts.say("again-post") }</button>

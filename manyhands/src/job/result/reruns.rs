@@ -1,0 +1,121 @@
+//! Automatic reruns: while a command waits, tasks that pass a default limit get a higher one.
+
+use super::ResultCollector;
+use crate::coordinator_args::Session;
+use anyhow::Result;
+use shared::job::Limits;
+use shared::program::manifest::Manifest;
+use shared::submitter::raising::{LimitKind, Overruns, Rerun, options};
+use shared::text::plural::counted;
+use submitter::rerun::post_subset;
+
+/// What one command knows about its automatic reruns.
+#[derive(Debug, Default)]
+pub(in crate::job) struct AutoReruns {
+    /// Limits that the user has set, perhaps to their default values.
+    pub(in crate::job) kept: Vec<LimitKind>,
+    pub(super) is_enabled: bool,
+    /// Whether the server has refused one while the job ran. Its end may free a quota.
+    is_deferred: bool,
+}
+
+impl ResultCollector {
+    pub(super) fn is_owner(&self, session: &Session) -> bool {
+        session.client.submitter_key() == Some(self.collection.job().job().submitter_key)
+    }
+
+    /// Tasks whose failure is not final yet.
+    pub(super) fn awaiting_rerun(&self, session: &Session, reruns: &AutoReruns) -> Vec<u32> {
+        let Some((overruns, ceiling)) = self.raisable(session, reruns) else {
+            return Vec::new();
+        };
+        let pending = overruns.pending(ceiling, self.has_open_rerun());
+        pending.map(|one| one.task).collect()
+    }
+
+    /// Posts the next rerun, and returns whether there was one. Until the job `has_ended`, it only
+    /// probes, so that all other tasks share one rerun.
+    pub(super) async fn rerun(
+        &mut self,
+        session: &Session,
+        reruns: &mut AutoReruns,
+        has_ended: bool,
+    ) -> Result<bool> {
+        if self.has_open_rerun() || (reruns.is_deferred && !has_ended) {
+            return Ok(false);
+        }
+        let (client, parent) = (&session.client, self.collection.job());
+        let next = self
+            .raisable(session, reruns)
+            .and_then(|(overruns, ceiling)| {
+                overruns.next_rerun(parent.id(), ceiling, &client.status().limits)
+            });
+        let Some(next) = next.filter(|next| has_ended || next.probe.is_some()) else {
+            return Ok(false);
+        };
+        let notice = announcement(&next, parent.job().limits);
+        let title = self
+            .view()
+            .map(|view| view.title.clone())
+            .unwrap_or_default();
+        match post_subset(client, parent, next.job, &next.tasks, title, None).await {
+            Ok(posted) if self.collection.counts(posted.id()) => reruns.is_enabled = false,
+            Ok(posted) => {
+                session.console.say(&notice);
+                if let Some(jobs) = &mut self.jobs {
+                    jobs.update(client.job(posted.id()).await?);
+                }
+                self.collection.add_subset(posted);
+                return Ok(true);
+            }
+            Err(error) if has_ended => {
+                session.console.say(&format!(
+                    "Rerun: tasks need a higher limit, but could not be posted again: {error}"
+                ));
+                reruns.is_enabled = false;
+            }
+            Err(_) => reruns.is_deferred = true,
+        }
+        Ok(false)
+    }
+
+    /// The tasks over a limit and the ceiling for them, if this command may rerun any.
+    fn raisable(&self, session: &Session, reruns: &AutoReruns) -> Option<(Overruns<'_>, Limits)> {
+        let has_overruns = self.collection.lacking().limits().next().is_some();
+        if !reruns.is_enabled || !has_overruns || self.jobs.as_ref()?.is_cut_short() {
+            return None;
+        }
+        let defaults = Manifest::parse(&self.program.manifest).ok()?.limits;
+        let overruns = self.collection.overruns();
+        let ceiling = overruns.ceiling(defaults, &reruns.kept, &session.client.status().limits);
+        Some((overruns, ceiling))
+    }
+
+    fn has_open_rerun(&self) -> bool {
+        let mut reruns = self.collection.jobs().skip(1);
+        reruns.any(|job| self.collection.decided(job.id()) < job.job().task_count)
+    }
+}
+
+/// The Python client shows the lines that start with `Rerun:`.
+fn announcement(rerun: &Rerun, before: Limits) -> String {
+    let limits = rerun.job.limits;
+    let what = match rerun.probe {
+        Some(one) => format!(
+            "task {} exceeded its {} limit, so it is tried",
+            one.task,
+            one.kind.name()
+        ),
+        None => format!("running {} again", counted(rerun.tasks.len(), "more task")),
+    };
+    let raised = options(before, limits).into_iter();
+    let raised: Vec<_> = raised
+        .map(|(name, value)| format!("{name}={value}"))
+        .collect();
+    let excluded = if limits.memory_pages > before.memory_pages || limits.wall_ms > before.wall_ms {
+        " This excludes volunteers who offer less."
+    } else {
+        ""
+    };
+    format!("Rerun: {what} with {}.{excluded}", raised.join(" and "))
+}

@@ -1,0 +1,196 @@
+//! Waiting commands rerun the tasks that exceed a limit which the user did not set.
+
+use super::staged::hold_first_task;
+use serde_json::{Value, json};
+use shared::api::jobs::JobState;
+use tests::cluster::Cluster;
+use tests::command_line::{Ran, words};
+use tests::programs::{self, HARD_WORK};
+use tests::running::Running;
+
+/// The flags of a job with a task for each line.
+pub(crate) const JOB: &str = "--program p.wasm --manifest p.json --input in.txt --split lines:4";
+/// Tasks 1, 3 and 4 need more fuel, or more memory.
+pub(crate) const LINES: &str = "a one\nx two\na three\nx four\nx five\n";
+
+/// Writes the files of [`JOB`]. The program's own limits are low, so tasks soon exceed them.
+pub(crate) fn prepare(cluster: &Cluster, module: Vec<u8>, lines: &str) {
+    // Growing the memory costs fuel too.
+    let limits = if module == programs::echo() {
+        json!({"memory_pages": 32})
+    } else {
+        json!({"fuel": HARD_WORK})
+    };
+    let manifest = json!({
+        "name": "low", "version": "1.0.0", "summary": "Has low limits.", "licence": "MIT",
+        "argv_mode": "staged", "reduce": "none", "args": [], "output": "application/octet-stream",
+        "splits": {"accepted": ["lines"], "default": "lines:1KiB"},
+        "limits": limits,
+        "example": {"input": "a\n", "args": {}},
+    });
+    cluster.user.file("p.json", manifest.to_string());
+    cluster.user.file("p.wasm", module);
+    cluster.user.file("in.txt", lines);
+}
+
+fn run(cluster: &Cluster, line: &str) -> Ran {
+    cluster.run(&words(line))
+}
+
+/// Starts to stream the results into the file `name`.
+fn stream(cluster: &Cluster, job: &str, name: &str) -> Running {
+    let line = format!("job results {job} --wait --stream --url {}", cluster.url());
+    cluster
+        .user
+        .start_with_output(&words(&line), &format!("{name}.log"), name)
+}
+
+fn streamed(cluster: &Cluster, name: &str) -> Vec<Value> {
+    let text = cluster.user.read_text(name);
+    text.lines()
+        .filter_map(|line| serde_json::from_str(line).ok())
+        .collect()
+}
+
+/// The number of tasks of each rerun.
+fn reruns(cluster: &Cluster, job: &str) -> Vec<u32> {
+    let ids = cluster.job(job).subsets.into_iter();
+    ids.map(|id| cluster.job(&id.to_string()).task_count)
+        .collect()
+}
+
+#[test]
+fn a_job_survives_a_default_limit_with_the_same_random_numbers_unless_the_user_has_set_it() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    prepare(&cluster, programs::echo(), LINES);
+    let submit = format!("job submit {JOB} --wait --output result --recompute all");
+    let said = run(&cluster, &format!("{submit} --limit memory=2MiB"))
+        .ended(1)
+        .stderr;
+    let named = r#"task 1 (line 2 of in.txt, "x two") failed with memory=2MiB"#;
+    assert!(
+        said.contains(named) && said.contains("--limit memory=4MiB"),
+        "{said}"
+    );
+    assert!(!said.contains("Rerun:"), "{said}");
+
+    let ran = run(&cluster, &submit).ended(0);
+    let notice = "Rerun: running 2 more tasks again with memory=8MiB. This excludes volunteers";
+    assert!(ran.stderr.contains(notice), "{}", ran.stderr);
+    let summary = ran.json();
+    assert_eq!(summary["recomputed"]["tasks"], 5);
+    assert_eq!(
+        reruns(&cluster, summary["job_id"].as_str().unwrap()),
+        [1, 1, 2]
+    );
+    let local = JOB.replace("--program", "program run --limit memory=8MiB");
+    assert_eq!(
+        cluster.user.read("result"),
+        cluster.user.run(&words(&local)).ended(0).stdout
+    );
+}
+
+#[test]
+fn only_the_waiting_owner_reruns_and_two_commands_share_their_reruns() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    prepare(&cluster, programs::hard_working(), LINES);
+    let job = cluster.submit(&words(JOB));
+    let shared = run(&cluster, &format!("job share {job}")).ended(0).json();
+    let by_link = [
+        "job",
+        "results",
+        "--wait",
+        "--link",
+        shared["url"].as_str().unwrap(),
+    ];
+    let said = cluster.user.run(&by_link).ended(1).stderr;
+    assert!(
+        said.contains("the submitter can run them again") && !said.contains("x two"),
+        "{said}"
+    );
+    for flags in ["", " --wait --keep-limit fuel"] {
+        let _ = run(&cluster, &format!("job results {job}{flags}")).ended(1);
+    }
+    assert!(reruns(&cluster, &job).is_empty());
+
+    let other = stream(&cluster, &job, "lines");
+    let stage = format!("job submit --program wordcount --input-from {job}");
+    let _ = run(&cluster, &stage).ended(0);
+    other.until_ended(0);
+    let lines = streamed(&cluster, "lines");
+    assert!(
+        lines.len() == 5 && lines.iter().all(|line| line["state"] == "ok"),
+        "{lines:?}"
+    );
+    assert_eq!(cluster.result(&job), LINES.as_bytes());
+    assert_eq!(reruns(&cluster, &job), [1, 2]);
+}
+
+#[test]
+fn an_endless_loop_is_tried_only_once_more_and_while_the_job_still_runs() {
+    let mut cluster = Cluster::start(&[]);
+    prepare(
+        &cluster,
+        programs::hard_working(),
+        "a one\nz two\nz three\n",
+    );
+    let job = cluster.submit(&words(JOB));
+    cluster.add_volunteers(&["ann"]);
+    hold_first_task(&mut cluster, "bob", &job);
+    let first = stream(&cluster, &job, "first");
+    cluster.until("one task is tried", |cluster| {
+        cluster.job(&job).subsets.pop()
+    });
+    drop(first);
+    cluster.kill_volunteer("bob");
+    cluster.add_volunteers(&["eve"]);
+
+    stream(&cluster, &job, "restarted").until_ended(1);
+    let lines = streamed(&cluster, "restarted");
+    let failed = lines.iter().filter(|line| line["limit"]["name"] == "fuel");
+    let suggested: Vec<_> = failed.map(|line| &line["limit"]["suggested"]).collect();
+    assert_eq!(suggested, [&json!({"fuel": "10000000"}); 2]);
+    assert_eq!(reruns(&cluster, &job), [1]);
+}
+
+#[test]
+fn cancelling_a_job_ends_a_rerun_that_no_volunteer_can_take() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers_with(&["ann", "bob"], &["--memory", "2"]);
+    prepare(&cluster, programs::echo(), LINES);
+    let job = cluster.submit(&words(JOB));
+    let command = stream(&cluster, &job, "lines");
+    let rerun = cluster.until("only the rerun is left", |cluster| {
+        let view = cluster.job(&job);
+        view.subsets
+            .first()
+            .copied()
+            .filter(|_| view.state.has_ended())
+    });
+    let _ = run(&cluster, &format!("job cancel {job}")).ended(0);
+    command.until_ended(1);
+    assert_eq!(cluster.job(&rerun.to_string()).state, JobState::Cancelled);
+    assert_eq!(
+        (streamed(&cluster, "lines").len(), reruns(&cluster, &job)),
+        (5, vec![1])
+    );
+}
+
+#[test]
+fn a_rerun_over_the_quota_is_reported_and_leaves_the_partial_result() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    prepare(&cluster, programs::hard_working(), LINES);
+    let job = cluster.submit(&words(JOB));
+    let quota = format!("key quota {} --tasks 1", cluster.job(&job).submitter_key);
+    let _ = cluster.run_as_admin(&words(&quota)).ended(0);
+    let ran = run(&cluster, &format!("job results {job} --wait --partial")).ended(0);
+    assert!(
+        ran.stderr.contains("could not be posted again"),
+        "{}",
+        ran.stderr
+    );
+    assert_eq!(ran.json()["missing"], 2);
+}
