@@ -202,9 +202,9 @@ fn text(progress: &JobProgress, policies: &[ShownPolicy], sharing: Option<&Shari
     if let Some(reason) = &progress.reason {
         add("reason", &plain(reason));
     }
-    let line = time_line(progress);
-    if !line.is_empty() {
-        add("time", &line);
+    let timing = time_line(progress);
+    if !timing.is_empty() {
+        add("time", &timing);
     }
     add("program", &plain(&job.program));
     for policy in policies {
