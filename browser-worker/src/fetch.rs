@@ -4,6 +4,7 @@
 use gloo_timers::callback::Timeout;
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Reflect, Uint8Array};
+use shared::api::gzip::LENGTH_HEADER;
 use shared::api::problem::Problem;
 use shared::ids::Digest;
 use std::cell::RefCell;
@@ -42,21 +43,28 @@ pub enum FetchError {
     TooLong { url: String, limit: u64 },
     #[error("{url} does not have the hash in its name")]
     WrongHash { url: String },
+    #[error("the download was cancelled")]
+    Cancelled,
 }
 
-/// Downloads at most `limit` bytes and checks their hash.
+/// Is told the length so far and the total length, after each piece of a download. Returns whether
+/// to go on.
+pub type OnProgress<'a> = &'a dyn Fn(u64, Option<u64>) -> bool;
+
+/// Downloads at most `limit` bytes and checks their hash. The caller caches them.
 pub async fn checked(
     url: &str,
     token: Option<&str>,
     expected: Digest,
     limit: u64,
+    on_progress: OnProgress<'_>,
 ) -> Result<Vec<u8>, FetchError> {
-    with_retries(url, token, Some(expected), limit).await
+    with_retries(url, token, Some(expected), limit, Some(on_progress)).await
 }
 
 /// Downloads a file of this site, of at most `limit` bytes.
 pub async fn file(url: &str, limit: u64) -> Result<Vec<u8>, FetchError> {
-    with_retries(url, None, None, limit).await
+    with_retries(url, None, None, limit, None).await
 }
 
 async fn with_retries(
@@ -64,19 +72,24 @@ async fn with_retries(
     token: Option<&str>,
     expected: Option<Digest>,
     limit: u64,
+    on_progress: Option<OnProgress<'_>>,
 ) -> Result<Vec<u8>, FetchError> {
     let mut wait_ms = FIRST_WAIT_MS;
     let mut left = TRIES;
     loop {
         let is_right = |bytes: &[u8]| expected.is_none_or(|hash| Digest::of(bytes) == hash);
-        let error = match attempt(url, token, limit).await {
-            Ok(bytes) if is_right(&bytes) => return Ok(bytes),
-            Ok(_) => FetchError::WrongHash { url: url.into() },
-            Err(error) => error,
+        let error = match read(url, token, limit, on_progress).await {
+            Ok(Ok(bytes)) if is_right(&bytes) => return Ok(bytes),
+            Ok(Ok(_)) => FetchError::WrongHash { url: url.into() },
+            Ok(Err(error)) => error,
+            Err(error) => FetchError::Broken {
+                url: url.into(),
+                why: words(&error),
+            },
         };
         let may_pass = match error {
             FetchError::Refused { status, .. } => status == 429 || status >= 500,
-            FetchError::TooLong { .. } => false,
+            FetchError::TooLong { .. } | FetchError::Cancelled => false,
             FetchError::Broken { .. } | FetchError::WrongHash { .. } => true,
         };
         left = left.saturating_sub(1);
@@ -85,18 +98,6 @@ async fn with_retries(
         }
         TimeoutFuture::new(wait_ms).await;
         wait_ms = wait_ms.saturating_mul(2);
-    }
-}
-
-/// One attempt.
-async fn attempt(url: &str, token: Option<&str>, limit: u64) -> Result<Vec<u8>, FetchError> {
-    match read(url, token, limit).await {
-        Ok(Ok(bytes)) => Ok(bytes),
-        Ok(Err(error)) => Err(error),
-        Err(error) => Err(FetchError::Broken {
-            url: url.into(),
-            why: words(&error),
-        }),
     }
 }
 
@@ -112,10 +113,11 @@ async fn read(
     url: &str,
     token: Option<&str>,
     limit: u64,
+    on_progress: Option<OnProgress<'_>>,
 ) -> Result<Result<Vec<u8>, FetchError>, JsValue> {
     let init = RequestInit::new();
-    if token.is_some() {
-        // The node caches the data of jobs itself, within its own bounds.
+    if on_progress.is_some() {
+        // The node caches modules and the data of jobs itself, within its own bounds.
         init.set_cache(RequestCache::NoStore);
     }
     let header = token.map(|token| ("authorization", format!("Bearer {token}")));
@@ -127,11 +129,7 @@ async fn read(
             status: response.status(),
         }));
     }
-    let bytes = body(&response, &watch, limit).await?;
-    Ok(bytes.ok_or_else(|| FetchError::TooLong {
-        url: url.into(),
-        limit,
-    }))
+    body(&response, &watch, limit, on_progress).await
 }
 
 /// Posts JSON to this site. The inner error is the refusal of the coordinator, in its words.
@@ -144,8 +142,8 @@ pub async fn post_json(url: &str, json: &str) -> Result<Result<(), String>, JsVa
     if response.ok() {
         return Ok(Ok(()));
     }
-    let refusal = body(&response, &watch, MAX_REFUSAL_BYTES).await?;
-    let refusal = refusal.and_then(|refusal| refusal_words(&refusal));
+    let refusal = body(&response, &watch, MAX_REFUSAL_BYTES, None).await?;
+    let refusal = refusal.ok().and_then(|refusal| refusal_words(&refusal));
     let status = || format!("the coordinator answers {}", response.status());
     Ok(Err(refusal.unwrap_or_else(status)))
 }
@@ -181,23 +179,31 @@ fn refusal_words(body: &[u8]) -> Option<String> {
     Some(if detail.is_empty() { title } else { detail })
 }
 
-/// Reads the whole body of a response. `None` if it is longer than `limit` bytes.
+/// Reads the whole body of a response, of at most `limit` bytes.
 async fn body(
     response: &Response,
     watch: &RequestTimeout,
     limit: u64,
-) -> Result<Option<Vec<u8>>, JsValue> {
+    on_progress: Option<OnProgress<'_>>,
+) -> Result<Result<Vec<u8>, FetchError>, JsValue> {
+    let length = |name| response.headers().get(name).ok()??.parse::<u64>().ok();
+    let total = length(LENGTH_HEADER).or_else(|| length("content-length"));
     let mut bytes = Vec::new();
     let mut body = Body::of(response)?;
     while let Some(piece) = body.next(watch).await? {
         let will_have = (piece.len() as u64).saturating_add(bytes.len() as u64);
         if will_have > limit {
-            watch.controller.abort();
-            return Ok(None);
+            watch.abort();
+            let url = response.url();
+            return Ok(Err(FetchError::TooLong { url, limit }));
+        }
+        if on_progress.is_some_and(|goes_on| !goes_on(will_have, total)) {
+            watch.abort();
+            return Ok(Err(FetchError::Cancelled));
         }
         bytes.extend(piece);
     }
-    Ok(Some(bytes))
+    Ok(Ok(bytes))
 }
 
 /// Reads the body of a response piece by piece.

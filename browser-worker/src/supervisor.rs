@@ -32,6 +32,7 @@ use page_protocol::volunteer::{FromSupervisor, NameState, TabCommand, ToSupervis
 use port::Port;
 use shared::ids::{Digest, SeatNonce};
 use shared::volunteer::Event;
+use shared::volunteer::preload::PreloadEnd;
 use shared::volunteer::protocol::UnableReason;
 use shell::Shell;
 use socket::SocketEvent;
@@ -65,6 +66,8 @@ enum Message {
     Volunteer(Event),
     /// An assignment is ready to run, or could not be prepared.
     Prepared(SeatNonce, Result<Box<Prepared>, UnableReason>),
+    /// A step of preloading has ended.
+    Preloaded(PreloadEnd),
     /// This many bytes were downloaded.
     Fetched(u64),
     /// A message from the sandbox with this number.

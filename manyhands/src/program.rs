@@ -5,6 +5,7 @@ mod add_python;
 mod build;
 mod inspect;
 mod list;
+mod preload;
 mod run;
 mod show;
 mod withdraw;
@@ -35,6 +36,9 @@ pub(super) enum ProgramCommand {
     /// Withdraw a published version; it accepts no new jobs, but running jobs continue
     #[command(before_help = withdraw::EXAMPLES)]
     Withdraw(withdraw::WithdrawArgs),
+    /// Choose the programs that volunteers download and compile when they start
+    #[command(before_help = preload::EXAMPLES)]
+    Preload(preload::PreloadArgs),
     /// Show a module's imports and requirements, and whether it is a valid program; works offline
     /// for files
     #[command(before_help = inspect::EXAMPLES)]
@@ -53,6 +57,7 @@ impl ProgramCommand {
             Self::List(args) => args.run(console).await,
             Self::Show(args) => args.run(console).await,
             Self::Withdraw(args) => args.run(console).await,
+            Self::Preload(args) => args.run(console).await,
             Self::Inspect(args) => args.run(console).await,
             Self::Run(args) => args.run(console).await,
         }

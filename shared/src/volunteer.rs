@@ -23,6 +23,8 @@ mod event;
 pub mod hours;
 mod link;
 pub mod name;
+pub mod preload;
+pub mod progress;
 pub mod protocol;
 mod queue;
 pub mod refusal;
@@ -135,6 +137,11 @@ impl Volunteer {
     /// Whether no assignment is held. Votes may still be unsettled.
     pub fn holds_nothing(&self) -> bool {
         self.queue.is_empty()
+    }
+
+    /// Whether it has joined, and neither pauses nor finishes.
+    pub fn is_active(&self) -> bool {
+        matches!(self.link, Link::Joined(_)) && self.mode == WorkMode::Active
     }
 
     /// When the next [`Event::Tick`] is due.

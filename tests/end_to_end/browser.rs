@@ -25,6 +25,7 @@ mod ledger_alarm;
 mod ledger_bundle;
 mod ledger_whole;
 mod machine;
+mod modules;
 mod notifications;
 mod on_ledger;
 mod own_function;

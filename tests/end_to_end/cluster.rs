@@ -10,6 +10,7 @@ mod large_source;
 mod notices;
 mod outages;
 mod policies;
+pub(crate) mod preloading;
 mod proxies;
 mod published_results;
 pub(crate) mod restarts;

@@ -28,6 +28,8 @@ pub enum Deed {
     Withheld,
     /// Keeps the connection open, and never answers.
     Stalled,
+    /// Passes on half of the answer, and keeps the connection open.
+    Halved,
     /// Answers with this body, without asking the coordinator.
     Instead(&'static [u8]),
     /// Answers with 404, without asking the coordinator.
@@ -193,6 +195,12 @@ fn serve(
                 answer.push(last ^ u8::from(!answer.ends_with(b"\r\n\r")));
             }
             answer
+        }
+        Deed::Halved => {
+            upstream.read_to_end(&mut answer)?;
+            answer.truncate(answer.len() / 2);
+            browser.write_all(&answer)?;
+            return browser.read_to_end(&mut Vec::new()).map(drop);
         }
         Deed::Preceded(text) => {
             upstream.read_to_end(&mut answer)?;

@@ -1,7 +1,7 @@
 //! The program of a draft: a published one, or the user's own module, which is checked here and
 //! published with the job.
 
-use super::api::Api;
+use super::api::{Api, cached_module};
 use super::crash::with_stack_exports;
 use super::guest::made_ready;
 use crate::program::Program;
@@ -108,7 +108,7 @@ impl ChosenProgram {
         let for_trial = |bytes: &[u8]| with_stack_exports(bytes).unwrap_or_else(|| bytes.to_vec());
         let module = match &self.upload {
             Some(program) => for_trial(&program.module),
-            None => for_trial(&api.module_of(self.module_sha256).await?),
+            None => for_trial(&cached_module(api, self.module_sha256).await?),
         };
         let compiled = made_ready(&module).await?;
         Ok(self.compiled.get_or_init(|| compiled).clone())
@@ -119,7 +119,7 @@ impl ChosenProgram {
     pub(super) async fn original(&self, api: &Api) -> Option<Cow<'_, [u8]>> {
         Some(match &self.upload {
             Some(program) => Cow::Borrowed(program.original.as_slice()),
-            None => Cow::Owned(api.module_of(self.original_sha256).await.ok()?.to_vec()),
+            None => Cow::Owned(cached_module(api, self.original_sha256).await.ok()?),
         })
     }
 

@@ -3,7 +3,7 @@
 //! The owner of a source has not signed what a standing job publishes in it. Such a version counts
 //! only if it is on the ledger, as storage nodes compare it with the outputs of the run.
 
-use super::api::Api;
+use super::api::{Api, cached_module};
 use super::files::Progress;
 use super::guest::Runner;
 use super::pieces::{Outputs, Piece, joined};
@@ -127,7 +127,7 @@ impl PublishedResult {
 
     /// Prepares the reduce stage.
     async fn reducer(&self, api: &Api, stop: Stop) -> Result<SandboxReducer, PageError> {
-        let module = api.module_of(self.job.module_sha256).await?;
+        let module = cached_module(api, self.job.module_sha256).await?;
         let sha256 = self.job.common_sha256;
         let common = if sha256.is_none() {
             None

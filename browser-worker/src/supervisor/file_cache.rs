@@ -130,6 +130,8 @@ impl FileCache {
         let lease = lease.ok_or(UnableReason::Stopped)?;
         self.sync(self.open().await.as_ref()).await;
         let mut chunks = Vec::new();
+        let is_missing = !self.lists().contains(&sha256);
+        let activity = is_missing.then(|| download.progress.begin_download(Some(list.bytes())));
         for group in list.chunks().chunks(PARALLEL) {
             if !download.is_wanted() {
                 return Err(UnableReason::Stopped);
@@ -137,6 +139,9 @@ impl FileCache {
             // Other tasks may wait for these downloads, so an error cancels none of them.
             for chunk in join_all(group.iter().map(|chunk| self.chunk(download, chunk))).await {
                 chunks.push(chunk?);
+            }
+            if let Some(activity) = &activity {
+                activity.add_bytes(group.iter().map(|chunk| u64::from(chunk.len)).sum());
             }
         }
         lease.replace(Some(RequestFiles {

@@ -5,13 +5,17 @@ use super::file_index::FileLease;
 use super::offer::{Offer, coarse};
 use crate::cache::Cache;
 use crate::fetch::{self, FetchError};
+use crate::module_cache;
 use crate::program::{Program, ProgramError};
 use crate::supervisor::{Message, Supervisor};
 use futures_util::future::join;
 use js_sys::Uint8Array;
+use shared::api::programs::Preload;
 use shared::ids::Digest;
+use shared::volunteer::preload::{MAX_PRELOADS_BYTES, PreloadEnd, PreloadStep};
+use shared::volunteer::progress::ProgressTracker;
 use shared::volunteer::protocol::{AssignedInput, Assignment, Capacity, NodeLimits, UnableReason};
-use std::cell::Cell;
+use std::cell::{Cell, OnceCell};
 use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
@@ -37,12 +41,13 @@ pub(super) struct BlobAccess {
     pub(super) limits: NodeLimits,
 }
 
-/// Fetches, checks, compiles and caches modules and files. The browser's HTTP cache keeps
-/// modules too, because their addresses are immutable.
+/// Fetches, checks, compiles and caches modules and files.
 #[derive(Debug)]
 pub(super) struct InputCache {
-    offer: Offer,
+    pub(super) offer: Offer,
     programs: Cache<Program>,
+    /// The modules that earlier sessions have left on disk.
+    stored_modules: OnceCell<Vec<Digest>>,
     /// Size of the largest module that was fetched, bytes.
     largest_module: Cell<u64>,
     commons: Cache<Uint8Array>,
@@ -54,10 +59,41 @@ impl InputCache {
         Rc::new(Self {
             offer,
             programs: Cache::new(offer.program_cache_bytes),
+            stored_modules: OnceCell::new(),
             largest_module: Cell::new(0),
             commons: Cache::new(COMMON_BYTES),
             files: FileCache::new(offer),
         })
+    }
+
+    /// Opens the caches on disk, and removes their old entries.
+    pub(super) async fn open(&self) {
+        self.files.open().await;
+        let stored = module_cache::trim(self.offer.module_cache_bytes).await;
+        self.stored_modules
+            .get_or_init(|| stored.unwrap_or_default());
+    }
+
+    /// Whether a program is within the offer, and needs at most `data_left` bytes of downloads.
+    pub(super) fn may_preload(&self, program: &Preload, data_left: u64) -> bool {
+        let mut stored = self.stored_modules.get().into_iter().flatten();
+        program.module_bytes <= self.offer.most.module_bytes
+            && (program.module_bytes <= data_left
+                || stored.any(|one| *one == program.module_sha256))
+    }
+
+    pub(super) async fn preload(&self, download: &Download, step: PreloadStep) -> PreloadEnd {
+        match step {
+            PreloadStep::List => {
+                let url = format!("{}/preload", shared::api::ROOT);
+                let list = fetch::file(&url, MAX_PRELOADS_BYTES).await.ok();
+                PreloadEnd::Listed(list.and_then(|list| serde_json::from_slice(&list).ok()))
+            }
+            PreloadStep::Load(Preload { module_sha256, .. }) => {
+                let program = self.program(download, module_sha256).await;
+                PreloadEnd::Loaded(module_sha256, program.map(drop))
+            }
+        }
     }
 
     /// Which tasks the node takes while it may transfer `data_left` more bytes.
@@ -121,11 +157,14 @@ impl InputCache {
 
     async fn program(&self, download: &Download, sha256: Digest) -> Result<Program, UnableReason> {
         let make = || async {
-            let bytes = download
-                .module(sha256, self.offer.most.module_bytes)
-                .await?;
+            let fetch = download.module(sha256, self.offer.most.module_bytes);
+            let bytes = module_cache::get(sha256, self.offer.module_cache_bytes, fetch).await?;
+            if bytes.len() as u64 > self.offer.most.module_bytes {
+                return Err(UnableReason::Capability);
+            }
             self.largest_module
                 .set(self.largest_module.get().max(bytes.len() as u64));
+            let _activity = download.progress.begin_compilation();
             let program = Program::compile(&bytes).await;
             let program = program.map_err(|error| match error {
                 ProgramError::NotLoaded => UnableReason::Fetch,
@@ -139,13 +178,17 @@ impl InputCache {
     }
 }
 
-/// The downloads of one assignment. Their sizes are reported to the supervisor.
+/// The downloads of one assignment or preload. Their sizes are reported to the supervisor.
 #[derive(Debug)]
 pub(super) struct Download {
     pub(super) supervisor: Supervisor,
     pub(super) access: BlobAccess,
-    /// Dangles once the assignment is given up.
+    pub(super) progress: ProgressTracker,
+    /// Dangles once the assignment or preload is given up.
     pub(super) wanted: Weak<()>,
+    /// Dangles once the node pauses or ends, which cancels requests that have begun. Until then the
+    /// next task may need the same bytes.
+    pub(super) unpaused: Weak<()>,
 }
 
 impl Download {
@@ -156,21 +199,38 @@ impl Download {
     pub(super) async fn blob(&self, sha256: Digest, limit: u64) -> Result<Vec<u8>, UnableReason> {
         let url = format!("{}/blobs/{sha256}", shared::api::ROOT);
         let token = Some(self.access.blob_token.as_str());
-        self.count(fetch::checked(&url, token, sha256, limit).await)
+        self.fetch(&url, token, sha256, limit, UnableReason::Fetch)
+            .await
     }
 
     async fn module(&self, sha256: Digest, offered: u64) -> Result<Vec<u8>, UnableReason> {
         let url = format!("{}/programs/{sha256}.wasm", shared::api::ROOT);
         let limit = self.access.limits.module_bytes.min(offered);
-        match fetch::checked(&url, None, sha256, limit).await {
-            Err(FetchError::TooLong { .. }) => Err(UnableReason::Capability),
-            result => self.count(result),
-        }
+        self.fetch(&url, None, sha256, limit, UnableReason::Capability)
+            .await
     }
 
-    fn count(&self, result: Result<Vec<u8>, FetchError>) -> Result<Vec<u8>, UnableReason> {
-        let bytes = result.map_err(|_| UnableReason::Fetch)?;
-        self.supervisor.send(Message::Fetched(bytes.len() as u64));
-        Ok(bytes)
+    async fn fetch(
+        &self,
+        url: &str,
+        token: Option<&str>,
+        sha256: Digest,
+        limit: u64,
+        if_too_long: UnableReason,
+    ) -> Result<Vec<u8>, UnableReason> {
+        let (activity, received) = (OnceCell::new(), Cell::new(0));
+        let on_progress = |bytes, total| {
+            let activity = activity.get_or_init(|| self.progress.begin_download(total));
+            activity.set_bytes(bytes);
+            received.set(bytes);
+            self.unpaused.strong_count() > 0
+        };
+        let result = fetch::checked(url, token, sha256, limit, &on_progress).await;
+        self.supervisor.send(Message::Fetched(received.get()));
+        result.map_err(|error| match error {
+            FetchError::TooLong { .. } => if_too_long,
+            FetchError::Cancelled => UnableReason::Stopped,
+            _ => UnableReason::Fetch,
+        })
     }
 }

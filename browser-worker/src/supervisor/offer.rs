@@ -1,5 +1,6 @@
 //! Which tasks a browser takes, and how much it keeps for them.
 
+use crate::module_cache;
 use shared::guest::files::MAX_FILES_BYTES;
 use shared::guest::module_check::{MAX_REWRITTEN_BYTES, SMALL_MODULE_BYTES};
 use shared::job::MAX_WALL_MS;
@@ -10,6 +11,8 @@ pub(super) struct Offer {
     pub(super) most: Capacity,
     /// Cache size for compiled modules, as bytes of their wasm.
     pub(super) program_cache_bytes: u64,
+    /// Cache size for modules on disk.
+    pub(super) module_cache_bytes: u64,
     pub(super) file_cache_bytes: u64,
 }
 
@@ -23,6 +26,7 @@ impl Offer {
             ..Capacity::UNLIMITED
         },
         program_cache_bytes: 64 << 20,
+        module_cache_bytes: 64 << 20,
         file_cache_bytes: 64 << 20,
     };
 
@@ -34,6 +38,7 @@ impl Offer {
             ..Capacity::UNLIMITED
         },
         program_cache_bytes: MAX_REWRITTEN_BYTES as u64,
+        module_cache_bytes: module_cache::BUDGET_BYTES,
         file_cache_bytes: 2 * MAX_FILES_BYTES,
     };
 

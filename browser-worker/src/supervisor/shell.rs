@@ -14,7 +14,7 @@
 //! go back to the coordinator. After a lost connection the state machine reconnects. A lost lock, an
 //! unusable key, sandbox code that cannot be loaded or a final refusal ends the node for good
 //! ([`Shell::end`]); the page starts a new worker to try again. Only the key, the ledger's origin
-//! and cached files outlive the worker. The coordinator reassigns tasks that have no vote.
+//! and the caches outlive the worker. The coordinator reassigns tasks that have no vote.
 
 mod commands;
 
@@ -33,10 +33,12 @@ use crate::clock;
 use crate::keys::KeyError;
 use page_protocol::volunteer::{Counts, PauseCause, Reason, Snapshot, Start};
 use shared::ids::{NodeKey, UnixMs};
+use shared::volunteer::preload::{PreloadEnd, Preloader};
+use shared::volunteer::progress::ProgressTracker;
 use shared::volunteer::protocol::{Assignment, Capacity, ToNode, UnableReason};
 use shared::volunteer::{Effect, End, Event, Report, Volunteer, WorkMode};
 use std::collections::VecDeque;
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 use std::sync::Arc;
 use wasm_bindgen_futures::spawn_local;
 
@@ -56,6 +58,10 @@ pub(super) struct Shell {
     identity: Identity,
     link: Link,
     input_cache: Rc<InputCache>,
+    preloader: Preloader,
+    progress: ProgressTracker,
+    /// Replacing it cancels all downloads.
+    unpaused: Rc<()>,
     work: Work,
     timers: Timers,
     display: Display,
@@ -75,6 +81,9 @@ impl Shell {
             identity: Identity::default(),
             link: Link::default(),
             input_cache: InputCache::new(Offer::SMALL),
+            preloader: Preloader::default(),
+            progress: ProgressTracker::default(),
+            unpaused: Rc::default(),
             work: Work::default(),
             timers: Timers::default(),
             display: Display::new(port),
@@ -113,6 +122,14 @@ impl Shell {
                 }
             }
             Message::Prepared(nonce, result) => work.handle_prepared(events, nonce, result),
+            // A download that broke with the connection is repeated once the node has joined again.
+            Message::Preloaded(PreloadEnd::Loaded(module, Err(UnableReason::Fetch)))
+                if self.status.connection != Connection::Joined =>
+            {
+                let end = PreloadEnd::Loaded(module, Err(UnableReason::Stopped));
+                self.preloader.end_step(end);
+            }
+            Message::Preloaded(end) => self.preloader.end_step(end),
             Message::Fetched(bytes) => link.traffic.add_received(bytes),
             Message::Sandbox(number, message) => {
                 if message.is_unreadable() {
@@ -147,6 +164,9 @@ impl Shell {
         let wanted = self.status.work_mode();
         if wanted != self.mode && self.volunteer.is_some() {
             self.mode = wanted;
+            if wanted == WorkMode::Paused {
+                self.unpaused = Rc::default();
+            }
             self.events.push_back(Event::SetMode(wanted));
         }
         self.events.push_back(Event::Capacity(self.capacity()));
@@ -224,11 +244,8 @@ impl Shell {
                 .events
                 .push_back(Event::Unprepared(nonce, UnableReason::Fetch));
         };
-        let download = Download {
-            supervisor: supervisor.clone(),
-            access,
-            wanted: self.work.prepares(nonce),
-        };
+        let wanted = self.work.prepares(nonce);
+        let download = self.download(supervisor, access, wanted);
         let input_cache = Rc::clone(&self.input_cache);
         spawn_local(async move {
             let prepared = input_cache.prepare(&download, assignment).await;
@@ -236,6 +253,33 @@ impl Shell {
                 .supervisor
                 .send(Message::Prepared(nonce, prepared.map(Box::new)));
         });
+    }
+
+    /// Begins the next step of preloading, if one is due.
+    fn preload(&mut self, supervisor: &Supervisor) {
+        let (Some(volunteer), Some(access)) = (&self.volunteer, &self.link.access) else {
+            return;
+        };
+        let (cache, data_left) = (Rc::clone(&self.input_cache), self.link.traffic.remaining());
+        let (now, room) = (clock::now(), cache.offer.program_cache_bytes);
+        let fits = |program: &_| cache.may_preload(program, data_left);
+        if let Some(step) = self.preloader.next_step(now, volunteer, room, fits) {
+            let download = self.download(supervisor, access.clone(), Rc::downgrade(&self.unpaused));
+            spawn_local(async move {
+                let end = cache.preload(&download, step).await;
+                download.supervisor.send(Message::Preloaded(end));
+            });
+        }
+    }
+
+    fn download(&self, supervisor: &Supervisor, access: BlobAccess, wanted: Weak<()>) -> Download {
+        Download {
+            supervisor: supervisor.clone(),
+            access,
+            progress: self.progress.clone(),
+            wanted,
+            unpaused: Rc::downgrade(&self.unpaused),
+        }
     }
 
     fn handle_report(&mut self, report: Report) {
@@ -297,6 +341,7 @@ impl Shell {
         }
         let is_joined = self.status.ended.is_none() && self.status.connection == Connection::Joined;
         self.identity.send_profile(supervisor, is_joined);
+        self.preload(supervisor);
         let wake = self.volunteer.as_ref().and_then(Volunteer::next_wake);
         self.timers.set_alarm(supervisor, wake);
         self.show(supervisor);
@@ -318,9 +363,12 @@ impl Shell {
         let [name, team] = self.identity.profile.states();
         let (start, key) = (self.start.as_ref(), self.identity.key.as_ref());
         let receipts = self.work.receipts.iter().map(|(_, receipt)| receipt);
+        let preloaded = self.preloader.loaded().map(|one| one.program.clone());
         Snapshot {
             phase,
             reason,
+            progress: self.progress.read(now),
+            preloaded: preloaded.collect(),
             running: self.work.running.values().cloned().collect(),
             counts: Counts {
                 verified: record.accepted,
@@ -368,6 +416,9 @@ impl Shell {
         self.status.ended = Some(reason);
         self.lock = None;
         self.timers = Timers::default();
+        self.unpaused = Rc::default();
+        self.preloader = Preloader::default();
+        self.progress = ProgressTracker::default();
         self.events.push_back(Event::Stop);
         self.work.clear();
         self.display.close(self.snapshot(clock::now()));

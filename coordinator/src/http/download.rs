@@ -124,6 +124,10 @@ impl Downloads {
         });
         let headers = [
             (CONTENT_ENCODING, gzip::CODING.to_owned()),
+            (
+                HeaderName::from_static(gzip::LENGTH_HEADER),
+                blob.len.to_string(),
+            ),
             // A strong tag would promise the plain bytes (RFC 9110, section 8.8.3.3).
             (ETAG, format!("W/\"{}\"", blob.sha256)),
         ];

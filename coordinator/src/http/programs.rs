@@ -3,6 +3,7 @@
 
 pub(super) mod notes;
 pub(super) mod policies;
+pub(super) mod preload;
 pub(super) mod publish;
 mod rewrite_queue;
 pub(super) mod show;

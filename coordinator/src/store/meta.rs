@@ -1,5 +1,5 @@
 //! Facts about the store itself: the ledger's origin and the leader's key, which are set once, and
-//! the last trusted time.
+//! the last trusted time. Also the settings that an operator has saved.
 
 use super::column::text;
 use super::{Result, Store};
@@ -17,6 +17,8 @@ const PROBE: &str = "probe";
 /// Key of the last [`TrustedTime::record`].
 const TIME: &str = "time";
 const KEEP_DAYS: &str = "keep days";
+/// Key of the names of the programs to preload, one on each line.
+const PRELOAD: &str = "preload";
 
 impl Store {
     /// Sets `key` unless it is set, and returns its value. A caller that gets another value than
@@ -64,6 +66,15 @@ impl Store {
             self.meta_put(KEEP_DAYS, &record).await?;
         }
         Ok(days)
+    }
+
+    pub async fn preload_names(&self) -> Result<Vec<String>> {
+        let names = self.meta_get(PRELOAD).await?.unwrap_or_default();
+        Ok(names.lines().map(str::to_owned).collect())
+    }
+
+    pub async fn set_preload_names(&self, names: &[String]) -> Result<()> {
+        self.meta_put(PRELOAD, &names.join("\n")).await
     }
 
     pub(super) async fn meta_put(&self, key: &'static str, value: &str) -> Result<()> {

@@ -78,6 +78,8 @@ pub(crate) struct Processes {
     settings: ProcessSettings,
     pub(crate) sandbox: Sandbox,
     pub(crate) warnings: Warnings,
+    /// Each running compilation holds a clone.
+    pub(crate) compilers: Arc<()>,
     /// Newest last.
     idle: Mutex<Vec<GuestProcess>>,
 }
@@ -91,6 +93,7 @@ impl Processes {
             settings,
             sandbox: first.sandbox,
             warnings: Warnings::default(),
+            compilers: Arc::default(),
             idle: Mutex::new(vec![first]),
         })
     }

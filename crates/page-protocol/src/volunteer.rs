@@ -5,6 +5,7 @@
 
 use serde::{Deserialize, Serialize};
 use shared::ids::{Digest, JobId, NodeKey, UnixMs};
+use shared::volunteer::progress::Progress;
 use shared::volunteer::protocol::{RefuseReason, Settlement, UnableReason};
 use shared::volunteer::team::TeamChoice;
 
@@ -163,6 +164,12 @@ pub struct Snapshot {
     pub phase: Phase,
     /// Why nothing runs. Set whenever `running` is empty.
     pub reason: Option<Reason>,
+    /// The download or compilation that is under way.
+    #[serde(default)]
+    pub progress: Option<Progress>,
+    /// The programs that were preloaded, as `name@version`. Untrusted text.
+    #[serde(default)]
+    pub preloaded: Vec<String>,
     pub running: Vec<RunningTask>,
     pub counts: Counts,
     /// The newest settled votes, newest first; at most [`MAX_RECEIPTS`].
@@ -292,6 +299,8 @@ impl Snapshot {
         Self {
             phase: Phase::Off,
             reason: Some(reason),
+            progress: None,
+            preloaded: Vec::new(),
             running: Vec::new(),
             counts: Counts {
                 verified: 0,

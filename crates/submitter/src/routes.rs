@@ -23,7 +23,9 @@ use shared::api::nodes::{
     BanNode, ChangePool, ConnectedNodes, NodePairs, NodePools, NodeView, PoolMember, RoomTrusted,
     TrustNode, TrustRoom,
 };
-use shared::api::programs::{ProgramView, PublishProgram, SignedNotes, WithdrawProgram};
+use shared::api::programs::{
+    Preloads, ProgramView, PublishProgram, SetPreloads, SignedNotes, WithdrawProgram,
+};
 use shared::api::routes::{self, Request};
 use shared::api::storage::{AddStorageNode, StorageView};
 use shared::api::tokens::{CreateToken, TokenCreated, TokenView};
@@ -211,6 +213,15 @@ impl<T: Transport> Client<T> {
         let path = format!("programs/{name}@{version}/withdraw");
         let call = Call::with_json(Method::POST, Caller::Submitter, &path, body);
         self.json(&call).await
+    }
+
+    pub async fn preloads(&self) -> Result<Preloads, ClientError> {
+        self.request(Caller::Anyone, routes::preloads()).await
+    }
+
+    pub async fn set_preloads(&self, body: &SetPreloads) -> Result<Preloads, ClientError> {
+        self.request(Caller::Admin, routes::set_preloads(body))
+            .await
     }
 
     /// Replaces the notes of a program version.

@@ -5,6 +5,8 @@ use platform::remote::reason::in_plain_words;
 use shared::ids::NodeKey;
 use shared::text::plain::is_plain;
 use shared::text::plural::counted;
+use shared::text::size_words;
+use shared::volunteer::progress::Progress;
 use shared::volunteer::protocol::{IdleReason, RejectReason, Settlement};
 use shared::volunteer::{End, Record, Report, refusal};
 use std::fmt::Write as _;
@@ -59,6 +61,17 @@ impl Console {
             let fields = [("reasons", serde_json::json!(reasons))];
             self.line("paused", &PauseReason::describe(reasons), &fields);
         }
+    }
+
+    pub(super) fn progress(&self, progress: Progress) {
+        let fields = [("progress", serde_json::json!(progress))];
+        self.line("progress", &describe_progress(progress), &fields);
+    }
+
+    pub(super) fn preloaded(&self, program: &str) {
+        let program = sanitised(program);
+        let text = format!("ready to run {program}");
+        self.line("preloaded", &text, &[("program", program.into())]);
     }
 
     /// Prints a change.
@@ -217,6 +230,18 @@ impl Console {
             eprintln!("[MISBEHAVES: {warning}] {text}");
         } else {
             eprintln!("{text}");
+        }
+    }
+}
+
+/// A download or compilation in words.
+pub fn describe_progress(progress: Progress) -> String {
+    match progress {
+        Progress::Compiling { seconds } => format!("compiling a program: {seconds} s so far"),
+        Progress::Downloading { total_bytes, bytes } => {
+            let of_total = total_bytes.map(|total| format!(" of {}", size_words::bytes(total)));
+            let done = size_words::bytes(bytes);
+            format!("downloading: {done}{}", of_total.unwrap_or_default())
         }
     }
 }

@@ -8,6 +8,7 @@ use crate::yielding::PauseReason;
 use platform::private_file;
 use serde::{Deserialize, Serialize};
 use shared::ids::NodeKey;
+use shared::volunteer::progress::Progress;
 use std::fs::{self, File, TryLockError};
 use std::io::{self, ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
@@ -31,6 +32,9 @@ pub struct Status {
     pub running: usize,
     /// Tasks whose program or input is being fetched or loaded.
     pub preparing: usize,
+    /// The download or compilation that is under way.
+    #[serde(default)]
+    pub progress: Option<Progress>,
     /// Votes that were accepted since the start.
     pub verified: u64,
     /// Fuel of these votes.

@@ -6,9 +6,12 @@ use anyhow::{Context as _, Result};
 use http::header::{ACCEPT_ENCODING, CONTENT_ENCODING};
 use shared::api::gzip::{self, GzipError};
 use shared::api::problem::Problem;
+use shared::api::programs::Preloads;
 use shared::api::public::NameNode;
 use shared::ids::{Digest, JobId, NodeKey};
 use shared::text::plain::plain;
+use shared::volunteer::preload::MAX_PRELOADS_BYTES;
+use shared::volunteer::progress::ProgressTracker;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -28,6 +31,7 @@ pub(super) struct Fetcher {
     client: reqwest::Client,
     route: Route,
     pub(super) limit: Arc<DownloadLimit>,
+    pub(super) progress: ProgressTracker,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -86,6 +90,7 @@ impl Fetcher {
             client,
             route,
             limit: Arc::new(limit),
+            progress: ProgressTracker::default(),
         })
     }
 
@@ -109,6 +114,14 @@ impl Fetcher {
     ) -> Result<Vec<u8>, FetchError> {
         let url = self.at(&format!("blobs/{blob}"));
         self.checked(&url, Some(blob_token), blob, limit).await
+    }
+
+    /// The programs to preload. `None` if the coordinator does not say.
+    pub(super) async fn preloads(&self) -> Option<Preloads> {
+        let answer = self
+            .once(&self.at("preload"), None, MAX_PRELOADS_BYTES)
+            .await;
+        serde_json::from_slice(&answer.ok()?.0).ok()
     }
 
     /// Tries to read a task without credentials, for volunteers that copy answers. `None` if the
@@ -184,36 +197,47 @@ impl Fetcher {
             url: url.into(),
             limit,
         };
-        let mut bytes = Vec::new();
+        let damaged = |why: String| FetchError::Broken {
+            url: url.into(),
+            why,
+        };
+        let undecodable = |error: GzipError| match error {
+            GzipError::TooLong(_) => too_long(),
+            GzipError::Damaged => damaged(error.to_string()),
+        };
+        let activity = self.progress.begin_download(if is_gzip {
+            let length = response.headers().get(gzip::LENGTH_HEADER);
+            length.and_then(|length| length.to_str().ok()?.parse().ok())
+        } else {
+            response.content_length()
+        });
+        let mut decoder = is_gzip.then(|| gzip::Decoder::new(limit));
+        let (mut bytes, mut received) = (Vec::new(), 0_u64);
         let broken = |error| FetchError::broken(url, error);
         while let Some(chunk) = response.chunk().await.map_err(broken)? {
             if !self.limit.count(chunk.len() as u64) {
                 return Err(FetchError::OverLimit);
             }
-            let len = bytes.len().saturating_add(chunk.len());
-            if len as u64 > max_body {
+            received = received.saturating_add(chunk.len() as u64);
+            if received > max_body {
                 return Err(too_long());
             }
-            bytes.extend_from_slice(&chunk);
+            if let Some(decoder) = &mut decoder {
+                activity.set_bytes(decoder.push(&chunk).map_err(undecodable)?);
+            } else {
+                bytes.extend_from_slice(&chunk);
+                activity.set_bytes(received);
+            }
+        }
+        if let Some(decoder) = decoder {
+            bytes = decoder.finish().map_err(undecodable)?;
         }
         // A large module takes a second.
-        let decoding = tokio::task::spawn_blocking(move || {
-            let bytes = if is_gzip {
-                gzip::decode(&bytes, limit)?
-            } else {
-                bytes
-            };
+        let hashing = tokio::task::spawn_blocking(move || {
             let sha256 = Digest::of(&bytes);
-            Ok::<_, GzipError>((bytes, sha256))
+            (bytes, sha256)
         });
-        let why = match decoding.await {
-            Ok(Ok(decoded)) => return Ok(decoded),
-            Ok(Err(GzipError::TooLong(_))) => return Err(too_long()),
-            Ok(Err(error)) => error.to_string(),
-            Err(error) => error.to_string(),
-        };
-        let url = url.into();
-        Err(FetchError::Broken { url, why })
+        hashing.await.map_err(|error| damaged(error.to_string()))
     }
 }
 

@@ -101,12 +101,22 @@ impl FileStore {
         }
         let mut unverified: Vec<_> = files.iter().cloned().zip(list.chunks().to_vec()).collect();
         unverified.retain(|(file, _)| !file.is_verified());
-        if missing_bytes(&unverified) > self.fetcher.limit.left() {
+        let missing = missing_bytes(&unverified);
+        if missing > self.fetcher.limit.left() {
             return Err(UnableReason::Stopped);
         }
-        let fill_chunk = |(file, chunk): (Arc<CachedFile>, FileChunk)| {
+        let total = unverified
+            .iter()
+            .map(|(_, chunk)| u64::from(chunk.len))
+            .sum();
+        let activity = &(missing > 0).then(|| self.fetcher.progress.begin_download(Some(total)));
+        let fill_chunk = |(file, chunk): (Arc<CachedFile>, FileChunk)| async move {
             let (fetcher, token) = (self.fetcher.clone(), Arc::clone(token));
-            fill(file, Digest(chunk.sha256), download(fetcher, chunk, token))
+            fill(file, Digest(chunk.sha256), download(fetcher, chunk, token)).await?;
+            if let Some(activity) = activity {
+                activity.add_bytes(chunk.len.into());
+            }
+            Ok::<_, UnableReason>(())
         };
         stream::iter(unverified)
             .map(Ok)

@@ -44,7 +44,7 @@ mod socket;
 mod tests;
 mod yielding;
 
-pub use console::Printing;
+pub use console::{Printing, describe_progress};
 pub use control::{Control, Status};
 pub use misbehaviour::{Kind, Misbehaviour};
 pub use offer::{Offer, machine_bytes};

@@ -9,11 +9,12 @@ use shared::guest::files::JobFiles;
 use shared::ids::Digest;
 use shared::volunteer::protocol::{AssignedInput, Assignment, NodeLimits, UnableReason};
 use std::sync::Arc;
+use tokio_util::sync::CancellationToken;
 
 /// Cache size, compiled programs.
 const PROGRAMS: usize = 8;
 /// Cache size for compiled programs, as bytes of their modules.
-const PROGRAM_BYTES: usize = 256 << 20;
+pub(super) const PROGRAM_BYTES: usize = 256 << 20;
 /// Cache size, common files.
 const COMMONS: usize = 2;
 /// Largest module or input, even if the coordinator allows more, bytes.
@@ -69,9 +70,10 @@ impl InputCache {
 
     /// Fetches everything that an assignment needs.
     pub(super) async fn prepare(
-        &self,
+        self: &Arc<Self>,
         assignment: Arc<Assignment>,
         access: BlobAccess,
+        cancel: CancellationToken,
     ) -> Result<Prepared, UnableReason> {
         let common = assignment.common_sha256;
         let common = async {
@@ -89,7 +91,7 @@ impl InputCache {
             let list = assignment.common_sha256;
             self.files.get(list, &access.blob_token).await.map(Some)
         };
-        let program = self.program(assignment.module_sha256, &access);
+        let program = Arc::clone(self).program(assignment.module_sha256, access.clone(), cancel);
         let input = self.input(&assignment.input, &access);
         let (program, input, common, files) = tokio::try_join!(program, input, common, files)?;
         let (program, module_bytes) = program;
@@ -103,8 +105,23 @@ impl InputCache {
         })
     }
 
-    /// Returns the size of the module too.
-    async fn program(
+    /// Returns the size of the module too. Only `cancel` ends the download: if the caller's task is
+    /// taken back, the next one needs the same module.
+    pub(super) async fn program(
+        self: Arc<Self>,
+        sha256: Digest,
+        access: BlobAccess,
+        cancel: CancellationToken,
+    ) -> Result<(CompiledProgram, usize), UnableReason> {
+        let loading = tokio::spawn(async move {
+            let load = Box::pin(self.load_program(sha256, &access));
+            let result = cancel.run_until_cancelled(load).await;
+            result.unwrap_or(Err(UnableReason::Stopped))
+        });
+        loading.await.unwrap_or(Err(UnableReason::Engine))
+    }
+
+    async fn load_program(
         &self,
         sha256: Digest,
         access: &BlobAccess,
@@ -120,6 +137,7 @@ impl InputCache {
                 error => fetch_failed(&error),
             })?;
             let len = bytes.len();
+            let _activity = self.fetcher.progress.begin_compilation();
             let compiled = compile(self.engine.clone(), bytes).await;
             compiled.map(|program| (program, len))
         };

@@ -20,10 +20,12 @@ use crate::socket::{Connection, SocketEvent};
 use crate::yielding::{Findings, PauseReason, Watcher};
 use answer::{AnswerContext, answer};
 use anyhow::Result;
-use guest_runner::{Engine, RunPhase};
+use guest_runner::{CompiledProgram, Engine, RunPhase};
+use loading::Loading;
 use platform::clock::Clock;
 use platform::entropy::random_bytes;
 use platform::known_ledgers::LedgersFile;
+use shared::api::programs::{Preload, Preloads};
 use shared::crypto::SecretKey;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{ChainId, ChallengeNonce, Digest, SeatNonce, UnixMs};
@@ -37,9 +39,11 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{Mutex, mpsc};
 use tokio::task::AbortHandle;
+use tokio::time::MissedTickBehavior;
 use tokio_util::sync::CancellationToken;
 
 mod answer;
+mod loading;
 mod pausing;
 
 /// Size of the queue for reports of background tasks.
@@ -54,6 +58,8 @@ enum TaskReport {
     Phase(SeatNonce, RunPhase),
     Ran(SeatNonce, GuestEnd),
     Looked(Findings),
+    Listed(Option<Preloads>),
+    Preloaded(Preload, Result<CompiledProgram, UnableReason>),
 }
 
 /// Components of a shell.
@@ -92,6 +98,7 @@ pub(super) struct Shell {
     sending: Arc<Mutex<()>>,
     access: Option<BlobAccess>,
     proving: CancellationToken,
+    loading: Loading,
     preparing: HashMap<SeatNonce, AbortHandle>,
     prepared: HashMap<SeatNonce, Box<Prepared>>,
     running: HashMap<SeatNonce, Halt>,
@@ -116,6 +123,7 @@ impl Shell {
             sending: Arc::default(),
             access: None,
             proving: CancellationToken::new(),
+            loading: Loading::default(),
             preparing: HashMap::new(),
             prepared: HashMap::new(),
             running: HashMap::new(),
@@ -126,11 +134,14 @@ impl Shell {
             .map(|watcher| shell.start_watcher(watcher))
             .transpose()?;
         let mut is_stopping = false;
+        let mut seconds = tokio::time::interval(Duration::from_secs(1));
+        seconds.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let end = loop {
             shell.update_capacity();
             if let Some(end) = shell.run_state_machine() {
                 break end;
             }
+            shell.preload();
             if let Some(status) = &status {
                 status.send_modify(|status| shell.update_status(status));
             }
@@ -144,12 +155,14 @@ impl Shell {
                 heard = next_heard(&mut shell.connection) => shell.handle_socket_event(heard),
                 Some(report) = arriving.recv() => shell.handle_report(report),
                 () = sleep_until(now, wake) => shell.inbox.push_back(Event::Tick),
+                _ = seconds.tick() => shell.show_progress(),
             }
             while let Ok(report) = arriving.try_recv() {
                 shell.handle_report(report);
             }
         };
         shell.proving.cancel();
+        shell.loading.cancel.cancel();
         shell.parts.console.ends(shell.parts.volunteer.record());
         match end_sentence(&end) {
             None => Ok(()),
@@ -221,6 +234,10 @@ impl Shell {
     fn handle_report(&mut self, report: TaskReport) {
         let event = match report {
             TaskReport::Looked(findings) => return self.handle_findings(findings),
+            TaskReport::Listed(list) => return self.loading.handle_list(list),
+            TaskReport::Preloaded(program, result) => {
+                return self.loading.handle_loaded(program, result);
+            }
             TaskReport::Proved(proof) => Event::Proved(proof),
             TaskReport::Prepared(prepared) => {
                 let nonce = prepared.assignment.nonce;
@@ -415,8 +432,9 @@ impl Shell {
             return;
         };
         let (input_cache, reports) = (Arc::clone(&self.parts.input_cache), self.reports.clone());
+        let cancel = self.loading.cancel.clone();
         let task = tokio::spawn(async move {
-            let prepared = Box::pin(input_cache.prepare(assignment, access)).await;
+            let prepared = Box::pin(input_cache.prepare(assignment, access, cancel)).await;
             let item = match prepared {
                 Ok(prepared) => TaskReport::Prepared(Box::new(prepared)),
                 Err(reason) => TaskReport::Unprepared(nonce, reason),

@@ -170,6 +170,30 @@ async fn next_unable(node: &mut Node) -> (SeatNonce, UnableReason) {
 }
 
 #[tokio::test]
+async fn the_download_of_a_module_outlives_the_task_that_began_it() {
+    let mut coordinator = Coordinator::start().await;
+    let module = wasm(&coordinator, ECHO);
+    let running = start(config(&coordinator));
+    let mut node = coordinator.welcome(LIMITS).await;
+    let held = coordinator.hold_modules().await;
+    let task = |number| vec![assignment(number, module, AssignedInput::Inline(vec![7]))];
+    assign(&mut node, task(1)).await;
+    while coordinator.downloads(module) == 0 {
+        node.until_read().await;
+    }
+    node.send(&ToNode::Cancel {
+        assignment: nonce(1),
+    })
+    .await;
+    assign(&mut node, task(2)).await;
+    node.until_read().await;
+    drop(held);
+    assert_eq!(next_votes(&mut node).await[0].output, [7]);
+    assert_eq!(coordinator.downloads(module), 1);
+    running.stop().await.unwrap();
+}
+
+#[tokio::test]
 async fn a_task_is_fetched_run_and_voted_on_with_a_signature_that_verifies() {
     let mut coordinator = Coordinator::start().await;
     let (module, input) = (wasm(&coordinator, ECHO), coordinator.put(b"some words"));

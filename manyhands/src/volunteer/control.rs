@@ -10,7 +10,7 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
-use volunteer::{Control, PauseReason, Status};
+use volunteer::{Control, PauseReason, Status, describe_progress};
 
 /// How long to wait for the volunteer. It usually reacts within a second.
 const TIMEOUT: Duration = Duration::from_secs(30);
@@ -88,7 +88,7 @@ fn control_error(data: &Path, error: &io::Error) -> anyhow::Error {
 }
 
 fn describe(status: &Status) -> String {
-    let activity = if !status.paused.is_empty() {
+    let mut activity = if !status.paused.is_empty() {
         PauseReason::describe(&status.paused)
     } else if status.running + status.preparing > 0 {
         let slots = counted(status.slots, "slot");
@@ -96,6 +96,9 @@ fn describe(status: &Status) -> String {
     } else {
         "waiting for tasks".to_owned()
     };
+    if let Some(progress) = status.progress {
+        activity = format!("{activity}; {}", describe_progress(progress));
+    }
     let link = if status.connected {
         "connected to"
     } else {

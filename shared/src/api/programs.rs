@@ -1,10 +1,13 @@
 //! Programs: `POST programs`, `GET programs`, `GET programs/{name}[@version]`, and the routes
-//! `withdraw`, `notes` and `volunteers` of a version.
+//! `withdraw`, `notes` and `volunteers` of a version. Also `GET preload` and `PUT admin/preload`.
 
 use super::bytes64;
 use crate::ids::{Digest, Signature, SubmitterKey, UnixMs};
 use crate::job::PolicyProgram;
 use serde::{Deserialize, Serialize};
+
+/// Maximum number of programs to preload. Volunteers need room in their caches for others too.
+pub const MAX_PRELOADS: usize = 4;
 
 /// Request to publish a program. Upload the module as a blob first.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -120,4 +123,39 @@ pub struct ProgramSpeed {
     /// Fuel per 1,024 bytes of input, or per 1,024 numbers of a range: of the lightest and the
     /// heaviest of these jobs, whose args may differ.
     pub fuel_per_1024: [u64; 2],
+}
+
+/// Request to replace the list of programs to preload.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct SetPreloads {
+    /// At most four, each `NAME` or `NAME@VERSION`. A name alone follows new versions.
+    pub programs: Vec<String>,
+}
+
+/// The programs that volunteers download and compile before they get a task.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct Preloads {
+    /// In the order in which they are loaded.
+    pub programs: Vec<Preload>,
+    /// Names on the operator's list that no longer take jobs.
+    pub withdrawn: Vec<String>,
+}
+
+/// A program to preload.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct Preload {
+    /// `NAME@VERSION`.
+    pub program: String,
+    /// SHA-256 of the module that runs.
+    pub module_sha256: Digest,
+    /// Length of that module, bytes.
+    pub module_bytes: u64,
+    /// Default memory limit of its tasks, pages of 64 KiB.
+    pub memory_pages: u32,
+    /// Default wall-clock limit of its tasks, ms.
+    pub wall_ms: u32,
 }

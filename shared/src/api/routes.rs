@@ -14,7 +14,7 @@ use super::nodes::{
     BanNode, ChangePool, ConnectedNodes, NodePairs, NodePools, NodeView, PoolMember, RoomTrusted,
     TrustNode, TrustRoom,
 };
-use super::programs::{ProgramView, WithdrawProgram};
+use super::programs::{Preloads, ProgramView, SetPreloads, WithdrawProgram};
 use super::public::{Hide, JobProgress};
 use super::quotas::{CancelledJobs, KeyUsage, SetQuota};
 use super::sources::SourceView;
@@ -98,6 +98,8 @@ routes! {
 
     programs() = GET "programs" => Page<ProgramView>;
     policies() = GET "programs?kind=policy" => Page<ProgramView>;
+    preloads() = GET "preload" => Preloads;
+    set_preloads() = PUT "admin/preload" with SetPreloads => Preloads;
     withdraw_program(program: &str) = POST "programs/{program}/withdraw" with WithdrawProgram => ProgramView;
 
     nodes(name: &str, banned: bool) = GET "nodes?name={name}&once_banned={banned}" => Page<NodeView>;

@@ -183,7 +183,7 @@ impl Queue {
             .copied()
     }
 
-    fn count(&self, is_wanted: impl Fn(&Stage) -> bool) -> usize {
+    pub(super) fn count(&self, is_wanted: impl Fn(&Stage) -> bool) -> usize {
         let wanted = |held: &&HeldAssignment| is_wanted(&held.stage);
         self.held.values().filter(wanted).count()
     }

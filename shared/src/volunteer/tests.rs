@@ -13,6 +13,7 @@ use std::sync::Arc;
 
 mod connection;
 mod extended;
+mod preloading;
 mod random;
 mod work_mode;
 

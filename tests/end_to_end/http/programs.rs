@@ -4,7 +4,7 @@ use reqwest::Method;
 use shared::api::Page;
 use shared::api::jobs::JobView;
 use shared::api::problem::ProblemCode;
-use shared::api::programs::{ProgramView, WithdrawProgram};
+use shared::api::programs::{Preloads, ProgramView, WithdrawProgram};
 use shared::api::tokens::Scope;
 use shared::crypto::codec::Canonical as _;
 use shared::guest::rewrite::REWRITER;
@@ -391,4 +391,44 @@ async fn only_the_publisher_or_an_admin_withdraws_a_program_and_says_why() {
     let admin = server.token(&[Scope::Admin]).await;
     let view: ProgramView = admin.post(path, &unsigned("it steals time")).await.ok();
     assert_eq!(view.withdrawn.as_deref(), Some("it steals time"));
+}
+
+#[tokio::test]
+async fn the_programs_to_preload_follow_new_and_withdrawn_versions() {
+    let server = TestServer::start().await;
+    let (user, admin) = (server.submitter(), server.token(&[Scope::Admin]).await);
+    let set = async |names: &[&str]| {
+        let body = serde_json::json!({"programs": names});
+        admin
+            .ask(Method::PUT, "admin/preload")
+            .json(&body)
+            .send()
+            .await
+    };
+    user.publish(&programs::nothing("nothing", "1.0.0")).await;
+    let list: Preloads = set(&["nothing", "nothing@1.0.0"]).await.ok();
+    assert_eq!(list.programs[0].program, "nothing@1.0.0");
+
+    let new = user.publish(&programs::nothing("nothing", "2.0.0")).await;
+    let request = withdrawal(&user, "1.0.0", "it counts wrong");
+    let _: ProgramView = user
+        .post("programs/nothing@1.0.0/withdraw", &request)
+        .await
+        .ok();
+    for name in ["unknown", "nothing@1.0.0", "nothing@3.0.0", "", "a\0"] {
+        assert_eq!(set(&["nothing", name]).await.code(), ProblemCode::NotFound);
+    }
+    assert_eq!(
+        set(&["nothing"; 5]).await.code(),
+        ProblemCode::InvalidRequest
+    );
+    let list: Preloads = server.anyone().get("preload").await.ok();
+    let [only] = list.programs.as_slice() else {
+        panic!("{list:?}");
+    };
+    assert_eq!(
+        (only.program.as_str(), only.module_bytes),
+        ("nothing@2.0.0", new.module_bytes)
+    );
+    assert_eq!(list.withdrawn, ["nothing@1.0.0"]);
 }

@@ -125,7 +125,10 @@ home-reason-backoff =
        *[other] New work in { $seconds } seconds.
     }
 home-reason-draining = The server is shutting down and has no new work.
-home-reason-fetching = Downloading the next task
+home-reason-fetching = Preparing the next task
+home-downloading = Downloading: { $done } of { $total }
+home-compiling = Compiling a program: { $seconds } s so far
+home-preloaded = Ready to run { $programs }
 home-reason-finishing = Finishing the current tasks, then stopping
 home-reason-distributing = Paused while your own job is open in this browser.
 home-reason-frozen = Your browser suspended this page for { $seconds } s, so its tasks went to others. To prevent this, keep the tab visible, or set your browser to keep this site active.

@@ -3,7 +3,7 @@
 use super::OpenJob;
 use super::followed_job::FollowedJob;
 use super::updates::{tell, tell_with};
-use crate::submitter::api::Api;
+use crate::submitter::api::{Api, cached_module};
 use crate::submitter::chunks;
 use crate::submitter::guest::Runner;
 use crate::submitter::pieces::{Piece, joined};
@@ -139,7 +139,7 @@ impl ResultBuilder<'_> {
     pub(super) async fn reducer(&self, known: &FollowedJob) -> Result<SandboxReducer, PageError> {
         let verified = Arc::clone(known.collection.job());
         let job = verified.job();
-        let module = self.api.module_of(job.module_sha256).await?;
+        let module = cached_module(self.api, job.module_sha256).await?;
         let common = if job.files || job.common_sha256.is_none() {
             None
         } else {

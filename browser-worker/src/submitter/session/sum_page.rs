@@ -2,7 +2,7 @@
 //! into a sandbox.
 
 use super::account::Account;
-use crate::submitter::api::Api;
+use crate::submitter::api::{Api, cached_module};
 use crate::submitter::guest::{Runner, made_ready};
 use crate::submitter::pinned::Pinned;
 use crate::submitter::port::Port;
@@ -334,7 +334,8 @@ async fn run_function(
     let unusable = |detail: String| PageError::new(ErrorCode::Program, detail);
     let view = api.program(JAVASCRIPT).await?;
     let manifest = Manifest::parse(&view.manifest).map_err(|error| unusable(error.to_string()))?;
-    let (sandbox_code, program) = made_ready(&api.module_of(view.module_sha256).await?).await?;
+    let (sandbox_code, program) =
+        made_ready(&cached_module(api, view.module_sha256).await?).await?;
     let runner = Runner {
         sandbox_code,
         program,

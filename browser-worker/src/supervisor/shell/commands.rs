@@ -118,7 +118,7 @@ impl Shell {
                 self.load_key(supervisor, file.as_deref());
                 let input_cache = Rc::clone(&self.input_cache);
                 spawn_local(async move {
-                    input_cache.files.open().await;
+                    input_cache.open().await;
                 });
             }
         }

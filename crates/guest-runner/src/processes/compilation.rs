@@ -89,15 +89,26 @@ impl Compilation {
     /// Whether the compiler is at work, and interpreting meanwhile would waste much time.
     pub(super) fn is_worth_waiting(&self) -> bool {
         let is_needed = self.demand().is_worth_waiting();
-        is_needed && matches!(*self.stage(), Stage::Compiling)
+        is_needed && self.is_compiling()
     }
 
     /// Counts interpreted computing time. Once it is enough, another thread compiles the program.
     pub(super) fn count_time(self: &Arc<Self>, more: Duration, run: RunProgress) {
         self.demand().count(more, run);
         let is_worth_compiling = self.demand().is_worth_compiling();
+        if is_worth_compiling {
+            self.begin();
+        }
+    }
+
+    pub(super) fn is_compiling(&self) -> bool {
+        matches!(*self.stage(), Stage::Compiling)
+    }
+
+    /// Has another thread compile the program, unless that has begun before.
+    pub(super) fn begin(self: &Arc<Self>) {
         let mut stage = self.stage();
-        if !is_worth_compiling || !matches!(*stage, Stage::Interpreted) {
+        if !matches!(*stage, Stage::Interpreted) {
             return;
         }
         *stage = Stage::Compiling;
@@ -134,6 +145,7 @@ impl Compilation {
 
     /// Compiles the program, or waits for another process that does so.
     pub(super) fn compile(&self) -> Result<(), ProcessError> {
+        let _counted = Arc::clone(&self.processes.compilers);
         let _lock = self.lock_cache();
         let code = match self.cache.as_ref().and_then(CacheEntry::open) {
             Some(file) => MachineCode::File(file),

@@ -59,6 +59,11 @@ impl Program {
         self.compilation.code().is_some()
     }
 
+    pub(crate) fn compile_ahead(&self) -> bool {
+        self.compilation.begin();
+        !self.compilation.is_compiling()
+    }
+
     #[cfg(test)]
     pub(crate) fn is_worth_compiling(&self) -> bool {
         self.compilation.demand().is_worth_compiling()

@@ -66,6 +66,19 @@ fn a_run_that_changes_engines_ends_as_if_it_had_not() {
 }
 
 #[test]
+fn a_program_is_compiled_ahead_without_a_run() {
+    let engine = engine();
+    let program = program(&engine, "1", &counting(1), "");
+    assert!(!is_compiled_for_all(&program) && !engine.is_compiling());
+    let began = Instant::now();
+    while !program.compile_ahead() || engine.is_compiling() {
+        assert!(began.elapsed() < TIMEOUT, "it never ends");
+        std::thread::park_timeout(Duration::from_millis(10));
+    }
+    assert!(is_compiled_for_all(&program));
+}
+
+#[test]
 fn short_runs_add_up_until_the_program_is_compiled_and_then_none_is_interpreted() {
     let engine = engine();
     // More than wasmi runs between two looks at the clock.

@@ -26,6 +26,7 @@ impl Shell {
             slots: self.parts.slots,
             running: 0,
             preparing: 0,
+            progress: None,
             verified: 0,
             credit: 0,
         });
@@ -50,6 +51,7 @@ impl Shell {
         }
         status.running = self.running.len();
         status.preparing = self.preparing.len();
+        status.progress = self.loading.progress;
         status.verified = record.accepted;
         status.credit = record.credit;
     }

@@ -38,6 +38,8 @@ struct Shelf {
     was_busy: Arc<AtomicBool>,
     /// Hashes of all that was asked for.
     requests: Arc<Mutex<Vec<String>>>,
+    /// Modules are sent only while nobody holds this.
+    gate: Arc<tokio::sync::Mutex<()>>,
 }
 
 pub(super) struct Coordinator {
@@ -92,6 +94,7 @@ impl Coordinator {
             names,
             was_busy: Arc::default(),
             requests: Arc::default(),
+            gate: Arc::default(),
         };
         let routes = Router::new()
             .route("/api/v1/node", get(node))
@@ -126,6 +129,11 @@ impl Coordinator {
     pub(super) fn put_as(&self, sha256: Digest, bytes: &[u8]) {
         let mut blobs = self.shelf.blobs.lock().unwrap();
         blobs.insert(sha256.to_string(), bytes.to_vec());
+    }
+
+    /// Delays all modules until the guard is dropped.
+    pub(super) async fn hold_modules(&self) -> tokio::sync::MutexGuard<'_, ()> {
+        self.shelf.gate.lock().await
     }
 
     /// How often this was asked for.
@@ -275,7 +283,9 @@ async fn module(
     Path(file): Path<String>,
 ) -> Result<Vec<u8>, StatusCode> {
     let sha256 = file.strip_suffix(".wasm").ok_or(StatusCode::NOT_FOUND)?;
-    take(&shelf, sha256)
+    let module = take(&shelf, sha256);
+    drop(shelf.gate.lock().await);
+    module
 }
 
 async fn blob(

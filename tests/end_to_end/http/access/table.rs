@@ -238,6 +238,7 @@ impl Table<'_> {
             "supply",
             "jobs/public",
             "nodes",
+            "preload",
             "programs",
             "sources",
             "/livez",
@@ -468,6 +469,8 @@ impl Table<'_> {
         self.row("POST admin/nodes/trust", NODE_ADMINS)
             .body(json!({"nodes": [world.volunteer.key.node_key()], "hours": 1}));
         self.row("GET admin/pools", NODE_ADMINS);
+        self.row("PUT admin/preload", &[Admin])
+            .body(json!({"programs": []}));
         for (part, body) in [
             ("trust", json!({"proven": true})),
             ("pools", json!({"pool": "lab", "member": true})),

@@ -2,11 +2,13 @@
 
 use crate::api;
 use crate::browser::seconds_until;
+use crate::components::bytes::bytes as size;
 use crate::compute::{NodeCommand, NodeLocation, use_compute};
 use crate::site::SERVE_LINE;
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Interval;
 use page_protocol::volunteer::{PauseCause, Phase, Reason, Snapshot};
+use shared::volunteer::progress::Progress;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -66,6 +68,9 @@ pub(crate) fn ReasonLine(&ReasonLineProps { missing }: &ReasonLineProps) -> Html
                 { words }
             </p>
             <p role="status" class="unseen">{ &*announced }</p>
+            if let Some(words) = loading_sentence(&texts, snapshot) {
+                <p id="node-loading" class="note">{ words }</p>
+            }
             if view.location == NodeLocation::OtherTab {
                 <p class="note">{ texts.say("home-elsewhere") }</p>
             }
@@ -89,6 +94,27 @@ pub(crate) fn state_sentence(texts: &Texts, snapshot: &Snapshot) -> String {
     }
     let count = snapshot.running.len();
     texts.say_with("home-computing", [("count", count.into())])
+}
+
+/// The progress of a download or compilation, or else the programs that an idle node has preloaded.
+fn loading_sentence(texts: &Texts, snapshot: &Snapshot) -> Option<String> {
+    Some(match snapshot.progress {
+        Some(Progress::Downloading { total_bytes, bytes }) => {
+            let total = total_bytes.map_or_else(|| "?".to_owned(), |total| size(texts, total));
+            texts.say_with(
+                "home-downloading",
+                [("done", size(texts, bytes).into()), ("total", total.into())],
+            )
+        }
+        Some(Progress::Compiling { seconds }) => {
+            texts.say_with("home-compiling", [("seconds", seconds.into())])
+        }
+        None if snapshot.phase == Phase::Idle && !snapshot.preloaded.is_empty() => {
+            let programs = snapshot.preloaded.join(", ");
+            texts.say_with("home-preloaded", [("programs", programs.into())])
+        }
+        None => return None,
+    })
 }
 
 /// Draws the component again every second while `is_wanted`.
