@@ -37,7 +37,10 @@ pub(super) fn size_tasks(
                 "The work is heavy, so it is cut as with {now} instead of {before}."
             ));
             if !is_checked {
-                console.say("The trial could not check whether the result depends on this cut.");
+                console.say(&format!(
+                    "Warning: the trial could not check whether the result depends on this cut. \
+                     If it does, use {option} {before}"
+                ));
             }
         }
         _ => {}

@@ -291,6 +291,8 @@ impl<H: Host> Collection<H> {
         let reruns = self
             .jobs()
             .skip(1)
+            // A rerun without any result has not tried its limits.
+            .filter(|job| self.decided(job.id()) > 0)
             .map(|job| (job.job(), job.parent_tasks()));
         Overruns::new(self.job().job(), reruns.collect(), self.tasks())
     }

@@ -15,6 +15,7 @@ use super::time_estimate::{USUAL_FUEL_PER_SECOND, scaled};
 use crate::guest::argv::Stage;
 use crate::guest::files::TaskOutput;
 use crate::ids::Digest;
+use crate::job::Limits;
 use crate::job::split::Counts;
 use sampling::Sample;
 use serde::{Deserialize, Serialize};
@@ -239,11 +240,22 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
         let mut steps: Vec<_> = later.map(|one| (one.position, one.count())).collect();
         let (position, first) = *steps.first()?;
         if heavy.is_range() {
-            // A signed range has one size. Later samples change it only if it is far too large.
-            let first = first.min(heavy.units());
-            let least = steps.iter().map(|(_, count)| *count).min()?;
-            let is_too_large = least == 1 || least <= first / 8 || first == heavy.units();
-            return Some(vec![(0, if is_too_large { least } else { first })]);
+            // A signed range has one size, and a change prevents reuse. So later samples change it
+            // only if its tasks might exceed the default limits.
+            let uncut = heavy.units();
+            let mut count = if position > uncut {
+                uncut
+            } else {
+                first.min(uncut)
+            };
+            let most = u64::from(Limits::default().wall_ms / 1000) * USUAL_FUEL_PER_SECOND / count;
+            if samples
+                .iter()
+                .any(|one| one.is_lower_bound || one.measured > most)
+            {
+                count = steps.iter().map(|(_, count)| *count).min()?;
+            }
+            return (count < uncut).then(|| vec![(0, count)]);
         }
         steps.insert(0, (0, first.max(position)));
         Some(steps)

@@ -172,6 +172,8 @@ fn cancelling_a_job_ends_a_rerun_that_no_volunteer_can_take() {
     let _ = run(&cluster, &format!("job cancel {job}")).ended(0);
     command.until_ended(1);
     assert_eq!(cluster.job(&rerun.to_string()).state, JobState::Cancelled);
+    let said = run(&cluster, &format!("job results {job}")).ended(1).stderr;
+    assert!(said.contains("failed with memory=2MiB"), "{said}");
     assert_eq!(
         (streamed(&cluster, "lines").len(), reruns(&cluster, &job)),
         (5, vec![1])

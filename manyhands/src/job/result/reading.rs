@@ -14,6 +14,7 @@ use anyhow::Result;
 use shared::api::doubts::{Doubts, Obstacle};
 use shared::ledger::bundle::VOID_CERT_RULE;
 use shared::submitter::job_results::TaskFate;
+use shared::submitter::raising::is_automatic;
 use shared::submitter::sample::Recompute;
 use shared::submitter::verified_job::VerifiedJob;
 use std::time::{Duration, Instant};
@@ -223,6 +224,9 @@ impl ResultCollector {
         while let Some(jobs) = &mut self.jobs {
             let view = waiting.next().await?;
             bar.show(&view);
+            if is_automatic(job.job(), self.collection.job().job()) {
+                Box::pin(reading.reruns.cancel_if_stuck(session, &view)).await;
+            }
             // A job with all of its results keeps running while some are in doubt.
             let is_decided = view.tasks.stored.saturating_add(view.tasks.failed) == view.task_count;
             let skips = |doubts: Doubts| is_decided && skips_repair(reading.args, doubts.obstacle);

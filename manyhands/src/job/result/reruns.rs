@@ -3,11 +3,17 @@
 use super::ResultCollector;
 use crate::coordinator_args::Session;
 use anyhow::Result;
-use shared::job::Limits;
+use platform::clock::Clock;
+use shared::api::jobs::{CancelJob, JobView, WaitingReason};
+use shared::job::{Cancel, Limits};
 use shared::program::manifest::Manifest;
 use shared::submitter::raising::{LimitKind, Overruns, Rerun, options};
 use shared::text::plural::counted;
+use std::time::{Duration, Instant};
 use submitter::rerun::post_subset;
+
+/// How long a rerun waits for volunteers who offer its limits.
+const PATIENCE: Duration = Duration::from_mins(1);
 
 /// What one command knows about its automatic reruns.
 #[derive(Debug, Default)]
@@ -17,6 +23,39 @@ pub(in crate::job) struct AutoReruns {
     pub(super) is_enabled: bool,
     /// Whether the server has refused one while the job ran. Its end may free a quota.
     is_deferred: bool,
+    /// Since when the limits of the current one have left too few volunteers.
+    stuck_since: Option<Instant>,
+}
+
+impl AutoReruns {
+    /// Cancels an automatic rerun that the connected volunteers cannot take, so that the wait ends.
+    pub(super) async fn cancel_if_stuck(&mut self, session: &Session, rerun: &JobView) {
+        if !self.is_enabled || !self.is_stuck(rerun.waiting, Instant::now()) {
+            return;
+        }
+        let (client, job_id, time_ms) = (&session.client, rerun.job_id, Clock::System.now());
+        let request = Cancel { job_id, time_ms };
+        let cancel = client.key().map(|key| request.sign(client.chain(), key));
+        // After an error, the next view leads here again.
+        if client.cancel(job_id, &CancelJob { cancel }).await.is_ok() {
+            self.is_enabled = false;
+            let notice = "Rerun: cancelled, because too few volunteers offer its limits.";
+            session.console.say(notice);
+        }
+    }
+
+    fn is_stuck(&mut self, waiting: Option<WaitingReason>, now: Instant) -> bool {
+        let lacking = match waiting {
+            Some(WaitingReason::TooFewVolunteers { lacking, .. }) => lacking,
+            _ => None,
+        };
+        let excludes = lacking.is_some_and(|what| {
+            what.version || what.memory_mib.is_some() || what.wall_seconds.is_some()
+        });
+        self.stuck_since = excludes.then_some(self.stuck_since.unwrap_or(now));
+        self.stuck_since
+            .is_some_and(|since| now.duration_since(since) >= PATIENCE)
+    }
 }
 
 impl ResultCollector {
@@ -118,4 +157,37 @@ fn announcement(rerun: &Rerun, before: Limits) -> String {
         ""
     };
     format!("Rerun: {what} with {}.{excluded}", raised.join(" and "))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use shared::api::jobs::Lacking;
+
+    #[test]
+    fn a_rerun_is_stuck_only_after_its_limits_have_excluded_volunteers_for_a_while() {
+        let (mut reruns, start) = (AutoReruns::default(), Instant::now());
+        let steps = [
+            (Some(512), false),
+            (None, false),
+            (Some(512), false),
+            (Some(512), true),
+        ];
+        for ((memory_mib, expected), step) in steps.into_iter().zip(0_u32..) {
+            let waiting = WaitingReason::TooFewVolunteers {
+                eligible: 0,
+                needed: 2,
+                lacking: Some(Lacking {
+                    memory_mib,
+                    ..Lacking::default()
+                }),
+                timed_out: false,
+                policy: None,
+            };
+            assert_eq!(
+                reruns.is_stuck(Some(waiting), start + PATIENCE * step),
+                expected
+            );
+        }
+    }
 }

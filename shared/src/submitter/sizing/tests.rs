@@ -1,7 +1,6 @@
 //! Tests of sizing, with programs whose fuel is a formula.
 
 use super::*;
-use crate::job::Limits;
 use crate::job::MAX_TASKS;
 use crate::job::leaf::RangeInput;
 use crate::job::split::{SplitSpec, Splitter};
@@ -290,7 +289,7 @@ fn heavy_lines_are_cut_also_if_only_some_outlast_the_trial() {
 
 #[test]
 fn a_range_keeps_its_first_size_unless_later_numbers_are_far_heavier() {
-    for (factor, expected) in [(2, 64), (8, 8)] {
+    for (factor, expected) in [(2, 64), (16, 64), (32, 2)] {
         let tasks = [TaskUnits::of_range(RangeInput {
             start: 0,
             end: 5000,
