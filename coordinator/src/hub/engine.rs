@@ -301,10 +301,8 @@ impl Engine {
     }
 
     fn event(&mut self, event: Event) {
-        match &event {
-            Event::Alive { node, running } => self.note_answers(*node, running),
-            Event::Voted { node, nonce, .. } => self.note_answers(*node, &[*nonce]),
-            _ => {}
+        if let Event::Alive { node, running } = &event {
+            self.note_answers(*node, running);
         }
         let now = self.hub.clock.now();
         if let Some(file) = &mut self.event_file {

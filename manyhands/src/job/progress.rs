@@ -100,18 +100,18 @@ impl TaskBar {
             job.doubts.filter(|_| !job.state.has_ended()),
             &self.console,
         );
+        let mut activity = match job.activity {
+            _ if job.state.has_ended() => Activity::default(),
+            Some(activity) => activity,
+            None => Activity::basic(job.waiting, job.seconds_left),
+        };
         if let Some(reason) = job.waiting.filter(WaitingReason::is_timeout) {
             // Once is enough: it comes back for each such task.
             if !std::mem::replace(&mut self.has_warned, true) {
                 self.console.say(&format!("Warning: {reason}"));
             }
-            return;
+            activity.waiting = None;
         }
-        let activity = match job.activity {
-            _ if job.state.has_ended() => Activity::default(),
-            Some(activity) => activity,
-            None => Activity::basic(job.waiting, job.seconds_left),
-        };
         if !self.bar.is_hidden() {
             self.bar.set_prefix(activity.line());
         } else if let Some(line) = self.log.line_if_due(&activity, self.began.elapsed()) {

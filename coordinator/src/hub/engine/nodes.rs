@@ -126,10 +126,13 @@ impl Engine {
             }
             return;
         }
+        let mut running = self.jobs.get_mut(&id);
+        if let Some(running) = &mut running {
+            running.pace.note_answer(node);
+        }
         // Keep an output or log only while the scheduler waits for it, so that repeated votes fill
         // no memory. A vote on a job that has ended is still passed on, because it may earn credit
         // or contradict a certificate.
-        let running = self.jobs.get_mut(&id);
         let is_awaited = running.is_some() && self.scheduler.awaits_output(nonce);
         if let Some(running) = running
             && !vote.stderr_tail.is_empty()
