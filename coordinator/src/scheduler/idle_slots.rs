@@ -2,7 +2,7 @@
 //! (TRUST.md section 2). A liar is always idle, so neither changes who wins a lot.
 
 use super::Scheduler;
-use super::jobs::{Job, Seating, Task};
+use super::jobs::{Job, Phase, Seating, Task};
 use super::nodes::{Load, Node};
 use super::seats::pick;
 use super::votes::Holder;
@@ -78,7 +78,9 @@ impl Scheduler {
         let is_due = job.lots.waiting < self.nodes_with_slot()
             && job.hold().is_none()
             && task.is_undecided()
-            && task.may_open_early()
+            && matches!(task.phase, Phase::Voting)
+            && task.wanted().is_none()
+            && task.needed_seats() < usize::from(task.chosen)
             && !task.is_contested()
             && task.holders().count() == task.needed_seats()
             && task.holders().any(is_long);

@@ -43,9 +43,9 @@ const REPORT_MS: u64 = 2_000;
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Lot {
     /// Index of the job.
-    job: usize,
+    pub(super) job: usize,
     task: u32,
-    drawn_at: UnixMs,
+    pub(super) drawn_at: UnixMs,
 }
 
 /// How many seats of a job wait for their nodes, and for how long they may.
@@ -183,13 +183,14 @@ impl Scheduler {
             let (id, lot) = (node.id, node.lots.remove(nth));
             self.assign_drawn((at, id), lot);
         }
+        let rules = self.rules();
         let Some(node) = self.roster.get_mut(at).filter(|node| !node.lots.is_empty()) else {
             return;
         };
         let (id, mut lots, mut overdue) = (node.id, std::mem::take(&mut node.lots), Vec::new());
         lots.retain(|lot| {
             let job = self.jobs.get(lot.job);
-            let waits = job.is_some_and(|job| !lot.is_overdue(self.now, node, job));
+            let waits = job.is_some_and(|job| !lot.is_overdue(rules, node, job));
             overdue.extend((!waits).then_some(*lot));
             waits
         });
@@ -265,10 +266,13 @@ impl Scheduler {
 
 impl Lot {
     /// While the node is in its first task, or many are late, only liars may have set the usual run.
-    fn is_overdue(self, now: UnixMs, node: &Node, job: &Job) -> bool {
+    fn is_overdue(self, rules: Rules, node: &Node, job: &Job) -> bool {
+        let now = rules.now;
+        // The reserve never delays a liar that claims many slots, so it must cause no new draw.
+        let is_reserved = rules.keep_last_slot(node, job) && !node.is_booked();
         let is_usual_known = node.moved_at > self.drawn_at && job.lots.are_few_late;
         !is_worth_waiting_for(now, node, job)
-            || (is_usual_known && now.since(self.drawn_at) > job.lots.patience_ms())
+            || (is_usual_known && !is_reserved && now.since(self.drawn_at) > job.lots.patience_ms())
     }
 }
 

@@ -17,6 +17,8 @@ pub(super) struct Reserve {
     until: UnixMs,
     /// Nodes that may be booked with long tasks; `None` if all may.
     pub(super) most_booked: Option<usize>,
+    /// The free node with the oldest drawn seat of a long task. It is booked before any other.
+    pub(super) next: Option<usize>,
 }
 
 impl Scheduler {
@@ -41,5 +43,18 @@ impl Scheduler {
             let kept = (nodes / ONE_IN).max(LEAST_NODES).min(slots / 2);
             nodes.saturating_sub(kept).max(1)
         });
+        let waiting_since = |at: usize| {
+            let node = self.roster.get(at).filter(|node| node.free() > 0)?;
+            let lot = node
+                .lots
+                .iter()
+                .find(|lot| self.jobs.get(lot.job).is_some_and(is_long))?;
+            Some((lot.drawn_at, at))
+        };
+        let places = if is_needed { self.roster.places() } else { 0 };
+        self.reserve.next = (0..places)
+            .filter_map(waiting_since)
+            .min()
+            .map(|(_, at)| at);
     }
 }

@@ -48,6 +48,9 @@ impl Scheduler {
     /// Assigns a node as many seats as it can take. Returns the number of turns that were used.
     pub(super) fn fill_node(&mut self, node: usize) -> usize {
         let mut assigned = 0;
+        if let Some(next) = self.reserve.next {
+            self.serve_lots(next);
+        }
         self.serve_lots(node);
         while self.assign_next(node) {
             assigned += 1;

@@ -186,3 +186,53 @@ fn long_tasks_leave_slots_free_until_short_jobs_stop_coming() {
         assert_eq!(world.running.len(), 64);
     }
 }
+
+#[test]
+fn a_seat_that_was_drawn_for_a_reserved_slot_stays_there_and_comes_before_new_tasks() {
+    let finish = |world: &mut World, job: JobId| {
+        let at = world.running.iter().copied().find(|at| at.1.job == job)?;
+        world.vote(at, truth());
+        world.slots(at.0, 1);
+        Some(())
+    };
+    let idle_with_lot = |world: &World| {
+        let mut nodes = (0..8).filter_map(|at| world.scheduler.roster.get(at));
+        nodes.find_map(|node| {
+            (node.in_flight.is_empty() && !node.lots.is_empty()).then_some(node.id.0)
+        })
+    };
+    let mut world = deployment(1);
+    world.join_capable((1..=8).map(newcomer), 1);
+    world.submit(JobPlan {
+        id: OTHER,
+        ..job(1)
+    });
+    while finish(&mut world, OTHER).is_some() {}
+    world.submit_with(job(1000), SIX_HOURS);
+    while idle_with_lot(&world).is_none() {
+        finish(&mut world, JOB).unwrap();
+    }
+    let drawn = idle_with_lot(&world).unwrap();
+    world.later(1_000);
+    let id = JobId([3; 32]);
+    world.submit(JobPlan { id, ..job(30) });
+    while finish(&mut world, id).is_some() {}
+    world.later(1_000);
+    assert_eq!(idle_with_lot(&world), Some(drawn));
+    let is_served = (0..5).any(|_| {
+        finish(&mut world, JOB).unwrap();
+        runners(&world, JOB).contains(&drawn)
+    });
+    assert!(is_served);
+}
+
+#[test]
+fn a_task_of_a_trusted_room_gets_a_new_spare_seat_after_a_node_has_left() {
+    let mut world = deployment(1);
+    world.join_capable((1..=4).map(node), 1);
+    world.submit_with(job(1), SIX_HOURS);
+    world.compute_for(1);
+    world.leave(world.running[0].0.0);
+    world.compute_for(1);
+    assert_eq!(world.running.len(), 3);
+}
