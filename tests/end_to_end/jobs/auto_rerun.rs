@@ -68,7 +68,7 @@ fn a_job_survives_a_default_limit_with_the_same_random_numbers_unless_the_user_h
     let said = run(&cluster, &format!("{submit} --limit memory=2MiB"))
         .ended(1)
         .stderr;
-    let named = r#"task 1 (line 2 of in.txt, "x two") failed with memory=2MiB"#;
+    let named = r#"task 1 (line 2 of in.txt, \"x two\") failed with memory=2MiB"#;
     assert!(
         said.contains(named) && said.contains("--limit memory=4MiB"),
         "{said}"
