@@ -158,7 +158,8 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
             return self.run_first_task(UNIT_FUEL).await;
         }
         // Under a lower limit no task is long. Any other limit has no say in the cuts.
-        let max_tasks = max_tasks.filter(|_| self.fuel_limit >= SAMPLE_FUEL);
+        let limit = self.fuel_limit;
+        let max_tasks = max_tasks.filter(|_| limit >= SAMPLE_FUEL);
         if max_tasks.is_some() {
             self.fuel_limit = u64::MAX;
         }
@@ -190,7 +191,8 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
         };
         let is_quick = |one: &&Sample| one.assumed <= 2 * QUICK_FUEL / one.position;
         let quick = samples.iter().take_while(is_quick).last();
-        match self.check_cut(quick.map_or(0, |one| one.position)).await {
+        let units = quick.map_or(0, |one| one.position);
+        match self.check_cut(units, limit).await {
             Some(size) => self.estimate(&samples, size, self.counts(&steps, max_tasks)),
             None => self.estimate(&samples, TaskSize::DependsOnCut, None),
         }

@@ -1,30 +1,36 @@
 //! Checks whether the units of a task give the same result in separate tasks.
 
-use super::{QUICK_FUEL, Sizer, TaskSize, TrialEnd, TrialOutput, UNIT_FUEL};
+use super::{QUICK_FUEL, Sizer, TASK_FUEL, TaskSize, TrialEnd, TrialOutput, UNIT_FUEL};
 use crate::guest::argv::Stage;
+use crate::job::Limits;
 use crate::submitter::folding::joining::is_open_text;
 
 impl<R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'_, R> {
     /// Compares the first units with their halves. `None` if they differ or a run fails.
-    pub(super) async fn check_cut(&mut self, units: u64) -> Option<TaskSize> {
-        let (task, fuel) = (self.first_divisible(), self.unit_fuel());
+    ///
+    /// It waits longer if an uncut task may fit the job's fuel `limit`, and so give a right result.
+    pub(super) async fn check_cut(&mut self, units: u64, limit: u64) -> Option<TaskSize> {
+        let task = self.first_divisible();
+        let share = (limit / task.units()).clamp(QUICK_FUEL, 2 * TASK_FUEL);
+        let fuel = share.max(self.unit_fuel());
+        // If only one half is slow, the front may prepare what the back needs.
+        let long = limit.min(Limits::default().fuel).max(3 * fuel);
         let units = units.clamp(2, task.units());
         let (front, back) = (0..units / 2, units / 2..units);
-        let one = self.map(task.input(front.clone()), fuel).await;
+        let mut one = self.map(task.input(front.clone()), fuel).await;
         let is_long = one == TrialEnd::OutOfFuel;
-        // With nothing to compare, a short run still shows if the back fails without the front.
-        let given = if is_long {
-            self.start + QUICK_FUEL
-        } else {
-            fuel
-        };
+        let given = if is_long { self.start + share } else { long };
         let other = self.map(task.input(back.clone()), given).await;
+        if is_long && matches!(other, TrialEnd::Done(_)) {
+            one = self.map(task.input(front.clone()), long).await;
+        }
         let (one, other) = match (one, other) {
             (TrialEnd::Done(one), TrialEnd::Done(other)) => (one, other),
             (TrialEnd::Failed, _) | (_, TrialEnd::Failed) => return None,
             _ => return Some(TaskSize::Smaller { is_checked: false }),
         };
-        let together = self.map(task.input(0..units), 2 * fuel).await.output()?;
+        let both = one.fuel + other.fuel + 2 * fuel;
+        let together = self.map(task.input(0..units), both).await.output()?;
         let mut agrees = self.agree(&together, &[&one, &other]).await?;
         // A program that sorts or drops repeats shows it only on lines that give it a reason.
         let mixed = task.joined(&[front.clone(), front.clone(), back, front]);

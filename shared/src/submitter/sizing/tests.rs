@@ -1,9 +1,9 @@
 //! Tests of sizing, with programs whose fuel is a formula.
 
 use super::*;
-use crate::job::MAX_TASKS;
 use crate::job::leaf::RangeInput;
 use crate::job::split::{SplitSpec, Splitter};
+use crate::job::{Limits, MAX_TASKS};
 use proptest::prelude::*;
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
@@ -336,4 +336,21 @@ fn a_part_of_a_table_has_the_header_and_a_part_of_a_range_is_a_range() {
         chunk: 100,
     });
     assert_eq!((range.units(), range.input(1..3)), (7, b"-1 1\n".to_vec()));
+}
+
+#[test]
+fn slow_lines_that_depend_on_each_other_stay_together() {
+    let sum = Program {
+        map: |lines| vec![lines.iter().sum()],
+        ..CALLS
+    };
+    for seconds in [[8, 8, 8], [19, 30, 8], [100, 0, 0], [0, 100, 0]] {
+        let lines = seconds.map(|one| one * SECOND);
+        let size = |program: Program| {
+            let tried = program.tried(&lines, "lines:1MiB", Limits::default().fuel, None);
+            tried.choice.size
+        };
+        assert_eq!(size(sum), TaskSize::DependsOnCut);
+        assert_eq!(size(CALLS), TaskSize::Smaller { is_checked: true });
+    }
 }
