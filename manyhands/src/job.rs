@@ -27,6 +27,7 @@ mod publish;
 mod rerun;
 pub(super) mod result;
 mod results;
+mod resume;
 mod reuse;
 mod share;
 mod shared_outputs;

@@ -11,7 +11,7 @@ use futures_util::{Stream, StreamExt as _, TryStreamExt as _, stream};
 use shared::api::jobs::{JobSubmitted, Priority, SubmitJob};
 use shared::crypto::codec::{Canonical as _, DecodeError};
 use shared::guest::files::{FileList, FilesError};
-use shared::ids::{Digest, JobId, SubmitterKey};
+use shared::ids::{Digest, JobId, JobNonce, SubmitterKey};
 use shared::job::leaf::{Leaf, decode_chunk_list, encode_list};
 use shared::job::{Job, SignedError, SignedJob};
 use shared::submitter::page_error::{ErrorCode, PageError};
@@ -170,6 +170,18 @@ impl JobUpload {
             request,
             common,
         })
+    }
+
+    /// Signs the same job with another nonce.
+    pub async fn with_nonce<T: Transport>(
+        &self,
+        client: &Client<T>,
+        nonce: JobNonce,
+    ) -> Result<Self, SubmitError> {
+        let (mut job, mut request) = (self.job().clone(), self.request.clone());
+        job.nonce = nonce;
+        request.job = sign_job(client, job).await?.encode();
+        Self::resume(client, request, self.common.clone())
     }
 
     /// Sets the priority that the job is submitted with. It is not signed.

@@ -12,6 +12,7 @@ use shared::api::public::FailureGroup;
 use shared::guest::files::{JobFiles, TaskLabel};
 use shared::ids::JobId;
 use shared::job::Input;
+use shared::job::split::SplitSpec;
 use shared::submitter::output_tree::label_text;
 use shared::submitter::verified_job::VerifiedJob;
 use std::sync::Arc;
@@ -98,11 +99,23 @@ impl OwnFiles {
         if let Some((last, count)) = lines.zip(1_u64..).last() {
             let place = self.input.as_ref().and_then(|input| input.place(task));
             parts.extend(place.map(|place| place.describe(count)));
-            parts.push(match (job.job().input, count) {
+            let split = self.input.as_ref().map(|input| input.split());
+            let rows = match split.map(SplitSpec::kind) {
+                Some("csv") => count - 1,
+                _ => count,
+            };
+            parts.push(match (job.job().input, rows) {
                 (Input::Range(_), _) => format!("range {}", last.replace(' ', "..")),
                 (_, 1) => format!("\"{}\"", excerpt(last)),
                 _ => format!("ending with \"{}\"", excerpt(last)),
             });
+            // An outcome does not say how far the task has come.
+            if let Some(split) =
+                split.filter(|split| rows > 1 && matches!(split.kind(), "lines" | "csv"))
+            {
+                let single = split.clone().with_count(1_u64);
+                parts.push(format!("--split {single} finds the line"));
+            }
         }
         if parts.is_empty() {
             return format!("task {task}");

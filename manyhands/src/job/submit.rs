@@ -12,6 +12,7 @@ use super::progress::UploadBars;
 use super::rerun::{RerunArgs, summary};
 use super::result::{OutputArgs, ResultCollector, SamplePlan, kept_or_say};
 use super::results::RETRY_TIME;
+use super::resume::earlier_job;
 use super::reuse::{ReuseArgs, tell_reuse};
 use super::standing::StandingArgs;
 use super::task_time::{advice, times};
@@ -611,7 +612,8 @@ impl SubmitArgs {
         };
         let bars = Arc::new(UploadBars::new(&session.console, total));
         let progress = || Arc::clone(&bars) as Arc<dyn Progress>;
-        let prepared = PreparedJob::sign(client, submission, progress()).await?;
+        let priority = submission.priority.unwrap_or_default();
+        let mut prepared = PreparedJob::sign(client, submission, progress()).await?;
         if self.is_one_task && prepared.task_count() > 1 {
             let most = size(client.status().limits.chunk_bytes);
             return Err(usage(format!(
@@ -622,9 +624,14 @@ impl SubmitArgs {
         for note in prepared.notes() {
             session.console.say(&note);
         }
-        session
-            .console
-            .say(&times(session, program, &prepared, trial));
+        let notice = match Box::pin(earlier_job(session, &prepared, &self.limits)).await {
+            Some((earlier, view)) if view.title == self.title && view.priority == priority => {
+                prepared = earlier;
+                "Resuming an identical earlier job, to reuse the results of its reruns.".to_owned()
+            }
+            _ => times(session, program, &prepared, trial),
+        };
+        session.console.say(&notice);
         let submitted = prepared.submit(client).await?;
         let id = prepared.id();
         session.console.set(format!(

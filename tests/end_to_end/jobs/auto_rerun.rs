@@ -74,6 +74,11 @@ fn a_job_survives_a_default_limit_with_the_same_random_numbers_unless_the_user_h
         "{said}"
     );
     assert!(!said.contains("Rerun:"), "{said}");
+    let coarse = submit.replace("lines:4", "lines:12 --limit memory=2MiB");
+    cluster.user.file("in.txt", "x one\na two\n");
+    let said = run(&cluster, &coarse).ended(1).stderr;
+    assert!(said.contains("finds the line"), "{said}");
+    cluster.user.file("in.txt", LINES);
 
     let ran = run(&cluster, &submit).ended(0);
     let notice = "Rerun: running 2 more tasks again with memory=8MiB. This excludes volunteers";
@@ -89,6 +94,26 @@ fn a_job_survives_a_default_limit_with_the_same_random_numbers_unless_the_user_h
         cluster.user.read("result"),
         cluster.user.run(&words(&local)).ended(0).stdout
     );
+}
+
+#[test]
+fn a_repeated_command_reuses_its_reruns_without_volunteers() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.until_results_are_shared();
+    prepare(&cluster, programs::hard_working(), LINES);
+    let job = cluster.submit(&words(JOB));
+    assert_eq!(cluster.result(&job), LINES.as_bytes());
+    cluster.kill_volunteer("ann");
+    cluster.kill_volunteer("bob");
+
+    assert_eq!(cluster.submit(&words(JOB)), job);
+    assert_eq!(cluster.result(&job), LINES.as_bytes());
+    let same_limit = format!("--limit fuel={HARD_WORK}");
+    for flags in ["--fresh", "--title other", "--seed 1", &same_limit] {
+        let other = cluster.submit(&words(&format!("{JOB} {flags}")));
+        assert_ne!(other, job, "{flags}");
+    }
 }
 
 #[test]
@@ -168,6 +193,10 @@ fn cancelling_a_job_ends_a_rerun_that_no_volunteer_can_take() {
             .first()
             .copied()
             .filter(|_| view.state.has_ended())
+    });
+    cluster.until("the command says why it waits", |cluster| {
+        let said = cluster.user.read_text("lines.log");
+        said.find("Rerun: waiting for volunteers")
     });
     let _ = run(&cluster, &format!("job cancel {job}")).ended(0);
     command.until_ended(1);

@@ -5,6 +5,7 @@ use super::data_user::{DataUser, first_version};
 use platform::entropy::random_bytes;
 use shared::crypto::SecretKey;
 use shared::ids::Digest;
+use shared::job::ReuseMode;
 use shared::job::leaf::Leaf;
 use shared::source::{Reach, Source};
 use std::sync::Arc;
@@ -75,7 +76,13 @@ fn a_version_also_waits_if_a_storage_node_is_replaced_while_its_chunks_are_uploa
     let post = || owner.wait(upload.publish(&owner.client));
     assert_eq!(post().expect("all know it").missing_total, 1);
 
+    // The status lags behind the storage nodes, and the job below uses the features that it lists.
+    cluster.until_results_are_shared();
     is_older.store(true, Ordering::SeqCst);
+    cluster.until("the status shows that s3 is older", |cluster| {
+        let features = cluster.status()?.ledger_features;
+        (ReuseMode::on(&features, false) == ReuseMode::Never).then_some(())
+    });
     let stored = owner.wait(owner.client.put_blob(sha256, text.into()));
     stored.expect("the version waits for it");
     // A job that comes later is on the ledger, so the version would be there too.

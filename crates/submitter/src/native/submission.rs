@@ -148,6 +148,19 @@ impl PreparedJob {
         })
     }
 
+    /// Signs the same job with another nonce.
+    pub async fn with_nonce(
+        &self,
+        client: &ApiClient,
+        nonce: JobNonce,
+    ) -> Result<Self, SubmitError> {
+        Ok(Self {
+            upload: self.upload.with_nonce(client, nonce).await?,
+            files: self.files.clone(),
+            input: self.input.clone(),
+        })
+    }
+
     pub const fn id(&self) -> JobId {
         self.upload.id()
     }

@@ -2,11 +2,13 @@
 
 use super::ResultCollector;
 use crate::coordinator_args::Session;
+use crate::job::resume;
 use anyhow::Result;
 use platform::clock::Clock;
 use shared::api::jobs::{CancelJob, JobView, WaitingReason};
 use shared::job::{Cancel, Limits};
 use shared::program::manifest::Manifest;
+use shared::submitter::job_results::TaskFate;
 use shared::submitter::raising::{LimitKind, Overruns, Rerun, options};
 use shared::text::plural::counted;
 use std::time::{Duration, Instant};
@@ -14,6 +16,8 @@ use submitter::rerun::post_subset;
 
 /// How long a rerun waits for volunteers who offer its limits.
 const PATIENCE: Duration = Duration::from_mins(1);
+/// The same, if the server does not say whether the limits are the cause.
+const LONG_PATIENCE: Duration = Duration::from_mins(10);
 
 /// What one command knows about its automatic reruns.
 #[derive(Debug, Default)]
@@ -25,11 +29,20 @@ pub(in crate::job) struct AutoReruns {
     is_deferred: bool,
     /// Since when the limits of the current one have left too few volunteers.
     stuck_since: Option<Instant>,
+    /// The last reason for a standstill that was printed.
+    reported: Option<WaitingReason>,
 }
 
 impl AutoReruns {
-    /// Cancels an automatic rerun that the connected volunteers cannot take, so that the wait ends.
+    /// Says why an automatic rerun waits, and cancels it if the connected volunteers cannot take it.
     pub(super) async fn cancel_if_stuck(&mut self, session: &Session, rerun: &JobView) {
+        if let Some(reason) = rerun.waiting.filter(WaitingReason::is_standstill)
+            && self.reported.replace(reason) != Some(reason)
+        {
+            let id = rerun.job_id;
+            let notice = format!("Rerun: {reason}. To give up: manyhands job cancel {id}");
+            session.console.say(&notice);
+        }
         if !self.is_enabled || !self.is_stuck(rerun.waiting, Instant::now()) {
             return;
         }
@@ -39,22 +52,24 @@ impl AutoReruns {
         // After an error, the next view leads here again.
         if client.cancel(job_id, &CancelJob { cancel }).await.is_ok() {
             self.is_enabled = false;
-            let notice = "Rerun: cancelled, because too few volunteers offer its limits.";
+            let notice = "Rerun: cancelled, because too few volunteers can take it.";
             session.console.say(notice);
         }
     }
 
     fn is_stuck(&mut self, waiting: Option<WaitingReason>, now: Instant) -> bool {
-        let lacking = match waiting {
-            Some(WaitingReason::TooFewVolunteers { lacking, .. }) => lacking,
-            _ => None,
-        };
+        let lacking = waiting.as_ref().and_then(WaitingReason::lacking);
         let excludes = lacking.is_some_and(|what| {
             what.version || what.memory_mib.is_some() || what.wall_seconds.is_some()
         });
-        self.stuck_since = excludes.then_some(self.stuck_since.unwrap_or(now));
+        let may_exclude = matches!(
+            waiting,
+            Some(WaitingReason::TooFewNetworks { .. } | WaitingReason::TooFewProven { .. })
+        );
+        let patience = if excludes { PATIENCE } else { LONG_PATIENCE };
+        self.stuck_since = (excludes || may_exclude).then_some(self.stuck_since.unwrap_or(now));
         self.stuck_since
-            .is_some_and(|since| now.duration_since(since) >= PATIENCE)
+            .is_some_and(|since| now.duration_since(since) >= patience)
     }
 }
 
@@ -90,6 +105,11 @@ impl ResultCollector {
                 overruns.next_rerun(parent.id(), ceiling, &client.status().limits)
             });
         let Some(next) = next.filter(|next| has_ended || next.probe.is_some()) else {
+            // Tasks without an agreed outcome may succeed in a new job.
+            let mut fates = self.collection.tasks().iter();
+            if has_ended && fates.any(|fate| matches!(fate, TaskFate::Failed(_))) {
+                resume::forget(session, parent.job());
+            }
             return Ok(false);
         };
         let notice = announcement(&next, parent.job().limits);
@@ -100,6 +120,7 @@ impl ResultCollector {
         match post_subset(client, parent, next.job, &next.tasks, title, None).await {
             Ok(posted) if self.collection.counts(posted.id()) => reruns.is_enabled = false,
             Ok(posted) => {
+                resume::remember(session, parent.job());
                 session.console.say(&notice);
                 if let Some(jobs) = &mut self.jobs {
                     jobs.update(client.job(posted.id()).await?);
@@ -163,6 +184,35 @@ fn announcement(rerun: &Rerun, before: Limits) -> String {
 mod tests {
     use super::*;
     use shared::api::jobs::Lacking;
+
+    #[test]
+    fn a_rerun_also_gives_up_in_a_group_and_under_strict_diversity() {
+        let lacking = Some(Lacking {
+            memory_mib: Some(512),
+            ..Lacking::default()
+        });
+        let needed = 2;
+        for (reason, expected) in [
+            (
+                WaitingReason::PoolOnly {
+                    members: 0,
+                    needed,
+                    lacking,
+                },
+                [false, true, true],
+            ),
+            (
+                WaitingReason::TooFewProven { proven: 0, needed },
+                [false, false, true],
+            ),
+            (WaitingReason::BUSY, [false; 3]),
+        ] {
+            let (mut reruns, start) = (AutoReruns::default(), Instant::now());
+            let waits = [Duration::ZERO, PATIENCE, LONG_PATIENCE];
+            let found = waits.map(|wait| reruns.is_stuck(Some(reason), start + wait));
+            assert_eq!(found, expected, "{reason}");
+        }
+    }
 
     #[test]
     fn a_rerun_is_stuck_only_after_its_limits_have_excluded_volunteers_for_a_while() {
