@@ -73,10 +73,10 @@ def failure(name, traceback=""):
     return json.dumps({"error": error}).encode()
 
 
-def warnings_for(check, theirs):
+def warnings_for(check, theirs, recompute=lambda: ""):
     with warnings.catch_warnings(record=True) as caught:
         warnings.simplefilter("always")
-        check.compare(check.line, theirs, lambda: "")
+        check.compare(check.line, theirs, recompute)
         check.stop()
     return [str(one.message) for one in caught]
 
@@ -147,6 +147,15 @@ def test_an_exception_on_one_side_is_a_difference_unless_the_check_may_cause_it(
     assert not differ(failure("OSError", "PermissionError: …"), answer(1))
 
 
+@pytest.mark.parametrize("remark", ["", " (the volunteers may be wrong)"])
+def test_an_unsent_file_is_recomputed_but_not_blamed_on_arithmetic(tmp_path, remark):
+    (tmp_path / "unsent").touch()
+    check = finished(lambda path: open(path).read(), f"{tmp_path}/unsent", check=True)
+    remarks = [remark]
+    said = warnings_for(check, failure("FileNotFoundError"), remarks.pop)
+    assert not remarks and len(said) == bool(remark)
+
+
 def test_a_function_gets_one_short_and_harmless_warning(capfd):
     def noisy(_):
         print("noise", flush=True)
@@ -183,19 +192,28 @@ def test_only_pools_check_by_default_and_only_if_the_call_is_confined(monkeypatc
     assert not finished(abs).ours
 
 
+GROWING = [*range(64), *range(64, 128, 8), *range(128, 200, 16)]
+
+
 @pytest.mark.parametrize(
-    ("chunksize", "most", "firsts"),
+    ("chunksize", "most", "argument", "firsts"),
     [
-        (None, None, [*range(64), *range(64, 128, 8), *range(128, 200, 16)]),
-        (7, None, range(0, 200, 7)),
-        (None, 3, range(65)),
+        (None, None, int, GROWING),
+        (7, None, int, range(0, 200, 7)),
+        (None, 3, int, GROWING),
+        (None, None, lambda _: bytes(60_000), GROWING),
+        # Sixteen of these exceed the input of a task.
+        (None, None, lambda n: bytes(60_000 + n), GROWING[:-4]),
     ],
 )
-def test_the_checked_call_is_the_first_of_any_task(chunksize, most, firsts):
+def test_the_checked_call_is_the_first_of_any_task(
+    monkeypatch, chunksize, most, argument, firsts
+):
     """test_limits.py compares these positions with the command's cuts."""
     executor = manyhands.Pool(maxtasksperchild=most)._executor
-    batch = executor._batch_of(abs, zip(range(200)), chunksize)
-    assert {comparison.index_of_call(batch) for _ in range(3000)} == set(firsts)
+    batch = executor._batch_of(abs, zip(map(argument, range(200))), chunksize)
+    monkeypatch.setattr(comparison.secrets, "choice", list)
+    assert comparison.index_of_call(batch) == list(firsts)
 
 
 def test_by_default_the_call_changes_no_file_and_reaches_no_socket(tmp_path):

@@ -65,7 +65,8 @@ def direct(): return cores()
 def hungry(): raise MemoryError
 
 with multiprocessing.Pool() as pool:
-    read, *counts, memory = map(pool.apply_async, [model.read, model.count, direct, hungry])
+    with pool._executor._changed:  # One job, even if this process stalls.
+        read, *counts, memory = map(pool.apply_async, [model.read, model.count, direct, hungry])
     assert read.get() == ("project", "a", "b")
     for count in counts:
         with pytest.raises(ImportError, match="import picky .* unknown platform") as caught:
@@ -152,7 +153,10 @@ def test_a_function_that_measures_time_gets_one_warning(monkeypatch):
 
     monkeypatch.setattr(answers, "timing_functions", set())
     with pytest.warns(RuntimeWarning) as caught, manyhands.Executor() as pool:
-        futures = [pool.submit(one) for one in (measure, measure, benchmark, innocent)]
+        with pool._changed:  # One job, even if this process stalls.
+            futures = [
+                pool.submit(one) for one in (measure, measure, benchmark, innocent)
+            ]
     assert not any(future.exception() for future in futures)
     names = [str(one.message).partition(" reads the clock")[0] for one in caught]
     assert sorted(names) == ["benchmark", "measure"]

@@ -50,7 +50,9 @@ def work(step):
 os.makedirs("results/empty")
 with multiprocessing.Pool() as pool:
     steps = ["read", "write", "lose", "miss"]
-    for result in [pool.apply_async(work, [step]) for step in steps]:
+    with pool._executor._changed:  # One job, even if this process stalls.
+        results = [pool.apply_async(work, [step]) for step in steps]
+    for result in results:
         try:
             print(result.get())
         except (KeyError, FileNotFoundError) as error:
@@ -93,7 +95,7 @@ def test_files_travel_both_ways_by_relative_and_absolute_paths(home: Path) -> No
     for name, text in texts.items():
         Path(name).write_text(text)
     flags = ["--files=../data", "--outputs=results", "--outputs=out", "--recompute=0"]
-    command = [sys.executable, "-m", "manyhands", *flags, "run.py"]
+    command = [sys.executable, "-m", "manyhands", *flags, "--no-check", "run.py"]
     ran = subprocess.run(command, capture_output=True, text=True)
     assert ran.returncode == 0, ran.stderr
     *lines, job = ran.stdout.splitlines()
@@ -308,7 +310,8 @@ def test_errors_and_warnings_name_the_option(here: None) -> None:
         ("nowhere", "r"): "No such file or directory: 'nowhere'",
     }
     with pytest.warns(UserWarning) as caught:
-        with manyhands.Executor(outputs="results") as pool:
+        # One job, even if this process stalls.
+        with manyhands.Executor(outputs="results") as pool, pool._changed:
             futures = [pool.submit(use, *case) for case in cases]
             pool.submit(use, "out/a", "w")
             pool.submit(use, "out/b", "w")

@@ -2,10 +2,10 @@
 
 import io
 import itertools
-import json
 import random
 import subprocess
 import sys
+import threading
 from pathlib import Path
 
 import joblib
@@ -13,10 +13,10 @@ import pytest
 from tqdm import tqdm
 
 import manyhands
-from manyhands import _hints, _job, _sizing
-from manyhands._command import Command
+import without_server
+from manyhands import _hints, _job, _progress, _sizing
 from manyhands._guest import wire
-from manyhands._results import finished, suspects
+from manyhands._results import finished
 from test_executor import UNMET_TRUST
 
 GUIDE = Path(__file__).parents[3] / "docs/python-client.md"
@@ -102,12 +102,14 @@ class Script:
         self.jobs, self.singles, self.commands = [], {}, []
         self.call_fuel = None
         self.is_lying = False
+        self.ended, self.interrupted = set(), threading.Event()
         self.on_read = lambda job: None
 
     def post(self, file, size):
         lines = file.read_text().splitlines(True)
-        self.jobs.append([lines[n : n + size] for n in range(0, len(lines), size)])
-        return str(len(self.jobs) - 1)
+        tasks = [lines[n : n + size] for n in range(0, len(lines), size)]
+        self.jobs.append(tasks)
+        return str(self.jobs.index(tasks))
 
     def run(self, args, folder):
         self.commands.append(args)
@@ -116,12 +118,16 @@ class Script:
             size = int(flags.get("--split", "1").removeprefix("lines:count="))
             job = self.post(folder / finished.CALLS / "all", size)
             fuel = self.call_fuel if "--pool" in flags else None
-            yield dict(job_id=job, task_count=len(self.jobs[-1]), call_fuel=fuel)
+            yield dict(job_id=job, task_count=len(self.jobs[int(job)]), call_fuel=fuel)
         elif args[1] == "singles":
             file = Path(flags["--input"])
             if "--post" in flags and file.read_text() not in self.singles:
                 self.singles[file.read_text()] = self.post(file, 1)
             yield {"job_id": self.singles.get(file.read_text())}
+        elif args[1] == "show":
+            yield {"job": {"state": "complete"}}
+        elif args[1] == "cancel" and args[-1] in self.ended:
+            yield {"kind": "refused", "message": "it has ended"}
         elif args[1] == "results":
             self.on_read(args[-1])
             if "--recompute-task" in flags:
@@ -148,20 +154,7 @@ class Script:
 
 @pytest.fixture
 def script(monkeypatch):
-    script = Script()
-
-    class Scripted(Command):
-        def __init__(self, args, folder=None, on_message=None):
-            self.printed = script.run(args, folder)
-            self.process, self.returncode = self, 0
-            self.interrupt = lambda: None
-
-        def lines(self):
-            return (json.dumps(one) + "\n" for one in self.printed)
-
-    for module in (_job, suspects):
-        monkeypatch.setattr(module, "Command", Scripted)
-    return script
+    return without_server.play(Script(), monkeypatch)
 
 
 def test_a_map_succeeds_if_each_call_fits_and_a_reader_finds_all(script, capsys):
@@ -196,6 +189,23 @@ def test_cancelling_reaches_single_calls_and_posts_no_more(script, running):
         pool.map(abs, [9] * 20, chunksize=2)
     assert {one[-1] for one in script.commands if one[1] == "cancel"} == {running}
     assert len(script.jobs) == int(running) + 1
+
+
+def test_another_process_cancels_single_calls_but_posts_none(script):
+    job = manyhands.Executor().start(abs, [9] * 20, chunksize=2)
+    other, script.ended = manyhands.Executor().job(job.id), {"0", "1"}
+    with pytest.raises(manyhands.Error, match="has ended"):
+        other.cancel()
+    assert len(script.jobs) == 1 and job.values()
+    other.cancel()
+    assert script.commands[-1] == ["job", "cancel", "--json", "--", "2"]
+
+
+def test_a_call_after_an_undecided_task_gets_no_wrong_number():
+    undecided = finished.Task(0, {}, [], is_decided=False)
+    tasks = [undecided, finished.Task(1, {}, ["0 a"], "no fuel")]
+    (call,) = finished.calls_of(tasks, print, with_input=False)
+    assert str(call.error) == "a call of task 1: no fuel"
 
 
 def test_a_suspicious_single_call_is_recomputed_in_its_own_job(script):
@@ -240,6 +250,10 @@ def test_a_pool_remembers_the_fuel_of_each_function(script):
     script.call_fuel = 5
     assert flags(int, 100) == flags(abs, 201) == "--pool=64"
     assert flags(int, 100) == "--pool=64 --pool-fuel=5"
+    batch = manyhands.Pool(maxtasksperchild=7)._executor._batch_of(
+        abs, [[0]] * 99, None
+    )
+    assert "--pool-most=4" in _sizing.Sizing(batch).flags(batch)
 
 
 def test_the_remedy_for_few_proven_volunteers_is_shown_once_without_a_bar(capsys):
@@ -256,3 +270,5 @@ def test_a_state_that_the_bar_would_cut_gets_its_own_line(capsys):
             server.show_state(state, bar)
             assert bar.postfix == state
     assert capsys.readouterr().err == f"manyhands: {long}1\n"
+    bar.ncols = "100%"
+    assert _progress.fits(bar, long)

@@ -149,7 +149,8 @@ def test_a_wait_can_time_out_and_the_with_block_cancels_the_job() -> None:
         with pytest.raises(ValueError, match="still running"):
             pool.join()
     pool.join()
-    assert job.status()["state"] == "cancelled" and not called
+    until(lambda: job.status()["state"] == "cancelled")
+    assert not called
     with pytest.raises(manyhands.Error, match="was cancelled"):
         result.get()
     with pytest.raises(ValueError, match="Pool not running"):
@@ -171,7 +172,8 @@ def test_python_exits_without_waiting_for_a_pool_and_cancels_its_job() -> None:
     command = [sys.executable, "-c", script]
     ran = subprocess.run(command, capture_output=True, text=True, timeout=240)
     assert "Traceback" not in ran.stderr
-    assert manyhands.Executor().job(ran.stdout.strip()).status()["state"] == "cancelled"
+    job = manyhands.Executor().job(ran.stdout.strip())
+    until(lambda: job.status()["state"] == "cancelled")
 
 
 @pytest.mark.usefixtures("here")

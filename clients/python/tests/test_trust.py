@@ -4,6 +4,7 @@ Each test with the mark `server` has its own cluster in tests/end_to_end/python/
 """
 
 import io
+import itertools
 import json
 import os
 import threading
@@ -15,12 +16,13 @@ import pytest
 from tqdm import tqdm
 
 import manyhands
+import without_server
 from manyhands import _batch, _job, _processes
 from manyhands.__main__ import make_parser
 from manyhands._check import comparison
 from manyhands._command import Command
 from manyhands._guest import wire
-from manyhands._results import sample, suspects
+from manyhands._results import sample
 from test_executor import until
 
 
@@ -179,24 +181,7 @@ class Script:
 
 @pytest.fixture
 def script(monkeypatch):
-    script = Script()
-
-    class Scripted(Command):
-        def __init__(self, args, folder=None, on_message=None):
-            self.printed = script.run(args, folder)
-            self.process, self.returncode = self, 0
-            self.interrupt = script.interrupted.set
-
-        def lines(self):
-            for one in self.printed:
-                if "kind" in one:
-                    self.error, self.returncode = one, 7
-                    return
-                yield json.dumps(one) + "\n"
-
-    for module in (_job, suspects):
-        monkeypatch.setattr(module, "Command", Scripted)
-    return script
+    return without_server.play(Script(), monkeypatch)
 
 
 def six_calls(check=False):
@@ -296,14 +281,16 @@ def test_running_jobs_share_one_core_and_at_most_300_tasks():
         assert first[1] == second[1]
 
 
-def test_one_in_twenty_small_jobs_is_sampled():
+def test_one_in_twenty_small_jobs_is_sampled(monkeypatch):
+    draws = itertools.count()
+    monkeypatch.setattr(sample.secrets, "randbelow", lambda end: next(draws) % end)
     small = sample.Budget()
     with small.share(1, dict):
         drawn = 0
-        for _ in range(2000):
+        for _ in range(100):
             with small.share(1, dict) as flags:
                 drawn += "=1," in flags[0]
-    assert 40 < drawn < 170
+    assert drawn == 5
 
 
 @pytest.mark.parametrize("count", ["0", "7", "all"])

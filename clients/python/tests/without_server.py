@@ -1,6 +1,7 @@
 """Computes the jobs of executors in this machine's Python, with a process for each job."""
 
 import itertools
+import json
 import subprocess
 import sys
 import tempfile
@@ -8,7 +9,8 @@ import warnings
 from pathlib import Path
 
 from manyhands import _job, _job_files, _sizing
-from manyhands._results import answers, finished
+from manyhands._command import Command
+from manyhands._results import answers, finished, suspects
 
 # Like the program python, it seeds `random` with each line.
 TASK = """
@@ -50,3 +52,24 @@ class Job(_job.Job):
 def post(batch, _):
     """In place of `Batch.post`."""
     return Job(batch)
+
+
+def play(script, monkeypatch):
+    """Each command prints what `script.run` yields. An object with `kind` is its error."""
+
+    class Scripted(Command):
+        def __init__(self, args, folder=None, on_message=None):
+            self.printed = script.run(args, folder)
+            self.process, self.returncode = self, 0
+            self.interrupt = script.interrupted.set
+
+        def lines(self):
+            for one in self.printed:
+                if "kind" in one:
+                    self.error, self.returncode = one, 7
+                    return
+                yield json.dumps(one) + "\n"
+
+    for module in (_job, suspects):
+        monkeypatch.setattr(module, "Command", Scripted)
+    return script

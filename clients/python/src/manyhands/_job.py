@@ -8,7 +8,7 @@ import tempfile
 import threading
 import warnings
 from collections.abc import Generator, Iterable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal
 
@@ -129,13 +129,12 @@ class Job:
 
     def cancel(self) -> None:
         with self._lock:
-            self._is_cancelled, running = True, self._singles or self
-        self._server.command(["job", "cancel", "--", running.id]).answer()
+            self._is_cancelled = True
+        self._control("cancel")
 
     def set_priority(self, priority: Priority) -> None:
         """Changes which of your jobs get volunteers first."""
-        running = self._singles or self
-        self._server.command(["job", "priority", "--", running.id, priority]).answer()
+        self._control("priority", priority)
 
     def result(self) -> bytes:
         """Waits for the job, and returns its verified result. Ctrl-C ends only the wait."""
@@ -179,6 +178,28 @@ class Job:
             return sorted(received, key=lambda call: call.index)
         tasks = self._all_tasks(["--with-input"])
         return list(finished.calls_of(tasks, self._value, with_input=True))
+
+    def _control(self, verb: str, *args: str) -> None:
+        """Once this job has ended, the command goes to the job of its single calls."""
+        running = self._singles or self
+        try:
+            self._server.command(["job", verb, "--", running.id, *args]).answer()
+        except Error:
+            if not (latest := self._find_singles()) or latest.id == running.id:
+                raise
+            self._server.command(["job", verb, "--", latest.id, *args]).answer()
+
+    def _find_singles(self) -> "Job | None":
+        """Another process may have posted them, and only the results lead to them."""
+        if self._finished is not None or self._follower:
+            return None
+        quiet = replace(self._server, shows_progress=False, recompute=0)
+        reader = Job(quiet, self.id)
+        with contextlib.suppress(Error), reader._bar() as bar:
+            if self.status()["state"] == "complete":
+                for _ in reader._tasks(bar, []):
+                    pass
+        return reader._singles
 
     def _bar(self) -> "tqdm[Any]":
         return _progress.bar(is_shown=self._server.shows_progress)

@@ -58,6 +58,13 @@ def may_climb(sources: list[str]) -> bool:
     return bool(asks and climbs)
 
 
+def layout_of(batch: "Batch") -> large_arguments.Layout:
+    stored = {}
+    for snapshot in batch.snapshots:
+        stored.update(snapshot.pickles.arguments)
+    return large_arguments.Layout([line for line, _, _ in batch.calls], stored)
+
+
 def write(batch: "Batch", folder: Path) -> list[str]:
     """Writes the job's files, and returns the flags that name them."""
     settings, package = batch.settings, folder / "manyhands"
@@ -80,11 +87,7 @@ def write(batch: "Batch", folder: Path) -> list[str]:
         (folder / COPIED / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(file, folder / COPIED / name)
     copied = [COPIED] if plan.copied else []
-    stored = {}
-    for snapshot in batch.snapshots:
-        stored.update(snapshot.pickles.arguments)
-    lines = [line for line, _, _ in batch.calls]
-    arguments = large_arguments.Layout(lines, stored)
+    arguments = layout_of(batch)
     shared = arguments.write_shared(folder)
     links = {**{place.name: place for place in own.values()}, **settings.files}
     copies: dict[Path, Path] = {}
@@ -140,7 +143,7 @@ def write(batch: "Batch", folder: Path) -> list[str]:
     )
     (folder / "manyhands_job.py").write_text(header + script, "utf-8", newline="\n")
     with open(folder / CALLS / "all", "w", newline="\n") as calls:
-        calls.writelines(map(arguments.input_line, lines))
+        calls.writelines(arguments.input_line(line) for line, _, _ in batch.calls)
     return [
         "--function=manyhands_job.py",
         f"--input={CALLS}",

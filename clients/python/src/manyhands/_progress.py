@@ -31,9 +31,9 @@ def bar(*, is_shown: bool) -> "tqdm[Any]":
 
 
 def fits(bar: "tqdm[Any]", postfix: str) -> bool:
-    """A terminal's bar is cut at its width."""
+    """A terminal's bar is cut at its width. That of a notebook may be "100%" wide."""
     columns = getattr(bar, "ncols", None)
-    return not columns or len(postfix) + BAR_COLUMNS <= columns
+    return not (isinstance(columns, int) and 0 < columns < len(postfix) + BAR_COLUMNS)
 
 
 def say(notice: str) -> None:

@@ -5,6 +5,8 @@ import threading
 from concurrent.futures import Future, InvalidStateError
 from typing import TYPE_CHECKING
 
+from ._job_files import layout_of
+
 if TYPE_CHECKING:
     from ._batch import Batch
 
@@ -38,11 +40,9 @@ def first_calls(batch: "Batch") -> list[int]:
     if size := fixed_size(batch):
         return list(range(0, count, size))
     starts, position = list(range(start + 1)), 1 << (start - 1).bit_length()
-    has_large_calls = any(one.pickles.arguments for one in batch.snapshots)
-    if batch.settings.most_calls or has_large_calls:
-        return starts
+    input_line = layout_of(batch).input_line
     # After a power of two, the size of tasks divides an eighth of it (`Sizer::spread`).
-    most = TASK_BYTES // max(len(line) + 1 for line, _, _ in batch.calls)
+    most = TASK_BYTES // max(len(input_line(line)) for line, _, _ in batch.calls)
     while position < count and (step := position // 8) < most:
         starts += range(position + step, min(2 * position + 1, count), step)
         position *= 2
@@ -75,7 +75,8 @@ class Sizing:
         size, known = fixed_size(batch), self.earlier.result() if self.earlier else None
         flags = [f"--pool={single_calls(batch)}"]
         if most := batch.settings.most_calls:
-            flags.append(f"--pool-most={most}")
+            # `first_calls` needs a power of two.
+            flags.append(f"--pool-most={1 << (most.bit_length() - 1)}")
         # A much longer input has positions that the earlier trial has not seen.
         if known and self.calls <= 2 * known[1]:
             flags.append(f"--pool-fuel={known[0]}")

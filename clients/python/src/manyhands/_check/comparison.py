@@ -33,12 +33,14 @@ call_process.main()
 # The confinement, the scratch folder or a package that only volunteers have may cause these.
 # `shutil.copytree` keeps only the text of a `PermissionError`.
 EXCUSED = ("PermissionError", "[Errno 13]", "FileNotFoundError", "ModuleNotFoundError")
+# Volunteers lack a file, a package or memory. The call's exception has better advice.
+EXPLAINED = ("FileNotFoundError", "ImportError", "ModuleNotFoundError", "MemoryError")
 PROCESSORS = ("x86_64", "aarch64")
 CAUSES = (
     "Likely causes: on volunteers, numpy's default integers have 32 bits (use "
     "dtype=np.int64), sets have another order (use sorted), ties and rounding can go "
-    "the other way, and the clock is simulated. The page /docs/python-differences.md of "
-    "your server lists all known differences."
+    "the other way, only sent files exist, and the clock is simulated. The page "
+    "/docs/python-differences.md of your server lists all known differences."
 )
 
 # Each check that is running or has warned, by the name and the code of its function.
@@ -207,7 +209,9 @@ class Check:
                 found = None
         except Exception:  # noqa: BLE001
             found = None  # The call's future reports an answer that is not well formed.
-        if found and self.recompute and (remark := self.recompute()) is not None:
+        # An explained exception may be a lie too, so it is recomputed all the same.
+        remark = self.recompute() if found and self.recompute else None
+        if found and remark is not None and (remark or not is_explained(found)):
             place = f", first at result{found.place}" if found.place else ""
             try:
                 given = f" for the input {brief(self.input)}"
@@ -259,6 +263,10 @@ def difference_of(our_answer: bytes, their_answer: bytes) -> Difference | None:
         if error["class"] == theirs.get("error", {}).get("class"):
             return None
     return Difference("", outcome_of(ours), outcome_of(theirs))
+
+
+def is_explained(found: Difference) -> bool:
+    return found.theirs.startswith(tuple(f"raises {name}(" for name in EXPLAINED))
 
 
 def is_repeated(first_answer: bytes, second_answer: bytes) -> bool:

@@ -138,10 +138,16 @@ def advice(limit: dict[str, Any], task: int, calls: int, *, has_flags: bool) -> 
 
 
 def fail(
-    index: int, call: Call | None, task: Task, pickles: Pickles, mapped: object = None
+    index: int,
+    call: Call | None,
+    task: Task,
+    pickles: Pickles,
+    mapped: object = None,
+    *,
+    is_counted: bool = True,
 ) -> FinishedCall:
-    """A call of a task that has failed."""
-    name = f"call {index}"
+    """A call of a task that has failed. The error names `index` only if it `is_counted`."""
+    name = f"call {index}" if is_counted else f"a call of task {task.number}"
     with contextlib.suppress(ValueError):  # An integer has too many digits to print.
         name += f", {call.spelled(mapped)}" if call else ""
     kind = remote_class(MemoryError) if task.limit == "memory" else Error
@@ -187,15 +193,16 @@ def calls_of(
     with_input: bool,
 ) -> Iterator[FinishedCall]:
     """Indexes are right only `with_input`, which also counts the undecided calls."""
-    first, pickles = 0, Pickles()
+    first, pickles, is_counted = 0, Pickles(), True
     for task in tasks:
+        is_counted &= bool(task.keys)
         if task.failure and not task.keys:
             raise Error(task.failure)
         for place, key in enumerate(task.keys if task.is_decided else []):
             call = call_of(task.lines[place]) if with_input else None
             value = functools.partial(value_of, task, key, call, pickles)
             if task.failure:
-                yield fail(first + place, call, task, pickles)
+                yield fail(first + place, call, task, pickles, is_counted=is_counted)
             else:
                 yield finish(first + place, call, value)
         first += len(task.keys)

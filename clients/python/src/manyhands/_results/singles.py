@@ -91,7 +91,10 @@ def find(job: "Job", calls: list[tuple[Task, bytes]], *, waits: bool) -> "Job | 
             return None
         if not found:
             return None
-        job._singles = single = type(job)(job._server, found, job._delivery.outputs)
+        single = type(job)(job._server, found, job._delivery.outputs)
+        # A look at partial results must not hide the job that another thread follows.
+        if waits or not job._follower:
+            job._singles = single
     if waits:
         _progress.say(
             f"Tasks with several calls have exceeded a limit. Job {found} has a task "
