@@ -125,7 +125,7 @@ class Script:
                 self.singles[file.read_text()] = self.post(file, 1)
             yield {"job_id": self.singles.get(file.read_text())}
         elif args[1] == "show":
-            yield {"job": {"state": "complete"}}
+            yield {"job": {"state": "running"}}  # A status may be out of date.
         elif args[1] == "cancel" and args[-1] in self.ended:
             yield {"kind": "refused", "message": "it has ended"}
         elif args[1] == "results":
@@ -199,6 +199,12 @@ def test_another_process_cancels_single_calls_but_posts_none(script):
     assert len(script.jobs) == 1 and job.values()
     other.cancel()
     assert script.commands[-1] == ["job", "cancel", "--json", "--", "2"]
+
+
+def test_an_error_names_the_end_that_the_status_does_not_show_yet(script):
+    job = manyhands.Executor().job("0")
+    job.summary = {"state": "cancelled"}
+    assert job._why_unfinished().endswith("the job is cancelled")
 
 
 def test_a_call_after_an_undecided_task_gets_no_wrong_number():

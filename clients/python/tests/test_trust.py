@@ -72,7 +72,7 @@ def test_empty_answers():
             pool.map(abs, [-1])
     assert caught.value.tasks == (0,)
     (job,) = pool.jobs
-    assert job.status()["doubts"]["contradicted"] == 1
+    until(lambda: (job.status()["doubts"] or {}).get("contradicted") == 1)
     with pytest.raises(manyhands.VerificationFailed):
         manyhands.Executor(recompute=0, accept_doubt=True).job(job.id).values()
     with pytest.raises(manyhands.VerificationFailed):

@@ -120,7 +120,7 @@ class Job:
         """The server's unverified view of it, with `state`, `tasks` and `doubts`.
 
         `selection_policies` lists the policy programs that its submitter has signed, and
-        `time_line` says where its time goes.
+        `time_line` says where its time goes. The view may be a second old.
         """
         shown = self._server.command(["job", "show", "--", self.id]).answer()
         names: tuple[str, ...] = ("reason", "waiting", "selection_policies")
@@ -196,7 +196,7 @@ class Job:
         quiet = replace(self._server, shows_progress=False, recompute=0)
         reader = Job(quiet, self.id)
         with contextlib.suppress(Error), reader._bar() as bar:
-            if self.status()["state"] == "complete":
+            if self.status()["state"] in ("running", "complete"):
                 for _ in reader._tasks(bar, []):
                     pass
         return reader._singles
@@ -205,9 +205,12 @@ class Job:
         return _progress.bar(is_shown=self._server.shows_progress)
 
     def _why_unfinished(self) -> str:
-        status = (self._singles or self).status()
+        job = self._singles or self
+        status = job.status()
+        # The status may be older than the job's end.
+        state = (job.summary or {}).get("state") or status["state"]
         reason = f" ({status['reason']})" if status["reason"] else ""
-        why = f"not all calls have a result: the job is {status['state']}{reason}"
+        why = f"not all calls have a result: the job is {state}{reason}"
         return printable(why)
 
     def _all_tasks(self, flags: list[str]) -> list[Task]:
