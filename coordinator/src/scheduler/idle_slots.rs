@@ -52,7 +52,13 @@ impl Scheduler {
             let assignment = self.assignments.get(held.nonce)?;
             let job = self.jobs.get(assignment.job)?;
             let task = job.task(assignment.seat.task)?;
+            // A late node would fill the freed place with a drawn seat, which cannot move.
+            let is_late = job.lots.usual_run_ms().is_some()
+                && self.now.since(node.moved_at) > job.lots.patience_ms();
             let may_move = self.now.since(lease.given_at) >= QUEUED_MS
+                && !is_late
+                // Until then, slots are idle because the job is holding back quick liars.
+                && job.is_all_open()
                 && task.seating != Seating::ByLot
                 && task.holders().count() == task.needed_seats()
                 && !assignment.seat.is_shadow

@@ -2,7 +2,7 @@
 
 use super::long_tasks::SIX_HOURS;
 use super::world::{JOB, World, job, last_task, lie, newcomer, node, truth};
-use crate::scheduler::{Diversity, JobPlan, NodeFact, NodeInfo, SchedulerConfig};
+use crate::scheduler::{Diversity, JobPlan, NodeFact, NodeId, NodeInfo, SchedulerConfig, SeatRef};
 use shared::ids::JobId;
 
 const OTHER: JobId = JobId([2; 32]);
@@ -16,6 +16,11 @@ fn runners(world: &World, job: JobId) -> Vec<u64> {
     let mut nodes: Vec<u64> = seats.map(|(node, _)| node.0).collect();
     nodes.sort_unstable();
     nodes
+}
+
+fn seats_of(world: &World, node: u64) -> Vec<(NodeId, SeatRef)> {
+    let seats = world.running.iter().copied();
+    seats.filter(|(one, _)| one.0 == node).collect()
 }
 
 /// A long task with one vote. The drawn seat and then the spare one are running.
@@ -45,6 +50,39 @@ fn queued_seats_move_to_nodes_that_join_later_at_no_cost_to_their_nodes() {
         world.work(|_, _| truth());
         assert_eq!(world.decisions().len(), tasks as usize);
     }
+}
+
+#[test]
+fn a_late_node_keeps_its_queue() {
+    for (quiet_ms, kept) in [(1_000, 1), (10_000, 3)] {
+        let mut world = deployment(1);
+        world.join((1..=2).map(newcomer), 3);
+        world.submit(job(6));
+        world.later(1_000);
+        world.vote(seats_of(&world, 2)[0], truth());
+        let held = seats_of(&world, 1);
+        world.join((3..=9).map(newcomer), 3);
+        world.later(quiet_ms);
+        let running = held.iter().filter(|seat| world.running.contains(seat));
+        assert_eq!(running.count(), kept);
+    }
+}
+
+#[test]
+fn queued_seats_do_not_move_to_a_quick_node_while_the_job_holds_it_back() {
+    let mut world = deployment(1);
+    world.join((1..=2).map(newcomer), 3);
+    world.submit(job(100));
+    world.later(900);
+    let held = seats_of(&world, 1);
+    while let Some(&seat) = seats_of(&world, 2).first() {
+        world.vote(seat, lie(0));
+        let free = 3 - u16::try_from(seats_of(&world, 2).len()).unwrap();
+        world.slots(NodeId(2), free);
+    }
+    world.later(100);
+    assert_eq!(seats_of(&world, 1), held);
+    assert!(seats_of(&world, 2).is_empty());
 }
 
 #[test]
