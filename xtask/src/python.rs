@@ -9,8 +9,8 @@ use std::process::Command;
 
 /// The pinned versions of all packages, for every supported Python.
 pub(crate) const REQUIREMENTS: &str = "clients/python/requirements-test.txt";
-const FOR_CLIENT_TESTS: &str =
-    "ipython joblib matplotlib mpmath nbclient pandas pytest scikit-learn simpy sympy tqdm";
+const FOR_CLIENT_TESTS: &str = "ipython joblib matplotlib mpmath multiprocess nbclient pandas \
+    pytest scikit-learn simpy sympy tqdm";
 const IMPORTS: &str = "import IPython, pandas, pytest, sklearn.linear_model, tqdm.auto";
 /// Folders that ruff checks.
 const LINTED: [&str; 4] = [

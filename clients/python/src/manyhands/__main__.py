@@ -3,9 +3,12 @@
 import argparse
 import builtins
 import concurrent.futures
+import copy
+import importlib.machinery
 import importlib.util
 import multiprocessing.pool
 import os
+import runpy
 import sys
 import types
 import warnings
@@ -97,7 +100,8 @@ def make_parser() -> argparse.ArgumentParser:
     add("--title", help="title of the jobs, shown to volunteers")
     for flag in ("--data", "--key", "--token-file", "--ca"):
         add(flag, metavar="PATH", help="as for manyhands job submit")
-    add("script", help="the Python file to run")
+    add("-m", action="store_true", help="run a module, as python -m does")
+    add("script", help="the Python file to run, or with -m the name of the module")
     args = add("args", nargs=argparse.REMAINDER, default=[], help="its arguments")
     args.required = False
     return parser
@@ -112,7 +116,8 @@ def redirect(kind: Any, make: Callable[..., object]) -> None:
     def new(cls: type, /, *args: Any, **kwargs: Any) -> object:
         if cls is kind:
             return make(*args, **kwargs)
-        if not issubclass(cls, multiprocessing.pool.ThreadPool):
+        has_threads = any(one.__name__ == "ThreadPool" for one in cls.__mro__)
+        if not has_threads and cls.__module__ != "joblib.pool":
             warnings.warn(
                 f"{cls.__name__} runs on this machine, because it is a subclass of "
                 f"{kind.__name__}",
@@ -121,6 +126,30 @@ def redirect(kind: Any, make: Callable[..., object]) -> None:
         return object.__new__(cls)
 
     kind.__new__ = staticmethod(new)
+
+
+class ImportWatcher:
+    """A finder for `sys.meta_path` that calls `then` with a package once it is imported."""
+
+    def __init__(self, package: str, then: Callable[[Any], None]) -> None:
+        self.package, self.then = package, then
+
+    def find_spec(self, name: str, *args: Any) -> Any:
+        if name != self.package:
+            return None
+        spec: Any = importlib.machinery.PathFinder.find_spec(name, *args)
+        # A script of the user's may have the same name.
+        if not (spec and spec.loader and spec.submodule_search_locations):
+            return None
+        execute = spec.loader.exec_module
+
+        def exec_module(module: types.ModuleType) -> None:
+            execute(module)
+            self.then(module)
+
+        spec.loader = copy.copy(spec.loader)
+        spec.loader.exec_module = exec_module
+        return spec
 
 
 def redirect_pools(base: Executor) -> None:
@@ -134,7 +163,16 @@ def redirect_pools(base: Executor) -> None:
         """`context` says how to start processes on this machine, and none is started."""
         return Pool(processes, initializer, initargs, maxtasksperchild, executor=base)
 
+    def redirect_multiprocess(package: Any) -> None:
+        if hasattr(package, "Pool"):
+            # Scripts catch its own class when they wait for a result of our pool.
+            for owner in (package, package.context, package.context.BaseContext):
+                owner.TimeoutError = multiprocessing.TimeoutError
+            redirect(importlib.import_module("multiprocess.pool").Pool, make_pool)
+
     redirect(multiprocessing.pool.Pool, make_pool)
+    # It imports dill, which changes `pickle`, so only the script may import it.
+    sys.meta_path.insert(0, ImportWatcher("multiprocess", redirect_multiprocess))
     redirect(
         concurrent.futures.ProcessPoolExecutor,
         lambda *args, **kwargs: ProcessExecutor(base, *args, **kwargs),
@@ -145,25 +183,31 @@ def redirect_pools(base: Executor) -> None:
         replace_process_backends(base)
 
 
-def become_main(script: str, args: list[str]) -> dict[str, Any]:
-    """Sets up what `python script.py` does, and returns the script's variables.
+def run_as_main(script: str, source: bytes | None, args: list[str]) -> None:
+    """Does what `python script.py` does, or without a source, `python -m script`.
 
-    `runpy` would take the module away while threads and exit handlers still need it.
+    The public functions of `runpy` would take the module away while threads and exit handlers
+    still need it.
     """
     module = types.ModuleType("__main__")
-    vars(module).update(__file__=os.path.abspath(script), __builtins__=builtins)
+    vars(module).update(__builtins__=builtins)
     # multiprocessing keeps this second name for it.
     sys.modules["__main__"] = sys.modules["__mp_main__"] = module
-    sys.argv[:] = [script, *args]
+    if source is None:
+        sys.argv[:] = ["-m", *args]
+        # The interpreter calls this for its own -m (`pymain_run_module` in Modules/main.c).
+        runpy._run_module_as_main(script)  # type: ignore[attr-defined]
+        return
+    sys.argv[:], module.__file__ = [script, *args], os.path.abspath(script)
     if not (sys.flags.isolated or getattr(sys.flags, "safe_path", False)):
         sys.path[0] = str(Path(script).resolve().parent)
-    return vars(module)
+    exec(compile(source, module.__file__, "exec", dont_inherit=True), vars(module))  # noqa: S102
 
 
 def main() -> None:
     parser = make_parser()
     options = vars(parser.parse_args())
-    script = options.pop("script")
+    script, is_module = options.pop("script"), options.pop("m", False)
     # argparse drops a `--` that follows the script.
     count = len(options.pop("args"))
     args = sys.argv[len(sys.argv) - count :]
@@ -171,9 +215,9 @@ def main() -> None:
         args.insert(0, "--")
     options["limits"] = dict(options.get("limits", []))
     try:
-        source = Path(script).read_bytes()
+        source = None if is_module else Path(script).read_bytes()
         base = Executor(**options)
-        base._settings.outputs.check([Path(script)])
+        base._settings.outputs.check([] if is_module else [Path(script)])
         base._settings.outputs.has_flags = True
     except (OSError, ValueError) as error:
         parser.error(str(error))
@@ -184,8 +228,7 @@ def main() -> None:
         flush=True,
     )
     redirect_pools(base)
-    scope = become_main(script, args)
-    exec(compile(source, scope["__file__"], "exec", dont_inherit=True), scope)  # noqa: S102
+    run_as_main(script, source, args)
 
 
 if __name__ == "__main__":

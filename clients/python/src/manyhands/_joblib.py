@@ -1,13 +1,16 @@
 """A back end for joblib ("Custom backend API" in its documentation)."""
 
+import contextlib
 import functools
+import threading
 import warnings
-from collections.abc import Callable
+import weakref
+from collections.abc import Iterator
 from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from typing import Any
 
 import joblib  # type: ignore[import-untyped]
-from joblib.parallel import ParallelBackendBase  # type: ignore[import-untyped]
+from joblib.parallel import BACKENDS, ParallelBackendBase  # type: ignore[import-untyped]
 
 from . import _executor
 from ._guest.loading import call_all
@@ -20,6 +23,8 @@ WORKERS = 500_000
 SCORING = ("_fit_and_predict", "_fit_and_score", "_permutation_test_score")
 # scikit-learn 1.9 gives these to `_fit_and_score`, and earlier versions do not take them.
 CALLBACK_ARGUMENTS = ("caller", "callback_ctx", "callback_params")
+# The classes of joblib's own back ends by name, before `replace_process_backends`.
+ORIGINALS = dict(BACKENDS)
 
 
 def sklearn_name(function: object) -> str | None:
@@ -38,35 +43,44 @@ def without_idle_callbacks(function: Any, args: Any, kwargs: dict[str, Any]) -> 
 
 
 class Backend(ParallelBackendBase):  # type: ignore[misc]
-    default_n_jobs = -1
+    default_n_jobs = WORKERS
     supports_retrieve_callback = True
 
     def __init__(self, executor: Executor) -> None:
         super().__init__(nesting_level=0)
         self.executor = executor
         self.futures: list[Future[Any]] = []
-        # It starts threads only when it gets a call.
-        self.threads = ThreadPoolExecutor(joblib.cpu_count())
+        # The original `n_jobs` and the options of each `Parallel`.
+        self.asked: Any = weakref.WeakKeyDictionary()
+        # The batches that wait for `retrieval_context`, by the thread that will enter it.
+        self.kept: dict[int, list[tuple[Any, Any, Future[Any]]]] = {}
+        # Runs those that no such thread is about to take.
+        self.thread = ThreadPoolExecutor(1)
 
     def effective_n_jobs(self, n_jobs: int | None) -> int:
         return n_jobs if n_jobs and n_jobs > 0 else WORKERS
 
-    def configure(self, n_jobs: int = 1, parallel: Any = None, **_: Any) -> int:
+    def configure(self, n_jobs: int = 1, parallel: Any = None, **options: Any) -> int:
         """`n_jobs` counts this machine's cores, so it must not hold back calls."""
         self.parallel = parallel
         if parallel is not None:
+            self.asked.setdefault(parallel, (n_jobs, options))
             # In a `with` block, `Parallel.__call__` asks `effective_n_jobs` with this.
             parallel.n_jobs = WORKERS
         return WORKERS
 
-    def submit(
-        self, func: Any, callback: Callable[[Future[Any]], object] | None = None
-    ) -> Future[Any]:
+    def start_call(self) -> None:
+        self.kept.setdefault(threading.get_ident(), [])
+
+    def submit(self, func: Any, callback: Any = None) -> Future[Any]:
+        kept = self.kept.get(threading.get_ident())
         if all(sklearn_name(call[0]) in (None, *SCORING) for call in func.items):
             calls = [without_idle_callbacks(*call) for call in func.items]
             future = self.executor.submit(call_all, calls)
+        elif kept is None or callback.parallel.return_generator:
+            future = self.thread.submit(func)
         else:
-            future = self.threads.submit(func)
+            kept.append((callback.parallel, func, future := Future()))
         self.futures.append(future)
         if callback:
             future.add_done_callback(callback)
@@ -74,6 +88,37 @@ class Backend(ParallelBackendBase):  # type: ignore[misc]
 
     # Its name before joblib 1.5.
     apply_async = submit
+
+    @contextlib.contextmanager
+    def retrieval_context(self) -> Iterator[None]:
+        """Runs the batches that stay on this machine. Each result may make joblib submit more."""
+        thread = threading.get_ident()
+        while kept := self.kept.get(thread):
+            self.kept[thread] = []
+            calls = [(batch, (), {}) for _, batch, _ in kept]
+            for index, values in enumerate(self.original_parallel(kept[0][0])(calls)):
+                kept[index][2].set_result(values)
+        self.stop_call()
+        yield
+
+    def stop_call(self) -> None:
+        self.kept.pop(threading.get_ident(), None)
+
+    def original_parallel(self, parallel: Any) -> Any:
+        """The `Parallel` that the caller would have got without this back end."""
+        n_jobs, options = self.asked[parallel]
+        backend = self.original_backend(options.get("prefer"))
+        return joblib.Parallel(
+            # scikit-learn derives some of these numbers from our `effective_n_jobs`.
+            1 if n_jobs == WORKERS else min(n_jobs, max(2, joblib.cpu_count())),
+            backend,
+            return_as="generator" if backend.supports_return_generator else "list",
+            timeout=parallel.timeout,
+            **{name: options[name] for name in options.keys() - {"context"}},
+        )
+
+    def original_backend(self, prefer: str | None) -> Any:
+        return ORIGINALS["threading" if prefer == "threads" else "loky"]()
 
     def retrieve_result_callback(self, future: Future[Any]) -> Any:
         return future.result()
@@ -94,9 +139,14 @@ class ProcessBackend(Backend):
     # A task has only one thread.
     supports_inner_max_num_threads = True
 
-    def __init__(self, base: _executor.Executor, **options: Any) -> None:
+    def __init__(self, base: _executor.Executor, name: str, **options: Any) -> None:
         super().__init__(base)
-        self.base, self.options = base, options
+        self.base, self.name, self.options = base, name, options
+
+    def original_backend(self, prefer: str | None) -> Any:
+        backend = ORIGINALS[self.name](**self.options)
+        backend.inner_max_num_threads = self.inner_max_num_threads
+        return backend
 
     def effective_n_jobs(self, n_jobs: int | None) -> int:
         """As without volunteers, because scripts cut their data into so many parts."""
@@ -108,14 +158,14 @@ class ProcessBackend(Backend):
     def configure(self, n_jobs: int = 1, parallel: Any = None, **options: Any) -> int:
         if self.effective_n_jobs(n_jobs) == n_jobs == 1:
             return 1
-        options = {**self.options, **options}
+        given = {**self.options, **options}
         self.executor = ProcessExecutor(
             self.base,
-            initializer=options.get("initializer"),
-            initargs=options.get("initargs", ()),
-            max_tasks_per_child=options.get("maxtasksperchild"),
+            initializer=given.get("initializer"),
+            initargs=given.get("initargs", ()),
+            max_tasks_per_child=given.get("maxtasksperchild"),
         )
-        return super().configure(n_jobs, parallel)
+        return super().configure(n_jobs, parallel, **options)
 
 
 def replace_process_backends(base: _executor.Executor) -> None:
@@ -127,4 +177,6 @@ def replace_process_backends(base: _executor.Executor) -> None:
         )
         return
     for name in ("loky", "multiprocessing"):
-        joblib.register_parallel_backend(name, functools.partial(ProcessBackend, base))
+        joblib.register_parallel_backend(
+            name, functools.partial(ProcessBackend, base, name)
+        )
