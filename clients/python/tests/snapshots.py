@@ -87,7 +87,7 @@ def what_cannot_travel_or_is_not_reached_stays_here(pool):
         return own, settings.GUARD, os.getenv("TOKEN")
 
     assert settings.PLACES
-    settings.GUARD, settings.PRIVATE = threading.Lock(), "not for volunteers"
+    settings.GUARD, settings.PRIVATE = threading.Event(), "not for volunteers"
     os.environ.update(dict.fromkeys(["TOKEN"], "not for volunteers"))
     with warnings.catch_warnings(record=True) as said:
         warnings.simplefilter("always")

@@ -354,24 +354,70 @@ def test_calls_have_the_working_directory_of_a_local_pool(
             released.submit(open, "unsent").result()
 
 
-def test_advice_for_an_appended_file_does_not_only_name_its_folder(here: None) -> None:
-    def log(path: str, row: str) -> None:
+def test_advice_for_an_appended_file_names_its_folder_or_its_header(here: None) -> None:
+    def log(path: str) -> None:
         with open(path, "a") as file:
-            file.write(row)
+            file.write("row" if file.tell() else "header")
 
     Path("logs").mkdir()
-    advice = (
-        "return the rows and write them in your script, or give each call its own file"
-    )
     with manyhands.Executor(outputs=["results"]) as pool:
-        with pytest.warns(UserWarning, match=f"{advice} and write into a separate"):
-            pool.submit(log, "all", "1").result()
-        with pytest.raises(FileNotFoundError, match=f"{advice} and add outputs"):
-            pool.submit(log, "logs/all", "1").result()
+        with pytest.warns(UserWarning) as caught:
+            job = pool.start(log, ["all", "logs/all", "results/all"])
+            assert '(add outputs=["logs"])' in str(job.values(errors="return")[1])
+    lost, header = (str(one.message) for one in caught)
+    assert "back: write into a separate" in lost and "is repeated" in header
+
+
+@pytest.mark.parametrize("is_windows", [False, True])
+def test_tasks_append_once_each_to_a_log_that_the_script_has_open(
+    monkeypatch: pytest.MonkeyPatch, is_windows: bool
+) -> None:
+    monkeypatch.setattr(manyhands._windows, "IS_WINDOWS", is_windows)
     delivery = Delivery(Outputs(["results"]))
-    deliver(delivery, 0, ("append", "all", b"1"))
-    with pytest.raises(manyhands.Error, match=f"{advice}$"):
-        deliver(delivery, 1, ("append", "all", b"2"))
+    deliver(delivery, 0, ("append", "log", b"a"), ("write", "whole", b"w"))
+    with open("results/log", "a") as log:
+        for number, row in [(2, b"b"), (1, b"b"), (2, b"b")]:
+            deliver(delivery, number, ("append", "log", row))
+        log.write(".")
+    with pytest.raises(manyhands.Error, match="Write any header in your script"):
+        deliver(delivery, 3, ("absent", "log", b""), ("append", "log", b"!"))
+    for number, kind, name in [(4, "write", "log"), (5, "append", "whole")]:
+        with pytest.raises(manyhands.Error, match="another task"):
+            deliver(delivery, number, (kind, name, b"!"))
+    assert tree("results") == {"log": b"abb.", "whole": b"w"}
+
+
+def test_a_long_log_can_grow_be_truncated_and_be_edited(here: None) -> None:
+    def work(letter: str) -> None:
+        for name in ("grown", "cut", "edited"):
+            with open(f"results/{name}", "a") as log:
+                if (name, letter) == ("cut", "b"):
+                    log.truncate(0)
+                log.write(letter * 2000)
+        if letter == "b":
+            with open("results/edited", "r+") as log:
+                log.write("!")
+
+    with manyhands.Executor(outputs=["results"]) as pool:
+        list(pool.map(work, "abc", chunksize=3))
+    whole = bytes(sorted(b"abc" * 2000))
+    expected = {"grown": whole, "cut": whole[2000:], "edited": b"!" + whole[1:]}
+    assert tree("results") == expected
+
+
+@pytest.mark.server
+def test_each_run_appends_its_rows_even_if_results_are_reused() -> None:
+    def log(row: str) -> None:
+        with open("results/log", "a") as file:
+            file.write(row)
+
+    Path("results").mkdir()
+    Path("results/log").write_text("0")
+    for rows in ("012", "01122"):
+        with manyhands.Executor(outputs=["results"]) as pool:
+            list(pool.map(log, "12"))
+        pool.jobs[0].values()
+        assert sorted(Path("results/log").read_text()) == list(rows)
 
 
 def test_tasks_of_one_job_must_agree_on_a_file_but_a_later_job_replaces_it() -> None:

@@ -274,11 +274,12 @@ def test_maxtasksperchild_counts_calls_but_chunks_of_a_map(
     assert max(here[0]) > 1 and sum(here[1:], []) == [1] * 128
 
 
-def test_locks_queues_and_shared_values_are_refused_by_name() -> None:
+def test_events_queues_and_shared_values_are_refused_by_name() -> None:
     with multiprocessing.Manager() as manager:
         for name, shared in {
-            "_thread.lock": threading.Lock(),
-            "synchronize.Lock": multiprocessing.Lock(),
+            "threading.Event": threading.Event(),
+            "synchronize.Semaphore": multiprocessing.Semaphore(),
+            "managers.AcquirerProxy": manager.Semaphore(),
             "queues.Queue": multiprocessing.Queue(),
             "sharedctypes.Synchronized": multiprocessing.Value("i"),
             "sharedctypes.c_double_Array_2": multiprocessing.RawArray("d", 2),

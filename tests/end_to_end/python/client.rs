@@ -124,6 +124,11 @@ fn calls_have_their_own_clocks_and_modules_keep_their_places() {
 }
 
 #[test]
+fn a_module_runs_with_its_locks_and_logs() {
+    pytest("test_sharing.py", &cluster(&["ann", "bob"]));
+}
+
+#[test]
 fn a_notebook_sweeps_and_plots() {
     pytest("test_notebook.py", &cluster(&["ann", "bob"]));
 }

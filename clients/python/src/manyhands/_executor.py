@@ -244,6 +244,8 @@ class Executor(concurrent.futures.Executor):
 
         Calls that follow each other closely become one job.
         """
+        if isinstance(fn, concurrent.futures.Future):
+            return fn  # See `_observed`.
         return self._add(Call(fn, args, kwargs), None)
 
     def map(  # type: ignore[override, unused-ignore]
@@ -263,7 +265,7 @@ class Executor(concurrent.futures.Executor):
             return self._map_lazily(fn, zip(*iterables), end, chunksize, buffersize)
         batch = self._batch_of(fn, zip(*iterables), chunksize)
         self._warn_if_repeated(batch)
-        futures = self._launch(batch)
+        futures = list(map(self._observed, self._launch(batch)))
 
         def results() -> Iterator[T]:
             try:
@@ -411,6 +413,13 @@ class Executor(concurrent.futures.Executor):
         """After an exception, volunteers need not finish what nobody will read."""
         self.shutdown(cancel_futures=error is not None)
 
+    def _observed(self, future: T) -> T:
+        """Shows a call of `map` to `process_map`, which advances its bar by wrapping `submit`."""
+        submit: Any = self.submit
+        if getattr(submit, "__module__", None) == "tqdm.contrib.concurrent":
+            submit(future)
+        return future
+
     def _check_running(self) -> None:
         if self._is_shut_down:
             raise RuntimeError("cannot schedule new futures after shutdown")
@@ -455,7 +464,9 @@ class Executor(concurrent.futures.Executor):
         check_count("chunksize", chunksize)
         template = Batch(self._start(), self._history, fn, chunksize)
         template.warn(template.complete())
-        calls = (self._add(Call(None, args, {}), template) for args in rows)
+        calls = (
+            self._observed(self._add(Call(None, args, {}), template)) for args in rows
+        )
         futures = deque(islice(calls, buffersize * (chunksize or 1)))
 
         def results() -> Iterator[Any]:

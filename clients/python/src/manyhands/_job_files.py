@@ -20,6 +20,10 @@ if TYPE_CHECKING:
 # The user's own modules may import this package.
 PACKAGE = """CannotTravel = Error = RemoteError = VerificationFailed = Exception
 Executor = Job = Pool = local = object
+def __getattr__(name):
+    if name.startswith("_"):
+        raise AttributeError(name)
+    return getattr(__import__("multiprocessing"), name)
 """
 SCRIPT = """import os, sys
 from manyhands._guest import clock, recording, state, task
@@ -31,6 +35,7 @@ recording.logging_settings = {logging!a}
 state.own_modules += {own!a}
 clock.uses_now = {uses_now!a}
 state.may_climb = {may_climb!a}
+state.may_tell = {may_tell!a}
 task.start({layout!a}, {places!a})
 map = task.run
 """
@@ -135,6 +140,7 @@ def write(batch: "Batch", folder: Path) -> list[str]:
         },
         uses_now=any(".now(" in one or ".utcnow(" in one for one in sources),
         may_climb=may_climb(sources),
+        may_tell=any(".tell()" in one or "fstat(" in one for one in sources),
         folders=copied,
         absent=imports.absent(modules),
         public=imports.public_names(own.values()),

@@ -95,7 +95,7 @@ class Backend(ParallelBackendBase):  # type: ignore[misc]
         thread = threading.get_ident()
         while kept := self.kept.get(thread):
             self.kept[thread] = []
-            calls = [(batch, (), {}) for _, batch, _ in kept]
+            calls: list[Any] = [(batch, (), {}) for _, batch, _ in kept]
             for index, values in enumerate(self.original_parallel(kept[0][0])(calls)):
                 kept[index][2].set_result(values)
         self.stop_call()

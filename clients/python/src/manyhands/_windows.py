@@ -66,10 +66,14 @@ def make_folder(folder: Path, path: Path) -> Path:
 
 
 def replace(path: Path, content: bytes | bytearray, *, is_appended: bool) -> None:
-    """Renames a new file into place."""
+    """See `_results.delivery.replace`."""
     exists = os.path.lexists(path)
     if exists and (is_link(path) or not path.is_file()):
         raise ValueError("it is a link, a folder or a special file on this machine")
+    if is_appended and (not exists or path.stat().st_nlink == 1):
+        with open(path, "ab") as log:
+            log.write(content)
+        return
     temporary = path.parent / f".manyhands-{uuid.uuid4().hex}"
     try:
         with open(temporary, "xb") as new:

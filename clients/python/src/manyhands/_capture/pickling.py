@@ -24,18 +24,13 @@ from .. import _windows
 from .._errors import CannotTravel
 from .._guest import loading, randomness, wire
 from .._guest.values import text
-from . import identifiers, large_arguments, reducers, seeds, source_code
+from . import identifiers, large_arguments, reducers, seeds, sharing, source_code
 
 # The newest that volunteers know.
 PROTOCOL = 5
 CACHE_WRAPPER = type(functools.cache(len))
 # The pickle of such a value stays the same. Modules are pickled by name.
 IMMUTABLE = (int, float, str, bytes, types.ModuleType)
-# Modules whose objects connect threads or processes: locks, queues, pipes and shared values.
-SHARING = re.compile(
-    r"_thread|threading|_?queue|multiprocessing\."
-    r"(connection|heap|managers|queues|shared_memory|sharedctypes|synchronize)"
-)
 
 # The name of a variable, the index of a definition, or None for the calls themselves.
 Owner = str | int | None
@@ -54,6 +49,12 @@ def global_names(code: types.CodeType) -> set[str]:
 
 
 @functools.lru_cache(maxsize=1024)
+def has_relative_import(source: source_code.Source) -> bool:
+    nodes = ast.walk(source.node)
+    return any(isinstance(one, ast.ImportFrom) and one.level for one in nodes)
+
+
+@functools.lru_cache(maxsize=1024)
 def variables_of_class(source: source_code.Source) -> tuple[set[str], set[str]]:
     """Those that its statement reads while it runs, and all that it uses."""
     code = compile(source.text, source.file, "exec", dont_inherit=True)
@@ -65,20 +66,6 @@ def is_importable(thing: Any) -> bool:
     for name in thing.__qualname__.split("."):
         found = getattr(found, name, None)
     return found is thing and thing.__module__ != "__main__"
-
-
-def refuse_if_shared(thing: object) -> None:
-    """Some of these can be pickled, but a copy on a volunteer would share nothing."""
-    kind = type(thing)
-    name = f"{kind.__module__}.{kind.__name__}"
-    # `RawValue` and `RawArray` are objects of ctypes (multiprocessing/sharedctypes.py).
-    if type(kind).__module__ == "_ctypes" and hasattr(thing, "_wrapper"):
-        name = f"multiprocessing.sharedctypes.{kind.__name__}"
-    if SHARING.fullmatch(name.rpartition(".")[0]) and not isinstance(thing, Exception):
-        raise TypeError(
-            f"volunteers share no locks, queues or values, such as this {name}: "
-            "return values from the function instead"
-        )
 
 
 class Outdated(Exception):
@@ -130,6 +117,8 @@ class Pickles:
         self.kept = (store or Store()).keep
         self.definitions: list[dict[str, Any]] = []
         self.sources: list[source_code.Source] = []
+        # The package of each definition that has a relative import, by its index.
+        self.packages: dict[int, str] = {}
         # Each function and class with its index, by its id.
         self.known: dict[int, tuple[Any, int]] = {}
         self.variables: dict[tuple[str, str], bytes] = {}
@@ -163,6 +152,7 @@ class Pickles:
         tables: list[Any] = [
             self.definitions,
             self.sources,
+            self.packages,
             self.known,
             self.variables,
             self.modules,
@@ -256,7 +246,8 @@ class Pickles:
                 )
                 return make, (thing.__name__, made._fields)
             return loading.build, (self.add_class(thing),)
-        refuse_if_shared(thing)
+        if lock := sharing.reduce(thing):
+            return lock
         modules, reduced = reducers.reduce(thing)
         for needed in modules:
             self.use(needed)
@@ -290,6 +281,14 @@ class Pickles:
             one.attr for one in nodes if isinstance(one, ast.Attribute)
         )
         self.definitions.append({"name": name, "source": source.text})
+
+    def add_package(self, index: int, scope: dict[str, Any]) -> set[str]:
+        """Returns the variables that a definition's relative imports need."""
+        package = scope.get("__package__")
+        if not package or not has_relative_import(self.sources[index]):
+            return set()
+        self.modules[package], self.packages[index] = None, package
+        return {"__package__"}
 
     def add_variables(
         self, user: str, names: set[str], scope: dict[str, Any], is_new: bool
@@ -338,7 +337,8 @@ class Pickles:
                     self.dumps(value, f"{name} uses {variable}, which")
             kept = ("__name__", "__defaults__", "__kwdefaults__", "__dict__")
             attributes = {attribute: getattr(function, attribute) for attribute in kept}
-            used = self.add_variables(name, global_names(code), scope, is_new)
+            names = global_names(code) | self.add_package(index, scope)
+            used = self.add_variables(name, names, scope, is_new)
             with self.owned_by(index):
                 state = self.dumps((free, attributes), f"a default of {name}")
             parts = {
@@ -358,6 +358,7 @@ class Pickles:
         if is_new or id(kind) not in self.compared:
             self.compared.add(id(kind))
             before, used = variables_of_class(self.sources[index])
+            before = before | self.add_package(index, scope)
             # Since Python 3.14 annotations may name what is defined later (PEP 649).
             is_lazy = sys.version_info >= (3, 14)
             is_lazy |= scope.get("annotations") is __future__.annotations

@@ -6,7 +6,7 @@ import types
 from typing import Any
 
 from .._errors import CannotTravel
-from . import imports
+from . import imports, sharing
 from .changes import Change, Changes
 from .pickling import Outdated, Pickles, SentGenerator, Store
 from .seeds import module_seeds
@@ -43,7 +43,8 @@ class Snapshot:
         self.pickles.compared.clear()
         self.pickles.generators[:] = self.start_generators
         if self.changes:
-            self.pickles.dumps(initializer, "the initializer")
+            if not sharing.only_sets_lock(initializer):
+                self.pickles.dumps(initializer, "the initializer")
             if self.state_by(self.changes) != self.state:
                 raise Outdated
 
@@ -51,6 +52,8 @@ class Snapshot:
         """Adds what the calls that are pickled so far need."""
         pickles = self.pickles
         if not self.start:
+            if sharing.only_sets_lock(initializer):
+                initializer, initargs = None, ()
             first = len(pickles.generators)
             name = "the function or initargs" if initializer else "the function"
             # Modules in it come with the submodules that the first pass has found.

@@ -157,10 +157,13 @@ class Usage:
                 self.use(alias.name.partition(".")[0], "", place)
 
     def source_of(self, scope: Scope, node: ast.ImportFrom) -> str:
-        if not node.level or isinstance(scope, int):
-            return "." * node.level + (node.module or "")
-        file = self.file_of(scope)
-        is_package = file is not None and file.name == "__init__.py"
+        if not node.level:
+            return node.module or ""
+        if isinstance(scope, int):
+            scope, is_package = self.pickles.packages.get(scope, ""), True
+        else:
+            file = self.file_of(scope)
+            is_package = file is not None and file.name == "__init__.py"
         base = scope.rsplit(".", node.level - is_package)[0]
         return f"{base}.{node.module}" if node.module else base
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from .._errors import UnknownClass
-from .._guest.values import MAPPINGS, encode
+from .._guest.values import MAPPINGS, encode_result
 from .._results.decoding import Decoder
 
 # The relative and the absolute tolerance. The second pair is for floats below 64 bits.
@@ -216,7 +216,8 @@ def in_columns(ours: Any, theirs: Any, place: str) -> Difference | None:
         return in_arrays(ours, theirs, place)
     # Categories can repeat a large item, so this stops at the first difference.
     for index, (one, other) in enumerate(zip(ours, theirs)):
-        if found := first_difference(encode(one), encode(other), f"{place}[{index}]"):
+        both = encode_result(one), encode_result(other)
+        if found := first_difference(*both, f"{place}[{index}]"):
             return found
     return None
 

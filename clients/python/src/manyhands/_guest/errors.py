@@ -10,7 +10,7 @@ import traceback
 import types
 
 from . import loading, state
-from .values import encode
+from .values import encode_result
 
 # Characters of one attribute of an exception. The output of a task is limited.
 LARGEST_ATTRIBUTE = 1 << 16
@@ -52,8 +52,8 @@ def encode_attributes(error: BaseException) -> tuple[dict[str, object], list[str
     encoded, lost = {}, []
     for name, value in {**slots, **vars(error)}.items():
         try:
-            data = encode(value)
-        except (TypeError, RecursionError):
+            data = encode_result(value)
+        except TypeError:
             lost.append(name)
             continue
         if len(json.dumps(data)) > LARGEST_ATTRIBUTE:
@@ -111,8 +111,8 @@ def describe(error: BaseException) -> dict[str, object]:
         linecache.cache[file] = (len(source), None, source.splitlines(True), file)
     trace = error.__traceback__ and error.__traceback__.tb_next
     try:
-        args = encode(error.args)
-    except (TypeError, RecursionError):
+        args = encode_result(error.args)
+    except TypeError:
         args = ["tuple", message_of(error)]
     attributes, lost = encode_attributes(error)
     drop_outer_context(error)

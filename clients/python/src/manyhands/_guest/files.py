@@ -41,8 +41,12 @@ appended: set[str] = set()
 moved: set[str] = set()
 # The folders that may have been removed or renamed, since the last call.
 removed: set[str] = set()
-# The size and hash of each file that has been sent.
-sent: dict[str, tuple[int, bytes]] = {}
+# For each file that has been sent: an offset, its size, and the hash of the bytes between them.
+sent: dict[str, tuple[int, int, bytes]] = {}
+# Files that have only been opened for appending. Hashing a whole log after each call would take
+# quadratic time, and its last bytes are enough to notice a `truncate`.
+logs: set[str] = set()
+HASHED_LOG_BYTES = 1024
 # A call that keeps more files open than this is unusual, and each number costs time.
 MOST_DESCRIPTORS = 64
 
@@ -116,6 +120,11 @@ def touch(given: object, flags: int, event: str) -> None:
             sent.pop(path, None)
         elif flags & os.O_APPEND and not os.path.exists(path):
             appended.add(path)
+            logs.add(path)
+        if path in logs and not flags & os.O_APPEND:
+            logs.remove(path)
+            if path in sent and sent[path][0]:
+                del sent[path]
 
 
 def place_of(path: str) -> tuple[str, str] | None:
@@ -144,16 +153,17 @@ def entries_of(path: str, name: str, inner: str, endings: Endings) -> list[list[
     if not os.path.exists(path):
         sent.pop(path, None)
         return [["remove", name, inner, ""]]
+    offset, size, digest = sent.get(path, (0, 0, b""))
     with open(path, "rb") as file:
-        content = file.read()
-    size, digest = sent.get(path, (0, b""))
-    if digest and digest == wire.sha256(content[:size]).digest():
-        kind = "append"
-    else:
-        kind, size = kind_of(path), 0
+        file.seek(offset)
+        has_grown = digest == wire.sha256(file.read(size - offset)).digest()
+        file.seek(size if has_grown else 0)
+        encoded = binascii.b2a_base64(file.read(), newline=False).decode()
+        size = file.tell()
+        offset = file.seek(max(0, size - HASHED_LOG_BYTES) if path in logs else 0)
+        sent[path] = offset, size, wire.sha256(file.read()).digest()
+    kind = "append" if has_grown else kind_of(path)
     appended.discard(path)
-    sent[path] = len(content), wire.sha256(content).digest()
-    encoded = binascii.b2a_base64(content[size:], newline=False).decode()
     absent = [["absent", name, inner + end, ""] for end in endings(path)]
     return [*absent, [kind, name, inner, encoded]]
 

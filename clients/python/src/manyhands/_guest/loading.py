@@ -27,6 +27,9 @@ __name__ = register_pickled_name(__name__)
 
 # These packages know what they lack, as the standard library does. They get no stand-ins.
 SELF_RELIANT = "PIL joblib manyhands matplotlib numpy pandas scipy sklearn".split()
+# The first modules import the others when they make a lock or a shared object.
+CONTEXTS = ("multiprocessing.context", "multiprocess.context")
+SHARING = ("connection", "managers", "queues", "synchronize")
 
 
 class OtherVersion(Exception):
@@ -35,6 +38,10 @@ class OtherVersion(Exception):
 
 def import_or_stand_in(name: str, *args: Any, **kwargs: Any) -> Any:
     """Takes the place of `__import__`."""
+    if name in SHARING and args and (args[0] or {}).get("__name__") in CONTEXTS:
+        from . import locks
+
+        return locks.module_with(args[2][0], sys._getframe(2))
     try:
         module = real_import(name, *args, **kwargs)
     except ImportError as error:
@@ -118,6 +125,8 @@ def load_variables(module: str, names: list[str]) -> None:
     """Loads each only once, so that what the initializer has set stays."""
     scope = scope_of(module)
     for name in names:
+        if name == "__package__":
+            scope.pop(name, None)  # A new module has None.
         if name not in scope:
             try:
                 scope.setdefault(name, load_variable(name, variables[module, name]))

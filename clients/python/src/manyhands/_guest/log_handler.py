@@ -1,7 +1,8 @@
 """Records what calls log, for the handlers of the user's script."""
 
 import logging
-from collections.abc import Callable
+import os
+from collections.abc import Callable, Iterator
 
 
 class Recorder(logging.Handler):
@@ -23,7 +24,19 @@ class Recorder(logging.Handler):
             )
             logger = logger.parent
         place = record.pathname, record.lineno, record.funcName
-        self.add("log", text, record.name, record.levelno, *place, is_handled)
+        self.add(
+            "log", text, record.name, record.levelno, *place, is_handled, *own_logs()
+        )
+
+
+def own_logs() -> Iterator[str]:
+    """The names of the output files to which the task's root logger writes."""
+    for handler in logging.root.handlers:
+        if isinstance(handler, logging.FileHandler):
+            from . import files
+
+            if files.place_of(os.path.realpath(handler.baseFilename)):
+                yield os.path.basename(handler.baseFilename)
 
 
 def connect(

@@ -42,6 +42,10 @@ DBM_ENDINGS = (".dat", ".db", ".pag")
 MOST_SEARCHES, TASK_BYTES = 64, 256 << 10
 # More patterns with the same beginning are merged, so that matching stays fast.
 MOST_PATTERNS = 64
+STARTS_EMPTY = (
+    'a file that is opened with "a" looks empty in each task, so a header that depends on '
+    "tell() or fstat() is repeated: write it in your script"
+)
 
 # The next three have real paths in output folders. They last for the whole task, because a
 # variable can carry what an earlier call has found.
@@ -110,6 +114,10 @@ def observe_open(text: str, flags: int, callers: set[str]) -> None:
         if files.place_of(path := os.path.realpath(text)):
             match_listings(path)
             state.partial_files.add(path)
+            if state.may_tell:
+                import warnings
+
+                warnings.warn_explicit(STARTS_EMPTY, UserWarning, "manyhands", 0)
     if flags & state.WRITE_FLAGS:
         files.touch(text, flags, "open")
 

@@ -41,6 +41,8 @@ postponed: list[tuple[str, str]] = []
 shared_generators: dict[str, tuple[str, bool]] = {}
 # The unpickled generators, each with the key of its state and whether it is an argument.
 generators: list[tuple[Any, str, bool]] = []
+# The number of each generator in the value that is being encoded, by its id.
+returned_generators: dict[int, int] = {}
 # What follows from the user's `random.seed` and `numpy.random.seed`, by module.
 module_seeds: dict[str, str] = {}
 # The user's own modules and packages.
@@ -55,6 +57,8 @@ public_names: dict[str, list[str]] = {}
 AMBIGUOUS_FOLDERS = ("/bin/", "/dev/", "/etc/", "/lib/")
 # Whether the user's code may derive a folder above the working directory from its path.
 may_climb = False
+# Whether the user's code asks an open file for its position or its size.
+may_tell = False
 # Whether `files` has anything to look at after the present call.
 has_used_files = False
 # The real paths of output files that were created by appending, and so may be longer at home.

@@ -12,6 +12,8 @@ import io
 import math
 import sys
 
+from .state import returned_generators
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -42,6 +44,8 @@ def encode_result(value: Any) -> Any:
     except RecursionError:
         problem = "a value that contains itself, or is nested too deeply,"
         raise TypeError(f"{problem} cannot travel back") from None
+    finally:
+        returned_generators.clear()
 
 
 def encode(value: Any) -> Any:
@@ -69,6 +73,11 @@ def encode(value: Any) -> Any:
         return [name, *map(encode, parts(value))]
     if name in PATHS and module.partition(".")[0] == "pathlib":
         return [name, str(value)]
+    if module == "random" or module.startswith("numpy.random."):
+        from . import generators
+
+        if encoded := generators.encode_generator(value, encode):
+            return encoded
     from . import objects
 
     return objects.encode_object(value, encode)

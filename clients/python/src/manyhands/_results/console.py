@@ -4,10 +4,13 @@ It comes from strangers. So its text cannot control a terminal, and it can name 
 classes and files that this program has already.
 """
 
+import contextlib
 import functools
 import logging
+import os
 import re
 import sys
+import threading
 import types
 import warnings
 from collections.abc import Callable
@@ -22,6 +25,8 @@ from . import classes
 UNPRINTABLE = re.compile(
     r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069\ud800-\udfff]"
 )
+# Held while a handler has a temporary filter.
+FILTERING = threading.RLock()
 CUT = (
     f"manyhands: the rest of this call's output was dropped. The limit is {CALL_BYTES >> 10} KiB "
     f"for a call, and {TASK_BYTES >> 10} KiB for all calls of a task.\n"
@@ -127,6 +132,7 @@ def log(
     line: int,
     function: str | None,
     is_handled: bool,
+    *written: str,
 ) -> Callable[[], object]:
     """If the handlers of its logger have run in the task, only those of the root get it."""
     if type(level) is not int or not 0 <= level < 1 << 30:
@@ -138,6 +144,22 @@ def log(
     known = logging.root.manager.loggerDict
     while name and not isinstance(known.get(name), logging.Logger):
         name = name.rpartition(".")[0]
-    return functools.partial(
-        logging.getLogger("" if is_handled else name).handle, record
-    )
+    logger = logging.getLogger("" if is_handled else name)
+    return functools.partial(handle, logger, record, written)
+
+
+def handle(
+    logger: logging.Logger, record: logging.LogRecord, written: tuple[str, ...]
+) -> None:
+    """Skips the root's handlers for the files in `written`, which get the line from the task."""
+
+    def is_other(one: logging.LogRecord) -> bool:
+        return one is not record
+
+    with contextlib.ExitStack() as stack:
+        for handler in logging.root.handlers:
+            if os.path.basename(getattr(handler, "baseFilename", "")) in written:
+                stack.enter_context(FILTERING)
+                handler.addFilter(is_other)
+                stack.callback(handler.removeFilter, is_other)
+        logger.handle(record)

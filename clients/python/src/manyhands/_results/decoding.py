@@ -1,8 +1,8 @@
 """Reads the values that `_guest.values` has encoded. They come from strangers.
 
-Decoding calls only the constructors in this file and in `science_decoding`. A result can name a
-class of the user's own that is loaded already. Its instances are filled without calling any of
-its methods.
+Decoding calls only the constructors in this file, `generators` and `science_decoding`. A result
+can name a class of the user's own that is loaded already. Its instances are filled without
+calling any of its methods.
 """
 
 import array
@@ -23,7 +23,7 @@ from typing import Any
 from .._errors import UnknownClass
 from .._guest import objects, science_inputs
 from .._guest.values import MAPPINGS, SEQUENCES, TIMES
-from . import classes, science_decoding
+from . import classes, generators, science_decoding
 
 CONSTRUCTORS: dict[str, Callable[..., object]] = {
     "int": lambda digits: int(digits, 16),
@@ -32,6 +32,7 @@ CONSTRUCTORS: dict[str, Callable[..., object]] = {
     "bytearray": lambda data: bytearray(binascii.a2b_base64(data)),
     "complex": complex,
     "range": range,
+    "generator": generators.build,
     # A range as items would take any amount of memory.
     "array": lambda code, items: array.array(code, list.copy(items)),
     "deque": lambda items, most: collections.deque(list.copy(items), most),
@@ -56,6 +57,7 @@ class Decoder:
         self.sent, self.clean = sent, clean
         # Instances of the user's classes and of those of packages so far.
         self.instances = 0
+        self.generators: dict[int, object] = {}
 
     def decode(self, data: Any, is_key: bool = False) -> Any:
         """Raises one of the usual exceptions if the data is not well formed."""
@@ -84,6 +86,11 @@ class Decoder:
             return values if kind == "ndarray" else values[()]
         if kind in science_decoding.BUILDERS:
             return self.decode_science(kind, parts, is_key)
+        if kind == "generator":
+            number, *parts = parts
+            if parts:
+                self.generators[number] = self.construct(kind, parts, is_key)
+            return self.generators[number]
         return self.construct(kind, parts, is_key)
 
     def decode_science(self, kind: str, parts: list[Any], is_key: bool) -> Any:

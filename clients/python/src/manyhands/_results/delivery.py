@@ -36,10 +36,9 @@ LONGEST_PATH, MOST_LEVELS = 1024, 32
 MOST_WARNINGS = 10
 # Held from the look at existing files until they are replaced, so that no other job interferes.
 REPLACING = threading.Lock()
-# Naming the folder is not enough for a file that several tasks append to.
 APPENDING = (
-    "tasks cannot append to the same file, so return the rows and write them in your "
-    "script, or give each call its own file"
+    "a call looked for it before appending, but cannot see what other tasks have written. "
+    'Write any header in your script, and let calls only open the file with the mode "a"'
 )
 CONFLICT = (
     "another task wrote different bytes to it. Give each call its own file, "
@@ -82,8 +81,8 @@ class Delivery:
         self.received: set[tuple[int, int]] = set()
         # The keys of the calls whose output has been shown.
         self.shown: set[bytes] = set()
-        # The folders of the lost files so far, each with whether a call has appended there.
-        self.lost: set[tuple[Path, bool]] = set()
+        # The folders of the lost files so far.
+        self.lost: set[Path] = set()
         # The spelling and the hash of each written file, by its `folded` path.
         self.written: dict[str, tuple[Path, bytes]] = {}
         # By the keys of calls: why a file has not arrived, and which one was not found.
@@ -191,9 +190,9 @@ class Delivery:
         if kind == "missing":
             self.missing[key] = name, printable(path)
         elif kind == "lost":
-            self.warn(outputs.at_home(printable(path)), None, name == "append")
+            self.warn(outputs.at_home(printable(path)), None)
         elif name not in outputs.folders:
-            self.warn(outputs.base / name / path, printable(name), False)
+            self.warn(outputs.base / name / path, printable(name))
         elif not all(map(is_safe, path.split("/") if path else [])):
             raise Error(f"the file name {path!a} is not allowed in an output folder")
         elif kind == "remove":
@@ -211,19 +210,17 @@ class Delivery:
         else:
             raise ValueError("the kind of an entry is unknown")
 
-    def warn(self, path: Path, folder: str | None, is_appended: bool) -> None:
+    def warn(self, path: Path, folder: str | None) -> None:
         """`folder` is an output folder of the job that this executor does not name."""
         outputs, warned = self.outputs, self.outputs.warned
         # Finding the advice takes time, so each folder is looked at once.
-        if len(self.lost) >= MOST_WARNINGS or (path.parent, is_appended) in self.lost:
+        if len(self.lost) >= MOST_WARNINGS or path.parent in self.lost:
             return
-        self.lost.add((path.parent, is_appended))
+        self.lost.add(path.parent)
         if folder is None:
             advice = outputs.advice_to_write(path)
         else:
             advice = f"add {outputs.option('outputs', folder)}"
-        if is_appended:
-            advice = f"{APPENDING} and {advice}"
         if advice not in warned:
             warned.add(advice)
             text = f"a call wrote {outputs.shown(path)}, which does not come back: {advice}"
@@ -238,13 +235,13 @@ class Delivery:
         if file.kind == "folder":
             os.close(open_folder(folder, path))
             return
-        this = folder / path, hashlib.sha256(file.kind.encode() + file.content).digest()
+        # Any number of tasks can append, unless one of them replaces the file.
+        digest = b"" if file.kind == "append" else hashlib.sha256(file.content).digest()
+        this = folder / path, digest
         other = self.written.setdefault(folded(str(this[0])), this)
         if other[0] != this[0]:
             shown = self.outputs.shown(other[0])
             raise ValueError(f"some systems take it for the same file as {shown}")
-        if other != this and file.kind == "append":
-            raise ValueError(APPENDING)
         if other != this:
             raise ValueError(CONFLICT)
         if _windows.IS_WINDOWS:
@@ -263,10 +260,8 @@ class Delivery:
         if key in self.missing:
             use, spelled = self.missing[key]
             path = outputs.at_home(spelled)
-            if use == "write" and os.path.isdir(path.parent):
+            if use in ("write", "append") and os.path.isdir(path.parent):
                 advice = outputs.advice_to_write(path)
-            elif use == "append" and os.path.isdir(path.parent):
-                advice = f"{APPENDING} and {outputs.advice_to_write(path)}"
             elif use == "read" and os.path.exists(path):
                 advice = outputs.advice_to_read(spelled, path, path)
             elif use == "output" and os.path.exists(path):
@@ -329,11 +324,18 @@ def open_folder(folder: Path, path: Path) -> int:
 
 
 def replace(parent: int, name: str, file: File) -> None:
-    """Renames a new file into place. So nobody sees half of it, and hard links keep theirs."""
+    """Renames a new file into place. So nobody sees half of it, and hard links keep theirs.
+
+    A log grows in place, because the script may have it open, and copies take quadratic time.
+    """
     try:
-        mode = os.stat(name, dir_fd=parent, follow_symlinks=False).st_mode
+        found = os.stat(name, dir_fd=parent, follow_symlinks=False)
+        mode, can_grow = (
+            found.st_mode,
+            found.st_nlink == 1 and not found.st_mode & 0o111,
+        )
     except FileNotFoundError:
-        mode = None
+        mode, can_grow = None, True
     if mode is not None and not stat.S_ISREG(mode):
         raise ValueError("it is a link, a folder or a special file on this machine")
 
@@ -341,6 +343,10 @@ def replace(parent: int, name: str, file: File) -> None:
         permissions = 0o666 & (mode or 0o666)
         return os.open(path, flags | os.O_NOFOLLOW, permissions, dir_fd=parent)
 
+    if file.kind == "append" and can_grow:
+        with open(name, "ab", opener=opener) as log:
+            log.write(file.content)
+        return
     temporary = f".manyhands-{uuid.uuid4().hex}"
     try:
         with open(temporary, "xb", opener=opener) as new:
