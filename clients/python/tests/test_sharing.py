@@ -119,7 +119,7 @@ def test_other_names_are_those_of_multiprocessing():
     assert manyhands.cpu_count() == multiprocessing.cpu_count()
     assert manyhands.Queue == multiprocessing.Queue
     assert not hasattr(manyhands, "Poll")
-    assert manyhands.get_context("spawn").Pool is manyhands.Pool
+    assert type(manyhands.get_context("spawn").Pool()) is manyhands.Pool
     assert multiprocessing.get_context("spawn").Pool is not manyhands.Pool
 
 

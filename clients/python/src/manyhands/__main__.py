@@ -4,6 +4,7 @@ import argparse
 import builtins
 import concurrent.futures
 import copy
+import functools
 import importlib.machinery
 import importlib.util
 import multiprocessing.pool
@@ -16,12 +17,13 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from ._executor import Executor
+from ._auto.executor import HomeExecutor
+from ._auto.pool import Mixin, subclass_of
+from ._executor import DEFAULT_URL, Executor
 from ._pool import Pool
 from ._processes import ProcessExecutor
-
-# The default of the command's flag `--url`.
-DEFAULT_URL = "http://127.0.0.1:8080"
+from ._report import report, say
+from .multiprocessing import Pool as AutoPool
 
 
 def limit(text: str) -> tuple[str, str]:
@@ -46,6 +48,12 @@ def make_parser() -> argparse.ArgumentParser:
         "--url",
         default=os.environ.get("MANYHANDS_URL") or DEFAULT_URL,
         help=f"address of the server (default: MANYHANDS_URL, or {DEFAULT_URL})",
+    )
+    add(
+        "--where",
+        choices=["auto", "home", "volunteers"],
+        help="where calls run: auto uses this machine's cores, and volunteers too if that "
+        "saves time (default: volunteers)",
     )
     for flag, name, metavar, text in [
         ("--files", "files", "PATH", "file or folder that functions can read"),
@@ -115,9 +123,15 @@ def redirect(kind: Any, make: Callable[..., object]) -> None:
 
     def new(cls: type, /, *args: Any, **kwargs: Any) -> object:
         if cls is kind:
-            return make(*args, **kwargs)
+            # Python calls the `__init__` of a subclass's instance itself.
+            return (
+                object.__new__(make)
+                if isinstance(make, type)
+                else make(*args, **kwargs)
+            )
         has_threads = any(one.__name__ == "ThreadPool" for one in cls.__mro__)
-        if not has_threads and cls.__module__ != "joblib.pool":
+        is_ours = issubclass(cls, (Mixin, HomeExecutor))
+        if not (has_threads or is_ours) and cls.__module__ != "joblib.pool":
             warnings.warn(
                 f"{cls.__name__} runs on this machine, because it is a subclass of "
                 f"{kind.__name__}",
@@ -126,6 +140,12 @@ def redirect(kind: Any, make: Callable[..., object]) -> None:
         return object.__new__(cls)
 
     kind.__new__ = staticmethod(new)
+
+
+def with_arguments(kind: Any, *args: Any, **kwargs: Any) -> type:
+    """A subclass whose constructor has these arguments already."""
+    init = functools.partialmethod(kind.__init__, *args, **kwargs)
+    return type(kind.__name__, (kind,), {"__init__": init})
 
 
 class ImportWatcher:
@@ -163,19 +183,26 @@ def redirect_pools(base: Executor) -> None:
         """`context` says how to start processes on this machine, and none is started."""
         return Pool(processes, initializer, initargs, maxtasksperchild, executor=base)
 
+    def redirect_pool(kind: Any) -> None:
+        mixed = with_arguments(subclass_of(kind), where=base._where, base=base)
+        redirect(kind, mixed if base._is_mixed else make_pool)
+
     def redirect_multiprocess(package: Any) -> None:
         if hasattr(package, "Pool"):
             # Scripts catch its own class when they wait for a result of our pool.
             for owner in (package, package.context, package.context.BaseContext):
                 owner.TimeoutError = multiprocessing.TimeoutError
-            redirect(importlib.import_module("multiprocess.pool").Pool, make_pool)
+            redirect_pool(importlib.import_module("multiprocess.pool").Pool)
 
-    redirect(multiprocessing.pool.Pool, make_pool)
+    AutoPool._default = base
+    redirect_pool(multiprocessing.pool.Pool)
     # It imports dill, which changes `pickle`, so only the script may import it.
     sys.meta_path.insert(0, ImportWatcher("multiprocess", redirect_multiprocess))
     redirect(
         concurrent.futures.ProcessPoolExecutor,
-        lambda *args, **kwargs: ProcessExecutor(base, *args, **kwargs),
+        with_arguments(HomeExecutor, base)
+        if base._is_mixed
+        else functools.partial(ProcessExecutor, base),
     )
     if importlib.util.find_spec("joblib"):
         from ._joblib import replace_process_backends
@@ -221,12 +248,12 @@ def main() -> None:
         base._settings.outputs.has_flags = True
     except (OSError, ValueError) as error:
         parser.error(str(error))
-    print(
-        f"manyhands: the server {base.url} and its volunteers will see the code and "
-        f"the data that {script} gives to its process pools.",
-        file=sys.stderr,
-        flush=True,
-    )
+    if not base._is_mixed:
+        say(
+            f"the server {base.url} and its volunteers will see the code and the data that "
+            f"{script} gives to its process pools."
+        )
+    report.enable(even_if_idle=True)
     redirect_pools(base)
     run_as_main(script, source, args)
 

@@ -26,6 +26,7 @@ from ._guest import wire
 from ._guest.values import text
 from ._job import JOB_ID, Job, Server
 from ._paths import Outputs
+from ._report import report
 from ._results.answers import Call
 from ._results.finished import FinishedCall, Task, fail, finish
 from ._results.sample import Budget, Sample
@@ -143,6 +144,8 @@ class Batch:
         self.lock = threading.Lock()
         # The futures that are cancelled or have their answers.
         self.settled = 0
+        # The user's calls that have their answers. A batch of joblib has several.
+        self.delivered = 0
         self.is_closed = False
         self.posting: Command | None = None
         self.sizing: Sizing | None = None
@@ -397,6 +400,14 @@ class Batch:
             else:
                 arrived.append((future, finish(index, call, value)))
         self.finished += [finished for _, finished in arrived]
+        calls = (self.calls[finished.index][1] for _, finished in arrived)
+        self.delivered += (count := sum(call.count for call in calls))
+        report.count("volunteers", count)
+        report.count("untimed", count)
+        time = (job.summary or {}).get("time") or {}
+        if time.get("alone_ms") is not None and not self.pending:
+            report.count("untimed", -self.delivered)
+            report.count("sandbox_saved_s", (time["alone_ms"] - time["took_ms"]) / 1000)
         for future, finished in arrived:
             if future.resolve(finished.value, finished.error):
                 with self.lock:

@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import IO, Any
 
 from ._errors import Error, VerificationFailed
+from ._forking import NO_FORK
 
 
 def binary() -> str:
@@ -43,15 +44,16 @@ def start(
     path = os.pathsep.join([os.path.dirname(sys.executable), *os.get_exec_path()])
     if sys.platform == "win32":
         streams["creationflags"] = subprocess.CREATE_NEW_PROCESS_GROUP
-    return subprocess.Popen(  # noqa: S603
-        [*wrapper, binary(), *args],
-        cwd=folder,
-        env={**os.environ, "PATH": path},
-        start_new_session=True,
-        encoding="utf-8",
-        errors="replace",
-        **streams,
-    )
+    with NO_FORK:
+        return subprocess.Popen(  # noqa: S603
+            [*wrapper, binary(), *args],
+            cwd=folder,
+            env={**os.environ, "PATH": path},
+            start_new_session=True,
+            encoding="utf-8",
+            errors="replace",
+            **streams,
+        )
 
 
 class Command:

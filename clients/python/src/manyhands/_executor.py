@@ -18,6 +18,7 @@ from types import TracebackType
 from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
 
 from . import _progress, _windows
+from ._auto.dispatcher import check_where
 from ._batch import Batch, History, Settings
 from ._capture.pickling import Outdated
 from ._errors import Error
@@ -28,12 +29,14 @@ from ._results.sample import Budget, Recompute, Sample, check_recompute
 from ._sizing import Sizing
 
 if TYPE_CHECKING:
-    from ._joblib import Backend
+    from ._auto.executor import HomeExecutor
 
 P = ParamSpec("P")
 T = TypeVar("T")
 PathLike = str | os.PathLike[str]
 
+# The default of the command's flag `--url`.
+DEFAULT_URL = "http://127.0.0.1:8080"
 # Calls of `submit` become one job until none has come for so long, or until the first
 # has waited so long. Seconds.
 QUIET, LONGEST_WAIT = 0.05, 2.0
@@ -116,6 +119,25 @@ def check_count(name: str, count: int | None) -> None:
         raise ValueError(f"{name} must be greater than 0")
 
 
+def buffered(
+    calls: "Iterator[concurrent.futures.Future[T]]", size: int, end: float | None
+) -> Iterator[T]:
+    """Keeps so many calls ahead of the results. `end` is a deadline by `time.monotonic`."""
+    futures = deque(islice(calls, size))
+
+    def results() -> Iterator[T]:
+        try:
+            while futures:
+                futures.extend(islice(calls, 1))
+                yield futures[0].result(None if end is None else end - time.monotonic())
+                futures.popleft()
+        finally:
+            for future in futures:
+                future.cancel()
+
+    return results()
+
+
 class Executor(concurrent.futures.Executor):
     """Runs functions on the volunteers of a server. Each result is voted on and verified.
 
@@ -124,6 +146,9 @@ class Executor(concurrent.futures.Executor):
             A number in its place is `max_workers`, as for `ProcessPoolExecutor`.
         max_workers: A job's calls are spread over at least so many tasks. It is no
             upper limit: the server decides how many volunteers work at once.
+        where: `"volunteers"` by default. `"home"` runs calls in a `ProcessPoolExecutor`
+            with `max_workers` processes. `"auto"` does too, and posts some if that saves
+            time. Values from this machine are not voted on.
         packages: Requirements such as `"simpy"` or `"sympy==1.14.0"`. Those that a
             function imports are added, in the versions that are installed here. Native
             packages, such as scipy, come in the volunteers' versions.
@@ -162,6 +187,7 @@ class Executor(concurrent.futures.Executor):
         url: str | int | None = None,
         *,
         max_workers: int | None = None,
+        where: str | None = None,
         packages: Iterable[str] = (),
         requirements: PathLike | None = None,
         python: str | None = None,
@@ -221,7 +247,10 @@ class Executor(concurrent.futures.Executor):
             max_workers or 1,
             check=bool(check),
         )
-        self._check = check
+        self._check, self._where, self._progress = check, where, progress
+        check_where("volunteers" if where is None else where, self)
+        self._is_mixed, self._workers = where in ("auto", "home"), max_workers
+        self._home: HomeExecutor | None = None
         self._changed = threading.Condition()
         self._batches: list[Batch] = []
         # The batches that take more calls, by the argument `template` of `_add`.
@@ -246,6 +275,8 @@ class Executor(concurrent.futures.Executor):
         """
         if isinstance(fn, concurrent.futures.Future):
             return fn  # See `_observed`.
+        if self._is_mixed:
+            return self._at_home().submit(fn, *args, **kwargs)
         return self._add(Call(fn, args, kwargs), None)
 
     def map(  # type: ignore[override, unused-ignore]
@@ -263,6 +294,9 @@ class Executor(concurrent.futures.Executor):
         end = None if timeout is None else time.monotonic() + timeout
         if buffersize is not None:
             return self._map_lazily(fn, zip(*iterables), end, chunksize, buffersize)
+        if self._is_mixed:
+            size = 1 if chunksize is None else chunksize
+            return self._at_home().map(fn, *iterables, timeout=timeout, chunksize=size)
         batch = self._batch_of(fn, zip(*iterables), chunksize)
         self._warn_if_repeated(batch)
         futures = list(map(self._observed, self._launch(batch)))
@@ -283,6 +317,8 @@ class Executor(concurrent.futures.Executor):
         chunksize: int | None = None,
     ) -> Job:
         """Posts the job of `map` and returns at once. It runs without this program."""
+        if self._is_mixed:
+            raise ValueError('start() needs where="volunteers"')
         batch = self._batch_of(fn, zip(*iterables), chunksize)
         batch.is_followed = False
         with _progress.bar(is_shown=self._settings.server.shows_progress) as bar:
@@ -298,7 +334,7 @@ class Executor(concurrent.futures.Executor):
 
         Its files arrive in those of its output folders that this executor names too.
         """
-        return Job(self._settings.server, id, self._settings.outputs)
+        return Job(self._server(), id, self._settings.outputs)
 
     def notices(
         self, job: Job | None = None, *, waiting_after: str | None = None
@@ -310,7 +346,7 @@ class Executor(concurrent.futures.Executor):
         """
         watched = ["--all"] if job is None else ["--notices", "--", job.id]
         args = ["job", "watch", *flags_of(waiting_after=waiting_after), *watched]
-        command = self._settings.server.command(args)
+        command = self._server().command(args)
         with contextlib.closing(command.lines()) as lines:
             # A command that was killed may end within a line, which `check` reports.
             yield from (json.loads(line) for line in lines if line.endswith("\n"))
@@ -374,20 +410,32 @@ class Executor(concurrent.futures.Executor):
     def fetch(self, name: str, into: PathLike) -> Path:
         """Copies the newest version of a source below `into`, and returns its folder."""
         args = ["source", "follow", "--once", f"--into={os.fspath(into)}", "--", name]
-        self._settings.server.command(args).answer()
+        self._server().command(args).answer()
         versions = (one for one in Path(into).iterdir() if one.name.isdecimal())
         return max(versions, key=lambda one: int(one.name))
 
-    def joblib(self) -> "Backend":
-        """A back end for `joblib.Parallel` and `joblib.parallel_config`."""
-        from ._joblib import Backend
+    def joblib(self, *, where: str | None = None) -> Any:
+        """A back end for `joblib.Parallel` and `joblib.parallel_config`.
 
-        return Backend(self)
+        `where` is by default that of this executor.
+        """
+        from ._auto.backend import backend_for
+        from ._joblib import Backend
+        from ._processes import ProcessExecutor
+
+        check_where(where := where or self._where or "volunteers", self)
+        if where == "volunteers":
+            return Backend(ProcessExecutor(self) if self._is_mixed else self)
+        backend = backend_for(self, where, "loky", nesting_level=0)
+        backend.default_n_jobs = self._workers or -1
+        return backend
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
         with self._changed:
             self._is_shut_down = True
             self._changed.notify_all()
+        if self._home:
+            self._home.shutdown(wait, cancel_futures=cancel_futures)
         for batch in self._batches if cancel_futures else []:
             batch.cancel()
         try:
@@ -400,7 +448,10 @@ class Executor(concurrent.futures.Executor):
 
     def terminate_workers(self) -> None:
         """Cancels all calls and shuts down, without waiting."""
+        processes = dict(getattr(self._home, "_processes", None) or {})
         self.shutdown(wait=False, cancel_futures=True)
+        for process in processes.values():
+            process.kill()
 
     kill_workers = terminate_workers
 
@@ -419,6 +470,22 @@ class Executor(concurrent.futures.Executor):
         if getattr(submit, "__module__", None) == "tqdm.contrib.concurrent":
             submit(future)
         return future
+
+    def _server(self) -> Server:
+        if self._where == "home":
+            raise ValueError('this needs a server, and where="home" uses none')
+        return self._settings.server
+
+    def _at_home(self) -> "HomeExecutor":
+        from ._auto.executor import HomeExecutor
+
+        with self._changed:
+            self._check_running()
+            self._home = self._home or HomeExecutor(self, self._workers)
+            return self._home
+
+    def _bar_of_calls(self) -> Any:
+        return _progress.bar_of_calls() if self._progress else None
 
     def _check_running(self) -> None:
         if self._is_shut_down:
@@ -462,26 +529,14 @@ class Executor(concurrent.futures.Executor):
             raise TypeError("buffersize must be an integer or None")
         check_count("buffersize", buffersize)
         check_count("chunksize", chunksize)
+        if self._is_mixed:
+            return self._at_home().map_lazily(fn, rows, end, chunksize or 1, buffersize)
         template = Batch(self._start(), self._history, fn, chunksize)
         template.warn(template.complete())
         calls = (
             self._observed(self._add(Call(None, args, {}), template)) for args in rows
         )
-        futures = deque(islice(calls, buffersize * (chunksize or 1)))
-
-        def results() -> Iterator[Any]:
-            try:
-                while futures:
-                    futures.extend(islice(calls, 1))
-                    yield futures[0].result(
-                        None if end is None else end - time.monotonic()
-                    )
-                    futures.popleft()
-            finally:
-                for future in futures:
-                    future.cancel()
-
-        return results()
+        return buffered(calls, buffersize * (chunksize or 1), end)
 
     def _launch(self, batch: Batch) -> "list[concurrent.futures.Future[Any]]":
         """Runs a closed batch in the background."""
@@ -554,7 +609,9 @@ class Executor(concurrent.futures.Executor):
                 file.flush()
             paths = [file.name] if isinstance(data, bytes) else several(data)
             args = [*args, *(f"--input={os.fspath(path)}" for path in paths)]
-            answer: dict[str, Any] = self._settings.server.command(
-                [*args, *(["--", *plain] if plain else [])]
-            ).answer()
+            answer: dict[str, Any] = (
+                self._server()
+                .command([*args, *(["--", *plain] if plain else [])])
+                .answer()
+            )
             return answer

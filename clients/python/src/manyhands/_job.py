@@ -82,6 +82,11 @@ class Server:
         noun, verb, *rest = args
         return Command([noun, verb, "--json", *self.flags, *rest], folder, on_message)
 
+    def count_volunteers(self) -> int:
+        """Those that are connected and not paused."""
+        nodes = self.command(["node", "list"]).answer()
+        return sum(one["state"] != "offline" and not one.get("pause") for one in nodes)
+
     def show_state(self, state: str, bar: "tqdm[Any]") -> None:
         bar.set_postfix_str(state)
         kind = TRUST_ROOM if TRUST_ROOM in state else re.sub(r"\d+", "", state)

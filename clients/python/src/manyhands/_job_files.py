@@ -25,6 +25,9 @@ def __getattr__(name):
         raise AttributeError(name)
     return getattr(__import__("multiprocessing"), name)
 """
+MULTIPROCESSING = """import multiprocessing, sys
+sys.modules[__name__] = multiprocessing
+"""
 SCRIPT = """import os, sys
 from manyhands._guest import clock, recording, state, task
 
@@ -81,6 +84,7 @@ def write(batch: "Batch", folder: Path) -> list[str]:
     plan = package_plan.Plan(packages, settings.packages, used)
     (folder / CALLS).mkdir(parents=True)
     (package / "__init__.py").write_text(PACKAGE, newline="\n")
+    (package / "multiprocessing.py").write_text(MULTIPROCESSING, newline="\n")
     (package / "_guest").mkdir()
     for file in Path(_guest.__file__).parent.glob("*.py"):
         shutil.copyfile(file, package / "_guest" / file.name)

@@ -15,6 +15,7 @@ from joblib.parallel import BACKENDS, ParallelBackendBase  # type: ignore[import
 from . import _executor
 from ._guest.loading import call_all
 from ._processes import ProcessExecutor
+from ._report import report
 
 # joblib hands out twice as many calls as there are workers. A job should get all.
 WORKERS = 500_000
@@ -79,6 +80,7 @@ class Backend(ParallelBackendBase):  # type: ignore[misc]
             future = self.executor.submit(call_all, calls)
         elif kept is None or callback.parallel.return_generator:
             future = self.thread.submit(func)
+            report.count("home", len(func))
         else:
             kept.append((callback.parallel, func, future := Future()))
         self.futures.append(future)
@@ -98,6 +100,7 @@ class Backend(ParallelBackendBase):  # type: ignore[misc]
             calls: list[Any] = [(batch, (), {}) for _, batch, _ in kept]
             for index, values in enumerate(self.original_parallel(kept[0][0])(calls)):
                 kept[index][2].set_result(values)
+                report.count("home", len(values))
         self.stop_call()
         yield
 
@@ -176,7 +179,10 @@ def replace_process_backends(base: _executor.Executor) -> None:
             stacklevel=1,
         )
         return
+    from ._auto.backend import backend_for
+
+    make: Any = functools.partial(ProcessBackend, base)
+    if base._is_mixed:
+        make = functools.partial(backend_for, base, str(base._where))
     for name in ("loky", "multiprocessing"):
-        joblib.register_parallel_backend(
-            name, functools.partial(ProcessBackend, base, name)
-        )
+        joblib.register_parallel_backend(name, functools.partial(make, name))

@@ -8,6 +8,7 @@ import weakref
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NoReturn, TypeVar
 
+from . import multiprocessing
 from ._batch import Batch
 from ._executor import Executor, check_count
 from ._job import Job
@@ -32,8 +33,21 @@ class Pool:
         maxtasksperchild: The most calls of `apply_async` or `imap` that share a task.
             Each task starts a new Python, and has at most one chunk of a `map`.
         executor: Gives the server and the options, such as `manyhands.local()`.
+        where: `"volunteers"`, unless the executor has another. With `"auto"` or `"home"`,
+            you get a `manyhands.multiprocessing.Pool`.
         options: Otherwise those of `Executor`, such as `url` and `files`.
     """
+
+    def __new__(cls, *args: Any, **options: Any) -> Any:
+        if cls is not Pool or place_of(options) == "volunteers":
+            return super().__new__(cls)
+        return multiprocessing.Pool(*args, **options)
+
+    @staticmethod
+    def _in_context(context: object, /, *args: Any, **options: Any) -> Any:
+        if place_of(options) != "volunteers":
+            options["context"] = context
+        return Pool(*args, **options)
 
     def __init__(
         self,
@@ -43,8 +57,13 @@ class Pool:
         maxtasksperchild: int | None = None,
         *,
         executor: Executor | None = None,
+        where: str | None = None,
         **options: Any,
     ) -> None:
+        if place_of({"where": where, "executor": executor}) != "volunteers":
+            raise TypeError(
+                "to use this machine too, derive your class from manyhands.multiprocessing.Pool"
+            )
         check_count("processes", processes)
         if maxtasksperchild is not None:
             if not isinstance(maxtasksperchild, int) or maxtasksperchild < 1:
@@ -239,6 +258,11 @@ class Pool:
             self._changed.notify_all()
         for batch in self._executor._batches:
             batch.cancel()
+
+
+def place_of(options: dict[str, Any]) -> str:
+    inherited = getattr(options.get("executor"), "_where", None)
+    return str(options.get("where") or inherited or "volunteers")
 
 
 def end_pools() -> None:

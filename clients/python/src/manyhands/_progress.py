@@ -30,6 +30,10 @@ def bar(*, is_shown: bool) -> "tqdm[Any]":
     return made
 
 
+def bar_of_calls() -> "tqdm[Any]":
+    return tqdm(desc="manyhands", total=0, unit=" calls")
+
+
 def fits(bar: "tqdm[Any]", postfix: str) -> bool:
     """A terminal's bar is cut at its width. That of a notebook may be "100%" wide."""
     columns = getattr(bar, "ncols", None)

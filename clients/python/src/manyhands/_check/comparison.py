@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from .. import _command, _job_files, _sizing, _windows
+from .._report import report
 from .._results.console import printable
 from . import call_process
 from .differences import Difference, brief, cut, first_difference, order, shown
@@ -207,6 +208,8 @@ class Check:
                 return
             if found and not is_repeated(*self.ours):
                 found = None
+            elif found or is_alike(self.ours[0], self.theirs):
+                report.count("compared", 1)
         except Exception:  # noqa: BLE001
             found = None  # The call's future reports an answer that is not well formed.
         # An explained exception may be a lie too, so it is recomputed all the same.
@@ -263,6 +266,11 @@ def difference_of(our_answer: bytes, their_answer: bytes) -> Difference | None:
         if error["class"] == theirs.get("error", {}).get("class"):
             return None
     return Difference("", outcome_of(ours), outcome_of(theirs))
+
+
+def is_alike(ours: bytes, theirs: bytes) -> bool:
+    """False if only the check's confinement has made the call fail."""
+    return ("value" in json.loads(ours)) == ("value" in json.loads(theirs))
 
 
 def is_explained(found: Difference) -> bool:

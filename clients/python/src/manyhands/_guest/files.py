@@ -174,6 +174,15 @@ def is_lost(path: str) -> bool:
     return os.path.isfile(path) and (not is_temporary or path.startswith(f"{start}/"))
 
 
+def is_left_behind(path: str) -> bool:
+    """Devices keep nothing, and matplotlib makes itself a cache on import."""
+    return (
+        os.path.lexists(path)
+        and not path.startswith("/dev/")
+        and "matplotlib" not in path
+    )
+
+
 def open_inodes() -> set[int]:
     inodes = set()
     for descriptor in range(3, MOST_DESCRIPTORS):
@@ -209,6 +218,8 @@ def end_call(entries: list[list[str]], endings: Endings) -> str:
         elif is_lost(path):
             kind = kind_of(path)
             lost[os.path.dirname(path), kind] = ["lost", kind, given, ""]
+        elif state.reports_all_writes and is_left_behind(path):
+            lost[path, "write"] = ["lost", "write", given, ""]
     # Later calls can write to a file that stays open, such as a log.
     files = [path for path in touched if path in sent and os.path.isfile(path)]
     inodes = open_inodes() if files else set()

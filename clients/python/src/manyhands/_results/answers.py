@@ -50,6 +50,10 @@ class Call:
             return self.args, self.kwargs
         return self.args[0] if len(self.args) == 1 else self.args
 
+    @property
+    def count(self) -> int:
+        return len(self.args[0]) if self.function is call_all else 1
+
     def unwrapped(self, mapped: object) -> "Call":
         """The user's call, without the wrappers of joblib and `functools.partial`."""
         function = mapped if self.function is None else self.function

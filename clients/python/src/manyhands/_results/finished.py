@@ -5,7 +5,6 @@ import contextlib
 import functools
 import io
 import pickle
-import sys
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Any
@@ -16,9 +15,6 @@ from .._errors import Error, VerificationFailed
 from .._guest.wire import key_of
 from .answers import Call, by_key, remote_class
 from .console import printable
-
-# Users may keep pickles of `FinishedCall` from version 0.4.0, which name this module.
-sys.modules["manyhands._finished"] = sys.modules[__name__]
 
 # Folder of the files with the calls. Their tasks have the same names.
 CALLS = "manyhands/calls"

@@ -1,0 +1,196 @@
+"""A job of pieces, whose answers have no effect on this machine until they are accepted."""
+
+import contextlib
+import dataclasses
+import json
+import threading
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+from .. import _hints
+from .._batch import Batch, Settings
+from .._errors import Error, VerificationFailed
+from .._job import Job
+from .._paths import Outputs
+from .._processes import HISTORY
+from .._results import answers
+from .._results.delivery import Delivery, Record
+from .._results.finished import Task
+from .._results.searches import Searches
+from .placing import Piece
+
+
+class Unusable(Error):
+    """Why a piece must run at home. The user hears of each `topic` once."""
+
+    def __init__(self, text: str, topic: object = None) -> None:
+        super().__init__(text)
+        self.topic = topic or text
+
+
+class StrictSearches(Searches):
+    def warn(self, spelled: str, pattern: str, start: Path, path: Path) -> None:
+        advice, shown = (
+            self.advice(spelled, pattern, start, path),
+            self.outputs.shown(path),
+        )
+        raise Unusable(f"volunteers do not have {shown}: {advice}", path.parent)
+
+
+class StrictDelivery(Delivery):
+    """That of one piece. It saves nothing if a file is missed or lost."""
+
+    def __init__(self, outputs: Outputs, *, saves: bool) -> None:
+        super().__init__(outputs)
+        self.saves, self.searches = saves, StrictSearches(outputs, lambda _: False)
+
+    def warn(self, path: Path, folder: str | None) -> None:
+        if not path.is_dir():
+            advice = self.outputs.advice_to_write(path)
+            raise Unusable(
+                f"{self.outputs.shown(path)} would not come back: {advice}", advice
+            )
+
+    def store_all(self, record: Record, refused: dict[bytes, Error]) -> None:
+        if refused:
+            raise Unusable("they update a file that volunteers cannot see")
+        if any(file.kind == "link" for file in record.files.values()):
+            raise Unusable("links do not come back")
+        # If a file cannot be saved, the piece runs at home, which would append a second time.
+        files = sorted(record.files.items(), key=lambda one: one[1].kind == "append")
+        for place, file in files if self.saves else []:
+            if not self.errors:
+                super().store_all(Record({place: file}), {})
+
+    def receive(self, task: Task) -> None:
+        super().receive(task)
+        for error in self.errors.values():
+            raise error
+
+
+@dataclasses.dataclass
+class Answer:
+    job: Job
+    # It has only this piece's record of files.
+    task: Task
+    text: bytes
+    values: list[Any]
+    # Functions that show what the calls have printed.
+    output: list[Callable[[], object]]
+
+
+class PieceBatch(Batch):
+    """Each of its calls is a piece. It reports the events "answered" and "ended"."""
+
+    def __init__(
+        self, settings: Settings, mapped: object, notify: Callable[..., object]
+    ) -> None:
+        super().__init__(settings, HISTORY, mapped, 1)
+        self.notify, self.pieces = notify, list[Piece]()
+        self.on_post: Callable[[Job], object] = id
+        self.is_finishing = False
+        # The workers at home have shown it.
+        self.snapshots[0].pickles.has_shown_initializer = True
+
+    def warn(self, snapshot: Any) -> None:
+        """Each warning is of a variable that would differ."""
+        for warning in snapshot.warnings:
+            raise Unusable(warning)
+
+    def run(self) -> None:
+        future = self.calls[0][2]
+        try:
+            super().run()
+        finally:
+            has_failed = not (self.is_finishing or future.cancelled())
+            self.notify(
+                "ended", self, self.failure or (has_failed and future.exception(0))
+            )
+            self.notify, self.pieces = lambda *_: None, []
+
+    def withdraw(self, error: VerificationFailed) -> None:
+        super().withdraw(error)
+        self.failure = error
+
+    def follow(self, job: Job, bar: Any) -> None:
+        job._finished = None
+        self.on_post(job)
+        try:
+            if last := super().follow(job, bar):
+                self.deliver(job, last)
+        except Exception:
+            self.is_finishing = False
+            self.notify("abandoned", job)
+            raise
+        self.is_finishing |= not self.pending
+        if self.is_finishing:
+            self.pending = {}
+
+    def finish(self, *, verifies: bool) -> None:
+        """Cancels the job in the background. Its final check goes on if it `verifies`."""
+        self.is_finishing = True
+        job = self.job
+        in_background((lambda: cancel(job)) if verifies and job else self.cancel)
+
+    def deliver(self, job: Job, task: Task) -> None:
+        for key in task.keys:
+            if (index := self.pending.pop(key, None)) is not None:
+                piece = self.pieces[index]
+                if piece.is_waiting or piece.is_probe:
+                    self.notify(
+                        "answered", self, piece, self.outcome(job, task, key, piece)
+                    )
+
+    def outcome(
+        self, job: Job, task: Task, key: bytes, piece: Piece
+    ) -> Answer | Exception:
+        if task.failure:
+            lines = task.failure.splitlines()
+            advice = f". {lines[-1]}" if task.limit else ""
+            return Unusable(lines[0] + advice, task.limit or "task")
+        try:
+            answer: Answer = job._suspects.read(
+                task.number,
+                bool(task.answers.get(key)),
+                lambda: self.read(job, task, key, piece),
+            )
+        except VerificationFailed:
+            raise
+        except Exception as error:  # noqa: BLE001
+            return error
+        return answer
+
+    def read(self, job: Job, task: Task, key: bytes, piece: Piece) -> Answer:
+        outputs, text = self.settings.outputs, task.answers.get(key, b"")
+        pickles, has_flags = self.snapshots[0].pickles, outputs.has_flags
+        values, error, output = answers.read(text, None, pickles, has_flags=has_flags)
+        records = {key: task.records[key]} if key in task.records else {}
+        task = Task(task.number, {}, [], records=records)
+        (delivery := StrictDelivery(outputs, saves=False)).receive(task)
+        if isinstance(error, FileNotFoundError):
+            delivery.explain(error, key)
+        if isinstance(error, MemoryError):
+            more = _hints.limits({"memory": "1GiB"}, has_flags=has_flags)
+            raise Unusable(f"they need more memory: pass {more}")
+        if error is not None:
+            raise error
+        if type(values) is not list or len(values) != piece.count:
+            raise Error(answers.MALFORMED)
+        if b'["cut"' in text and any(
+            one[0] == "cut" for one in json.loads(text).get("output", [])
+        ):
+            raise Unusable("they print more than a task can return")
+        return Answer(job, task, text, values, output)
+
+
+def cancel(job: Job) -> None:
+    with contextlib.suppress(Error):  # It has ended already.
+        job.cancel()
+
+
+def in_background(work: Callable[[], object]) -> None:
+    try:
+        threading.Thread(target=work, name="manyhands", daemon=True).start()
+    except RuntimeError:  # Python 3.12 starts no thread while it exits.
+        work()

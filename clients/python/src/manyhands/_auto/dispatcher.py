@@ -1,0 +1,298 @@
+"""Feeds a pool's workers with pieces, starts jobs, and delivers each piece's result once."""
+
+import contextlib
+import functools
+import os
+import queue
+import sys
+import threading
+import time
+from collections.abc import Callable
+from concurrent.futures import BrokenExecutor
+from multiprocessing import util
+from typing import TYPE_CHECKING, Any
+
+from .._errors import Error
+from .._forking import NO_FORK
+from .._report import report
+from . import placing, worker
+from .placing import Backlog, Piece, Profile, Share
+from .variables import Witness
+
+if TYPE_CHECKING:
+    from .._executor import Executor
+    from .._job import Job
+
+# Takes whether a worker has returned, and its value or the pool's exception.
+Done = Callable[[bool, Any], object]
+# How long the end of the script waits for the server to cancel jobs, in seconds.
+CANCEL_S = 5.0
+
+
+def check_where(where: object, base: "Executor | None") -> None:
+    if where not in ("auto", "home", "volunteers"):
+        raise ValueError(f'where must be "auto", "home" or "volunteers", not {where!r}')
+    if base and where != "volunteers" and "--seed=0" not in base._settings.flags:
+        raise ValueError(
+            f"seed cannot be used with where={where!r}, because calls at home draw their own "
+            "random numbers: seed each call in your function, or use only volunteers"
+        )
+    if base and where == "auto" and base._check is False:
+        raise ValueError("the check cannot be turned off with where='auto'")
+
+
+def initializer_of(
+    base: "Executor | None", initializer: Any, initargs: Any
+) -> tuple[Any, Any]:
+    if not base or base._settings.initializer is None:
+        return initializer, initargs
+    if initializer is not None:
+        raise TypeError("the executor has an initializer already")
+    return base._settings.initializer, base._settings.initargs
+
+
+class Dispatcher:
+    """That of one pool. Create it just before the pool's workers, and then call `attach`."""
+
+    def __init__(
+        self,
+        where: str,
+        base: "Executor | None",
+        context: Any,
+        initializer: Any,
+        initargs: Any,
+        most_pieces: int | None,
+    ) -> None:
+        """`base` has the options for volunteers. `most_pieces` is `maxtasksperchild`."""
+        check_where(where, base)
+        self.base, self.initializer, self.initargs = base, initializer, initargs
+        self.most_pieces, self.folder = most_pieces, os.getcwd()
+        self.backlog = Backlog(0)
+        # Guards the backlog and the attributes below. No user's code runs while it is held.
+        self.lock = threading.RLock()
+        self.changed = threading.Condition(self.lock)
+        # The calls whose results have not been delivered.
+        self.unfinished = 0
+        self.is_feeding = self.is_stopped = False
+        # A `VerificationFailed` that no call has raised yet.
+        self.failure: Exception | None = None
+        self.threads: dict[Share, threading.Thread] = {}
+        self.jobs: list[Job] = []
+        # What the server last said, and when to ask it again, by `time.monotonic`.
+        self.has_volunteers, self.ask_at = False, 0.0
+        self.bar: Any = base._bar_of_calls() if base else None
+        main = sys.modules["__main__"]
+        is_imported = context.get_start_method() in ("spawn", "forkserver")
+        is_imported &= type(context).__module__.startswith("multiprocessing.")
+        self.lacks_main = is_imported and not hasattr(main, "__file__")
+        self.witness = Witness(context, initargs) if where == "auto" else None
+        if self.witness:
+            report.enable()
+
+    def attach(
+        self,
+        pool: object,
+        workers: int,
+        send: Callable[[Any, tuple[Any, ...], Done], object],
+        call_soon: Callable[[Callable[[], object]], object] = lambda call: call(),
+    ) -> None:
+        """`send` gives a worker a call. `call_soon` runs one where the pool runs callbacks."""
+        self.backlog.workers, self.send, self.call_soon = workers, send, call_soon
+        # Before the pool's own finalizer, whose priority is 15.
+        self.stop = util.Finalize(pool, self.end, exitpriority=20)
+
+    def check_function(self, function: Any) -> None:
+        """The standard pool would wait for ever."""
+        module = getattr(placing.unwrapped(function), "__module__", None)
+        if self.lacks_main and module == "__main__":
+            raise Error(
+                "workers that are not forked cannot load a function of a notebook: move it "
+                'into a module, use get_context("fork"), or pass where="volunteers"'
+            )
+
+    def add(self, pieces: list[Piece], function: Any) -> None:
+        with self.lock:
+            profile = self.backlog.profile_of(function)
+            self.backlog.add(pieces, profile)
+            self.unfinished += (count := sum(piece.count for piece in pieces))
+            if self.bar is not None:
+                self.bar.total += count
+        self.feed(profile)
+
+    def feed(self, profile: Profile | None = None) -> None:
+        """Only one thread sends at a time, so that workers get the pieces in their order."""
+        with self.lock:
+            if profile and self.witness and profile.wants_job(self.backlog.workers):
+                self.start_job(profile)
+            if self.is_feeding:
+                return
+            self.is_feeding = True
+        try:
+            while pieces := self.take():
+                for piece in pieces:
+                    self.run_at_home(piece)
+        except BaseException:
+            self.is_feeding = False
+            raise
+
+    def take(self) -> list[Piece]:
+        with self.lock:
+            pieces = [] if self.is_stopped else self.backlog.take_for_home()
+            self.is_feeding = bool(pieces)
+            return pieces
+
+    def run_at_home(self, piece: Piece) -> None:
+        done = functools.partial(self.receive, piece)
+        calls = piece.function, piece.rows, piece.kwargs
+        if piece.begin and not piece.begin():
+            done(False, None)
+        elif piece.is_probe and piece.share:
+            self.send(worker.probe, (*calls, piece.share.modules), done)
+        else:
+            may_cut = (
+                piece.is_divisible and self.witness and not piece.profile.stays_home
+            )
+            self.send(worker.run, (*calls, placing.PIECE_S if may_cut else None), done)
+
+    def receive(self, piece: Piece, has_run: bool, outcome: Any) -> None:
+        if not has_run:
+            outcome = [], outcome, 0.0, None, None
+        values, error, seconds, may_cut, findings = outcome
+        profile, calls = piece.profile, len(values) + (error is not None)
+        with self.lock:
+            self.backlog.running -= 1
+            if has_run:
+                profile.measure(calls, seconds)
+                report.count("home", calls)
+            if may_cut is not None and profile.may_cut is not False:
+                profile.may_cut = may_cut
+            if may_cut and calls < piece.count:
+                self.backlog.hand_back(piece, calls)
+        if isinstance(error, BrokenExecutor) and not has_run:
+            # Its `submit` would wait for a lock that this thread holds (`terminate_broken`).
+            self.fail_waiting(error)
+        else:
+            self.feed(profile)
+        if piece.is_probe and piece.share:
+            from .probes import Probe
+
+            # Now, because the user may change the values.
+            piece.share.notify(
+                "ran", piece, findings and Probe(piece, values, error, *findings)
+            )
+        self.finish(piece, values, error)
+
+    def replace_worker(self) -> None:
+        """A worker has died, and its piece will never return."""
+        with self.lock:
+            self.backlog.running -= 1
+        self.feed()
+
+    def claim(self, piece: Piece) -> bool:
+        """Takes a piece away from the workers, unless it has started or is cancelled."""
+        with self.lock:
+            if not self.backlog.claim(piece):
+                return False
+        if piece.begin and not piece.begin():
+            self.finish(piece, [], None)
+            return False
+        return True
+
+    def fail_waiting(
+        self, error: BaseException, profile: Profile | None = None
+    ) -> None:
+        with self.lock:
+            pieces = [
+                one for one in self.backlog.queue if profile in (None, one.profile)
+            ]
+            for piece in pieces:
+                piece.is_divisible = False
+        for piece in list(filter(self.claim, pieces)):
+            self.finish(piece, [], error)
+
+    def finish(
+        self, piece: Piece, values: list[Any], error: BaseException | None
+    ) -> None:
+        """A cancelled piece has neither values nor an error."""
+        if share := piece.share:
+            with self.lock:
+                share.unfinished -= 1
+                if share.is_verifying and not share.unfinished:
+                    share.last = piece, values, error
+                    share.notify("blocked")
+                    return
+        self.deliver(piece, values, error)
+
+    def deliver(
+        self, piece: Piece, values: list[Any], error: BaseException | None
+    ) -> None:
+        try:
+            if values or error is not None:
+                if self.failure and piece.share:
+                    error, self.failure = self.failure, None
+                piece.deliver(piece, values, error)
+        finally:
+            with self.lock:
+                self.unfinished -= piece.count
+                if self.bar is not None:
+                    self.bar.update(piece.count)
+                # Waking a reader for each cheap call would take longer than the call.
+                is_due = not self.unfinished or len(self.backlog.queue) % 64 == 0
+                if is_due or piece.profile.piece_s > placing.SHORTEST_PIECE_S:
+                    self.changed.notify_all()
+
+    def start_job(self, profile: Profile) -> None:
+        if self.is_stopped or not (
+            self.has_volunteers or time.monotonic() >= self.ask_at
+        ):
+            return
+        events: queue.SimpleQueue[Any] = queue.SimpleQueue()
+        share = Share(profile, lambda *event: events.put(event))
+        thread = threading.Thread(
+            target=self.run_job, args=[share, events], name="manyhands", daemon=True
+        )
+        # Python 3.12 starts no thread while it exits.
+        with contextlib.suppress(RuntimeError):
+            thread.start()
+            profile.shares.append(share)
+            self.threads[share] = thread
+
+    def run_job(self, share: Share, events: "queue.SimpleQueue[Any]") -> None:
+        at_exit = util.Finalize(None, self.join_jobs, exitpriority=10)
+        try:
+            with NO_FORK:
+                from .offer import Offer
+            Offer(self, share, events).run()
+        finally:
+            at_exit.cancel()
+            with self.lock:
+                share.profile.shares.remove(share)
+                del self.threads[share]
+
+    def cancel_jobs(self) -> None:
+        """Their pieces stay at home."""
+        with self.lock:
+            for share in self.threads:
+                share.notify("cancel")
+
+    def join_jobs(self) -> None:
+        end = time.monotonic() + CANCEL_S
+        for share, thread in self.threads.copy().items():
+            if share.pieces and thread is not threading.current_thread():
+                thread.join(max(0, end - time.monotonic()))
+
+    def raise_failure(self) -> None:
+        failure, self.failure = self.failure, None
+        if failure:
+            raise failure
+
+    def end(self) -> None:
+        with self.lock:
+            self.is_stopped = True
+            self.backlog.queue.clear()
+            self.changed.notify_all()
+        self.cancel_jobs()
+        if self.witness:
+            self.witness.stop()
+        if self.bar is not None:
+            self.bar.close()

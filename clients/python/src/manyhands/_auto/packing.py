@@ -1,0 +1,134 @@
+"""Turns pieces into the calls of a job, unless volunteers would see other data than workers."""
+
+import dis
+import functools
+import mmap
+import types
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from .._batch import Settings
+from .._capture.snapshot import Snapshot
+from .._guest import pieces as guest
+from .._results.answers import Call
+from . import placing
+from .answers import PieceBatch, Unusable
+from .placing import Piece
+from .variables import INITARGS, Place, Witness, find
+
+# A job takes no more pieces once its calls have so many bytes.
+JOB_BYTES = 64 << 20
+# Pickling, hashing and uploading get through about so many bytes in a second.
+BYTES_PER_S = 5 << 20
+# Pieces share a task of up to so many seconds at home, if that leaves the job so many tasks.
+LONGEST_TASK_S, TASKS = 4.0, 512
+
+
+def arguments(piece: Piece) -> tuple[Any, Any, Any]:
+    rows = piece.rows
+    if piece.function is guest.call:
+        from .._joblib import without_idle_callbacks
+
+        rows = [without_idle_callbacks(*row) for row in rows]
+    return piece.function, rows, piece.kwargs
+
+
+def pack(
+    pieces: list[Piece], settings: Settings, notify: Callable[..., object]
+) -> PieceBatch:
+    """The job has the first of the pieces, in reverse order."""
+    function = pieces[0].function
+    common = [function] if all(one.function is function for one in pieces) else []
+    batch = PieceBatch(settings, functools.partial(guest.run, *common), notify)
+    stored, size = batch.complete().pickles.arguments, 0
+    for piece in pieces:
+        known = len(stored)
+        batch.add(Call(None, arguments(piece)[len(common) :], {}))
+        batch.pieces.append(piece)
+        new = zip(range(len(stored) - known), reversed(stored.values()))
+        size += len(batch.calls[-1][0]) + sum(len(part) for _, part in new)
+        if size > JOB_BYTES:
+            break
+    batch.calls.reverse()
+    batch.pieces.reverse()
+    batch.close()
+    seconds = sum(one.count for one in batch.pieces) * pieces[0].profile.call_s
+    if size + len(batch.setup) > max(1, seconds) * BYTES_PER_S:
+        raise Unusable("sending its data would take longer than its calls")
+    task_s = max(placing.PIECE_S, min(LONGEST_TASK_S, seconds / TASKS))
+    count = max(1, round(task_s * len(batch.pieces) / seconds))
+    batch.chunksize = min(count, settings.most_calls or count)
+    return batch
+
+
+def check_variables(batch: PieceBatch, witness: Witness) -> None:
+    snapshot, settings = batch.snapshots[0], batch.settings
+    data = [*snapshot.pickles.values.values(), settings.initargs]
+    data += (
+        one.value for one in (snapshot.changes.attributes() if snapshot.changes else [])
+    )
+    # Only joblib's workers share the arrays among their arguments.
+    data += (piece.rows for piece in batch.pieces if piece.function is guest.call)
+    if any(find(one, is_shared_array) for one in data):
+        raise Unusable(
+            "it could write to an array in shared memory or in a mapped file: if it only "
+            "reads, make the array read-only"
+        )
+    places = set(places_in(snapshot)) - assigned_by(settings.initializer)
+    if witness.method == "loky":
+        # It sends the script's functions with their present variables.
+        places = {place for place in places if place[0] != "__main__"}
+    changed = witness.first_changed([INITARGS, *sorted(places)])
+    for name, value in snapshot.state[1].items():
+        if witness.environment.get(name) != value:
+            changed = (f"the environment variable {name}",)
+    if changed:
+        when = "before you create the pool" if witness.method == "fork" else "on import"
+        raise Unusable(
+            f"{'.'.join(changed).removeprefix('__main__.')} is not the same in your script as "
+            f"in its worker processes: set it {when}, or pass it as an argument"
+        )
+
+
+def places_in(snapshot: Snapshot) -> Iterator[Place]:
+    """Those of the variables, functions and attributes that calls can reach."""
+    yield from snapshot.pickles.variables
+    for thing, _ in snapshot.pickles.known.values():
+        yield (place := (thing.__module__, *thing.__qualname__.split(".")))
+        members = vars(thing).items()
+        yield from (
+            (*place, name) for name, one in members if type(one) is types.FunctionType
+        )
+    if changes := snapshot.changes:
+        paths = [(one.root, one.path) for one in snapshot.settings(changes)]
+        for scope in changes.scopes:
+            paths += (
+                (scope.root, (*scope.path, one[0])) for one in changes.reachable(scope)
+            )
+        for root, path in paths:
+            yield (
+                *(["__main__"] if isinstance(root, type) else []),
+                root.__name__,
+                *path,
+            )
+
+
+def assigned_by(initializer: Any) -> set[Place]:
+    function = placing.unwrapped(initializer)
+    steps = (
+        dis.get_instructions(function) if hasattr(function, "__code__") else iter(())
+    )
+    return {
+        (function.__module__, one.argval)
+        for one in steps
+        if one.opname == "STORE_GLOBAL"
+    }
+
+
+def is_shared_array(thing: Any) -> bool:
+    if not (hasattr(type(thing), "setflags") and thing.flags.writeable):
+        return False
+    while hasattr(thing, "setflags") or isinstance(thing, memoryview):
+        thing = thing.obj if isinstance(thing, memoryview) else thing.base
+    # `RawArray` has this attribute (multiprocessing/sharedctypes.py).
+    return isinstance(thing, mmap.mmap) or hasattr(thing, "_wrapper")

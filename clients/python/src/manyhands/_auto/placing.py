@@ -1,0 +1,247 @@
+"""Decides which calls run at home and which are posted. It has no I/O, clock or thread.
+
+Home takes pieces from the front of one queue, whether or not they are posted. Volunteers work
+through a job from its back. A piece belongs to the place that claims it first.
+"""
+
+import functools
+from collections import deque
+from collections.abc import Callable
+from typing import Any
+
+# Seconds at home. A worker hands back the rest of a map's chunk after this time.
+PIECE_S = 0.5
+# What a job costs beside its calls, in seconds: the first of a function, and later ones.
+FIRST_JOB_S, LATER_JOB_S = 10.0, 4.0
+# A call takes about so many times as long on a volunteer.
+SLOWDOWN = 3
+# Posting a piece and reading its answer would take longer than running a shorter one. Seconds.
+SHORTEST_PIECE_S = 0.005
+# Limits for the pieces of a job, and for the jobs of a function that run at once.
+JOB_PIECES, MOST_JOBS = 2048, 3
+# The weight that earlier timings keep at each new one. A slow first call is soon forgotten.
+DECAY = 0.8
+
+# Takes a piece with its values, or with the exception of one of its calls.
+Deliver = Callable[["Piece", list[Any], BaseException | None], object]
+
+
+def unwrapped(function: Any) -> Any:
+    while isinstance(function, functools.partial):
+        function = function.func
+    return function
+
+
+class Profile:
+    """What a pool has learned about one function."""
+
+    def __init__(self, name: str) -> None:
+        self.name = name
+        # Sums over the pieces at home, and the same with `DECAY`.
+        self.seconds = self.recent_seconds = self.recent_calls = self.recent_pieces = (
+            0.0
+        )
+        self.calls = 0
+        # The calls that wait, and have never been posted.
+        self.unposted = 0
+        # Whether its chunks may be cut. None until a worker has tried.
+        self.may_cut: bool | None = None
+        self.stays_home = self.has_agreed = self.is_random = False
+        self.shares: list[Share] = []
+        # After a useless job, `seconds` or the waiting work must reach these.
+        self.retry_at_s = self.retry_work_s = 0.0
+
+    @property
+    def call_s(self) -> float:
+        return self.recent_seconds / (self.recent_calls or 1)
+
+    @property
+    def piece_s(self) -> float:
+        return self.recent_seconds / (self.recent_pieces or 1)
+
+    def measure(self, calls: int, seconds: float) -> None:
+        self.calls += calls
+        self.seconds += seconds
+        self.recent_seconds = self.recent_seconds * DECAY + seconds
+        self.recent_calls = self.recent_calls * DECAY + calls
+        self.recent_pieces = self.recent_pieces * DECAY + 1
+
+    def would_gain(self, workers: int) -> bool:
+        """Whether home would still be busy when the first answers arrive."""
+        if self.stays_home or self.piece_s < SHORTEST_PIECE_S:
+            return False
+        work_s = self.unposted * self.call_s
+        if self.seconds < self.retry_at_s and work_s < self.retry_work_s:
+            return False
+        job_s = LATER_JOB_S if self.has_agreed else FIRST_JOB_S
+        return work_s / workers > job_s + SLOWDOWN * self.piece_s
+
+    def wants_job(self, workers: int) -> bool:
+        """A further job follows once volunteers are getting through the earlier ones."""
+        return (
+            self.would_gain(workers)
+            and len(self.shares) < MOST_JOBS
+            and all(share.used for share in self.shares)
+            and sum(share.waiting for share in self.shares) < JOB_PIECES // 2
+        )
+
+    def back_off(self, work_s: float) -> None:
+        self.retry_at_s, self.retry_work_s = 2 * self.seconds, 2 * work_s
+
+
+class Piece:
+    """Consecutive calls of one function, which run in the same place."""
+
+    profile: Profile
+    share: "Share | None" = None
+    is_waiting = True
+    # Whether it is a chunk of a map whose size the user has left open.
+    is_divisible = False
+    # Whether it runs in both places, to be compared.
+    is_probe = False
+    # Called before it runs. Returns False if the user has cancelled it.
+    begin: Callable[[], bool] | None = None
+
+    def __init__(
+        self,
+        function: Any,
+        rows: Any,
+        kwargs: dict[str, Any] | None,
+        start: int,
+        deliver: Deliver,
+    ) -> None:
+        """Each row has a call's arguments. Without `kwargs`, it is the only argument."""
+        self.function, self.rows, self.kwargs = function, rows, kwargs
+        self.start, self.count, self.deliver = start, len(rows), deliver
+
+    def part(self, first: int, end: int) -> "Piece":
+        rows, start = self.rows[first:end], self.start + first
+        part = Piece(self.function, rows, self.kwargs, start, self.deliver)
+        part.profile, part.is_divisible = self.profile, True
+        return part
+
+    def is_too_long(self) -> bool:
+        is_long = self.count * self.profile.call_s > 2 * PIECE_S and self.count > 1
+        return self.is_divisible and is_long and self.profile.may_cut is not False
+
+    def split(self, most: int) -> "list[Piece]":
+        """Up to so many pieces of the usual length, and the rest."""
+        if not (self.profile.may_cut and self.is_too_long()):
+            return [self]
+        size = max(1, int(PIECE_S / self.profile.call_s))
+        starts = range(0, self.count, size)[: most + 1]
+        return list(map(self.part, starts, [*starts[1:], self.count]))
+
+
+class Share:
+    """The pieces of one job."""
+
+    def __init__(self, profile: Profile, notify: Callable[..., object]) -> None:
+        self.profile, self.notify = profile, notify
+        self.pieces: list[Piece] = []
+        # Counts of those that no place has claimed, and of those without a result.
+        self.waiting = self.unfinished = 0
+        # The positions of the calls whose values have come from volunteers.
+        self.used: list[range] = []
+        # The user's modules, in which a probe looks for random generators.
+        self.modules: list[str] = []
+        # While the job may still turn out wrong, the last result is kept in `last`.
+        self.is_verifying = False
+        self.last: tuple[Piece, list[Any], BaseException | None] | None = None
+
+
+class Backlog:
+    """The pieces that wait. The caller holds a lock."""
+
+    def __init__(self, workers: int) -> None:
+        self.workers = workers
+        # Claimed pieces stay in it until they reach the front.
+        self.queue: deque[Piece] = deque()
+        self.profiles: dict[object, Profile] = {}
+        # The number of pieces that the workers have.
+        self.running = 0
+
+    def profile_of(self, function: Any) -> Profile:
+        function = unwrapped(function)
+        name = str(getattr(function, "__qualname__", type(function).__qualname__))
+        key = name, getattr(function, "__code__", None)
+        return self.profiles.get(key) or self.profiles.setdefault(key, Profile(name))
+
+    def add(self, pieces: list[Piece], profile: Profile) -> None:
+        for piece in pieces:
+            piece.profile = profile
+            profile.unposted += piece.count
+        self.queue += pieces
+
+    def claim(self, piece: Piece) -> bool:
+        if not piece.is_waiting:
+            return False
+        piece.is_waiting = False
+        if share := piece.share:
+            share.waiting -= 1
+            if not share.waiting:
+                share.notify("end")
+        else:
+            piece.profile.unposted -= piece.count
+        return True
+
+    def take_for_home(self) -> list[Piece]:
+        """Short pieces queue up at the workers, so that these never wait for this process."""
+        taken, queue = [], self.queue
+        while queue:
+            piece, profile = queue[0], queue[0].profile
+            if not piece.is_waiting:
+                queue.popleft()
+                continue
+            seconds = profile.piece_s if profile.calls else float("inf")
+            depth = (
+                8 if seconds < SHORTEST_PIECE_S else 2 if seconds < 4 * PIECE_S else 1
+            )
+            if self.running >= depth * self.workers:
+                break
+            piece, *rest = queue.popleft().split(1)
+            queue.extendleft(rest)
+            self.claim(piece)
+            self.running += 1
+            taken.append(piece)
+        return taken
+
+    def hand_back(self, piece: Piece, done: int) -> None:
+        rest, piece.count = piece.part(done, piece.count), done
+        piece.profile.unposted += rest.count
+        self.queue.appendleft(rest)
+
+    def choose_for_job(self, profile: Profile) -> list[Piece]:
+        """The first pieces that were never posted. They are not cut any further."""
+        chosen: list[Piece] = []
+        earlier, self.queue = self.queue, deque()
+        for piece in (one for one in earlier if one.is_waiting):
+            parts, room = [piece], JOB_PIECES - len(chosen)
+            if piece.profile is profile and not piece.share and room:
+                parts = piece.split(room)
+                chosen += (one for one in parts[:room] if not one.is_too_long())
+            self.queue += parts
+        for piece in chosen:
+            piece.is_divisible = False
+        return chosen
+
+    def assign(self, share: Share, pieces: list[Piece]) -> None:
+        share.pieces = [piece for piece in pieces if piece.is_waiting]
+        share.waiting = share.unfinished = len(share.pieces)
+        for piece in share.pieces:
+            piece.share = share
+            share.profile.unposted -= piece.count
+
+    def unassign(self, pieces: list[Piece]) -> None:
+        """Lets a later job have the pieces that an ended one has not answered."""
+        for piece in (one for one in pieces if one.is_waiting):
+            piece.share, piece.is_probe = None, False
+            piece.profile.unposted += piece.count
+
+    def make_probe(self, piece: Piece) -> bool:
+        """Home runs it next."""
+        if not piece.is_waiting or piece.is_probe:
+            return False
+        piece.is_probe = True
+        self.queue.appendleft(piece)
+        return True

@@ -1,0 +1,326 @@
+"""Pools that use both places. `eager` decides where each call runs."""
+
+import functools
+import itertools
+import mmap
+import multiprocessing as standard
+import os
+import random
+import subprocess
+import sys
+import threading
+from concurrent.futures import BrokenExecutor
+from pathlib import Path
+
+import pytest
+
+import eager
+import manyhands
+import placed
+import without_server
+from manyhands import _batch, _job, multiprocessing
+from manyhands._auto import offer, packing, placing, variables, worker
+from manyhands._report import line, report
+from test_executor import until
+
+Pool = multiprocessing.get_context("fork").Pool
+NUMBERS = list(range(8))
+
+
+@pytest.fixture(autouse=True)
+def fresh_report():
+    report.reset()
+    yield
+    report.reset()
+
+
+@pytest.fixture
+def placed_eagerly(monkeypatch):
+    eager.install(monkeypatch.setattr)
+    # The probes are then the last two calls.
+    monkeypatch.setattr(offer.secrets, "choice", lambda pieces: pieces[0])
+
+
+@pytest.fixture
+def here(monkeypatch, placed_eagerly):
+    monkeypatch.setattr(_batch.Batch, "post", without_server.post)
+    monkeypatch.setattr(_job.Server, "count_volunteers", lambda _: 2)
+    monkeypatch.setattr(without_server.Job, "cancel", lambda _: None)
+
+
+def counts():
+    return tuple(report.totals[name] for name in ("home", "volunteers", "compared"))
+
+
+def python(*args):
+    ran = subprocess.run([sys.executable, *args], capture_output=True, text=True)
+    assert ran.returncode == 0, ran.stderr
+    return ran
+
+
+@pytest.mark.usefixtures("anywhere", "placed_eagerly")
+def test_each_call_has_its_effects_once(tmp_path, monkeypatch, capfd):
+    monkeypatch.chdir(tmp_path)
+    for folder in ("results", "data/unsent"):
+        os.makedirs(folder)
+    with Pool(1, outputs=["results"]) as pool:
+        assert pool.map(placed.logged, NUMBERS, 1) == [0, 1, 2, 1, 4, 5, 6, 7]
+    printed, said = capfd.readouterr()
+    assert sorted(printed.splitlines()) == [f"call {n}" for n in NUMBERS]
+    assert sorted(map(int, Path("results/log").read_text().split())) == NUMBERS
+    assert Path("stray").exists() and counts() == (6, 2, 2)
+    assert "will see the code" in said.splitlines()[0]
+    for reason in ("only there", "stray would not come back", 'files=["data"]'):
+        assert said.count(reason) == 1
+
+
+@pytest.mark.usefixtures("anywhere", "placed_eagerly")
+def test_a_function_without_a_seed_is_compared_and_repeats_no_numbers():
+    with Pool(1) as pool:
+        rows = pool.map(placed.drawn, NUMBERS, 1)
+    assert len({*itertools.chain(*rows)}) == 32 and counts() == (3, 5, 2)
+
+
+@pytest.mark.usefixtures("here")
+@pytest.mark.parametrize(
+    ("function", "reason"),
+    [
+        (placed.differing, "first at result[1]:\n  this machine: 0."),
+        (placed.unreturnable, "cannot travel back"),
+        (placed.with_program, "it starts a program"),
+    ],
+)
+def test_a_function_stays_at_home(function, reason, capfd):
+    with Pool(1) as pool:
+        for _ in range(2):
+            pool.map(function, NUMBERS, 1)
+    assert counts()[:2] == (16, 0) and capfd.readouterr().err.count(reason) == 1
+
+
+@pytest.mark.usefixtures("here")
+@pytest.mark.parametrize("method", ["fork", "spawn"])
+def test_a_variable_that_workers_lack_is_not_sent(method, monkeypatch, capfd):
+    with multiprocessing.get_context(method).Pool(1) as pool:
+        monkeypatch.setattr(placed, "SCALE", 2)
+        assert pool.map(placed.scaled, NUMBERS, 1) == NUMBERS and not pool.jobs
+    assert "placed.SCALE is not the same" in capfd.readouterr().err
+
+
+@pytest.mark.usefixtures("here")
+def test_single_calls_share_a_job_and_have_the_initializer_and_one_callback_thread():
+    seen = []
+    with Pool(1, placed.set_scale, [3]) as pool:
+        for n in NUMBERS:
+            pool.apply_async(
+                placed.scaled,
+                [n],
+                {},
+                lambda x: seen.append((x, threading.get_ident())),
+            )
+        pool.close()
+        pool.join()
+    assert sorted(seen) == [(3 * n, pool._result_handler.ident) for n in NUMBERS]
+    assert counts() == (3, 5, 2) and len(pool.jobs) == 1
+
+
+@pytest.mark.usefixtures("here")
+def test_what_cannot_travel_stays_at_home(capfd):
+    with Pool(1, id, [standard.get_context("fork").Queue()]) as pool:
+        assert pool.map(abs, NUMBERS, 1) == NUMBERS and not pool.jobs
+    assert "initargs cannot travel" in capfd.readouterr().err
+
+
+@pytest.mark.usefixtures("here")
+def test_without_volunteers_nothing_is_posted(monkeypatch, capfd):
+    monkeypatch.setattr(_job.Server, "count_volunteers", lambda _: 1)
+    with Pool(1) as pool:
+        assert pool.map(abs, NUMBERS, 1) == NUMBERS and not pool.jobs
+    assert capfd.readouterr().err.count("fewer than 2 volunteers") == 1
+
+
+@pytest.mark.usefixtures("placed_eagerly")
+def test_without_a_server_all_calls_run_at_home(capfd):
+    with Pool(1, url="http://127.0.0.1:1") as pool:
+        assert pool.map(abs, NUMBERS, 1) == NUMBERS
+    assert capfd.readouterr().err.count("pass url=") == 1
+
+
+@pytest.mark.usefixtures("here")
+def test_a_map_waits_for_the_final_check_and_raises_its_failure(monkeypatch):
+    tasks = without_server.Job._tasks
+
+    def failing(job, *_):
+        yield from tasks(job)
+        until(lambda: counts()[1] == 4)
+        # Home takes over the last call.
+        dispatcher = pool._dispatcher
+        (share,) = dispatcher.threads
+        dispatcher.backlog.make_probe(share.pieces[-1])
+        dispatcher.feed()
+        until(lambda: share.last)
+        raise manyhands.VerificationFailed("forged")
+
+    monkeypatch.setattr(without_server.Job, "_tasks", failing)
+    with Pool(1, maxtasksperchild=1) as pool:
+        with pytest.raises(manyhands.VerificationFailed) as raised:
+            pool.map(abs, NUMBERS, 1)
+    assert raised.value.calls == (2, 3, 4, 5)
+
+
+@pytest.mark.usefixtures("here")
+def test_terminate_cancels_the_job(monkeypatch):
+    cancelled = threading.Event()
+
+    def tasks(*_):
+        yield from [] if cancelled.wait() else [None]
+
+    monkeypatch.setattr(without_server.Job, "_tasks", tasks)
+    monkeypatch.setattr(without_server.Job, "cancel", lambda _: cancelled.set())
+    with Pool(1) as pool:
+        pool.map_async(abs, NUMBERS, 1)
+        until(lambda: pool.jobs)
+    assert cancelled.wait(240)
+
+
+def test_a_small_map_imports_little_and_ends_with_one_line():
+    script = """import sys
+from manyhands.multiprocessing import *
+with get_context("fork").Pool(1) as pool:
+    print(pool.map(abs, [-1, 2]), {"tqdm", "manyhands._executor"} & {*sys.modules})
+import manyhands._finished, manyhands._frames"""
+    ran = python("-c", script)
+    assert ran.stdout == "[1, 2] set()\n"
+    assert ran.stderr == (
+        "manyhands: 2 calls ran at home and 0 on volunteers; 0 compared; no time saved.\n"
+    )
+    assert line(saved_s=600).endswith("about 10 minutes saved.")
+    assert line(sandbox_saved_s=-3).endswith("3 s lost against this machine's sandbox.")
+
+
+SCRIPT = """
+import concurrent.futures, multiprocessing, random, sys, joblib
+DRAW = random.Random()
+def cube(n):
+    return n**3 + DRAW.random() / 2
+def square(n):
+    return n * n
+if __name__ == "__main__":
+    sys.path.append(sys.argv[1])
+    import eager
+    eager.install()
+    with multiprocessing.get_context("spawn").Pool(1) as pool:
+        print(sum(map(int, pool.map(cube, range(8), 1))))
+    with concurrent.futures.ProcessPoolExecutor(1) as pool:
+        print(sum(pool.map(square, range(8))))
+    parallel = joblib.Parallel(2, batch_size=1, pre_dispatch="all")
+    print(sum(parallel(joblib.delayed(lambda n: -n)(n) for n in range(8))))
+"""
+
+
+@pytest.mark.server
+def test_an_unedited_script_uses_both_places(tmp_path):
+    (script := tmp_path / "script.py").write_text(SCRIPT)
+    flags = "--where=auto", "--recompute=0"
+    ran = python("-m", "manyhands", *flags, script, Path(__file__).parent)
+    assert ran.stdout.split() == ["784", "140", "-28"]
+    assert "9 calls ran at home and 15 on volunteers; 6 compared" in ran.stderr
+
+
+def test_the_module_has_every_name():
+    from manyhands.multiprocessing.managers import BaseManager
+    from manyhands.multiprocessing.pool import ThreadPool
+
+    assert BaseManager is standard.managers.BaseManager
+    assert ThreadPool is standard.pool.ThreadPool
+    names = standard.__all__
+    own = {n for n in names if getattr(multiprocessing, n) is not getattr(standard, n)}
+    assert own == {"Pool", "get_context"}
+    assert type(Pool(where="volunteers")) is manyhands.Pool
+
+
+@pytest.mark.parametrize("option", [{"seed": 1}, {"check": False}, {"where": "there"}])
+@pytest.mark.parametrize("kind", [Pool, manyhands.Pool, manyhands.Executor])
+def test_an_option_that_cannot_hold_is_refused(kind, option):
+    with pytest.raises(ValueError, match=min(option)):
+        kind(**{"where": "auto", **option})
+
+
+def test_a_pool_outlives_its_workers_and_reads_an_endless_iterable():
+    def same_list():
+        for row[0] in itertools.count():
+            yield row
+
+    row = [0]
+    with Pool(1, where="home") as pool:
+        pool.apply_async(os._exit, [1])
+        with pytest.raises(StopIteration):
+            pool.apply(next, [iter(())])
+        assert [*itertools.islice(pool.imap(sum, same_list()), 8)] == NUMBERS
+
+
+def test_an_executor_at_home_has_no_server_and_reports_a_dead_worker():
+    with manyhands.Executor(1, where="home") as pool:
+        endless = pool.map(abs, itertools.count(), chunksize=3, buffersize=2)
+        assert [*itertools.islice(endless, 8)] == NUMBERS
+        with pytest.raises(ValueError, match="needs a server"):
+            pool.run("wordcount", b"")
+        with pytest.raises(BrokenExecutor):
+            list(pool.map(os._exit, NUMBERS))
+
+
+def test_a_chunk_is_cut_unless_its_calls_draw_from_one_generator():
+    draw = random.Random(1)
+    for function, rows, expected in [
+        (abs, NUMBERS, (1, True)),
+        (random.Random.random, list(map(random.Random, NUMBERS)), (1, True)),
+        (bool, [draw] * 8, (2, True)),
+        (functools.partial(draw.uniform, 0), NUMBERS, (8, False)),
+    ]:
+        values, _, _, may_cut, _ = worker.run(function, rows, None, -1)
+        assert (len(values), may_cut) == expected
+
+
+def test_writable_arrays_in_shared_memory_are_found():
+    import numpy
+
+    for memory in (mmap.mmap(-1, 16), standard.RawArray("d", 2)):
+        data = [threading.Lock(), numpy.ones(2), {"out": numpy.frombuffer(memory)[1:]}]
+        (found,) = variables.find(data, packing.is_shared_array)
+        found.flags.writeable = False
+        assert not variables.find(data, packing.is_shared_array)
+
+
+def backlog_of(calls, call_s):
+    backlog, piece = (
+        placing.Backlog(2),
+        placing.Piece(abs, range(calls), None, 0, print),
+    )
+    backlog.add([piece], profile := backlog.profile_of(abs))
+    piece.is_divisible = profile.may_cut = True
+    profile.measure(1, call_s)
+    return backlog, profile
+
+
+@pytest.mark.parametrize(
+    ("calls", "call_s", "posts"),
+    [(1000, 0.1, True), (100, 0.1, False), (6, 600, False), (10**6, 0.001, False)],
+)
+def test_calls_are_posted_only_if_enough_work_remains(calls, call_s, posts):
+    _, profile = backlog_of(calls, call_s)
+    assert profile.wants_job(2) == posts
+    profile.back_off(calls * call_s)
+    assert not profile.wants_job(2)
+
+
+def test_home_takes_over_posted_calls_and_then_the_job_ends():
+    backlog, profile = backlog_of(100, 0.125)
+    taken, events = backlog.take_for_home(), []
+    share = placing.Share(profile, events.append)
+    backlog.assign(share, backlog.choose_for_job(profile))
+    assert backlog.claim(share.pieces[-1]) and not profile.unposted
+    while not events:
+        backlog.running -= 1
+        (piece,) = backlog.take_for_home()
+        taken.append(piece)
+    assert [row for piece in taken for row in piece.rows] == list(range(96))
+    assert events == ["end"] and not backlog.claim(taken[-1])
