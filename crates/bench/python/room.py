@@ -1,13 +1,15 @@
 """The submitter of `bench room`. Its argument is a scenario as JSON (src/room/scenarios.rs).
 
 It prints a line for each step of a map: `begin` with the seconds of all calls, `posted`
-with the CPU time since then, and `end`.
+with the CPU time since then, and `end`. A comparison with `multiprocessing` prints only `against`.
 """
 
+import functools
 import inspect
 import json
 import os
 import random
+import statistics
 import subprocess
 import sys
 import time
@@ -81,8 +83,52 @@ def measure(plan: dict[str, Any], priority: str | None) -> None:
             print("end", flush=True)
 
 
+def rest(slowdown: float, call: str) -> int:
+    """Workers at home wait like the stand-ins, so this machine needs no core for each."""
+    time.sleep(float(call.split("=")[1].split(";")[0]) / slowdown)
+    return 1
+
+
+def measure_auto(plan: dict[str, Any]) -> None:
+    times = call_times(plan["calls"], plan["seconds"], plan["shape"])
+    calls = [f"{call}auto" for call in as_calls(times)]
+    print("begin", sum(times), flush=True)
+    with Pool(plan["home"], where="auto", recompute=0) as pool:
+        if pool.map(functools.partial(rest, plan["slowdown"]), calls) != [1] * len(
+            calls
+        ):
+            raise SystemExit("the result is wrong")
+    print("end", flush=True)
+
+
+def compare_with_standard(plan: dict[str, Any]) -> None:
+    # An installed package has its bytecode. The first runs write it.
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
+    os.environ["PYTHONPYCACHEPREFIX"] = os.path.abspath("bytecode")
+
+    def timed(*args: object) -> float:
+        began = time.monotonic()
+        subprocess.run([sys.executable, *map(str, args)], check=True)  # noqa: S603
+        return time.monotonic() - began
+
+    script = Path(__file__).with_name("maps.py")
+    modules = "manyhands.multiprocessing", "multiprocessing"
+    timed("-c", "import manyhands._auto.offer")
+    timed(script, modules[0], 1, 1, 1, 0)
+    sizes = [plan[name] for name in ("home", "maps", "calls", "seconds")]
+    runs = [
+        [timed(script, one, *sizes) for one in modules]
+        for _ in range(plan["against_standard"])
+    ]
+    print("against", list(map(statistics.median, zip(*runs))))
+
+
 def main(plan: dict[str, Any]) -> None:
     random.seed(plan["seed"])
+    if plan["against_standard"]:
+        return compare_with_standard(plan)
+    if plan["home"]:
+        return measure_auto(plan)
     if not plan["behind"]:
         return measure(plan, None)
     with new_pool("1h", "low") as pool:

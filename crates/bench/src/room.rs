@@ -102,6 +102,7 @@ async fn measure(name: &'static str, scenario: Scenario, starting: &Mutex<()>) -
         downloads: Downloads::new()?,
         log: RefCell::default(),
     };
+    room.log.borrow_mut().home_slots = f64::from(room.scenario.home) * room.scenario.slowdown;
     user::publish(&room).await?;
     drop(turn);
     let user = async {

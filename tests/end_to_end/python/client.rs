@@ -85,6 +85,11 @@ fn pools_and_unedited_scripts_run_on_volunteers() {
 }
 
 #[test]
+fn pools_share_their_calls_between_home_and_volunteers() {
+    pytest("test_auto.py", &cluster(&["ann", "bob"]));
+}
+
+#[test]
 fn one_call_is_checked_on_the_machine_of_the_user() {
     pytest("test_check.py", &cluster(&["ann", "bob"]));
 }

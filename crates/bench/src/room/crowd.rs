@@ -41,6 +41,7 @@ pub(super) async fn attend(room: &Room) -> Result<()> {
                 .await;
         }
         Crowd::Web => room.until(|log| !log.maps.is_empty()).await,
+        Crowd::Nobody => std::future::pending().await,
         Crowd::Steady | Crowd::Mixed => {}
     }
     visit_all(room, &visitors).await
@@ -56,7 +57,7 @@ async fn visit_all(room: &Room, visitors: &[Visitor]) -> Result<()> {
 /// Waits until the room is ready for the job, and trusts whom the scenario trusts.
 pub(super) async fn gather(room: &Room) -> Result<()> {
     let scenario = &room.scenario;
-    if scenario.crowd != Crowd::Web {
+    if !matches!(scenario.crowd, Crowd::Web | Crowd::Nobody) {
         let ready = timeout(TIMEOUT, all_are_ready(room)).await;
         ready.context("the volunteers are not ready")??;
     }

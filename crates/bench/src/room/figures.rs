@@ -24,6 +24,10 @@ pub(super) struct Log {
     pub(super) first_seats: HashMap<JobId, Instant>,
     pub(super) runs: HashMap<SeatNonce, Run>,
     pub(super) maps: Vec<Map>,
+    /// Speed of all workers at home, in slots.
+    pub(super) home_slots: f64,
+    /// Seconds of the whole script with `where="auto"`, and with `multiprocessing`.
+    pub(super) against_standard: Option<(f64, f64)>,
     samples: Vec<Sample>,
 }
 
@@ -80,6 +84,8 @@ pub(super) struct Figures {
     efficiency_by_cpu: f64,
     seconds: f64,
     ideal_seconds: f64,
+    /// The time with `multiprocessing`, if the scenario compares with that.
+    standard_seconds: Option<f64>,
     seconds_to_first_seat: f64,
     jobs: usize,
     tasks: usize,
@@ -123,6 +129,10 @@ impl Log {
             error: error.map(|error| format!("{error:#}")),
             ..Figures::default()
         };
+        if let Some((ours, standard)) = self.against_standard {
+            (figures.seconds, figures.ideal_seconds) = (ours, standard);
+            (figures.standard_seconds, figures.jobs) = (Some(standard), self.first_seats.len());
+        }
         let mut waited_s = 0.0;
         for map in &self.maps {
             let end = map.ended.unwrap_or_else(Instant::now);
@@ -138,7 +148,7 @@ impl Log {
             figures.add("before the first seat", before_s * slots);
             figures.seconds_to_first_seat += before_s;
             figures.seconds += (end - map.began).as_secs_f64();
-            figures.ideal_seconds += f64::from(MAJORITY) * map.work_s / slots;
+            figures.ideal_seconds += map.work_s / (slots / f64::from(MAJORITY) + self.home_slots);
             if let Some((at, cpu_s)) = map.posted {
                 waited_s += ((at.min(first) - map.began).as_secs_f64() - cpu_s).max(0.0);
             }
@@ -229,6 +239,20 @@ impl Figures {
 
 impl Display for Figures {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        if let (Some(standard), None) = (self.standard_seconds, &self.error) {
+            let allowed = 1.1 * standard + 0.3;
+            let verdict = if self.seconds > allowed {
+                "MISSES"
+            } else {
+                "meets"
+            };
+            return writeln!(
+                f,
+                "{}: {:.2} s, and {standard:.2} s with multiprocessing; {verdict} its target of \
+                 {allowed:.2} s; jobs: {}",
+                self.scenario, self.seconds, self.jobs
+            );
+        }
         let verdict = match (&self.error, self.target) {
             (Some(error), _) => format!("FAILED: {error}"),
             (_, Some(target)) if self.efficiency < target => {

@@ -15,6 +15,7 @@ pub(super) const SCENARIOS: &[(&str, &str)] = &[
     ("web-scipy", "1800 10 --crowd web --program scipy"),
     ("web-10s", "3600 10 --crowd web --program cold --target 0.85"),
     ("steady", "2400 8 --program cold --target 0.85"),
+    ("auto-room", "2400 8 --home 8 --target 0.75"),
     ("mixed", "2400 8 --crowd mixed --phones 4"),
     ("behind", "100 1 --behind 300"),
     ("map-500-slow", "500 20 --target 0.75"),
@@ -30,7 +31,12 @@ pub(super) const SCENARIOS: &[(&str, &str)] = &[
     ("optimiser", "100 1 --maps 30 --trusted --target 0.5"),
     ("map-1000", "1000 1"),
     ("map-100", "100 8 --trusted --target 0.6"),
+    ("auto-alone", "300 0.1 --home 2 --crowd nobody --against-standard 1"),
+    ("auto-cheap", "16 0.0001 --maps 700 --home 2 --against-standard 5"),
 ];
+
+/// A call takes so many times as long on an average volunteer as on a core at home.
+const SLOWDOWN: f64 = 2.2;
 
 #[derive(Debug, Parser, Serialize)]
 #[command(no_binary_name = true)]
@@ -53,6 +59,14 @@ pub(super) struct Scenario {
     /// A job of low priority with tasks of this many seconds is there first.
     #[arg(long)]
     behind: Option<u32>,
+    /// Workers at home, with `where="auto"`.
+    #[arg(long, default_value_t = 0)]
+    pub(super) home: u16,
+    #[arg(skip = SLOWDOWN)]
+    pub(super) slowdown: f64,
+    /// Compares so many runs with those of `multiprocessing`. Calls compute for their `seconds`.
+    #[arg(long)]
+    against_standard: Option<u32>,
     #[arg(long, default_value = "steady")]
     pub(super) crowd: Crowd,
     #[arg(long, default_value_t = 0)]
@@ -87,6 +101,7 @@ pub(super) enum Crowd {
     Late,
     /// Visitors come and go, each on a network of its own.
     Web,
+    Nobody,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ValueEnum)]

@@ -29,9 +29,16 @@ impl Task {
         for line in str::from_utf8(data)?.lines() {
             // A call of a pool, as in `clients/python/src/manyhands/_guest/wire.py`.
             if let Some((_, pickle)) = line.split_once(' ') {
-                calls += time_of(&String::from_utf8_lossy(&BASE64_STANDARD.decode(pickle)?))?;
+                let call = String::from_utf8_lossy(&BASE64_STANDARD.decode(pickle)?).into_owned();
+                calls += time_of(&call)?;
+                // With `where="auto"` it is a piece, and those of slow calls have one each.
+                let value = if call.contains(";auto") {
+                    "[\"list\",1]"
+                } else {
+                    "1"
+                };
                 let key = Digest::of(line.as_bytes()).to_string();
-                writeln!(stdout, "{key:.32} {{\"value\":1}}")?;
+                writeln!(stdout, "{key:.32} {{\"value\":{value}}}")?;
             } else {
                 calls += time_of(line)?;
                 stdout.push_str("1\n");

@@ -59,6 +59,10 @@ pub(super) async fn run_maps(room: &Room) -> Result<()> {
     let mut script = Script(child);
     let mut lines = BufReader::new(script.0.stdout.take().context("no pipe")?).lines();
     while let Some(line) = lines.next_line().await? {
+        if let Some(both) = line.strip_prefix("against ") {
+            room.log.borrow_mut().against_standard = Some(serde_json::from_str(both)?);
+            continue;
+        }
         let (now, maps) = (Instant::now(), &mut room.log.borrow_mut().maps);
         match (line.split_once(' '), maps.last_mut()) {
             (Some(("begin", work)), _) => maps.push(Map {

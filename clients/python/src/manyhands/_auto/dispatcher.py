@@ -124,13 +124,12 @@ class Dispatcher:
         with self.lock:
             if profile and self.witness and profile.wants_job(self.backlog.workers):
                 self.start_job(profile)
-            if self.is_feeding:
-                return
-            self.is_feeding = True
+            pieces = [] if self.is_feeding else self.take()
         try:
-            while pieces := self.take():
+            while pieces:
                 for piece in pieces:
                     self.run_at_home(piece)
+                pieces = self.take()
         except BaseException:
             self.is_feeding = False
             raise
@@ -171,7 +170,7 @@ class Dispatcher:
         if isinstance(error, BrokenExecutor) and not has_run:
             # Its `submit` would wait for a lock that this thread holds (`terminate_broken`).
             self.fail_waiting(error)
-        else:
+        elif self.backlog.queue:
             self.feed(profile)
         if piece.is_probe and piece.share:
             from .probes import Probe
