@@ -25,7 +25,6 @@ pub use roles::run;
 
 use crate::http::{Api, ApiConfig, Ledger};
 use crate::hub::{Hub, HubConfig};
-use crate::scheduler::SchedulerConfig;
 use crate::sealer::{LedgerKeys, LedgerPolicy, Parts, Report, SealerConfig, StorageMembership};
 use crate::store::Store;
 use anyhow::Result;
@@ -35,6 +34,7 @@ use platform::clock::{Clock, TrustedTime};
 use platform::data_dir::DataDir;
 use platform::entropy::random_bytes;
 use restored::Notices;
+use scheduler::SchedulerConfig;
 use sealing::Sealing;
 use server::listener::{Server, Tls};
 use server::signatures::SignatureMemory;

@@ -42,7 +42,6 @@ pub use referee_run::RunTask;
 pub use reputation_record::{node_reputation, with_ban};
 pub use tasks::HubTasks;
 
-use crate::scheduler::{Network, NodeId, Scheduler, SchedulerConfig};
 use crate::store::{JobStage, Lease, Store};
 use blob_tokens::BlobTokens;
 use commit::Committer;
@@ -53,6 +52,7 @@ use inputs::Inputs;
 use network_limits::{NetworkLimits, NetworkSlot};
 use platform::clock::{Clock, TrustedTime};
 use policy_runs::PolicyRuns;
+use scheduler::{Network, NodeId, Scheduler, SchedulerConfig};
 use server::signatures::SignatureMemory;
 use shared::api::jobs::{Activity, TaskCounts};
 use shared::api::nodes::NodeState;

@@ -6,8 +6,9 @@ pub mod backup;
 pub mod http;
 pub mod hub;
 pub mod referee;
-pub mod scheduler;
 pub mod sealer;
 pub mod space;
 mod standing_jobs;
 pub mod store;
+
+pub use scheduler;

@@ -12,6 +12,7 @@ const CRATES: &[(&str, &[&str])] = &[
     ("shared", &["guest-abi"]),
     ("private-sums", &["shared"]),
     ("page-protocol", &["shared"]),
+    ("scheduler", &["shared"]),
     ("platform", &["shared"]),
     ("server", &["platform", "shared"]),
     ("bundle", &["server", "shared", "guest-abi"]),
@@ -45,6 +46,7 @@ const CRATES: &[(&str, &[&str])] = &[
     (
         "coordinator",
         &[
+            "scheduler",
             "private-sums",
             "storage-node",
             "server",
@@ -109,14 +111,13 @@ const CRATES: &[(&str, &[&str])] = &[
 /// Which modules of the coordinator each of its modules may import, from the bottom up. A new
 /// module gets its line here.
 const MODULES: &[(&str, &[&str])] = &[
-    ("scheduler", &[]),
     ("referee", &[]),
     ("store", &[]),
     ("space", &["store"]),
     // Copies a data directory while that is in use.
     ("backup", &["space", "store"]),
     ("sealer", &["store"]),
-    ("hub", &["scheduler", "referee", "store"]),
+    ("hub", &["referee", "store"]),
     ("background", &["hub", "sealer", "space", "store"]),
     ("standing_jobs", &["background", "store"]),
     (
@@ -133,15 +134,7 @@ const MODULES: &[(&str, &[&str])] = &[
     ),
     (
         "app",
-        &[
-            "backup",
-            "http",
-            "hub",
-            "scheduler",
-            "sealer",
-            "space",
-            "store",
-        ],
+        &["backup", "http", "hub", "sealer", "space", "store"],
     ),
 ];
 

@@ -2,7 +2,6 @@
 
 pub use crate::http::TrustedProxy;
 use crate::http::{DownloadFolder, Hosts, approval_code};
-use crate::scheduler::{Defences, Diversity};
 use crate::space::Ballast;
 use crate::store::StoreTarget;
 use anyhow::Result;
@@ -10,6 +9,7 @@ use axum::Router;
 use platform::clock::Clock;
 use platform::own_address::own_addresses;
 use platform::remote::address::Address;
+use scheduler::{Defences, Diversity};
 use server::blob_store::Location;
 use server::file_limit;
 pub use server::listener::TlsFiles;

@@ -6,7 +6,7 @@ use super::blob_tokens::BlobToken;
 use super::connection::AssignedSeat;
 use super::engine::ToEngine;
 use super::job_context::{JobContext, Seat, TaskInput};
-use crate::scheduler::{Event, NodeId, bug};
+use scheduler::{Event, NodeId, bug};
 use shared::ids::{Digest, SeatNonce};
 use shared::volunteer::protocol::{
     AssignedInput, Assignment, MAX_FRAME_BYTES, MAX_INLINE_BYTES, ToNode, UnableReason, encode,

@@ -5,12 +5,12 @@
 //! follow in transactions of their own, so a crash can leave a job open whose decisions are stored.
 
 use super::reputation_record;
-use crate::scheduler::Reputation;
 use crate::store::{
     CaughtKey, Commit, Committed, JobEnd, Lease, NewDecision, NewEvent, NodeDelta, OutputPlace,
     ReviewChange, Store, StoreError, TaskLogRecord,
 };
 use platform::clock::Clock;
+use scheduler::Reputation;
 use shared::api::events::JobEvent;
 use shared::api::nodes::NodeRecord;
 use shared::ids::{JobId, NodeKey, UnixMs};

@@ -12,8 +12,8 @@ use super::handover::{Handover, SeatedSocket, next_socket};
 use super::incoming::Incoming;
 use super::job_context::{JobContext, Seat};
 use super::{HubContext, engine::ToEngine};
-use crate::scheduler::NodeId;
 use axum::extract::ws::{CloseFrame, Message, WebSocket, close_code};
+use scheduler::NodeId;
 use shared::ids::{Digest, NodeKey, SeatNonce};
 use shared::volunteer::protocol::{
     FrameError, IdleReason, PING_MS, RESUME_MS, RefuseReason, Settlement, ToCoordinator, ToNode,

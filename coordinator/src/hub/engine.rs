@@ -36,9 +36,6 @@ use super::referee_run::Judged;
 use super::saved_tasks::SavedConnection;
 use super::verify::Verified;
 use super::{HubContext, Totals};
-use crate::scheduler::{
-    CaseId, Effect, Event, Network, NodeFact, NodeId, Reputation, Scheduler, bug,
-};
 use crate::store::Voided;
 use contradictions::Contradictions;
 use holds::Holds;
@@ -46,6 +43,7 @@ use jobs::RunningJob;
 use long_tasks::Restoring;
 use nodes::NewBan;
 use repairs::Repairs;
+use scheduler::{CaseId, Effect, Event, Network, NodeFact, NodeId, Reputation, Scheduler, bug};
 use server::blob_store::BlobStore;
 use shared::api::jobs::Priority;
 use shared::ids::{Digest, JobId, NodeKey};

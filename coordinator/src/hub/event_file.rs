@@ -1,9 +1,9 @@
 //! Event log file (`--event-log`): frames of the scheduler's event log, each after its length in
 //! four bytes.
 
-use crate::scheduler::{Effect, Event, EventLog, SchedulerConfig};
 use anyhow::Context as _;
 use platform::private_file;
+use scheduler::{Effect, Event, EventLog, SchedulerConfig};
 use shared::ids::UnixMs;
 use std::fs::File;
 use std::io::{BufWriter, ErrorKind, Result, Write as _};

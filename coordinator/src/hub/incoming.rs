@@ -7,8 +7,8 @@ use super::connection::WantedOutput;
 use super::control_budget::ControlBudget;
 use super::engine::ToEngine;
 use super::verify::Unverified;
-use crate::scheduler::{Event, NodeId};
 use crate::store::{BlobError, BlobWriter};
+use scheduler::{Event, NodeId};
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce};
 use shared::volunteer::protocol::{
     MAX_FILE_LISTS, MAX_STDERR_BYTES, OUTPUT_PIECE_BYTES, RefuseReason, Settlement, SignedVote,

@@ -1,6 +1,6 @@
 //! Job context: the signed job, its leaves, and what volunteers are shown of it.
 
-use crate::scheduler::{NeededFiles, Needs, SeatRef};
+use scheduler::{NeededFiles, Needs, SeatRef};
 use shared::crypto::codec::Reader;
 use shared::guest::files::FileList;
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce};

@@ -1,6 +1,6 @@
 //! The network of an address: /24 of IPv4, /48 of IPv6 (TRUST.md section 3).
 
-use crate::scheduler::Network;
+use scheduler::Network;
 use std::net::IpAddr;
 
 /// The network that `address` belongs to.

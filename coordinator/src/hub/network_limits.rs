@@ -1,7 +1,7 @@
 //! Network limits: how many nodes may connect from one network, and how much harder the Work puzzle
 //! gets when many new keys come from it (TRUST.md section 5).
 
-use crate::scheduler::Network;
+use scheduler::Network;
 use shared::ids::UnixMs;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

@@ -3,10 +3,10 @@
 use super::HubContext;
 use super::job_context::{JobContext, Seat, TaskInput};
 use crate::referee::{self, ReadChunk, RefereeResult, RefereeTask};
-use crate::scheduler::Refereed;
 use anyhow::{Context as _, Result};
 use futures_util::future::BoxFuture;
 use platform::entropy::random_bytes;
+use scheduler::Refereed;
 use server::outage;
 use shared::guest::files::MAX_LIST_BYTES;
 use shared::ids::{Digest, NodeKey, SeatNonce, Signature};

@@ -1,8 +1,8 @@
 //! Reads a job's next disputes and checks from the store, and advances its rounds of checks.
 
 use super::{HubContext, reputation_record};
-use crate::scheduler::{Check, Rounds, Sealed};
 use crate::store::{DoubtCounts, RepairRecord, Result, ReviewState, Store};
+use scheduler::{Check, Rounds, Sealed};
 use shared::api::doubts::Obstacle;
 use shared::ids::{JobId, NodeKey, UnixMs};
 use shared::vote::cert::Dissent;

@@ -1,7 +1,7 @@
 //! Reputations of nodes as the store keeps them: as JSON, so that older records can still be read.
 
-use crate::scheduler::Reputation;
 use crate::store::{NodeRow, StoreError};
+use scheduler::Reputation;
 use shared::api::nodes::NodeReputation;
 use shared::ids::UnixMs;
 use shared::ledger::entry::ban::Ban;

@@ -10,13 +10,13 @@ use super::handshake::{Handshake, Joined};
 use super::network::network_of;
 use super::network_limits::NetworkSlot;
 use super::{HubContext, NodeSeat, reputation_record};
-use crate::scheduler::{NodeId, Reputation};
 use axum::Router;
 use axum::extract::ws::{Message, WebSocket, WebSocketUpgrade};
 use axum::extract::{ConnectInfo, State};
 use axum::http::{HeaderMap, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::any;
+use scheduler::{NodeId, Reputation};
 use shared::ids::NodeKey;
 use shared::volunteer::protocol::{
     Capabilities, EXTENDED_QUERY, MAX_FRAME_BYTES, NODE_PATH, NodeLimits, RefuseReason,

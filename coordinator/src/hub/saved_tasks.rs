@@ -1,8 +1,8 @@
 //! Saved long tasks as the store keeps them: as JSON, with the connections that hold their seats.
 
 use super::{HubContext, reputation_record};
-use crate::scheduler::{Network, NodeId, Reputation, SavedTask};
 use crate::store::StoreError;
+use scheduler::{Network, NodeId, Reputation, SavedTask};
 use serde::{Deserialize, Serialize};
 use shared::ids::{Digest, JobId, NodeKey, SubmitterKey};
 use shared::volunteer::protocol::{Capabilities, Capacity};

@@ -1,7 +1,7 @@
 //! Verifies votes in batches on separate threads, so that signature checks never delay a socket.
 
 use super::job_context::{JobContext, Seat};
-use crate::scheduler::NodeId;
+use scheduler::NodeId;
 use server::signatures::SignatureMemory;
 use shared::crypto::Signatures as _;
 use shared::crypto::codec::Canonical as _;

@@ -1,8 +1,8 @@
 //! Voids a certificate that the referee contradicts, as soon as the store allows it.
 
 use super::HubContext;
-use crate::scheduler::Contradicted;
 use crate::store::{self, StoreError, Voided};
+use scheduler::Contradicted;
 use shared::crypto::codec::Canonical as _;
 use shared::ledger::entry::void::Void;
 use shared::vote::cert::Cert;

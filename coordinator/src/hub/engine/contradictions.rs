@@ -3,8 +3,8 @@
 
 use super::{Engine, ToEngine};
 use crate::hub::contradiction::{self, Refuted};
-use crate::scheduler::{Event, Lie, SeatRef};
 use crate::store::ContradictionRecord;
+use scheduler::{Event, Lie, SeatRef};
 use shared::api::jobs::WaitingReason;
 use shared::ids::{Digest, JobId, NodeKey, SubmitterKey};
 use shared::job::Job;

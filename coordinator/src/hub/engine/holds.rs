@@ -2,7 +2,7 @@
 //! disk is nearly full.
 
 use super::Engine;
-use crate::scheduler::Event;
+use scheduler::Event;
 use shared::api::jobs::Hold;
 use shared::ids::{JobId, SubmitterKey};
 use std::collections::HashMap;

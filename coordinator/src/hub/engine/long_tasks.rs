@@ -10,7 +10,7 @@ use crate::hub::handshake::Joined;
 use crate::hub::job_context::Seat;
 use crate::hub::saved_tasks::{self, Saved, SavedConnection, SavedNode};
 use crate::hub::{Hub, HubContext, HubStopped};
-use crate::scheduler::{Event, NodeId, SavedSeat, SavedTask};
+use scheduler::{Event, NodeId, SavedSeat, SavedTask};
 use shared::ids::{JobId, NodeKey, SeatNonce};
 use shared::volunteer::protocol::Capabilities;
 use std::collections::hash_map::Entry;

@@ -1,6 +1,6 @@
 //! Which volunteers are answering for a job, and when it will be done at the recent rate.
 
-use crate::scheduler::NodeId;
+use scheduler::NodeId;
 use shared::api::jobs::{Activity, TaskCounts, WaitingReason};
 use shared::ids::UnixMs;
 use shared::volunteer::protocol::ALIVE_MS;

@@ -2,9 +2,9 @@
 
 use super::{Engine, Node, ToEngine};
 use crate::hub::{AdminDecision, Hub, HubStopped, JobLive, NodeLive, Totals, reputation_record};
-use crate::scheduler::{Event, NodeId, Scheduler};
-use crate::scheduler::{NeededFiles, Needs};
 use crate::store::{Dropped, NodeRow, Store, Stored};
+use scheduler::{Event, NodeId, Scheduler};
+use scheduler::{NeededFiles, Needs};
 use shared::api::doubts::Obstacle;
 use shared::api::jobs::{Hold, Priority, TaskCounts, TaskView, WaitingReason};
 use shared::api::nodes::{NodePair, NodeState};
@@ -426,8 +426,8 @@ fn nodes_live(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::{Network, NodeInfo, Reputation, SchedulerConfig};
     use rustix::time::{ClockId, clock_gettime};
+    use scheduler::{Network, NodeInfo, Reputation, SchedulerConfig};
     use shared::ids::UnixMs;
     use tokio::sync::mpsc;
 

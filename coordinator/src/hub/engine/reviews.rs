@@ -6,8 +6,8 @@
 
 use super::{Engine, ToEngine};
 use crate::hub::repair_work::{self, StoredDispute, Work};
-use crate::scheduler::{Checked, Event};
 use crate::store::{CaughtKey, ReviewChange};
+use scheduler::{Checked, Event};
 use shared::api::doubts::Obstacle;
 use shared::ids::{JobId, NodeKey};
 use shared::vote::cert::Dissent;

@@ -3,8 +3,8 @@
 
 use super::{Engine, Outgoing};
 use crate::hub::load::Purpose;
-use crate::scheduler::{Effect, Event, NodeId};
 use crate::store::{Dropped, Stored};
+use scheduler::{Effect, Event, NodeId};
 use shared::api::events::JobEvent;
 use shared::ids::{JobId, SeatNonce};
 use shared::volunteer::protocol::Settlement;

@@ -3,11 +3,11 @@
 use super::world::{LIES, World, truth};
 use crate::hub::AdminDecision;
 use crate::hub::fixture::{decide, sharing, store_queue, submit};
-use crate::scheduler::Event;
 use crate::store::fixture::TestStore;
 use crate::store::{
     CaughtKey, Commit, JobEnd, JobStage, NewDecision, OutputPlace, ReviewChange, Store,
 };
+use scheduler::Event;
 use shared::api::doubts::Obstacle;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, JobId, SeatNonce, Signature, UnixMs};

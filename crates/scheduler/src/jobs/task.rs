@@ -1,0 +1,381 @@
+//! One open task: its seats, the nodes that hold them, and how far its verdict is.
+
+use super::pool::{PoolPlace, Wants};
+use crate::bug;
+use crate::checks::OpenCheck;
+use crate::disputes::Answer;
+use crate::event::SeatRef;
+use crate::released::{Shadow, TieBreak};
+use crate::seats::Former;
+use crate::votes::{CountedVote, Holder, SeatedVote};
+use shared::ids::{Digest, NodeKey, SeatNonce, UnixMs};
+use shared::vote::outcome::Outcome;
+use shared::vote::tally::majority;
+use smallvec::SmallVec;
+
+/// The fields that every vote reads come first, so that they share cache lines.
+#[derive(Debug, Default)]
+#[repr(C)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
+pub(crate) struct Task {
+    pub(crate) seats: SmallVec<[Seat; 2]>,
+    /// From 1.
+    pub(crate) attempt: u16,
+    /// Number of seats in this attempt. `seats` has at most this many, and a seat's number is its
+    /// index there.
+    pub(crate) chosen: u8,
+    pub(crate) seating: Seating,
+    /// Whether an early seat was opened beside the first, and neither has voted.
+    pub(crate) has_two_firsts: bool,
+    /// Whether the rules on networks and newcomers are off, because no connected node could take it
+    /// otherwise.
+    pub(crate) is_relaxed: bool,
+    /// Whether the job counts it as running.
+    pub(crate) counted_running: bool,
+    /// How many of its seats the job counts as assigned.
+    pub(crate) counted_assigned: usize,
+    /// How many of its seats the job counts as waiting for their nodes.
+    pub(crate) counted_drawn: usize,
+    /// Kept up to date by [`super::job::Job::refile`].
+    pub(crate) place: TaskQueue,
+    /// `Some` if the task is committed, and its seats only check that result.
+    pub(crate) check: Option<Box<OpenCheck>>,
+    /// Only in a replay, or in a long task that version 0.4.0 has saved.
+    pub(crate) shadow: Option<Box<Shadow>>,
+    /// The last result of the referee.
+    pub(crate) answer: Option<Box<Answer>>,
+    pub(crate) phase: Phase,
+    pub(crate) former: Former,
+    /// Until when its majority waits for the votes of extra seats.
+    pub(crate) extra_until: Option<UnixMs>,
+    /// The node whose seat is only there in case another is lost.
+    pub(crate) spare: Option<NodeKey>,
+    /// Votes that were removed because of a ban or a ruling.
+    pub(crate) struck: Vec<SeatedVote>,
+    /// Hashes of the outputs whose bytes are in hand.
+    outputs: SmallVec<[Digest; 1]>,
+    /// Number of different nodes that could not run it.
+    unable: u8,
+    /// Those of them on which it passed its wall-clock limit.
+    pub(crate) timed_out: Vec<NodeKey>,
+    /// When a node first failed to fetch the program or input.
+    pub(crate) unfetched_since: Option<UnixMs>,
+    /// The random number below 1000 that decides whether it gets an extra seat.
+    pub(crate) shadow_draw: Option<usize>,
+    /// Whether the referee was asked because no majority was possible.
+    pub(crate) was_refereed: bool,
+    /// Whether the referee could not run it.
+    pub(crate) is_beyond_referee: bool,
+    /// Assignments that were cancelled at the verdict.
+    pub(crate) cancelled: Vec<SeatNonce>,
+    /// Only in a replay.
+    pub(crate) tie_break: Option<TieBreak>,
+}
+
+/// How the next seats of a task find their nodes (TRUST.md section 3).
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Seating {
+    /// Free nodes take all seats of a majority at once.
+    Together,
+    /// A free node takes one seat. The others wait for its vote.
+    #[default]
+    First,
+    /// They are drawn among all nodes, busy or not.
+    ByLot,
+}
+
+/// Where a task with seats to assign waits for nodes.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum TaskQueue {
+    /// It has no seat to assign.
+    #[default]
+    Nowhere,
+    /// At this position in the job's pool.
+    Pool(PoolPlace),
+    /// No connected node may take it.
+    Stuck,
+}
+
+#[derive(Debug)]
+pub(crate) struct Seat {
+    /// The attempt that opened it.
+    pub(crate) attempt: u16,
+    pub(crate) state: SeatState,
+}
+
+#[derive(Debug)]
+pub(crate) enum SeatState {
+    /// Neither held nor to be assigned.
+    Empty,
+    /// To be assigned.
+    Wanted,
+    /// The lot has chosen this node, which is busy. There is no nonce yet.
+    Drawn(Holder),
+    Assigned(Holder),
+    Voted(Box<CountedVote>),
+}
+
+#[derive(Debug, Default)]
+pub(crate) enum Phase {
+    /// Votes are collected.
+    #[default]
+    Voting,
+    /// An outcome has a majority. Its voters are asked for the bytes.
+    Output(OutputWait),
+    /// An outcome has a majority and its bytes are in hand. The task is held back, because some of
+    /// these voters are in a dispute.
+    Held(Outcome),
+    /// Further votes would not help. The task waits for the referee.
+    Disputed,
+    /// Decided but not committed; `None` if the task failed.
+    Decided(Option<Outcome>),
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct OutputWait {
+    pub(crate) outcome: Outcome,
+    /// The seat that is asked now; `None` while all voters that are left are away.
+    pub(crate) asking: Option<usize>,
+    /// Seats that had the full time to deliver, one bit each.
+    pub(crate) asked: u16,
+    pub(crate) until: UnixMs,
+    /// Voters that are away may return until then.
+    pub(crate) patient_until: UnixMs,
+}
+
+impl Task {
+    pub(crate) fn new(chosen: u8, seating: Seating) -> Self {
+        let mut task = Self {
+            attempt: 1,
+            chosen,
+            seating,
+            ..Self::default()
+        };
+        task.want(match seating {
+            Seating::Together => majority(chosen),
+            Seating::First => 1,
+            Seating::ByLot => 0,
+        });
+        task
+    }
+
+    /// Opens or closes seats so that `more` votes are on their way. Seats that are already assigned
+    /// stay assigned. Returns the number of new seats.
+    pub(crate) fn want(&mut self, more: u8) -> u8 {
+        let mut underway = self.underway();
+        for seat in &mut self.seats {
+            match seat.state {
+                SeatState::Empty if underway < more => {
+                    seat.state = SeatState::Wanted;
+                    underway += 1;
+                }
+                SeatState::Wanted if underway > more => {
+                    seat.state = SeatState::Empty;
+                    underway -= 1;
+                }
+                _ => {}
+            }
+        }
+        let mut opened = 0;
+        while underway < more && self.seats.len() < usize::from(self.chosen) {
+            let attempt = self.attempt;
+            let state = SeatState::Wanted;
+            self.seats.push(Seat { attempt, state });
+            underway += 1;
+            opened += 1;
+        }
+        opened
+    }
+
+    pub(crate) fn answer(&self) -> Option<Answer> {
+        self.answer.as_deref().copied()
+    }
+
+    /// Number of votes that are on their way.
+    pub(crate) fn underway(&self) -> u8 {
+        let is_underway =
+            |seat: &Seat| !matches!(seat.state, SeatState::Empty | SeatState::Voted(_));
+        self.seats
+            .iter()
+            .map(|seat| u8::from(is_underway(seat)))
+            .sum()
+    }
+
+    /// Number of seats that wait for their nodes.
+    pub(crate) fn drawn(&self) -> usize {
+        let is_drawn = |seat: &&Seat| matches!(seat.state, SeatState::Drawn(_));
+        self.seats.iter().filter(is_drawn).count()
+    }
+
+    /// Index of the first seat that is to be assigned.
+    pub(crate) fn wanted(&self) -> Option<usize> {
+        if !matches!(self.phase, Phase::Voting) {
+            return None;
+        }
+        let is_wanted = |seat: &Seat| matches!(seat.state, SeatState::Wanted);
+        self.seats.iter().position(is_wanted)
+    }
+
+    /// The longest time that one of its voters needed; `None` before the first timed vote.
+    pub(crate) fn longest_run_ms(&self) -> Option<u64> {
+        self.counted_votes().filter_map(|vote| vote.ran_ms).max()
+    }
+
+    /// Whether its votes differ from each other, or from the result that they check.
+    pub(crate) fn is_contested(&self) -> bool {
+        let mut outcomes = self.counted_votes().map(|counted| &counted.outcome);
+        let checked = self.check.as_ref().map(|check| &check.sealed.outcome);
+        let first = checked.or_else(|| outcomes.next());
+        outcomes.any(|outcome| Some(outcome) != first)
+    }
+
+    /// Which nodes it may still take, where newcomers must not be a majority.
+    pub(crate) fn wants(&self) -> Wants {
+        match self.seating {
+            Seating::ByLot => Wants::Anyone,
+            Seating::First if self.is_relaxed => Wants::Anyone,
+            Seating::Together if self.has_room_for_newcomer() => Wants::Anyone,
+            Seating::Together | Seating::First => Wants::Proven,
+        }
+    }
+
+    /// Whether newcomers would still be no majority with one more.
+    pub(crate) fn has_room_for_newcomer(&self) -> bool {
+        let newcomers = self.holders().filter(|holder| !holder.proven).count();
+        newcomers + 1 < usize::from(majority(self.chosen))
+    }
+
+    /// Number of seats that are to be assigned.
+    pub(crate) fn to_assign(&self) -> usize {
+        let is_wanted = |seat: &&Seat| matches!(seat.state, SeatState::Wanted);
+        self.seats.iter().filter(is_wanted).count()
+    }
+
+    /// Whether any node may ask for its next seat, because that does not wait for a certain node.
+    pub(crate) fn looks_for_nodes(&self) -> bool {
+        self.wanted().is_some() && self.tie_break.is_none()
+    }
+
+    /// Whether its votes are for a verdict that it does not have yet.
+    pub(crate) const fn is_undecided(&self) -> bool {
+        self.check.is_none() && !matches!(self.phase, Phase::Decided(_))
+    }
+
+    /// Whether a node holds a seat or has voted.
+    pub(crate) fn is_running(&self) -> bool {
+        !matches!(self.phase, Phase::Decided(_)) && self.holders().next().is_some()
+    }
+
+    /// Opens an extra seat. The caller must assign it at once.
+    pub(crate) fn open_early(&mut self) {
+        let (attempt, state) = (self.attempt, SeatState::Wanted);
+        self.seats.push(Seat { attempt, state });
+    }
+
+    /// Number of its seats that are assigned, including the shadow seat.
+    pub(crate) fn assigned(&self) -> usize {
+        let is_assigned = |state: &&SeatState| matches!(state, SeatState::Assigned(_));
+        self.states().filter(is_assigned).count()
+    }
+
+    /// All its seats, including the shadow seat.
+    pub(crate) fn states(&self) -> impl Iterator<Item = &SeatState> {
+        let shadow = self.shadow.iter().map(|shadow| &shadow.state);
+        self.seats.iter().map(|seat| &seat.state).chain(shadow)
+    }
+
+    pub(crate) fn states_mut(&mut self) -> impl Iterator<Item = &mut SeatState> {
+        let shadow = self.shadow.iter_mut().map(|shadow| &mut shadow.state);
+        self.seats
+            .iter_mut()
+            .map(|seat| &mut seat.state)
+            .chain(shadow)
+    }
+
+    pub(crate) fn counted_votes(&self) -> impl Iterator<Item = &CountedVote> + Clone {
+        self.seats.iter().filter_map(|seat| match &seat.state {
+            SeatState::Voted(counted) => Some(&**counted),
+            _ => None,
+        })
+    }
+
+    /// Nodes that were drawn for a seat, hold one or have voted.
+    pub(crate) fn holders(&self) -> impl Iterator<Item = &Holder> {
+        self.seats.iter().filter_map(|seat| match &seat.state {
+            SeatState::Voted(counted) => Some(&counted.holder),
+            SeatState::Drawn(holder) | SeatState::Assigned(holder) => Some(holder),
+            _ => None,
+        })
+    }
+
+    pub(crate) fn counted_mut(&mut self, seat: &SeatRef) -> Option<&mut CountedVote> {
+        let state = if seat.is_shadow {
+            &mut self.shadow.as_mut()?.state
+        } else {
+            &mut self.seats.get_mut(usize::from(seat.seat))?.state
+        };
+        match state {
+            SeatState::Voted(counted) => Some(counted),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn is_held_by(&self, key: &NodeKey) -> bool {
+        self.holders().any(|holder| holder.key == *key) || self.is_shadowed_by(key)
+    }
+
+    /// Empties a seat. `former` says whether its node may have another.
+    pub(crate) fn vacate(&mut self, seat: usize) {
+        let Some(seat) = self.seats.get_mut(seat) else {
+            return bug("a seat is emptied that the task does not have");
+        };
+        seat.state = SeatState::Empty;
+    }
+
+    /// Removes a vote that must not count. Its node never gets another seat of this task.
+    pub(crate) fn strike(&mut self, seat: usize, key: &NodeKey) {
+        self.vacate(seat);
+        self.former.bar(key);
+    }
+
+    /// Records that a node could not run it. Each node counts once.
+    pub(crate) fn count_unable(&mut self, key: &NodeKey) {
+        if self.former.count_unable(key) {
+            self.unable = self.unable.saturating_add(1);
+        }
+    }
+
+    /// Records that it passed its wall-clock limit on a node. Each node counts once.
+    pub(crate) fn count_timeout(&mut self, key: NodeKey) {
+        if !self.timed_out.contains(&key) {
+            self.timed_out.push(key);
+        }
+    }
+
+    /// Whether it passed its wall-clock limit on as many nodes as a majority has.
+    pub(crate) fn has_timed_out(&self) -> bool {
+        self.timed_out.len() >= usize::from(majority(self.chosen))
+    }
+
+    /// Whether so many nodes could not run it that it fails. `trust` is that of its job.
+    pub(crate) const fn is_beyond_nodes(&self, trust: u8) -> bool {
+        self.unable >= trust.saturating_mul(2)
+    }
+
+    /// Records that an output's bytes are in hand. Only outputs that were requested arrive, so
+    /// there are few.
+    pub(crate) fn output_arrived(&mut self, sha256: Digest) {
+        if !self.outputs.contains(&sha256) {
+            self.outputs.push(sha256);
+        }
+    }
+
+    /// Whether the bytes of an outcome that a node voted for are in hand.
+    pub(crate) fn has_output(&self, outcome: &Outcome) -> bool {
+        outcome.output_len == 0
+            || self.outputs.contains(&outcome.output_sha256)
+            || self
+                .counted_votes()
+                .any(|counted| counted.has_output && counted.outcome == *outcome)
+    }
+}

@@ -1,0 +1,209 @@
+//! Waiting reasons: what a job waits for, and what keeps an idle node from work.
+
+use super::census::Census;
+use super::job::Job;
+use super::task::{SeatState, Task};
+use crate::bug;
+use crate::config::Diversity;
+use crate::draw::Draw;
+use crate::nodes::{Node, Roster};
+use crate::seats::{JobRule, Rules, job_rule, may_take};
+use shared::api::jobs::WaitingReason;
+use shared::ids::UnixMs;
+use shared::job::Policy;
+use shared::volunteer::protocol::IdleReason;
+use shared::vote::tally::majority;
+
+/// Nodes that are checked for a task before it counts as stuck.
+const NODES_SEARCHED: usize = 256;
+
+/// Whether some connected node may take a seat of the task, now or after a pause. In a large
+/// network only some nodes are checked. Under `auto`, drops the rules on networks and newcomers for
+/// a task that only they block.
+pub(super) fn has_candidate(
+    job: &mut Job,
+    number: u32,
+    (roster, draw, rules): (&Roster, &mut Draw, Rules),
+) -> bool {
+    let Some(task) = job.task(number) else {
+        return bug("a task waits for nodes that is not open");
+    };
+    // The node that runs the copy of a seat is a candidate after its vote.
+    if matches!(task.early_copy(), Some(SeatState::Assigned(_))) {
+        return true;
+    }
+    let nodes = roster.candidates(job);
+    let from = draw.below(nodes);
+    let is_for_some = |rules: Rules| {
+        let mut nodes = (from..nodes).chain(0..from).take(NODES_SEARCHED);
+        nodes.any(|nth| {
+            let node = roster
+                .get(roster.candidate(job, nth))
+                .filter(|node| node.may_work());
+            node.is_some_and(|node| rules.admit(node, job) && may_take(rules, node, job, task))
+        })
+    };
+    if is_for_some(rules) {
+        return true;
+    }
+    let may_relax = rules.diversity == Diversity::Auto && nodes <= NODES_SEARCHED;
+    let is_relaxed = may_relax && is_for_some(rules.relaxed());
+    if let Some(task) = job.task_mut(number) {
+        task.is_relaxed = is_relaxed;
+        if is_relaxed && task.seating == super::Seating::First {
+            job.refile(number);
+        }
+    }
+    is_relaxed
+}
+
+/// `cases` returns the number of open questions to the referee about the job.
+pub(super) fn waiting_reason(
+    job: &Job,
+    diversity: Diversity,
+    cases: impl Fn() -> usize,
+) -> Option<WaitingReason> {
+    let count = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
+    let for_referee = || {
+        let tasks = count(cases());
+        (tasks > 0).then_some(WaitingReason::Referee { tasks })
+    };
+    if job.is_done() || job.disputes.is_backlogged() {
+        return for_referee();
+    }
+    let Census {
+        eligible,
+        networks,
+        proven,
+        may_start,
+        ..
+    } = job.census;
+    let needed = majority(job.trust);
+    if job.timed_out.values().any(Option::is_some) {
+        return Some(WaitingReason::TooFewVolunteers {
+            eligible: count(eligible),
+            needed: count(eligible + 1),
+            lacking: None,
+            timed_out: true,
+            policy: None,
+        });
+    }
+    if eligible < usize::from(needed) {
+        let (eligible, needed) = (count(eligible), u32::from(needed));
+        return Some(match job.policy {
+            Policy::Proven => WaitingReason::ProvenOnly {
+                proven: eligible,
+                needed,
+                lacking: job.census.lacking,
+            },
+            Policy::Pool(_) => WaitingReason::PoolOnly {
+                members: eligible,
+                needed,
+                lacking: job.census.lacking,
+            },
+            _ => WaitingReason::TooFewVolunteers {
+                eligible,
+                needed,
+                lacking: job.census.lacking,
+                timed_out: false,
+                policy: job.policy_wait(),
+            },
+        });
+    }
+    if !may_start && diversity == Diversity::Strict && networks < usize::from(needed) {
+        return Some(WaitingReason::TooFewNetworks {
+            networks: count(networks),
+            needed: u32::from(needed),
+        });
+    }
+    if !may_start {
+        return Some(WaitingReason::TooFewProven {
+            proven: count(proven),
+            needed: 1,
+        });
+    }
+    let counts = job.counts();
+    if !job.has_work()
+        && !job.is_fully_assigned()
+        && let Some(reason) = for_referee()
+    {
+        return Some(reason);
+    }
+    let is_only_stuck = !job.has_work() && counts.voted == 0 && !job.is_fully_assigned();
+    if is_only_stuck && let Some(task) = job.stuck().first().and_then(|task| job.task(*task)) {
+        return Some(stuck_reason(job, task, diversity));
+    }
+    if job.shortage.is_reported {
+        return Some(WaitingReason::FEW_PROVEN);
+    }
+    if eligible < usize::from(job.trust) {
+        return Some(WaitingReason::OneMoreIfDisagree {
+            eligible: count(eligible),
+            trust: u32::from(job.trust),
+        });
+    }
+    let is_waiting = job.has_work() && counts.voted == 0 && !job.is_fully_assigned();
+    is_waiting.then_some(WaitingReason::BUSY)
+}
+
+/// What a task needs that no connected node may take.
+fn stuck_reason(job: &Job, task: &Task, diversity: Diversity) -> WaitingReason {
+    let count = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
+    let seats = task.seats.iter();
+    let seats = seats
+        .filter(|seat| !matches!(seat.state, SeatState::Empty))
+        .count();
+    let Census {
+        eligible,
+        networks,
+        proven,
+        ..
+    } = job.census;
+    let newcomers = usize::from(majority(task.chosen)) - 1;
+    if diversity == Diversity::Strict && eligible >= seats && proven + newcomers < seats {
+        return WaitingReason::TooFewProven {
+            proven: count(proven),
+            needed: count(seats - newcomers),
+        };
+    }
+    if diversity == Diversity::Strict && eligible >= seats && networks < seats {
+        return WaitingReason::TooFewNetworks {
+            networks: count(networks),
+            needed: count(seats),
+        };
+    }
+    WaitingReason::TooFewVolunteers {
+        eligible: count(eligible),
+        needed: count(seats.max(eligible + 1)),
+        lacking: job.census.lacking,
+        timed_out: false,
+        policy: job.policy_wait(),
+    }
+}
+
+/// The reason for which these jobs have no work for a node that may work.
+pub(super) fn idle_reason<'a>(
+    now: UnixMs,
+    node: &Node,
+    jobs: impl Iterator<Item = &'a Job>,
+) -> IdleReason {
+    let (mut has_own, mut has_others, mut has_seats) = (false, false, false);
+    let mut again_at: Option<UnixMs> = None;
+    for job in jobs {
+        match job_rule(node, job) {
+            JobRule::Own => has_own = true,
+            JobRule::May if job.has_work() => {
+                has_seats = true;
+                let of_job = job.again_at(&node.key, now);
+                again_at = again_at.into_iter().chain(of_job).min();
+            }
+            JobRule::May | JobRule::Unfit => has_others = true,
+        }
+    }
+    match again_at {
+        Some(until_ms) => IdleReason::Backoff { until_ms },
+        None if has_seats => IdleReason::SeatRules,
+        None if has_own && !has_others => IdleReason::OwnJobs,
+        None => IdleReason::NoWork,
+    }
+}
