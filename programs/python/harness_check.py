@@ -43,6 +43,31 @@ def numpy() -> list[tuple[Any, float]]:
         (np.fft.fft([1, 2, 3, 4])[1].imag, 2),
         (np.random.default_rng(1).random(), 0.5118216247002567),
         (raises(np.linalg.LinAlgError, lambda: np.linalg.inv(np.ones((2, 2)))), True),
+        *numpy_hooks(np),
+    ]
+
+
+def numpy_hooks(np: Any) -> list[tuple[Any, float]]:
+    """One case for each kind of hook of `harness_numpy`, which depend on numpy's structures."""
+    large, square = np.full(4, 1 << 30), np.tri(32)
+    return [
+        ((large * 4)[0], 1 << 32),
+        ((large << 2)[0], 1 << 32),
+        (large[0] * 4, 1 << 32),
+        (large.sum(), 1 << 32),
+        (large @ large, 1 << 62),
+        (large.dot(large), 1 << 62),
+        (np.einsum("i->", large), 1 << 32),
+        (np.arange(0, 4e9, 1e9, dtype=int)[3], 3e9),
+        (np.array([1e12]).astype(int)[0], 1e12),
+        (np.full(1000, 255, np.uint8).sum() ** 2, 255_000**2),
+        (large.take(np.zeros(1, np.int64))[0], 1 << 30),
+        (np.random.RandomState(1).randint(1 << 32), 1791095845),
+        (raises(OverflowError, lambda: np.add.at(+large, [-1], large[:1])), True),
+        (raises(OverflowError, lambda: np.copyto(+large, large * 4)), True),
+        (raises(IndexError, lambda: large[large * 4]), True),
+        (square.dot(square)[31, 1], 31),
+        (np.matmul(square, square, dtype=np.float32)[31, 1], 31),
     ]
 
 

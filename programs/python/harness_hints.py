@@ -14,6 +14,7 @@ FILES = "tasks read the files of --files, and write to out/ with --output-dir"
 NOT_BUILT = "functions have only a part of the standard library"
 PACKAGE = "give a package with --with NAME, or its wheel as a file"
 NO_BROWSER = "tasks have no JavaScript, although sys.platform is 'emscripten'"
+NARROW = "numpy's default integers have 32 bits here: use dtype=np.int64"
 BROWSER_MODULES = ("js", "pyodide", "pyodide_js", "_pyodide")
 # Source code with one of these reads the clock.
 CLOCKS = "monotonic now( perf_counter process_time time() time_ns( timeit".split()
@@ -24,6 +25,8 @@ CAUSES = {
     "pbkdf2_hmac": "this Python has no OpenSSL",
     "scrypt": "this Python has no OpenSSL",
     "C ssize_t": "lengths and indexes have 32 bits here",
+    "convert to C long": NARROW,
+    "out of bounds for int32": NARROW,
     "index-sized integer": "lengths and indexes have 32 bits here",
     "No such file or directory": FILES,
     "Read-only file system": FILES,

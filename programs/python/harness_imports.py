@@ -76,6 +76,18 @@ def exec_module(loader: SourcelessFileLoader, module: "ModuleType") -> None:
         import harness_linalg
 
         harness_linalg.install(module)
+    elif name == "numpy":
+        import harness_numpy
+
+        harness_numpy.install()
+    elif name == "numpy.random":
+        import harness_numpy
+
+        harness_numpy.install_random(module.RandomState, module.Generator)
+    elif name == "scipy.sparse._sputils":
+        import harness_numpy
+
+        harness_numpy.install_sparse(module)
     elif name == "threadpoolctl" and hasattr(module, "ThreadpoolController"):
         # No library has threads here, and looking for them would cause a warning.
         module.ThreadpoolController._load_libraries = lambda _: None

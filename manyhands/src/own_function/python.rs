@@ -20,9 +20,12 @@ use shared::program::python::{imported_modules, is_before_pyodide};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-const INTEGERS: &str = "Warning: on volunteers, numpy's default integers have 32 bits and overflow \
-    silently: np.arange(10**5).sum() is wrong. Use dtype=np.int64 where values can pass 2 billion. \
-    This warning is shown once.";
+/// How the versions of the programs begin that do not check numpy's integers.
+const UNCHECKED_VERSIONS: [&str; 3] = ["1.", "2.0.", "2.1."];
+const INTEGERS: &str = "Warning: in this version of the program, numpy's default integers have 32 \
+    bits and overflow silently: np.arange(10**5).sum() is wrong. Use dtype=np.int64 where values \
+    can pass 2 billion, or ask its publisher to repeat manyhands program add-python. This warning \
+    is shown once.";
 
 #[derive(Debug, Clone)]
 pub(crate) struct PythonNeeds {
@@ -165,7 +168,10 @@ impl ChosenPackages {
             return Ok(files);
         };
         let mark = cache.join("numpy-warning-shown");
-        if set.packages.contains_key("numpy") && !mark.exists() {
+        let is_unchecked = UNCHECKED_VERSIONS
+            .iter()
+            .any(|start| program.version.starts_with(start));
+        if is_unchecked && set.packages.contains_key("numpy") && !mark.exists() {
             console.say(INTEGERS);
             // Without the mark, it is only shown again.
             let _ = std::fs::create_dir_all(&cache).and_then(|()| std::fs::write(mark, ""));

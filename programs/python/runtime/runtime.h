@@ -53,3 +53,5 @@ void use_pools(void);
 extern i64 clock_now;
 /* modules.c */
 void load_module(u32 number);
+/* numpy_calls.c */
+void add_numpy_functions(void *module);

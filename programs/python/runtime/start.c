@@ -65,7 +65,9 @@ static void start_python(void) {
     stdout->fd = 2;
     enum { METH_O = 8 };
     static const void *functions[8] = {"swap_clock", swap_clock, (void *)METH_O};
-    PyModule_AddFunctions(checked(PyImport_AddModule("_runtime")), functions);
+    PyObject *runtime = checked(PyImport_AddModule("_runtime"));
+    PyModule_AddFunctions(runtime, functions);
+    add_numpy_functions(runtime);
     if (PyUnstable_ThreadState_SetStackProtection)
         PyUnstable_ThreadState_SetStackProtection(PyThreadState_Get(), __stack_high - STACK_BYTES,
                                                   STACK_BYTES);

@@ -28,7 +28,17 @@ fn a_function_in_python_with_numpy_gives_the_same_bytes_in_browsers_and_on_nativ
     let cluster = Cluster::start(&[]);
     let _ = cluster.run(&["program", "add", program]).ended(0);
     let script = "
-import numpy as np
+import hashlib, numpy as np
+
+def products(kind):
+    a = np.random.default_rng(1).normal(size=(9, 261)).astype(kind)
+    a[0, :2], a[1, 0], a[2] = (np.inf, -np.inf), -np.nan, a[2] * np.finfo(kind).tiny
+    return (a @ a.T).tobytes() + a.dot(a.T).tobytes()
+
+counts = np.arange(2000)
+wide = np.array([counts @ counts, (counts * counts * counts).sum(), counts[-1] ** 4])
+assert wide.tolist() == [2664667000, 3996001000000, 15968023992001]
+digest = hashlib.sha256(products('f') + products('d') + wide.tobytes()).hexdigest()
 
 def map(line):
     a = np.random.default_rng().normal(size=(6, 6)) + np.random.rand()
@@ -36,9 +46,9 @@ def map(line):
     assert np.array_equal(a @ a, a @ np.asfortranarray(a))
     assert np.allclose(np.fft.ifft(np.fft.fft(a)), a)
     nans = np.log(a), (a - a) / 0 * a, np.sqrt(a.astype('f4')) + 1
-    return b''.join(part.tobytes() for part in [*nans, *np.linalg.svd(a)]).hex()
+    return digest + b''.join(part.tobytes() for part in [*nans, *np.linalg.svd(a)]).hex()
 ";
-    let here = [program, "--common", "own.py"];
+    let here = [program, "--common", "own.py", "--engine", "jit"];
     let posted = ["--program", "python-numpy", "--common", "own.py"];
     assert_function_gives_the_same_bytes(cluster, ("own.py", script), &here, &posted);
 }

@@ -108,18 +108,18 @@ fn a_submitter_needs_no_wheels_for_a_published_set_with_numpy() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);
     let added = run(&cluster, "program add-python --numpy", prepared_cache());
-    assert_eq!(added.ended(0).text(), "python-numpy@2.1.0\n");
+    assert_eq!(added.ended(0).text(), "python-numpy@2.2.0\n");
     let script = "import numpy as np\nmap_row = lambda row: np.arange(row['n']).sum()";
     cluster.user.file("own.py", script);
     let home = cluster.user.home();
     fs::create_dir(home.join("none")).unwrap();
-    let submit = "job submit --function own.py --with numpy==2.5.5 --sweep n=3,5 --wait";
+    let submit = "job submit --function own.py --with numpy==2.5.5 --sweep n=3,100000 --wait";
     let submit = format!("{submit} --wheels none --engine wasmi");
     let ran = run(&cluster, &submit, home.join("cache")).ended(0);
-    assert_eq!(ran.text(), "n\tresult\n3\t3\n5\t10\n");
-    for said in ["instead of numpy 2.5.5", "integers have 32 bits"] {
-        assert!(ran.stderr.contains(said), "{}", ran.stderr);
-    }
+    assert_eq!(ran.text(), "n\tresult\n3\t3\n100000\t4999950000\n");
+    let said = ran.stderr;
+    assert!(said.contains("instead of numpy 2.5.5"), "{said}");
+    assert!(!said.contains("32 bits"), "{said}");
     assert!(!home.join("cache/python-wheels").exists());
 }
 
@@ -133,7 +133,7 @@ import numpy as np
 from manyhands import Pool
 
 def gram(matrix):
-    return matrix.T @ matrix
+    return matrix.T @ matrix + np.arange(100_000).sum() + (np.arange(2) * 2000) ** 3
 
 matrices = [np.arange(6.0).reshape(3, 2) + shift for shift in range(3)]
 with Pool(recompute=0) as pool:

@@ -1,4 +1,4 @@
-//! python-numpy: its values, its generators of random numbers, and its errors.
+//! python-numpy: its values, its integers and products, its generators of random numbers, and its errors.
 
 use super::{job_with_numpy, result_and_notes};
 use std::collections::BTreeSet;
@@ -157,4 +157,89 @@ def map(line):
     let result = job_with_numpy(script).text(calls.as_bytes(), "files");
     let found: Vec<_> = calls.lines().zip(result.lines()).collect();
     assert_eq!(found, cases);
+}
+
+#[test]
+fn integers_give_the_values_of_a_64_bit_machine_or_an_error_with_numpy() {
+    let script = "
+import harness, numpy as np
+
+def map(line):
+    code = line.partition(' => ')[0]
+    statements, _, expression = code.rpartition('; ')
+    names = {'np': np, 'a': np.arange(2000), 'b': np.arange(1, 6) * 100_000}
+    harness.warnings.clear()
+    try:
+        exec(statements, names)
+        values = np.ravel(eval(expression, names))[-4:].tolist()
+    except Exception as error:
+        values = [type(error).__name__]
+    words = [f'{one:.9g}' if type(one) is float else str(one) for one in values]
+    return ' '.join([code, '=>', *words] + ['(warned)'] * len(harness.warnings))
+";
+    let lines = include_str!("integers.txt").lines();
+    let cases: Vec<&str> = lines.filter(|line| line.contains(" => ")).collect();
+    let result = job_with_numpy(script).text(cases.join("\n").as_bytes(), "files");
+    assert_eq!(result.lines().count(), cases.len());
+    for (found, expected) in result.lines().zip(cases) {
+        assert_eq!(found, expected);
+    }
+}
+
+#[test]
+fn int32_from_elsewhere_wraps_with_a_warning_with_numpy() {
+    let at_the_top = "
+import numpy as np
+state = np.array([100_000], np.int32)
+def map(line): return (state * state)[0]
+";
+    let in_the_data = "
+import io, pickle, numpy as np
+
+def map(line):  # A comment about int32 does not count.
+    state = np.array([100_000])
+    if line == 'pickle':
+        state = pickle.loads(pickle.dumps(state))
+    elif line == 'file':
+        np.save(file := io.BytesIO(), state)
+        state = np.load(io.BytesIO(file.getvalue()))
+    elif line != 'default':
+        state = state.astype(line)
+    return (state * state)[0]
+";
+    for (script, input, expected) in [
+        (at_the_top, "a", "1410065408\n"),
+        (in_the_data, "file", "1410065408\n"),
+        (
+            in_the_data,
+            "i4\ndefault\npickle",
+            "1410065408\n10000000000\n1410065408\n",
+        ),
+    ] {
+        let (result, notes) = result_and_notes(&job_with_numpy(script), &[input]);
+        assert_eq!(result, expected, "{input}");
+        assert!(notes.contains("has wrapped around in map"), "{notes}");
+    }
+}
+
+/// The shapes end inside a tile, and cross each side of a block.
+#[test]
+fn matrix_products_add_their_terms_in_order_with_numpy() {
+    let script = "
+import numpy as np
+
+def map(line):
+    rows, terms, columns = map(int, line.split())
+    for kind in 'fd':
+        a = np.sin(np.arange(rows * terms, dtype=kind)).reshape(rows, terms)
+        b = np.cos(np.arange(columns * terms, dtype=kind)).reshape(columns, terms).T[::-1]
+        expected = sum(np.outer(a[:, term], b[term]) for term in range(terms))
+        products = [a @ b, (np.stack([-a, a]) @ b)[1], np.matmul(a, b, order='F'), a.dot(b)]
+        np.dot(a, b, out := np.ones_like(expected, order='C'))
+        products += [out, (np.matrix(a) * b).A]
+        yield all(product.tobytes() == expected.tobytes() for product in products)
+";
+    let shapes = b"4 4 4\n3 5 7\n67 30 9\n7 259 11\n6 11 261";
+    let result = job_with_numpy(script).text(shapes, "files");
+    assert_eq!(result, "True\n".repeat(10));
 }
