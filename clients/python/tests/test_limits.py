@@ -67,7 +67,7 @@ def test_the_simulation_of_the_guide_catches_up_after_a_restart(tmp_path):
     for large, small in [("5_000_000", "9"), ("120", "2"), ("500", "int(input())")]:
         assert code.count(large) == 1
         code = code.replace(large, small)
-    code = code.replace("Pool()", "Pool(check=False, recompute=0)")
+    code = code.replace("Pool(", "Pool(check=False, recompute=0, ")
     code += "print([job.summary['reuse']['taken'] + sum(one['tasks'] for one in "
     code += "job.summary['reuse']['computed'] if one['because'] == 'audited') "
     (tmp_path / "walk.py").write_text(code + "for job in pool.jobs])")
