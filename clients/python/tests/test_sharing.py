@@ -9,14 +9,17 @@ import sys
 import threading
 
 import joblib
+import numpy as np
 import pytest
 from sklearn.utils.parallel import Parallel, delayed
 from tqdm import tqdm
 from tqdm.contrib.concurrent import process_map
 
 import manyhands
+from manyhands._batch import Batch, History
 from manyhands._capture.pickling import Pickles
 from manyhands._processes import ProcessExecutor
+from manyhands._results.answers import Call
 from test_environment import WITHOUT_SERVER
 
 PROGRAM = {
@@ -148,3 +151,37 @@ def test_the_fitting_of_sklearn_runs_where_joblib_would_run_it(monkeypatch):
 
 def place(divisor):
     return os.getpid() // divisor, threading.current_thread() is threading.main_thread()
+
+
+def test_joblib_warns_that_writes_to_a_mapped_argument_are_lost(here, tmp_path):
+    shared = np.memmap(tmp_path / "array", float, "w+", shape=2)
+    with manyhands.Executor() as pool, pytest.warns(match="write to it is lost"):
+        joblib.Parallel(backend=pool.joblib())([(np.copyto, (shared[1:], 1), {})])
+
+
+@pytest.mark.filterwarnings("error")
+def test_only_arrays_that_workers_would_share_cause_a_warning():
+    def pack(function, argument=0, **options):
+        batch = Batch(manyhands.Executor(**options)._settings, History(), function)
+        batch.add(Call(None, (argument,), {}))
+        batch.close()
+
+    def write(value):
+        array[0] = value
+
+    array = np.frombuffer(multiprocessing.RawArray("d", 2))
+    with pytest.warns(match="write to it is lost"):
+        pack(write)
+    with pytest.warns(match="write to it is lost"):
+        pack(abs, initializer=len, initargs=(array,))
+    # multiprocessing copies arguments too.
+    pack(len, array)
+    array.flags.writeable = False
+    pack(write)
+    array = array.copy()
+    pack(write)
+
+
+def test_scripts_can_read_the_number_of_workers():
+    assert manyhands.Executor()._max_workers == os.cpu_count()
+    assert ProcessExecutor(manyhands.Executor(), 3)._max_workers == 3

@@ -23,6 +23,7 @@ from ._check.comparison import Check
 from ._command import Command
 from ._errors import Error, VerificationFailed
 from ._guest import wire
+from ._guest.loading import call_all
 from ._guest.values import text
 from ._job import JOB_ID, Job, Server
 from ._paths import Outputs
@@ -40,6 +41,11 @@ MOST_CHANGED_BYTES = 8 << 20
 RANDOM_MODULES = {"random", "secrets", "uuid"}
 # The command's exit code for a request that it cannot follow, such as one for a native package.
 REFUSED = 2
+LOST_WRITES = (
+    "volunteers get a copy of an array in shared memory or in a mapped file, so anything that "
+    "calls write to it is lost: return the values instead. If calls only read the array, make "
+    "it read-only"
+)
 
 
 @dataclass(frozen=True)
@@ -203,11 +209,16 @@ class Batch:
         if self.mapped is None:
             snapshot.check(settings.initializer)
         pickled = snapshot.pickles.dumps(parts, "an argument", is_call=True)
+        # Only joblib's workers share the arrays among their arguments.
+        if call.function is call_all and snapshot.pickles.has_shared_argument:
+            snapshot.pickles.may_lose_writes = True
         if self.mapped is None:
             snapshot.complete(settings.initializer, settings.initargs, None)
         return text(pickled)
 
     def warn(self, snapshot: Snapshot) -> None:
+        if snapshot.pickles.may_lose_writes:
+            snapshot.warnings[LOST_WRITES] = None
         for warning in snapshot.warnings:
             if warning not in self.warned:
                 self.warned.add(warning)

@@ -250,6 +250,8 @@ class Executor(concurrent.futures.Executor):
         self._check, self._where, self._progress = check, where, progress
         check_where("volunteers" if where is None else where, self)
         self._is_mixed, self._workers = where in ("auto", "home"), max_workers
+        # Scripts read this attribute of `ProcessPoolExecutor`, for lack of a public one.
+        self._max_workers = max_workers or os.cpu_count() or 1
         self._home: HomeExecutor | None = None
         self._changed = threading.Condition()
         self._batches: list[Batch] = []

@@ -2,12 +2,12 @@
 
 import dis
 import functools
-import mmap
 import types
 from collections.abc import Callable, Iterator
 from typing import Any
 
 from .._batch import Settings
+from .._capture.sharing import is_shared_array
 from .._capture.snapshot import Snapshot
 from .._guest import pieces as guest
 from .._results.answers import Call
@@ -123,12 +123,3 @@ def assigned_by(initializer: Any) -> set[Place]:
         for one in steps
         if one.opname == "STORE_GLOBAL"
     }
-
-
-def is_shared_array(thing: Any) -> bool:
-    if not (hasattr(type(thing), "setflags") and thing.flags.writeable):
-        return False
-    while hasattr(thing, "setflags") or isinstance(thing, memoryview):
-        thing = thing.obj if isinstance(thing, memoryview) else thing.base
-    # `RawArray` has this attribute (multiprocessing/sharedctypes.py).
-    return isinstance(thing, mmap.mmap) or hasattr(thing, "_wrapper")

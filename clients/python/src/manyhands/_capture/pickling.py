@@ -107,6 +107,9 @@ class Pickler(pickle.Pickler):
         if type(thing) is pathlib.WindowsPath:
             # Only Windows can make one.
             return pathlib.Path, (_windows.as_in_tasks(thing),)
+        if sharing.is_shared_array(thing):
+            self.pickles.has_shared_argument |= self.is_call
+            self.pickles.may_lose_writes |= not self.is_call
         return self.pickles.reduce(thing)
 
 
@@ -142,6 +145,9 @@ class Pickles:
         self.classes: dict[str, type] = {}
         # The pickles of large arguments, by their hashes.
         self.arguments: dict[bytes, bytes] = {}
+        # Whether an argument has a shared array, and whether calls get a copy of an array that
+        # worker processes would share.
+        self.has_shared_argument = self.may_lose_writes = False
         # Many answers have the initializer's output, and it is shown once.
         self.has_shown_initializer = False
         # By file, the warnings of calls that Python's filters have seen.

@@ -1,5 +1,6 @@
 """Objects that connect threads or processes. Tasks get new locks, and the rest is refused."""
 
+import mmap
 import re
 import sys
 from typing import Any
@@ -30,6 +31,17 @@ def reduce(thing: Any) -> Any:
         return MANAGED[thing._token.typeid], ()
     # Some of these can be pickled, but a copy on a volunteer would share nothing.
     raise TypeError(locks.NOT_SHARED.format(f"{module}.{name}"))
+
+
+def is_shared_array(thing: Any) -> bool:
+    """Whether other processes would see what a call writes to it."""
+    array: Any = getattr(sys.modules.get("numpy"), "ndarray", ())
+    if not (issubclass(type(thing), array) and thing.flags.writeable):
+        return False
+    while isinstance(thing, (array, memoryview)):
+        thing = thing.obj if isinstance(thing, memoryview) else thing.base
+    # `RawArray` has this attribute (multiprocessing/sharedctypes.py).
+    return isinstance(thing, mmap.mmap) or hasattr(thing, "_wrapper")
 
 
 def only_sets_lock(initializer: object) -> bool:
