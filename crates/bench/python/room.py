@@ -132,6 +132,9 @@ def main(plan: dict[str, Any]) -> None:
     if not plan["behind"]:
         return measure(plan, None)
     with new_pool("1h", "low") as pool:
+        for _ in range(plan["earlier_maps"]):
+            with new_pool(None, "high") as short:
+                short.map(work, as_calls(call_times(60, plan["seconds"], "even")))
         result = post(pool, as_calls(call_times(180, plan["behind"], "even")), 1)
         time.sleep(10)
         if result.ready():

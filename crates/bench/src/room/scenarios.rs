@@ -29,6 +29,7 @@ pub(super) const SCENARIOS: &[(&str, &str)] = &[
     ("submit-wall", "120 30 --command --wall 1h --minutes 5"),
     ("late", "50 90 --crowd late --program cold --trusted --target 0.6"),
     ("optimiser", "100 1 --maps 30 --trusted --target 0.5"),
+    ("between", "100 1 --behind 300 --earlier-maps 1"),
     ("map-1000", "1000 1"),
     ("map-100", "100 8 --trusted --target 0.6"),
     ("auto-alone", "300 0.1 --home 2 --crowd nobody --against-standard 1"),
@@ -59,6 +60,9 @@ pub(super) struct Scenario {
     /// A job of low priority with tasks of this many seconds is there first.
     #[arg(long)]
     behind: Option<u32>,
+    /// Short maps before that job, which are not measured.
+    #[arg(long, default_value_t = 0, requires = "behind")]
+    earlier_maps: u32,
     /// Workers at home, with `where="auto"`.
     #[arg(long, default_value_t = 0)]
     pub(super) home: u16,
