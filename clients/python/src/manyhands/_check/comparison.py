@@ -38,8 +38,8 @@ EXCUSED = ("PermissionError", "[Errno 13]", "FileNotFoundError", "ModuleNotFound
 EXPLAINED = ("FileNotFoundError", "ImportError", "ModuleNotFoundError", "MemoryError")
 PROCESSORS = ("x86_64", "aarch64")
 CAUSES = (
-    "Likely causes: on volunteers, numpy's default integers have 32 bits (use "
-    "dtype=np.int64), sets have another order (use sorted), ties and rounding can go "
+    "Likely causes: on volunteers, sizes, hashes and some integers of numpy and scipy have "
+    "32 bits (use dtype=np.int64), sets have another order (use sorted), ties and rounding can go "
     "the other way, only sent files exist, and the clock is simulated. The page "
     "/docs/python-differences.md of your server lists all known differences."
 )

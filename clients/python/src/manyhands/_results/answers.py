@@ -171,6 +171,10 @@ def exception_of(
     if kind is RuntimeError and message == "Could not determine home directory.":
         option = _hints.option("files", "PATH", has_flags=has_flags)
         error.args = (f"{message} On volunteers, {NO_HOME}, and add {option}",)
+    if kind is OverflowError and "convert to C long" in message:
+        text += (
+            "numpy's default integers have 32 bits on volunteers: use dtype=np.int64.\n"
+        )
     if kind is MemoryError:
         more = _hints.limits({"memory": "1GiB"}, has_flags=has_flags)
         text += f"Tasks get more memory with {more}.\n"
