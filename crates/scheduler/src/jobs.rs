@@ -94,12 +94,12 @@ impl Scheduler {
 
     /// Changes whether nodes that take only public jobs may have new seats of a job.
     pub(super) fn list_job(&mut self, id: JobId, is_private: bool) {
-        let Some(at) = self.jobs.find(id) else { return };
-        let Some(job) = self.jobs.get_mut(at) else {
-            return;
-        };
-        job.needs.is_private = is_private;
-        self.takers_changed(at);
+        if let Some(at) = self.jobs.find(id)
+            && let Some(job) = self.jobs.get_mut(at)
+        {
+            job.needs.is_private = is_private;
+            self.takers_changed(at);
+        }
     }
 
     /// Gives a job the weights of its policy program; `None` if the run failed.

@@ -76,7 +76,7 @@ impl Task {
             if let SeatState::Voted(vote) = &seat.state
                 && vote.holder.key == *key
             {
-                let vote = **vote;
+                let vote = *vote;
                 seat.state = SeatState::Empty;
                 return Some(vote);
             }

@@ -267,13 +267,13 @@ impl SavedSeat {
                 outcome,
                 signature,
                 ran_ms,
-            } => SeatState::Voted(Box::new(CountedVote {
+            } => SeatState::Voted(CountedVote {
                 holder,
                 outcome,
                 signature,
                 has_output: false,
                 ran_ms,
-            })),
+            }),
         }
     }
 }

@@ -214,7 +214,7 @@ impl Scheduler {
         Rules {
             may_book: most_booked.is_none_or(|most| self.roster.booked < most),
             diversity: self.config.diversity,
-            share: self.roster.seats.share(),
+            share: self.share(),
             now: self.now,
         }
     }
@@ -352,6 +352,7 @@ impl Scheduler {
         }
         let loss = Loss {
             key,
+            key_hash: self.roster.hash_of(&key),
             given_at: lease.given_at,
             may_return: why.may_return(),
         };
@@ -466,7 +467,7 @@ pub(super) fn find(
 ) -> SearchResult {
     let best = best_suit(job);
     // The pool may be full of tasks that this node must wait for. Let it open others instead.
-    let ahead = if job.pool().len() >= depth.ahead && job.leavers.waits(&node.key, rules.now) {
+    let ahead = if job.pool().len() >= depth.ahead && job.leavers.waits(node, rules.now) {
         depth.open
     } else {
         depth.ahead

@@ -155,12 +155,7 @@ impl Scheduler {
         settlement: Settlement,
         fact: Option<NodeFact>,
     ) {
-        let CountedVote {
-            holder,
-            outcome,
-            signature,
-            ..
-        } = *counted;
+        let holder = &counted.holder;
         let (node, key, nonce) = (holder.node, holder.key, holder.nonce);
         self.tell_result((node, key, nonce), settlement);
         if let Some(fact) = fact {
@@ -173,8 +168,8 @@ impl Scheduler {
         {
             node.remember(SettledVote {
                 seat,
-                outcome,
-                signature,
+                outcome: counted.outcome,
+                signature: counted.signature,
                 settlement,
             });
         }
@@ -182,19 +177,12 @@ impl Scheduler {
 
     /// Tells a node the result of its vote on a cancelled assignment.
     pub(super) fn settle_late(&mut self, late: LateVote) {
-        let LateVote {
-            node,
-            key,
-            nonce,
-            agrees,
-            credit,
-            submitter,
-        } = late;
-        if agrees {
+        let (node, key, nonce, credit) = (late.node, late.key, late.nonce, late.credit);
+        if late.agrees {
             self.tell_result((node, key, nonce), ACCEPTED);
             self.record(key, NodeFact::Accepted { credit });
             self.counters.late_votes += 1;
-            self.reward(&key, submitter.as_ref().map(Source::Submitter));
+            self.reward(&key, late.submitter.as_ref().map(Source::Submitter));
         } else {
             self.tell_result((node, key, nonce), Settlement::Superseded);
             self.record(key, NodeFact::Superseded);

@@ -55,7 +55,8 @@ impl Scheduler {
             && let Some(task) = job.task(number).filter(|task| task.has_timed_out())
         {
             for key in task.timed_out.clone() {
-                self.pauses.forgive(self.now, job, key);
+                self.pauses
+                    .forgive(self.now, job, key, self.roster.hash_of(&key));
             }
         }
         self.fail(job_at, number, FailReason::Unable);

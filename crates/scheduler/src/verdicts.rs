@@ -249,6 +249,7 @@ impl Scheduler {
             };
             let loss = Loss {
                 key: counted.holder.key,
+                key_hash: self.roster.hash_of(&counted.holder.key),
                 given_at: self.now,
                 may_return: true,
             };

@@ -63,7 +63,7 @@ impl Scheduler {
         let Some(node) = self.roster.by_id(id) else {
             return; // it has left, and its seats are assigned to others
         };
-        let (key, network) = (node.key, node.network);
+        let (key, key_hash, network) = (node.key, node.key_hash, node.network);
         let Some(assignment) = self.assignments.get_mut(nonce) else {
             return match node.settled(nonce) {
                 Some(&settled) => self.voted_after_settling(id, (key, network), settled, vote),
@@ -82,7 +82,7 @@ impl Scheduler {
                 let ran_ms = begun
                     .filter(|_| is_timed)
                     .map(|begun| self.now.since(begun));
-                self.voted_first((id, key), (job_at, seat), Vote { ran_ms, ..vote });
+                self.voted_first((id, key, key_hash), (job_at, seat), Vote { ran_ms, ..vote });
             }
             AssignmentState::Voted => self.voted_again(id, (key, network), (job_at, seat), vote),
             AssignmentState::Cancelled(cancelled) => {
@@ -143,7 +143,7 @@ impl Scheduler {
 
     fn voted_first(
         &mut self,
-        (id, key): (NodeId, NodeKey),
+        (id, key, key_hash): (NodeId, NodeKey, u64),
         (job_at, seat): (usize, SeatRef),
         vote: Vote,
     ) {
@@ -151,7 +151,7 @@ impl Scheduler {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a vote is counted whose job is gone");
         };
-        job.leavers.voted(&key);
+        job.leavers.voted(key_hash);
         if let Some(ms) = vote.ran_ms {
             job.lots.add_run(ms.min(job.wall_ms.into()));
         }
@@ -217,7 +217,7 @@ impl Scheduler {
         let SeatState::Assigned(holder) = place.state else {
             return bug("a seat votes that is not assigned");
         };
-        place.state = SeatState::Voted(Box::new(CountedVote::new(holder, vote)));
+        place.state = SeatState::Voted(CountedVote::new(holder, vote));
         job.refile(number);
         self.tally_votes(job_at, number);
     }

@@ -354,12 +354,10 @@ impl Job {
         }
         // The node may be allowed very few of these tasks, so examine a longer row of them.
         let wants = (search_order == SearchOrder::ForAnyone).then_some(Wants::Anyone);
-        let in_a_row = self.pool.some(draw, wants, IN_A_ROW).into_iter();
+        let mut in_a_row = self.pool.some(draw, wants, IN_A_ROW).into_iter();
         let fits = |task: &u32| self.open.get(task).is_some_and(|task| may(self, task));
-        let mut fitting = in_a_row.filter(fits);
-        fitting
-            .next()
-            .map_or(SearchResult::NotForThisNode, SearchResult::Task)
+        let found = in_a_row.find(fits);
+        found.map_or(SearchResult::NotForThisNode, SearchResult::Task)
     }
 
     fn open_next(&mut self, depth: Depth) -> Option<u32> {
@@ -458,11 +456,8 @@ impl Job {
             return None;
         };
         let is_ok = outcome.is_some_and(|outcome| outcome.status == Status::Ok);
-        *(if is_ok {
-            &mut self.accepted
-        } else {
-            &mut self.failed
-        }) += 1;
+        self.accepted += u32::from(is_ok);
+        self.failed += u32::from(!is_ok);
         self.voted -= 1;
         self.open.remove(&number)
     }

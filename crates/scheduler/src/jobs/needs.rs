@@ -84,12 +84,12 @@ impl Needs {
     }
 
     /// Whether the tasks are long tasks.
-    pub(crate) const fn is_long(&self) -> bool {
+    pub const fn is_long(&self) -> bool {
         self.wall_ms > SHORT_WALL_MS
     }
 
     /// Whether a node may need minutes for a seat, to run the task or to get ready for it.
-    pub(crate) fn is_heavy(&self) -> bool {
+    pub fn is_heavy(&self) -> bool {
         self.is_long() || self.has_large_download()
     }
 

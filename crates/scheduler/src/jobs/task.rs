@@ -16,7 +16,6 @@ use smallvec::SmallVec;
 /// The fields that every vote reads come first, so that they share cache lines.
 #[derive(Debug, Default)]
 #[repr(C)]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct Task {
     pub(crate) seats: SmallVec<[Seat; 2]>,
     /// From 1.
@@ -112,7 +111,7 @@ pub(crate) enum SeatState {
     /// The lot has chosen this node, which is busy. There is no nonce yet.
     Drawn(Holder),
     Assigned(Holder),
-    Voted(Box<CountedVote>),
+    Voted(CountedVote),
 }
 
 #[derive(Debug, Default)]
@@ -294,7 +293,7 @@ impl Task {
 
     pub(crate) fn counted_votes(&self) -> impl Iterator<Item = &CountedVote> + Clone {
         self.seats.iter().filter_map(|seat| match &seat.state {
-            SeatState::Voted(counted) => Some(&**counted),
+            SeatState::Voted(counted) => Some(counted),
             _ => None,
         })
     }

@@ -194,7 +194,7 @@ pub(super) fn idle_reason<'a>(
             JobRule::Own => has_own = true,
             JobRule::May if job.has_work() => {
                 has_seats = true;
-                let of_job = job.again_at(&node.key, now);
+                let of_job = job.again_at(node, now);
                 again_at = again_at.into_iter().chain(of_job).min();
             }
             JobRule::May | JobRule::Unfit => has_others = true,

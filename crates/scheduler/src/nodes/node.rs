@@ -18,8 +18,7 @@ const REMEMBERED: usize = 8;
 /// Its short lists are inline, because each separate allocation costs a cache miss for every vote.
 /// For the same reason, the fields that a draw reads come first.
 #[derive(Debug)]
-#[repr(C, align(64))]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
+#[repr(C)]
 pub(crate) struct Node {
     /// Submitter keys of its owner.
     pub(crate) owners: Vec<SubmitterKey>,
@@ -38,8 +37,11 @@ pub(crate) struct Node {
     /// When it last gave a seat back, or got one while it was idle.
     pub(crate) moved_at: UnixMs,
     pub(crate) network: Network,
-    pub(crate) id: NodeId,
+    /// Stands for the key in tables that are read for every seat. The hash has a secret seed, so
+    /// nobody can choose keys that collide.
+    pub(crate) key_hash: u64,
     pub(crate) key: NodeKey,
+    pub(crate) id: NodeId,
     /// `None` for versions 0.1.0 and 0.2.0, which do not say it.
     pub(crate) capacity: Option<Capacity>,
     /// Seats that were drawn for it while it was busy, oldest first. Some may no longer be needed.
@@ -70,9 +72,6 @@ pub(crate) struct Node {
     pub(super) settled: VecDeque<SettledVote>,
     pub(super) pace: Pace,
     pub(crate) speeds: Speeds,
-    /// Stands for the key in tables that are read for every seat. The hash has a secret seed, so
-    /// nobody can choose keys that collide.
-    pub(crate) key_hash: u64,
     /// File lists whose files it claims to hold.
     pub(crate) file_lists: Vec<Digest>,
     /// Private groups that it belongs to.

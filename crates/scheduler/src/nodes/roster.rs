@@ -95,7 +95,7 @@ impl Roster {
         let at = self.nodes.insert(Node {
             id,
             key,
-            key_hash: self.by_key.hasher().hash_one(key),
+            key_hash: self.hash_of(&key),
             owners: info.owners,
             network: info.network,
             slots: info.slots,
@@ -256,6 +256,11 @@ impl Roster {
         self.by_id.get(&id).copied()
     }
 
+    /// The [`Node::key_hash`] of a key, connected or not.
+    pub(crate) fn hash_of(&self, key: &NodeKey) -> u64 {
+        self.by_key.hasher().hash_one(key)
+    }
+
     pub(crate) fn find_key(&self, key: &NodeKey) -> Option<usize> {
         self.by_key.get(key).copied()
     }
@@ -335,17 +340,12 @@ impl Roster {
     /// Updates what a node may do. Returns whether it became proven or unproven, or began or
     /// ended a rest, because that changes who may vote on what.
     pub(crate) fn set_rank(&mut self, at: usize, rank: Rank) -> bool {
-        let Rank {
-            proven,
-            trusted,
-            streak,
-            quota,
-        } = rank;
+        let (proven, trusted) = (rank.proven, rank.trusted);
         let Some(node) = self.nodes.get_mut(at) else {
             return bug("a node changes that is not connected");
         };
         let (was_proven, could_work) = (node.proven, node.may_work());
-        (node.proven, node.streak, node.quota) = (proven, streak, quota);
+        (node.proven, node.streak, node.quota) = (proven, rank.streak, rank.quota);
         self.trusted = self.trusted + usize::from(trusted) - usize::from(node.trusted);
         node.trusted = trusted;
         let may_work = node.may_work();

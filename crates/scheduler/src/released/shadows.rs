@@ -155,7 +155,7 @@ impl Scheduler {
         let SeatState::Assigned(holder) = shadow.state else {
             return bug("a shadow seat votes that is not assigned");
         };
-        shadow.state = SeatState::Voted(Box::new(CountedVote::new(holder, vote)));
+        shadow.state = SeatState::Voted(CountedVote::new(holder, vote));
         let is_before_majority = !shadow.has_held_task;
         job.refile(number);
         if is_before_majority {

@@ -3,6 +3,7 @@
 //! A node that answers without computing is free again at once. While no node is proven, such nodes
 //! would get most seats, and a few that agree on a lie would win most votes.
 
+use crate::Scheduler;
 use crate::event::NodeId;
 use crate::jobs::Job;
 use crate::nodes::{Node, Roster};
@@ -166,7 +167,7 @@ impl Share {
     }
 
     pub(crate) fn is_exceeded_by(&self, lately: &RecentSeats) -> bool {
-        lately.seats(self.halvings) > self.most
+        !self.is_any() && lately.seats(self.halvings) > self.most
     }
 }
 
@@ -189,6 +190,16 @@ impl Roster {
         self.seats.given(&mut lately, connected);
         if let Some(node) = self.get_mut(at) {
             node.lately = lately;
+        }
+    }
+}
+
+impl Scheduler {
+    pub(crate) fn share(&self) -> Share {
+        if self.config.is_released() {
+            self.roster.seats.share()
+        } else {
+            Share::ANY
         }
     }
 }

@@ -4,9 +4,11 @@
 //! better task therefore sees no more tasks than one that computes (ADR 19).
 
 use crate::jobs::Job;
+use crate::nodes::Node;
+use rustc_hash::FxHashMap;
 use shared::ids::{DAY_MS, JobId, NodeKey, UnixMs};
 use std::cmp::Reverse;
-use std::collections::{BinaryHeap, HashMap};
+use std::collections::BinaryHeap;
 
 /// Length of the first pause. Each further one is twice as long.
 const FIRST_MS: u64 = 1_000;
@@ -38,6 +40,7 @@ pub(crate) struct Pauses(BinaryHeap<Reverse<(UnixMs, Pause)>>);
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Loss {
     pub(crate) key: NodeKey,
+    pub(crate) key_hash: u64,
     /// When the seat was assigned.
     pub(crate) given_at: UnixMs,
     /// Whether the node may get the same task again.
@@ -123,7 +126,8 @@ impl Former {
 /// Nodes that lost seats of a job. Each vote takes one loss back.
 #[derive(Debug, Default)]
 pub(crate) struct Leavers {
-    nodes: HashMap<NodeKey, Leaver>,
+    /// By [`Node::key_hash`].
+    nodes: FxHashMap<u64, Leaver>,
     /// When the last pause in the whole job ends. After that no node needs to be looked up.
     again_at: UnixMs,
     /// The same for the pauses for single tasks.
@@ -145,22 +149,20 @@ struct Leaver {
 
 impl Leavers {
     /// When the node may have seats of the job again; `None` if it has no pause in the job.
-    pub(crate) fn pause(&self, key: &NodeKey, now: UnixMs) -> Option<UnixMs> {
-        let leaver = (self.again_at > now).then(|| self.nodes.get(key))??;
+    pub(crate) fn pause(&self, node: &Node, now: UnixMs) -> Option<UnixMs> {
+        let leaver = (self.again_at > now).then(|| self.nodes.get(&node.key_hash))??;
         (leaver.again_at > now).then_some(leaver.again_at)
     }
 
     /// Whether the node is in a pause for some task of the job.
-    pub(crate) fn waits(&self, key: &NodeKey, now: UnixMs) -> bool {
+    pub(crate) fn waits(&self, node: &Node, now: UnixMs) -> bool {
         let waits = |leaver: &Leaver| leaver.waits_until > now;
-        self.waits_until > now && self.nodes.get(key).is_some_and(waits)
+        self.waits_until > now && self.nodes.get(&node.key_hash).is_some_and(waits)
     }
 
     /// Takes back one loss, because the node voted on a task of the job.
-    pub(crate) fn voted(&mut self, key: &NodeKey) {
-        if !self.nodes.is_empty()
-            && let Some(leaver) = self.nodes.get_mut(key)
-        {
+    pub(crate) fn voted(&mut self, key_hash: u64) {
+        if let Some(leaver) = self.nodes.get_mut(&key_hash) {
             leaver.losses = leaver.losses.saturating_sub(1);
         }
     }
@@ -175,7 +177,7 @@ impl Leavers {
         task: Option<UnixMs>,
     ) -> Option<UnixMs> {
         self.forget_old(now);
-        let leaver = self.nodes.entry(loss.key).or_default();
+        let leaver = self.nodes.entry(loss.key_hash).or_default();
         leaver.waits_until = leaver.waits_until.max(task.unwrap_or_default());
         self.waits_until = self.waits_until.max(leaver.waits_until);
         if loss.given_at < leaver.lost_at {
@@ -231,8 +233,8 @@ impl Pauses {
     }
 
     /// Takes back one loss that was not the node's fault, and ends its pause in the job.
-    pub(crate) fn forgive(&mut self, now: UnixMs, job: &mut Job, key: NodeKey) {
-        let Some(leaver) = job.leavers.nodes.get_mut(&key) else {
+    pub(crate) fn forgive(&mut self, now: UnixMs, job: &mut Job, key: NodeKey, key_hash: u64) {
+        let Some(leaver) = job.leavers.nodes.get_mut(&key_hash) else {
             return;
         };
         leaver.losses = leaver.losses.saturating_sub(1);
@@ -255,14 +257,16 @@ impl Pauses {
 
 impl Job {
     /// When a pausing node may have a task of this job again; `None` if it has no pause.
-    pub(crate) fn again_at(&self, key: &NodeKey, now: UnixMs) -> Option<UnixMs> {
-        self.leavers.pause(key, now).or_else(|| {
-            if !self.leavers.waits(key, now) {
+    pub(crate) fn again_at(&self, node: &Node, now: UnixMs) -> Option<UnixMs> {
+        self.leavers.pause(node, now).or_else(|| {
+            if !self.leavers.waits(node, now) {
                 return None;
             }
             let tasks = self.pool().first(LOOKED_AT);
             let tasks = tasks.filter_map(|number| self.task(number));
-            tasks.filter_map(|task| task.former.pause(key, now)).min()
+            tasks
+                .filter_map(|task| task.former.pause(&node.key, now))
+                .min()
         })
     }
 }

@@ -39,7 +39,7 @@ impl Rules {
 
     /// Whether a node may have seats of a job now.
     pub(crate) fn admit(self, node: &Node, job: &Job) -> bool {
-        job_rule(node, job) == JobRule::May && job.leavers.pause(&node.key, self.now).is_none()
+        job_rule(node, job) == JobRule::May && job.leavers.pause(node, self.now).is_none()
     }
 
     /// Whether this job must leave the node's last slot to short tasks.

@@ -167,7 +167,7 @@ impl Task {
             if let Some(SeatState::Voted(counted)) = self.seats.get(at).map(|seat| &seat.state)
                 && counted.outcome == wait.outcome
             {
-                let (counted, was_asked) = (**counted, wait.asked & (1 << at) != 0);
+                let (counted, was_asked) = (*counted, wait.asked & (1 << at) != 0);
                 voided.push((counted, was_asked));
                 self.vacate(at);
                 if was_asked {

@@ -52,6 +52,18 @@ pub(crate) struct CountedVote {
 }
 
 impl CountedVote {
+    const fn in_seat(&self, attempt: u16, seat: u8) -> Dissent {
+        let vote = SeatVote {
+            node_key: self.holder.key,
+            attempt,
+            seat,
+            nonce: self.holder.nonce,
+            signature: self.signature,
+        };
+        let outcome = self.outcome;
+        Dissent { vote, outcome }
+    }
+
     pub(crate) const fn new(holder: Holder, vote: Vote) -> Self {
         Self {
             holder,
@@ -72,17 +84,7 @@ pub(crate) struct SeatedVote {
 
 impl SeatedVote {
     pub(crate) const fn dissent(&self) -> Dissent {
-        let Self { seat, counted } = self;
-        Dissent {
-            vote: SeatVote {
-                node_key: counted.holder.key,
-                attempt: seat.attempt,
-                seat: seat.seat,
-                nonce: seat.nonce,
-                signature: counted.signature,
-            },
-            outcome: counted.outcome,
-        }
+        self.counted.in_seat(self.seat.attempt, self.seat.seat)
     }
 }
 
@@ -111,7 +113,7 @@ impl Task {
                     seat: number,
                     is_shadow: false,
                 },
-                counted: **counted,
+                counted: *counted,
             }),
             _ => None,
         });
@@ -193,22 +195,14 @@ impl Task {
     /// key.
     pub(crate) fn split(&self, outcome: Option<&Outcome>) -> (Vec<SeatVote>, Vec<Dissent>) {
         let (mut agree, mut dissent) = (Vec::new(), Vec::new());
-        for (number, seat) in self.seats.iter().enumerate() {
-            let SeatState::Voted(counted) = &seat.state else {
-                continue;
-            };
-            let vote = SeatVote {
-                node_key: counted.holder.key,
-                attempt: seat.attempt,
-                seat: u8::try_from(number).expect("a task has at most 15 seats"),
-                nonce: counted.holder.nonce,
-                signature: counted.signature,
-            };
-            if outcome == Some(&counted.outcome) {
-                agree.push(vote);
-            } else {
-                let outcome = counted.outcome;
-                dissent.push(Dissent { vote, outcome });
+        for (seat, number) in self.seats.iter().zip(0..) {
+            if let SeatState::Voted(counted) = &seat.state {
+                let cast = counted.in_seat(seat.attempt, number);
+                if outcome == Some(&cast.outcome) {
+                    agree.push(cast.vote);
+                } else {
+                    dissent.push(cast);
+                }
             }
         }
         agree.sort_unstable_by_key(|vote| vote.node_key);

@@ -80,7 +80,7 @@ impl Task {
     /// shadow seat.
     pub(crate) fn void_copy(&mut self, is_void: impl Fn(&NodeKey) -> bool) -> Option<CountedVote> {
         let vote = match self.early_copy()? {
-            SeatState::Voted(vote) if is_void(&vote.holder.key) => **vote,
+            SeatState::Voted(vote) if is_void(&vote.holder.key) => *vote,
             _ => return None,
         };
         self.shadow = None;
