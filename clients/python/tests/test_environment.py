@@ -175,3 +175,15 @@ def test_a_duration_from_datetime_is_noticed_and_the_initializer_keeps_its_id():
     with pytest.warns(RuntimeWarning, match="dated reads the clock"):
         with manyhands.Executor(initializer=start) as pool:
             assert pool.submit(dated).result() == (True, "ready")
+
+
+def test_a_variable_that_is_loaded_before_the_first_pool_causes_a_warning(tmp_path):
+    (script := tmp_path / "script.py").write_text("""
+import os, manyhands
+os.environ.update(dict(LOADED_RATE="2"))
+def read(name):
+    return os.getenv(name)
+manyhands.Executor()._batch_of(read, [], None)
+""")
+    ran = subprocess.run([sys.executable, script], capture_output=True, text=True)
+    assert "do not see the environment variable LOADED_RATE" in ran.stderr

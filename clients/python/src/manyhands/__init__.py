@@ -12,6 +12,7 @@ All other names, such as `cpu_count`, are those of `multiprocessing`.
 import copy
 import functools
 import importlib
+import os
 import sys
 from typing import TYPE_CHECKING, Any
 
@@ -25,6 +26,8 @@ if TYPE_CHECKING:
     from ._pool import Pool
 
 sys.meta_path.insert(0, _Aliases())
+# Copied here, because the script may set variables before the rest of the client is imported.
+_FIRST_ENVIRONMENT = dict(os.environ)
 
 __all__ = [
     "CannotTravel",

@@ -15,12 +15,12 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
+from .. import _FIRST_ENVIRONMENT
 from . import identifiers, imports, source_code
 
 # With these, code can reach any attribute.
 REFLECTION = frozenset({"getattr", "globals", "vars", "__dict__"})
 SCALARS = (type(None), bool, int, float, complex, str, bytes)
-FIRST_ENVIRONMENT = dict(os.environ)
 
 
 @dataclass(frozen=True)
@@ -268,6 +268,6 @@ class Changes:
         }
         if identifiers.ANY_VARIABLE in read:
             for name, value in os.environ.items():
-                if name in self.set_variables or FIRST_ENVIRONMENT.get(name) != value:
+                if name in self.set_variables or _FIRST_ENVIRONMENT.get(name) != value:
                     present.append(name)
         return sent, sorted(set(present) - set(sent))
