@@ -1,5 +1,7 @@
 """Functions for test_auto.py."""
 
+import contextlib
+import functools
 import glob
 import os
 import random
@@ -13,7 +15,7 @@ DRAW = random.Random(5)
 
 
 def is_remote():
-    return "manyhands_job" in sys.modules
+    return "manyhands._auto" not in sys.modules
 
 
 def scaled(n):
@@ -48,6 +50,40 @@ def drawn(_):
 
 def unreturnable(n):
     return slice(n)
+
+
+@functools.cache
+def has_file():
+    return os.path.exists("3")
+
+
+def cached(n):
+    return n if n > 3 else n * has_file()
+
+
+def deleting(n):
+    with contextlib.suppress(FileNotFoundError):
+        os.remove(str(n))
+    return n
+
+
+def shelling(n):
+    if n == 3:
+        os.system("rm -f 3")
+    return n
+
+
+def open_log():
+    global LOG
+    LOG = open("results/log", "w", buffering=1)
+
+
+def writing(n):
+    print(n, file=LOG)
+
+
+def timed(_):
+    return time.monotonic() > 0
 
 
 def with_program(n):

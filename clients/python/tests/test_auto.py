@@ -60,6 +60,7 @@ def python(*args):
 
 @pytest.mark.usefixtures("anywhere", "placed_eagerly")
 def test_each_call_has_its_effects_once(tmp_path, monkeypatch, capfd):
+    monkeypatch.setattr(placing, "PIECE_S", 0)  # A task for each call.
     monkeypatch.chdir(tmp_path)
     for folder in ("results", "data/unsent"):
         os.makedirs(folder)
@@ -75,10 +76,11 @@ def test_each_call_has_its_effects_once(tmp_path, monkeypatch, capfd):
 
 
 @pytest.mark.usefixtures("anywhere", "placed_eagerly")
-def test_a_function_without_a_seed_is_compared_and_repeats_no_numbers():
+def test_a_function_without_a_seed_is_compared_and_repeats_no_numbers(recwarn):
     with Pool(1) as pool:
-        rows = pool.map(placed.drawn, NUMBERS, 1)
-    assert len({*itertools.chain(*rows)}) == 32 and counts() == (3, 5, 2)
+        rows = pool.map(placed.drawn, range(16), 2)
+    assert len({*itertools.chain(*rows)}) == 64 and counts() == (6, 10, 4)
+    assert not [one for one in recwarn if "same numbers" in str(one.message)]
 
 
 @pytest.mark.usefixtures("here")
@@ -87,12 +89,13 @@ def test_a_function_without_a_seed_is_compared_and_repeats_no_numbers():
     [
         (placed.differing, "first at result[1]:\n  this machine: 0."),
         (placed.unreturnable, "cannot travel back"),
+        (placed.timed, "they read the clock"),
         (placed.with_program, "it starts a program"),
     ],
 )
 def test_a_function_stays_at_home(function, reason, capfd):
-    with Pool(1) as pool:
-        for _ in range(2):
+    for _ in range(2):
+        with Pool(1) as pool:
             pool.map(function, NUMBERS, 1)
     assert counts()[:2] == (16, 0) and capfd.readouterr().err.count(reason) == 1
 
@@ -121,6 +124,26 @@ def test_single_calls_share_a_job_and_have_the_initializer_and_one_callback_thre
         pool.join()
     assert sorted(seen) == [(3 * n, pool._result_handler.ident) for n in NUMBERS]
     assert counts() == (3, 5, 2) and len(pool.jobs) == 1
+
+
+@pytest.mark.usefixtures("here")
+@pytest.mark.parametrize("function", [placed.cached, placed.deleting, placed.shelling])
+def test_no_call_loses_a_file_or_an_effect(function, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    Path("3").touch()
+    with Pool(1) as pool:
+        assert pool.map(function, NUMBERS, 1) == NUMBERS
+    assert Path("3").exists() == (function is placed.cached) and counts()[1]
+
+
+@pytest.mark.usefixtures("here")
+def test_a_file_that_workers_keep_open_is_not_replaced(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    os.mkdir("results")
+    with Pool(1, placed.open_log, outputs=["results"]) as pool:
+        pool.map(placed.writing, NUMBERS, 1)
+    assert sorted(map(int, Path("results/log").read_text().split())) == NUMBERS
+    assert pool.jobs and counts() == (8, 0, 0)
 
 
 @pytest.mark.usefixtures("here")
@@ -161,10 +184,21 @@ def test_a_map_waits_for_the_final_check_and_raises_its_failure(monkeypatch):
         raise manyhands.VerificationFailed("forged")
 
     monkeypatch.setattr(without_server.Job, "_tasks", failing)
-    with Pool(1, maxtasksperchild=1) as pool:
+    monkeypatch.setattr(placing, "PIECE_S", 0)  # A task for each call.
+    with Pool(1) as pool:
         with pytest.raises(manyhands.VerificationFailed) as raised:
             pool.map(abs, NUMBERS, 1)
     assert raised.value.calls == (2, 3, 4, 5)
+
+
+@pytest.mark.usefixtures("here")
+def test_a_difference_that_is_a_lie_is_raised(monkeypatch):
+    def recompute(*_):
+        raise manyhands.VerificationFailed("a lie")
+
+    monkeypatch.setattr(_job.Suspects, "recompute", recompute)
+    with Pool(1) as pool, pytest.raises(manyhands.VerificationFailed):
+        pool.map(placed.differing, NUMBERS, 1)
 
 
 @pytest.mark.usefixtures("here")
@@ -200,8 +234,10 @@ import manyhands._finished, manyhands._frames"""
 SCRIPT = """
 import concurrent.futures, multiprocessing, random, sys, joblib
 DRAW = random.Random()
+class Cube:
+    power = 3
 def cube(n):
-    return n**3 + DRAW.random() / 2
+    return n**Cube.power + DRAW.random() / 2
 def square(n):
     return n * n
 if __name__ == "__main__":
@@ -226,8 +262,20 @@ def test_an_unedited_script_uses_both_places(tmp_path):
     assert "9 calls ran at home and 15 on volunteers; 6 compared" in ran.stderr
 
 
+def test_a_pool_with_options_keeps_the_flags_of_the_command(tmp_path):
+    (
+        script := tmp_path / "script.py"
+    ).write_text("""import manyhands.multiprocessing as mp
+with mp.get_context("fork").Pool(1, trust=5) as pool:
+    print(pool._dispatcher.witness, pool._dispatcher.base.url)""")
+    ran = python("-m", "manyhands", "--where=home", "--url=http://127.0.0.1:1", script)
+    assert ran.stdout == "None http://127.0.0.1:1\n"
+    assert ran.stderr.startswith("manyhands: 0 calls ran at home and 0 on volunteers")
+
+
 def test_the_module_has_every_name():
     from manyhands.multiprocessing.managers import BaseManager
+
     from manyhands.multiprocessing.pool import ThreadPool
 
     assert BaseManager is standard.managers.BaseManager
@@ -268,16 +316,25 @@ def test_an_executor_at_home_has_no_server_and_reports_a_dead_worker():
             list(pool.map(os._exit, NUMBERS))
 
 
-def test_a_chunk_is_cut_unless_its_calls_draw_from_one_generator():
-    draw = random.Random(1)
-    for function, rows, expected in [
-        (abs, NUMBERS, (1, True)),
-        (random.Random.random, list(map(random.Random, NUMBERS)), (1, True)),
-        (bool, [draw] * 8, (2, True)),
-        (functools.partial(draw.uniform, 0), NUMBERS, (8, False)),
+def test_a_chunk_is_cut_unless_its_calls_share_state():
+    items = []
+    for function, rows, count in [
+        (abs, zip(NUMBERS), 1),
+        (random.Random.random, zip(map(random.Random, NUMBERS)), 1),
+        (items.count, zip(NUMBERS), 1),
+        (items.append, zip(NUMBERS), 8),
+        (list.append, [(items, n) for n in NUMBERS], 8),
+        (functools.partial(slice, random.Random(1)), zip(NUMBERS), 8),
     ]:
-        values, _, _, may_cut, _ = worker.run(function, rows, None, -1)
-        assert (len(values), may_cut) == expected
+        assert len(worker.run(function, list(rows), {}, 0)[0]) == count
+
+
+def test_the_rest_of_a_cut_chunk_runs_once(monkeypatch):
+    monkeypatch.setattr(placing, "PIECE_S", 1e-9)
+    monkeypatch.setattr(placing, "FIRST_JOB_S", 1e9)
+    with Pool(2) as pool:
+        assert pool.map(abs, range(50)) == list(range(50))
+    assert counts() == (50, 0, 0)
 
 
 def test_writable_arrays_in_shared_memory_are_found():
@@ -296,7 +353,8 @@ def backlog_of(calls, call_s):
         placing.Piece(abs, range(calls), None, 0, print),
     )
     backlog.add([piece], profile := backlog.profile_of(abs))
-    piece.is_divisible = profile.may_cut = True
+    piece.cutting = placing.Cutting()
+    piece.cutting.piece_s = 0.5
     profile.measure(1, call_s)
     return backlog, profile
 

@@ -194,7 +194,6 @@ def redirect_pools(base: Executor) -> None:
                 owner.TimeoutError = multiprocessing.TimeoutError
             redirect_pool(importlib.import_module("multiprocess.pool").Pool)
 
-    AutoPool._default = base
     redirect_pool(multiprocessing.pool.Pool)
     # It imports dill, which changes `pickle`, so only the script may import it.
     sys.meta_path.insert(0, ImportWatcher("multiprocess", redirect_multiprocess))
@@ -254,6 +253,7 @@ def main() -> None:
             f"{script} gives to its process pools."
         )
     report.enable(even_if_idle=True)
+    AutoPool._flags, AutoPool._default = options, base
     redirect_pools(base)
     run_as_main(script, source, args)
 

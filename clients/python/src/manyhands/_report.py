@@ -9,7 +9,7 @@ from multiprocessing import util
 
 
 class Report:
-    """That of this process."""
+    """The counts and notices of all pools of this process."""
 
     def __init__(self) -> None:
         self.reset()
@@ -18,6 +18,8 @@ class Report:
         self.lock = threading.RLock()
         self.totals: defaultdict[str, float] = defaultdict(int)
         self.topics: set[object] = set()
+        # The `Profile.key` of each function that has given other values on volunteers.
+        self.differing: set[object] = set()
         self.is_enabled = False
 
     def enable(self, *, even_if_idle: bool = False) -> None:
@@ -44,6 +46,8 @@ class Report:
     def close(self, even_if_idle: bool) -> None:
         with self.lock:
             totals, self.totals = self.totals, defaultdict(int)
+            # The next cell may have fixed the cause.
+            self.differing.clear()
         if totals or even_if_idle:
             say(line(**totals))
 
@@ -75,9 +79,8 @@ def line(
 
 
 def say(text: str) -> None:
-    with contextlib.suppress(
-        AttributeError, OSError, ValueError
-    ):  # The stream is gone.
+    # The stream may be closed or missing.
+    with contextlib.suppress(AttributeError, OSError, ValueError):
         sys.stderr.write(f"manyhands: {text}\n")
         sys.stderr.flush()
 

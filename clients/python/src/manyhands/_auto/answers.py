@@ -20,6 +20,10 @@ from .._results.finished import Task
 from .._results.searches import Searches
 from .placing import Piece
 
+SHARED_FILE = (
+    'they would replace {}, which other calls write too: open it with the mode "a"'
+)
+
 
 class Unusable(Error):
     """Why a piece must run at home. The user hears of each `topic` once."""
@@ -39,11 +43,20 @@ class StrictSearches(Searches):
 
 
 class StrictDelivery(Delivery):
-    """That of one piece. It saves nothing if a file is missed or lost."""
+    """Saves the files of one piece, unless it has missed or lost any."""
 
-    def __init__(self, outputs: Outputs, *, saves: bool) -> None:
+    def __init__(self, outputs: Outputs, busy_since: float | None = None) -> None:
+        """Without `Dispatcher.busy_since`, it only checks."""
         super().__init__(outputs)
-        self.saves, self.searches = saves, StrictSearches(outputs, lambda _: False)
+        self.busy_since = busy_since
+        self.searches = StrictSearches(outputs, lambda _: False)
+
+    def add(
+        self, record: Record, key: bytes, kind: str, name: str, path: str, encoded: str
+    ) -> None:
+        if kind == "lasting":
+            raise Unusable(SHARED_FILE.format(path), SHARED_FILE)
+        super().add(record, key, kind, name, path, encoded)
 
     def warn(self, path: Path, folder: str | None) -> None:
         if not path.is_dir():
@@ -57,9 +70,17 @@ class StrictDelivery(Delivery):
             raise Unusable("they update a file that volunteers cannot see")
         if any(file.kind == "link" for file in record.files.values()):
             raise Unusable("links do not come back")
+        if self.busy_since is None:
+            return
+        for (folder, inner), file in record.files.items():
+            if file.kind == "write" and (path := folder / inner).is_file():
+                if path.stat().st_mtime >= self.busy_since:
+                    raise Unusable(
+                        SHARED_FILE.format(self.outputs.shown(path)), SHARED_FILE
+                    )
         # If a file cannot be saved, the piece runs at home, which would append a second time.
         files = sorted(record.files.items(), key=lambda one: one[1].kind == "append")
-        for place, file in files if self.saves else []:
+        for place, file in files:
             if not self.errors:
                 super().store_all(Record({place: file}), {})
 
@@ -94,7 +115,7 @@ class PieceBatch(Batch):
         self.snapshots[0].pickles.has_shown_initializer = True
 
     def warn(self, snapshot: Any) -> None:
-        """Each warning is of a variable that would differ."""
+        """Each warning names a variable that would differ on volunteers."""
         for warning in snapshot.warnings:
             raise Unusable(warning)
 
@@ -134,13 +155,15 @@ class PieceBatch(Batch):
         in_background((lambda: cancel(job)) if verifies and job else self.cancel)
 
     def deliver(self, job: Job, task: Task) -> None:
+        # A variable can carry what a piece has missed to the later pieces of its task.
+        missed: Unusable | None = None
         for key in task.keys:
             if (index := self.pending.pop(key, None)) is not None:
                 piece = self.pieces[index]
+                outcome = missed or self.outcome(job, task, key, piece)
+                missed = outcome if isinstance(outcome, Unusable) else None
                 if piece.is_waiting or piece.is_probe:
-                    self.notify(
-                        "answered", self, piece, self.outcome(job, task, key, piece)
-                    )
+                    self.notify("answered", piece, outcome)
 
     def outcome(
         self, job: Job, task: Task, key: bytes, piece: Piece
@@ -167,7 +190,7 @@ class PieceBatch(Batch):
         values, error, output = answers.read(text, None, pickles, has_flags=has_flags)
         records = {key: task.records[key]} if key in task.records else {}
         task = Task(task.number, {}, [], records=records)
-        (delivery := StrictDelivery(outputs, saves=False)).receive(task)
+        (delivery := StrictDelivery(outputs)).receive(task)
         if isinstance(error, FileNotFoundError):
             delivery.explain(error, key)
         if isinstance(error, MemoryError):
@@ -177,6 +200,10 @@ class PieceBatch(Batch):
             raise error
         if type(values) is not list or len(values) != piece.count:
             raise Error(answers.MALFORMED)
+        if b',"clock":' in text:
+            raise Unusable(
+                "they read the clock, which is simulated on volunteers: measure time in your script"
+            )
         if b'["cut"' in text and any(
             one[0] == "cut" for one in json.loads(text).get("output", [])
         ):

@@ -12,12 +12,16 @@ from . import placing
 from .dispatcher import Dispatcher, Done, initializer_of
 from .executor import pass_on, piece_with_future
 from .pool import Base
+from .variables import size_of
 
 if TYPE_CHECKING:
     from .._executor import Executor
 
 # joblib makes quicker batches larger, so only slower ones are read ahead. Seconds.
 SHORTEST_BATCH_S = 0.1
+# The limit for the arguments of those batches, in bytes.
+AHEAD_BYTES = 128 << 20
+SHUT_DOWN = "another Parallel has shut down this back end"
 
 
 def backend_for(base: "Executor", where: str, name: str, **options: Any) -> Any:
@@ -29,6 +33,8 @@ def backend_for(base: "Executor", where: str, name: str, **options: Any) -> Any:
 
 class Mixin(Base):  # type: ignore[misc]
     dispatcher: Dispatcher | None = None
+    # The calls of the last two batches.
+    latest: tuple[Any, Any] = (), ()
 
     def configure(self, n_jobs: int = 1, parallel: Any = None, **options: Any) -> int:
         given = {**getattr(self, "backend_kwargs", {}), **options}
@@ -53,12 +59,16 @@ class Mixin(Base):  # type: ignore[misc]
             call, func.items, {}, self.count, is_single=False
         )
         self.count += piece.count
+        self.latest = self.latest[1], func.items
         with dispatcher.lock:
             self.profile = dispatcher.backlog.profile_of(function)
         self.profile.stays_home |= sklearn_name(function) not in (None, *SCORING)
         future.add_done_callback(callback)
         future.add_done_callback(lambda _: self.read_ahead(dispatcher, piece.profile))
-        dispatcher.add([piece], function)
+        if dispatcher.is_stopped:
+            future.set_exception(RuntimeError(SHUT_DOWN))
+        else:
+            dispatcher.add([piece], function)
         return future
 
     # Its name before joblib 1.5.
@@ -96,13 +106,27 @@ class Mixin(Base):  # type: ignore[misc]
             and profile.piece_s >= SHORTEST_BATCH_S
             and not (profile.stays_home or dispatcher.is_stopped)
             and len(backlog.queue) < placing.JOB_PIECES
+            and dispatcher.may_have_volunteers()
             and (
                 dispatcher.has_volunteers or not profile.would_gain(2 * backlog.workers)
             )
+            and len(backlog.queue) * self.batch_bytes() < AHEAD_BYTES
         ):
             with parallel._lock:
                 if parallel._original_iterator is not None:
                     parallel.dispatch_next()
+
+    def batch_bytes(self) -> int:
+        """The size of the latest batch's arguments, except those that the one before has too."""
+        earlier, latest = (
+            {
+                id(one): one
+                for _, args, kwargs in items
+                for one in (*args, *kwargs.values())
+            }
+            for items in self.latest
+        )
+        return size_of([one for key, one in latest.items() if key not in earlier])
 
     def abort_everything(self, ensure_ready: bool = True) -> None:
         if self.dispatcher:
@@ -111,5 +135,6 @@ class Mixin(Base):  # type: ignore[misc]
 
     def terminate(self) -> None:
         if self.dispatcher:
+            self.dispatcher.fail_waiting(RuntimeError(SHUT_DOWN))
             self.dispatcher.stop()
         super().terminate()

@@ -2,6 +2,7 @@
 
 import contextlib
 import functools
+import math
 import os
 import queue
 import sys
@@ -27,6 +28,10 @@ if TYPE_CHECKING:
 Done = Callable[[bool, Any], object]
 # How long the end of the script waits for the server to cancel jobs, in seconds.
 CANCEL_S = 5.0
+UNCUT = (
+    "share a random generator or change a common object, so their chunks stay whole and are too "
+    "long for volunteers: pass a small chunksize= if the calls do not depend on each other"
+)
 
 
 def check_where(where: object, base: "Executor | None") -> None:
@@ -39,6 +44,8 @@ def check_where(where: object, base: "Executor | None") -> None:
         )
     if base and where == "auto" and base._check is False:
         raise ValueError("the check cannot be turned off with where='auto'")
+    if base and where == "home" and base._check:
+        raise ValueError("the check needs volunteers, and where='home' uses none")
 
 
 def initializer_of(
@@ -52,7 +59,7 @@ def initializer_of(
 
 
 class Dispatcher:
-    """That of one pool. Create it just before the pool's workers, and then call `attach`."""
+    """Each pool has one. Create it before the pool's workers, and then call `attach`."""
 
     def __init__(
         self,
@@ -73,6 +80,8 @@ class Dispatcher:
         self.changed = threading.Condition(self.lock)
         # The calls whose results have not been delivered.
         self.unfinished = 0
+        # When that number was last 0, by `time.time`.
+        self.busy_since = 0.0
         self.is_feeding = self.is_stopped = False
         # A `VerificationFailed` that no call has raised yet.
         self.failure: Exception | None = None
@@ -114,6 +123,8 @@ class Dispatcher:
         with self.lock:
             profile = self.backlog.profile_of(function)
             self.backlog.add(pieces, profile)
+            if not self.unfinished:
+                self.busy_since = time.time()
             self.unfinished += (count := sum(piece.count for piece in pieces))
             if self.bar is not None:
                 self.bar.total += count
@@ -148,25 +159,25 @@ class Dispatcher:
         elif piece.is_probe and piece.share:
             self.send(worker.probe, (*calls, piece.share.modules), done)
         else:
-            may_cut = (
-                piece.is_divisible and self.witness and not piece.profile.stays_home
-            )
+            may_cut = piece.cutting and self.witness and not piece.profile.stays_home
             self.send(worker.run, (*calls, placing.PIECE_S if may_cut else None), done)
 
     def receive(self, piece: Piece, has_run: bool, outcome: Any) -> None:
         if not has_run:
             outcome = [], outcome, 0.0, None, None
-        values, error, seconds, may_cut, findings = outcome
+        values, error, seconds, piece_s, findings = outcome
         profile, calls = piece.profile, len(values) + (error is not None)
         with self.lock:
             self.backlog.running -= 1
             if has_run:
                 profile.measure(calls, seconds)
                 report.count("home", calls)
-            if may_cut is not None and profile.may_cut is not False:
-                profile.may_cut = may_cut
-            if may_cut and calls < piece.count:
+            if piece_s is not None and piece.cutting:
+                piece.cutting.piece_s = max(piece.cutting.piece_s, piece_s)
+            if piece_s is not None and error is None and calls < piece.count:
                 self.backlog.hand_back(piece, calls)
+        if piece_s == math.inf and seconds > placing.FIRST_JOB_S / 2:
+            report.say_once((profile.name, UNCUT), f"calls of {profile.name} {UNCUT}")
         if isinstance(error, BrokenExecutor) and not has_run:
             # Its `submit` would wait for a lock that this thread holds (`terminate_broken`).
             self.fail_waiting(error)
@@ -205,7 +216,7 @@ class Dispatcher:
                 one for one in self.backlog.queue if profile in (None, one.profile)
             ]
             for piece in pieces:
-                piece.is_divisible = False
+                piece.cutting = None
         for piece in list(filter(self.claim, pieces)):
             self.finish(piece, [], error)
 
@@ -218,7 +229,7 @@ class Dispatcher:
                 share.unfinished -= 1
                 if share.is_verifying and not share.unfinished:
                     share.last = piece, values, error
-                    share.notify("blocked")
+                    share.notify("blocked", not self.backlog.running)
                     return
         self.deliver(piece, values, error)
 
@@ -227,7 +238,7 @@ class Dispatcher:
     ) -> None:
         try:
             if values or error is not None:
-                if self.failure and piece.share:
+                if self.failure and (piece.share or error is self.failure):
                     error, self.failure = self.failure, None
                 piece.deliver(piece, values, error)
         finally:
@@ -241,9 +252,8 @@ class Dispatcher:
                     self.changed.notify_all()
 
     def start_job(self, profile: Profile) -> None:
-        if self.is_stopped or not (
-            self.has_volunteers or time.monotonic() >= self.ask_at
-        ):
+        profile.stays_home |= profile.key in report.differing
+        if self.is_stopped or profile.stays_home or not self.may_have_volunteers():
             return
         events: queue.SimpleQueue[Any] = queue.SimpleQueue()
         share = Share(profile, lambda *event: events.put(event))
@@ -255,6 +265,9 @@ class Dispatcher:
             thread.start()
             profile.shares.append(share)
             self.threads[share] = thread
+
+    def may_have_volunteers(self) -> bool:
+        return self.has_volunteers or time.monotonic() >= self.ask_at
 
     def run_job(self, share: Share, events: "queue.SimpleQueue[Any]") -> None:
         at_exit = util.Finalize(None, self.join_jobs, exitpriority=10)

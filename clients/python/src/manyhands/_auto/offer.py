@@ -27,9 +27,9 @@ from .dispatcher import Dispatcher
 from .placing import Piece, Share
 from .probes import Probe
 
-# So many pieces of each job must agree.
+# This many pieces of each job must agree.
 PROBES = 2
-# A function stays at home once so many pieces have failed for each that has not.
+# A function stays at home once this many pieces have failed for each that has not.
 FAILURES = 8
 # Seconds: for the timings after a slow first call, between questions to the server, and for the
 # final check of a job beyond the time of its tasks.
@@ -40,12 +40,8 @@ class Offer:
     def __init__(
         self, pool: Dispatcher, share: Share, events: "queue.SimpleQueue[Any]"
     ) -> None:
-        self.pool, self.share, self.profile, self.events = (
-            pool,
-            share,
-            share.profile,
-            events,
-        )
+        self.pool, self.events = pool, events
+        self.share, self.profile = share, share.profile
         # The batches and the recomputations that have not ended.
         self.running: set[object] = set()
         # Answers that wait for the comparison, and the pieces whose answers were of no use.
@@ -54,13 +50,12 @@ class Offer:
         # The probes without a verdict, each with its run at home once that has ended.
         self.probes: dict[Piece, Probe | None] = {}
         self.replayed: set[Piece] = set()
-        # Comparing a function without a seed takes further jobs, so it is done only once.
-        self.missing = (
-            0 if self.profile.is_random and self.profile.has_agreed else PROBES
-        )
+        # The number of probes that have yet to agree.
+        self.missing = PROBES
         self.is_ending, self.failure = False, list[VerificationFailed]()
-        # Since when the user has been waiting only for the final check.
+        # Since when the last result has waited for the final check, and whether workers are idle.
         self.blocked_at: float | None = None
+        self.is_idle = False
         self.main: PieceBatch | None = None
 
     def run(self) -> None:
@@ -183,9 +178,7 @@ class Offer:
             if not self.is_ending:
                 self.advance()
 
-    def on_answered(
-        self, batch: PieceBatch, piece: Piece, answer: Answer | Exception
-    ) -> None:
+    def on_answered(self, piece: Piece, answer: Answer | Exception) -> None:
         if isinstance(answer, Answer):
             self.held[piece] = answer
         elif not self.is_ending:
@@ -212,8 +205,8 @@ class Offer:
     def on_abandoned(self, job: Job) -> None:
         self.start(functools.partial(cancel, job))
 
-    def on_blocked(self) -> None:
-        self.blocked_at = time.monotonic()
+    def on_blocked(self, is_idle: bool) -> None:
+        self.blocked_at, self.is_idle = time.monotonic(), is_idle
 
     def on_end(self) -> None:
         """No further answer is needed."""
@@ -245,9 +238,10 @@ class Offer:
                 self.judge(probe, self.held.pop(piece))
         if len(self.probes) < self.missing:
             self.add_probes(list(self.held))
-        while self.held and not (self.missing or self.is_ending):
-            self.profile.has_agreed = True
-            self.accept(*self.held.popitem())
+        for piece in [] if self.missing else list(self.held):
+            if not self.is_ending:
+                self.profile.has_agreed = True
+                self.accept(piece, self.held.pop(piece))
 
     def add_probes(self, pieces: list[Piece]) -> None:
         with self.pool.lock:
@@ -270,7 +264,6 @@ class Offer:
         del self.probes[piece]
         if not difference:
             self.missing -= 1
-            self.profile.is_random |= piece in self.replayed
             return None
         # The volunteers may have lied, which only the sandbox can tell.
         self.share.is_verifying = True
@@ -284,8 +277,8 @@ class Offer:
         self.keep_home(
             f"{difference}{earlier}The page /docs/python-differences.md of your server lists the "
             f"usual causes. If the difference does not matter, pass {option}.",
-            "difference",
         )
+        report.differing.add(self.profile.key)
         recompute = answer.job._suspects.recompute
         self.start(
             lambda: recompute([answer.task.number], "differs from this Python").strip()
@@ -293,15 +286,15 @@ class Offer:
 
     def accept(self, piece: Piece, answer: Answer) -> None:
         pool = self.pool
-        if self.profile.stays_home:
+        if self.profile.stays_home or self.profile.key in report.differing:
             return self.on_end()
         if not pool.claim(piece):
             return None
         try:
-            StrictDelivery(self.executor._settings.outputs, saves=True).receive(
+            StrictDelivery(self.executor._settings.outputs, pool.busy_since).receive(
                 answer.task
             )
-        except Error as unsaved:
+        except (Error, OSError) as unsaved:
             self.reject(piece, unsaved)
             with pool.lock:
                 pool.backlog.running += 1
@@ -326,6 +319,9 @@ class Offer:
         why, kind = str(error)[:1000], type(error).__name__
         if isinstance(error.__cause__, RemoteTraceback):
             why = f"on volunteers, they raise {kind}: {why}"
+        # A probe finds these reasons too, and `keep_home` has the text as its topic.
+        if "cannot travel back" in why or why.endswith("which volunteers cannot do"):
+            kind = why = str(error)[:1000]
         topic = self.profile.name, error.topic if isinstance(error, Unusable) else kind
         report.say_once(
             topic, printable(f"calls of {self.profile.name} run at home: {why}")
@@ -334,14 +330,16 @@ class Offer:
             self.profile.stays_home = True
             self.on_end()
 
-    def keep_home(self, why: str, topic: str | None = None) -> None:
+    def keep_home(self, why: str) -> None:
+        if self.profile.stays_home:
+            return self.on_end()
         name, self.profile.stays_home = self.profile.name, True
-        report.say_once((name, topic or why), printable(f"{name} stays at home: {why}"))
+        report.say_once((name, why), printable(f"{name} stays at home: {why}"))
         self.on_end()
 
     def release(self) -> None:
         pool, share = self.pool, self.share
-        if self.blocked_at:
+        if self.blocked_at and self.is_idle:
             report.count("saved_s", self.blocked_at - time.monotonic())
         for error in self.failure[:1]:
             error.calls = tuple(sorted(call for calls in share.used for call in calls))

@@ -91,8 +91,9 @@ def check_variables(batch: PieceBatch, witness: Witness) -> None:
 
 
 def places_in(snapshot: Snapshot) -> Iterator[Place]:
-    """Those of the variables, functions and attributes that calls can reach."""
-    yield from snapshot.pickles.variables
+    """The places of the variables, functions and attributes that calls can reach."""
+    # Every class statement reads `__name__`, which is "__mp_main__" in a spawned worker.
+    yield from (one for one in snapshot.pickles.variables if one[1] != "__name__")
     for thing, _ in snapshot.pickles.known.values():
         yield (place := (thing.__module__, *thing.__qualname__.split(".")))
         members = vars(thing).items()

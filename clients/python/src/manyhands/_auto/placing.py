@@ -13,7 +13,7 @@ from typing import Any
 PIECE_S = 0.5
 # What a job costs beside its calls, in seconds: the first of a function, and later ones.
 FIRST_JOB_S, LATER_JOB_S = 10.0, 4.0
-# A call takes about so many times as long on a volunteer.
+# A call takes about this many times as long on a volunteer.
 SLOWDOWN = 3
 # Posting a piece and reading its answer would take longer than running a shorter one. Seconds.
 SHORTEST_PIECE_S = 0.005
@@ -35,18 +35,15 @@ def unwrapped(function: Any) -> Any:
 class Profile:
     """What a pool has learned about one function."""
 
-    def __init__(self, name: str) -> None:
-        self.name = name
-        # Sums over the pieces at home, and the same with `DECAY`.
-        self.seconds = self.recent_seconds = self.recent_calls = self.recent_pieces = (
-            0.0
-        )
+    def __init__(self, key: tuple[str, object]) -> None:
+        self.key, self.name = key, key[0]
+        # Sums over the pieces at home, first with `DECAY` and then without.
+        self.recent_seconds = self.recent_calls = self.recent_pieces = 0.0
+        self.seconds = 0.0
         self.calls = 0
         # The calls that wait, and have never been posted.
         self.unposted = 0
-        # Whether its chunks may be cut. None until a worker has tried.
-        self.may_cut: bool | None = None
-        self.stays_home = self.has_agreed = self.is_random = False
+        self.stays_home = self.has_agreed = False
         self.shares: list[Share] = []
         # After a useless job, `seconds` or the waiting work must reach these.
         self.retry_at_s = self.retry_work_s = 0.0
@@ -89,14 +86,21 @@ class Profile:
         self.retry_at_s, self.retry_work_s = 2 * self.seconds, 2 * work_s
 
 
+class Cutting:
+    """How the chunks of one map may be cut."""
+
+    # The length of a piece. It is 0 until a worker has tried, and infinite if one has refused.
+    piece_s = 0.0
+
+
 class Piece:
     """Consecutive calls of one function, which run in the same place."""
 
     profile: Profile
     share: "Share | None" = None
     is_waiting = True
-    # Whether it is a chunk of a map whose size the user has left open.
-    is_divisible = False
+    # Set for the chunks of a map without `chunksize`.
+    cutting: Cutting | None = None
     # Whether it runs in both places, to be compared.
     is_probe = False
     # Called before it runs. Returns False if the user has cancelled it.
@@ -117,18 +121,19 @@ class Piece:
     def part(self, first: int, end: int) -> "Piece":
         rows, start = self.rows[first:end], self.start + first
         part = Piece(self.function, rows, self.kwargs, start, self.deliver)
-        part.profile, part.is_divisible = self.profile, True
+        part.profile, part.cutting = self.profile, self.cutting
         return part
 
     def is_too_long(self) -> bool:
-        is_long = self.count * self.profile.call_s > 2 * PIECE_S and self.count > 1
-        return self.is_divisible and is_long and self.profile.may_cut is not False
+        if not self.cutting or self.count == 1:
+            return False
+        return self.count * self.profile.call_s > 2 * (self.cutting.piece_s or PIECE_S)
 
     def split(self, most: int) -> "list[Piece]":
-        """Up to so many pieces of the usual length, and the rest."""
-        if not (self.profile.may_cut and self.is_too_long()):
+        """Up to `most` pieces of the usual length, and the rest."""
+        if not (self.cutting and self.cutting.piece_s and self.is_too_long()):
             return [self]
-        size = max(1, int(PIECE_S / self.profile.call_s))
+        size = max(1, int(self.cutting.piece_s / self.profile.call_s))
         starts = range(0, self.count, size)[: most + 1]
         return list(map(self.part, starts, [*starts[1:], self.count]))
 
@@ -165,7 +170,7 @@ class Backlog:
         function = unwrapped(function)
         name = str(getattr(function, "__qualname__", type(function).__qualname__))
         key = name, getattr(function, "__code__", None)
-        return self.profiles.get(key) or self.profiles.setdefault(key, Profile(name))
+        return self.profiles.get(key) or self.profiles.setdefault(key, Profile(key))
 
     def add(self, pieces: list[Piece], profile: Profile) -> None:
         for piece in pieces:
@@ -222,7 +227,7 @@ class Backlog:
                 chosen += (one for one in parts[:room] if not one.is_too_long())
             self.queue += parts
         for piece in chosen:
-            piece.is_divisible = False
+            piece.cutting = None
         return chosen
 
     def assign(self, share: Share, pieces: list[Piece]) -> None:

@@ -20,16 +20,32 @@ from .._errors import VerificationFailed
 from . import placing
 from .dispatcher import Dispatcher, Done, initializer_of
 from .placing import Piece
+from .variables import size_of
 
 if TYPE_CHECKING:
     from .._executor import Executor
     from .._job import Job
 
 IMMUTABLE = {int, float, str, bytes, bool, type(None), types.FunctionType}
+HOOKS = {"__reduce__", "__reduce_ex__", "__setstate__"}
+DATA_PACKAGES = {"numpy", "pandas", "scipy", "sklearn", *sys.stdlib_module_names} - {
+    "multiprocessing"
+}
 # The standard pool pickles calls ahead until its pipe is full: at most so many bytes and calls.
 PIPE_BYTES, PIPE_CALLS = 1 << 16, 1024
 # How far `imap` reads ahead if volunteers could use the items, in bytes.
 AHEAD_BYTES = 32 << 20
+
+
+class Copier(pickle.Pickler):
+    """Refuses objects whose copies would run their own code in the script."""
+
+    def reducer_override(self, thing: Any) -> Any:
+        for kind in type(thing).__mro__:
+            is_data = kind.__module__.partition(".")[0] in DATA_PACKAGES
+            if "__del__" in vars(kind) or not (is_data or HOOKS.isdisjoint(vars(kind))):
+                raise TypeError
+        return NotImplemented
 
 
 def copied(thing: Any, most_bytes: float = PIPE_BYTES) -> tuple[Any, int]:
@@ -43,15 +59,13 @@ def copied(thing: Any, most_bytes: float = PIPE_BYTES) -> tuple[Any, int]:
 
     # The pool reports what cannot be pickled.
     with contextlib.suppress(Exception):
-        pickle.dump(thing, types.SimpleNamespace(write=write), 5)
-        # Pipes, proxies and tensors need the pool's own pickler to stay shared.
-        if not any(word in file.getvalue() for word in (b"multiprocess", b"torch")):
-            return pickle.loads(file.getvalue()), file.tell()  # noqa: S301
-    return thing, max(file.tell(), PIPE_BYTES)
+        Copier(types.SimpleNamespace(write=write), 5).dump(thing)
+        return pickle.loads(file.getvalue()), file.tell()  # noqa: S301
+    return thing, size_of(thing) if most_bytes > PIPE_BYTES else PIPE_BYTES
 
 
 class Channel:
-    """The way to the workers. It must not keep the pool alive."""
+    """Sends calls to a pool's workers. It must not keep the pool alive."""
 
     def __init__(self, pool: Any) -> None:
         self.cache, self.tasks, self.results = (
@@ -154,6 +168,8 @@ class Mixin(Base):  # type: ignore[misc]
         where: str,
         base: "Executor | None",
     ) -> None:
+        if processes is None and base:
+            processes = base._workers
         context = context or self._module.get_context()
         setup = *initializer_of(base, initializer, initargs), maxtasksperchild
         self._dispatcher = dispatcher = Dispatcher(where, base, context, *setup)
@@ -167,7 +183,7 @@ class Mixin(Base):  # type: ignore[misc]
             started.append(make(*args, **kwargs))
             return started[-1]
 
-        vars(self)["Process"] = make_worker
+        setattr(self, "Process", make_worker)  # noqa: B010
         try:
             super().__init__(processes, *setup, context)
         except BaseException:
@@ -270,8 +286,9 @@ class Mixin(Base):  # type: ignore[misc]
         result = kind(self, count, count, callback, error_callback)
         deliver = Gathering(result, count)
         pieces = [Piece(func, rows[n : n + size], kwargs, n, deliver) for n in starts]
+        cutting = placing.Cutting() if chunksize is None else None
         for piece in pieces:
-            piece.is_divisible = chunksize is None
+            piece.cutting = cutting
         self._dispatcher.add(pieces, func)
         return result
 

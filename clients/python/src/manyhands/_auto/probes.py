@@ -30,11 +30,10 @@ class Probe:
         self.piece, self.tape = piece, tape
         self.raised = None if error is None else f"raises {brief(error)}"
         # Why the function must stay at home, whatever volunteers return.
-        self.obstacle = effect and f"it {effect}, which volunteers cannot do"
+        self.obstacle = effect
         try:
-            self.encoded = json.loads(values.to_json(values.encode_result(returned)))[
-                1:
-            ]
+            text = values.to_json(values.encode_result(returned))
+            self.encoded = json.loads(text)[1:]
         except Exception as problem:  # noqa: BLE001
             self.obstacle = str(problem)
 
@@ -51,12 +50,10 @@ class Probe:
 
     def describe(self, index: int, found: Difference) -> str:
         piece, name = self.piece, "a call"
-        with contextlib.suppress(
-            ValueError
-        ):  # An integer has too many digits to print.
-            name = call_of(piece.function, piece.rows[index], piece.kwargs).spelled(
-                None
-            )
+        call = call_of(piece.function, piece.rows[index], piece.kwargs)
+        # An integer may have too many digits to print.
+        with contextlib.suppress(ValueError):
+            name = call.spelled(None)
         place = f", first at result{found.place}" if found.place else ""
         return (
             f"{name} gives different results{place}:\n"

@@ -10,6 +10,7 @@ import functools
 import gc
 import hashlib
 import importlib
+import itertools
 import os
 import pickle
 import signal
@@ -45,6 +46,17 @@ def find(thing: object, is_wanted: Callable[[Any], bool]) -> list[Any]:
         sink = types.SimpleNamespace(write=id)
         Search(sink, 5, buffer_callback=lambda _: False).dump(thing)
     return found
+
+
+def size_of(thing: object) -> int:
+    """About the bytes of its pickle."""
+    sizes = []
+    sink = types.SimpleNamespace(
+        write=lambda data: sizes.append(memoryview(data).nbytes)
+    )
+    with contextlib.suppress(Exception):
+        Hasher(sink, 5).dump(thing)
+    return sum(sizes)
 
 
 def parts_of(thing: Any) -> Any:
@@ -101,7 +113,7 @@ def answer(pipe: Any, initargs: object = None) -> None:
 
 
 class Witness:
-    """The idle process. Unless it is forked, it starts with the first question."""
+    """The idle process."""
 
     def __init__(self, context: Any, initargs: object) -> None:
         self.context, self.initargs = context, initargs
@@ -115,6 +127,21 @@ class Witness:
             self.fork()
         else:
             self.known[INITARGS] = digest_of(initargs)
+        # These import the script. Later, its top level might delete what calls have written.
+        if self.method in ("spawn", "forkserver"):
+            self.spawn()
+
+    def spawn(self) -> None:
+        self.pipe, theirs = self.context.Pipe()
+        process = self.context.Process(target=answer, args=[theirs], daemon=True)
+        process.start()
+        theirs.close()
+        # Scripts count and number their workers (`BaseProcess` in multiprocessing/process.py).
+        module = vars(importlib.import_module(process.start.__module__))
+        module["_children"].discard(process)
+        if self.method != "loky":
+            module["_process_counter"] = itertools.count(process._identity[-1])
+        self.process = process
 
     def fork(self) -> None:
         """Not a `Process`, because scripts rely on the numbers of their workers."""
@@ -135,13 +162,7 @@ class Witness:
         with self.lock:
             if new := [place for place in places if place not in self.known]:
                 if not self.pipe:
-                    self.pipe, theirs = self.context.Pipe()
-                    process = self.context.Process(
-                        target=answer, args=[theirs], daemon=True
-                    )
-                    process.start()
-                    self.process = process
-                    theirs.close()
+                    self.spawn()
                 self.pipe.send(new)
                 self.known.update(zip(new, self.pipe.recv()))
         known, initargs = self.known, self.initargs
@@ -157,5 +178,5 @@ class Witness:
                 os.kill(pid, signal.SIGKILL)
                 os.waitpid(pid, 0)
         if self.process:
-            self.process.terminate()
+            self.process.kill()
             self.process.join()

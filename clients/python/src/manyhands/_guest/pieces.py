@@ -10,11 +10,47 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
+# Audit events of effects that a call cannot have on volunteers. It may ignore their failure.
+PROGRAMS = ("os.fork", "os.posix_spawn", "os.system", "subprocess.Popen")
+NETWORK = ("socket.__new__", "socket.getaddrinfo", "socket.sendto", "urllib.Request")
+
+effects: set[str] = set()
+# The code of the function that is watching.
+watcher: object = None
+
+
+def watch_effects() -> set[str]:
+    """Returns a set that collects the effects of what the caller runs next."""
+    global watcher
+    if not watcher:
+        sys.addaudithook(note_effect)
+    watcher = sys._getframe(1).f_code
+    effects.clear()
+    return effects
+
+
+def note_effect(event: str, _: object) -> None:
+    if event in PROGRAMS or event in NETWORK:
+        frame: Any = sys._getframe()
+        while frame and frame.f_code is not watcher:
+            # Libraries examine the system on import, and a manager's lock has a socket.
+            if frame.f_code.co_name in ("<module>", "SocketClient"):
+                return
+            frame = frame.f_back
+        effect = "starts a program" if event in PROGRAMS else "uses the network"
+        effects.add(f"it {effect}, which volunteers cannot do")
+
 
 def results(function: Any, rows: Any, kwargs: Any) -> list[Any]:
-    return [
-        function(row) if kwargs is None else function(*row, **kwargs) for row in rows
-    ]
+    from . import clock
+
+    values = []
+    for row in rows:
+        values.append(function(row) if kwargs is None else function(*row, **kwargs))
+        # Each call may read the clock once, for a seed.
+        if clock.readings == 1:
+            clock.readings = 0
+    return values
 
 
 def run(function: Any, rows: Any, kwargs: Any) -> list[Any]:
@@ -29,8 +65,12 @@ def run(function: Any, rows: Any, kwargs: Any) -> list[Any]:
         else:
             bits = generator._bit_generator
             set_state(generator, type(bits)(seed).state)
+    watch_effects()
     try:
-        return results(function, rows, kwargs)
+        values = results(function, rows, kwargs)
+        if effects:
+            raise OSError(min(effects))
+        return values
     finally:
         for generator, before in zip(named, states):
             set_state(generator, before)

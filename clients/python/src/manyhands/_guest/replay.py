@@ -1,6 +1,6 @@
 """Records the randomness that calls use at home, and gives volunteers the same.
 
-Only so can the values of a function without a seed be compared. A tape has the first states of
+This makes the values of a function without a seed comparable. A tape has the first states of
 the generators that the calls have drawn from, and the seeds that they got from the system.
 """
 
@@ -24,22 +24,23 @@ if TYPE_CHECKING:
     # Takes a source's name, a function that reads it, and the caller's frame if that matters.
     Reader = Callable[[str, Callable[[], Any], Any], Any]
 
-# The clock and the process id count only in a line with one of these. Elsewhere, replaying them
+# The clock and the process id count only in a line that makes a seed. Elsewhere, replaying them
 # would hide a real difference.
-SEEDING = ("seed", "Seed", "rng", "Random")
+SEEDING = r"(?i:seed)\w*\s*(\(|=[^=])|(rng|Random|RandomState|PCG64)\("
 NUMPY = "numpy.random"
 
 
 def record(own: list[str], stack: contextlib.ExitStack) -> dict[str, Any]:
     """The tape is complete once the stack is closed."""
     import linecache
+    import re
 
     tape: dict[str, Any] = {}
 
     def read(source: str, real: Callable[[], Any], frame: Any) -> Any:
         value = real()
         line = frame and linecache.getline(frame.f_code.co_filename, frame.f_lineno)
-        if not frame or any(word in line for word in SEEDING):
+        if not frame or re.search(SEEDING, line):
             tape.setdefault(key_of(source, frame), []).append(value)
         return value
 
@@ -59,10 +60,12 @@ def play(function: Any, rows: Any, kwargs: Any, tape: dict[str, Any]) -> list[An
         return values.pop(0) if values else real()
 
     has_numpy = any(name.startswith(NUMPY) for name in tape)
-    for name, generator in all_generators(state.own_modules, has_numpy).items():
-        if name in tape:
-            pieces.set_state(generator, tape[name])
     with contextlib.ExitStack() as stack:
+        for name, generator in all_generators(state.own_modules, has_numpy).items():
+            if name in tape:
+                # Otherwise the task would warn that calls share a seeded generator.
+                stack.callback(pieces.set_state, generator, pieces.state_of(generator))
+                pieces.set_state(generator, tape[name])
         intercept(state.own_modules, read, stack)
         return pieces.results(function, rows, kwargs)
 

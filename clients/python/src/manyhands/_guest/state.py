@@ -59,7 +59,8 @@ AMBIGUOUS_FOLDERS = ("/bin/", "/dev/", "/etc/", "/lib/")
 may_climb = False
 # Whether the user's code asks an open file for its position or its size.
 may_tell = False
-# Whether temporary files and new folders count as lost too, so that their call runs at home.
+# Whether to report temporary files, new folders, deletions and every search too, because the
+# client can run the call at home instead.
 reports_all_writes = False
 # Whether `files` has anything to look at after the present call.
 has_used_files = False

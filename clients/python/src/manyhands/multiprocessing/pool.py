@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 __all__ = list(_standard.__all__)
 
 
-class Pool(Mixin, _standard.Pool):  # type: ignore[misc]
+class Pool(Mixin, _standard.Pool):  # type: ignore[misc, unused-ignore]
     """`multiprocessing.Pool`, which also posts calls to volunteers if that saves time.
 
     Args:
@@ -23,25 +23,22 @@ class Pool(Mixin, _standard.Pool):  # type: ignore[misc]
     """
 
     _module = _standard
-    # The options of `python -m manyhands`, for pools that have none of their own.
+    # The options of `python -m manyhands`, and its executor. A pool's own options go first.
+    _flags: dict[str, Any] = {}
     _default: "Executor | None" = None
 
     def __new__(cls, *args: Any, **options: Any) -> Any:
-        options.pop("context", None)
-        if options.keys() <= {
-            "processes",
-            "initializer",
-            "initargs",
-            "maxtasksperchild",
-            "where",
-        }:
-            options["executor"] = cls._default
-        where = options.get("where") or getattr(options.get("executor"), "_where", None)
+        where = cls._place(options.pop("where", None), options.get("executor"))
         if where != "volunteers" or cls is not Pool:
             return object.__new__(cls)
         from .. import _pool
 
-        return _pool.Pool(*args[:4], **options)
+        options.pop("context", None)
+        names = "processes", "initializer", "initargs", "maxtasksperchild"
+        given = {name: options.pop(name) for name in names if name in options}
+        return _pool.Pool(
+            *args[:4], **given, where=where, executor=cls._executor_of(**options)
+        )
 
     def __init__(
         self,
@@ -55,20 +52,33 @@ class Pool(Mixin, _standard.Pool):  # type: ignore[misc]
         executor: "Executor | None" = None,
         **options: Any,
     ) -> None:
-        if executor and options:
-            raise TypeError(f"give {', '.join(options)} to the executor, not the pool")
-        if options:
-            from .._executor import Executor
-
-            executor = Executor(**options)
-        base = executor or self._default
-        where = where or (base._where if base else None) or "auto"
+        base, where = (
+            self._executor_of(executor, **options),
+            self._place(where, executor),
+        )
         if where == "volunteers":
             raise TypeError(
                 "to use only volunteers, derive your class from manyhands.Pool"
             )
         setup = initializer, initargs, maxtasksperchild, context
         super().__init__(processes, *setup, where=where, base=base)
+
+    @classmethod
+    def _place(cls, where: str | None, executor: "Executor | None") -> str:
+        inherited = (one._where for one in (executor, cls._default) if one)
+        return where or next(filter(None, inherited), "auto")
+
+    @classmethod
+    def _executor_of(
+        cls, executor: "Executor | None" = None, **options: Any
+    ) -> "Executor | None":
+        if not options:
+            return executor or cls._default
+        if executor:
+            raise TypeError(f"give {', '.join(options)} to the executor, not the pool")
+        from .._executor import Executor
+
+        return Executor(**{**cls._flags, **options})
 
 
 def __getattr__(name: str) -> Any:
