@@ -21,7 +21,7 @@ from .._processes import ProcessExecutor
 from .._report import report, say
 from .._results.answers import Call
 from .._results.console import printable
-from . import packing, placing
+from . import locking, packing, placing
 from .answers import Answer, PieceBatch, StrictDelivery, Unusable, cancel, in_background
 from .dispatcher import Dispatcher
 from .placing import Piece, Share
@@ -57,6 +57,7 @@ class Offer:
         self.blocked_at: float | None = None
         self.is_idle = False
         self.main: PieceBatch | None = None
+        self.locks: list[Any] = []
 
     def run(self) -> None:
         work_s = self.profile.unposted * self.profile.call_s
@@ -92,6 +93,7 @@ class Offer:
         self.main = batch = packing.pack(pieces, self.executor._settings, share.notify)
         packing.check_variables(batch, pool.witness)
         share.modules = sorted(getattr(batch.snapshots[0].changes, "own", ()))
+        self.locks = locking.common_locks(batch, share.modules)
         with pool.lock:
             if (
                 not self.events.empty()
@@ -291,9 +293,10 @@ class Offer:
         if not pool.claim(piece):
             return None
         try:
-            StrictDelivery(self.executor._settings.outputs, pool.busy_since).receive(
-                answer.task
-            )
+            if answer.task.records:
+                outputs = self.executor._settings.outputs
+                with locking.holding(self.locks, packing.arguments(piece)):
+                    StrictDelivery(outputs, pool.busy_since).receive(answer.task)
         except (Error, OSError) as unsaved:
             self.reject(piece, unsaved)
             with pool.lock:

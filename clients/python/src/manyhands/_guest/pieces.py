@@ -102,7 +102,11 @@ def is_generator(thing: object) -> bool:
 
 
 def generators(own: list[str]) -> dict[str, Any]:
-    """Those in the user's variables, and in attributes of the user's classes and objects."""
+    return find_globals(own, is_generator)
+
+
+def find_globals(own: list[str], is_wanted: Any) -> dict[str, Any]:
+    """Searches the user's variables, and the attributes of the user's classes and objects."""
     found, modules = {}, scopes(own)
     for module, scope in modules.items():
         for name, value in list(scope.items()):
@@ -110,7 +114,7 @@ def generators(own: list[str]) -> dict[str, Any]:
             is_own = kind.__module__ in modules or kind.__module__ == "__mp_main__"
             members = getattr(value, "__dict__", {}) if is_own else {"": value}
             for attribute, member in members.items():
-                if is_generator(member):
+                if is_wanted(member):
                     found[f"{module} {name} {attribute}"] = member
     return found
 
