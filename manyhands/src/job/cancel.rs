@@ -1,6 +1,7 @@
 //! `job cancel`: cancels a job, signed by its submitter or with an admin token.
 
 use super::args::JobArgs;
+use super::singles;
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
 use anyhow::Result;
@@ -34,29 +35,56 @@ impl JobArgs {
     }
 }
 
-/// Also cancels the job's automatic reruns. If the job itself has ended, returns such a rerun.
+/// If the job itself has ended, returns a job that has continued it.
 async fn cancel_with_reruns(
     client: &ApiClient,
     id: JobId,
     coordinator: &CoordinatorArgs,
 ) -> Result<JobView> {
-    let has_ended = |error: &ClientError| error.code() == Some(ProblemCode::JobEnded);
-    let (view, mut cancelled) = match cancel(client, id, coordinator).await {
+    let (view, cancelled) = match cancel(client, id, coordinator).await {
         Ok(view) => (view.clone(), Ok(view)),
         Err(error) if has_ended(&error) => (client.job(id).await?, Err(error)),
         Err(error) => return Err(error.into()),
     };
+    let rerun = cancel_reruns(client, &view, coordinator).await?;
+    Ok(cancelled.or_else(|error| rerun.ok_or(error))?)
+}
+
+/// Cancels a job's automatic reruns and the jobs for its single calls. Returns the first of them.
+pub(super) async fn cancel_reruns(
+    client: &ApiClient,
+    view: &JobView,
+    coordinator: &CoordinatorArgs,
+) -> Result<Option<JobView>> {
     let decode = |view: &JobView| SignedJob::decode(client.chain(), &view.job);
+    let (signed, mut reruns, mut first) = (decode(view)?, Vec::new(), None);
+    let job = signed.job();
+    if job.files && view.state == JobState::Complete {
+        let nonce = singles::nonce_for(view.job_id, job);
+        let open = [JobState::Uploading, JobState::Running];
+        reruns = client.jobs(&open).await?;
+        reruns.retain(|one| {
+            one.submitter_key == job.submitter_key
+                && decode(one).is_ok_and(|one| one.job().nonce == nonce)
+        });
+    }
     for rerun in &view.subsets {
         let rerun = client.job(*rerun).await?;
-        if !rerun.state.has_ended() && is_automatic(decode(&rerun)?.job(), decode(&view)?.job()) {
-            match cancel(client, rerun.job_id, coordinator).await {
-                Err(error) if has_ended(&error) => {}
-                answer => cancelled = cancelled.or(Ok(answer?)),
-            }
+        if !rerun.state.has_ended() && is_automatic(decode(&rerun)?.job(), job) {
+            reruns.push(rerun);
         }
     }
-    Ok(cancelled?)
+    for rerun in reruns {
+        match cancel(client, rerun.job_id, coordinator).await {
+            Err(error) if has_ended(&error) => {}
+            answer => first = first.or(Some(answer?)),
+        }
+    }
+    Ok(first)
+}
+
+pub(super) fn has_ended(error: &ClientError) -> bool {
+    error.code() == Some(ProblemCode::JobEnded)
 }
 
 pub(super) async fn cancel(

@@ -13,11 +13,23 @@ use shared::job::{Job, ReuseMode};
 use shared::submitter::folding::joining;
 use shared::submitter::job_request::LimitArg;
 use std::path::PathBuf;
+use std::time::Duration;
 use submitter::submission::{PreparedJob, SubmissionInput};
 
-/// Errors are ignored: without the file, the tasks only run again.
+/// Nonces are kept for twice the default deadline of a job.
+const KEPT: Duration = Duration::from_hours(60 * 24);
+
+/// Also removes old nonces. Errors are ignored: without the file, the tasks only run again.
 pub(super) fn remember(session: &Session, job: &Job) {
-    let _ = private_file::replace(&nonce_path(session, job), &job.nonce.0);
+    let path = nonce_path(session, job);
+    let _ = private_file::replace(&path, &job.nonce.0);
+    let files = path.parent().and_then(|folder| folder.read_dir().ok());
+    for file in files.into_iter().flatten().flatten() {
+        let written = file.metadata().and_then(|about| about.modified());
+        if written.is_ok_and(|time| time.elapsed().is_ok_and(|age| age > KEPT)) {
+            let _ = std::fs::remove_file(file.path());
+        }
+    }
 }
 
 pub(super) fn forget(session: &Session, job: &Job) {

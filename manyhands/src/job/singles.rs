@@ -1,6 +1,6 @@
 //! `job singles`, for the Python client: runs lines of a job's failed tasks as a task each.
 //!
-//! A subset job cannot cut tasks. This job differs from the original only in its input, so every
+//! A subset job cannot cut tasks. This job follows from the original and the lines alone, so every
 //! reader computes the same ID for it, and a server cannot pass off another job in its place.
 
 use super::args::JobArgs;
@@ -15,7 +15,7 @@ use serde_json::json;
 use shared::api::jobs::{JobState, JobView};
 use shared::api::problem::ProblemCode;
 use shared::guest::files::TaskLabel;
-use shared::ids::JobId;
+use shared::ids::{JobId, JobNonce};
 use shared::job::leaf::input_root;
 use shared::job::{Input, Job};
 use std::path::PathBuf;
@@ -61,6 +61,7 @@ impl SinglesArgs {
         let chunks = self.chunks()?;
         let leaves: Vec<_> = chunks.iter().map(Chunk::leaf).collect();
         let job = Job {
+            nonce: nonce_for(id, &original),
             input: Input::Chunks,
             task_count: leaves.len().try_into()?,
             input_root: input_root(leaves.iter().copied()),
@@ -93,6 +94,14 @@ impl SinglesArgs {
         let lines = input.split_inclusive(|byte| *byte == b'\n');
         Ok(lines.map(|line| Chunk::new(label.wrap(line))).collect())
     }
+}
+
+/// Begins with the original's ID, so that cancelling or deleting the original finds its single
+/// calls (LEDGER.md section 2, Job).
+pub(super) fn nonce_for(id: JobId, original: &Job) -> JobNonce {
+    let mut nonce = original.nonce;
+    nonce.0[..12].copy_from_slice(&id.0[..12]);
+    nonce
 }
 
 /// Work that somebody has cancelled or stopped must not start again.

@@ -17,7 +17,11 @@ use sqlx::any::AnyRow;
 /// Blobs in one transaction.
 const AT_ONCE: u32 = 500;
 
-const JOB: &str = "SELECT id FROM jobs WHERE (id = $1 OR parent = $1) AND deleted_at_ms IS NULL AND state <> 'receiving'";
+/// With its reruns, and the jobs for its single calls: their nonce, from byte 49, begins with its id.
+const JOB: &str = "WITH own AS (SELECT o.id FROM jobs j JOIN jobs o ON o.submitter_key = j.submitter_key \
+     AND o.num >= j.num WHERE j.id = $1 AND (o.num = j.num OR substr(o.signed, 49, 12) = substr(j.id, 1, 12))) \
+     SELECT j.id FROM own CROSS JOIN jobs j WHERE (j.id = own.id OR j.parent = own.id) \
+     AND j.deleted_at_ms IS NULL AND j.state <> 'receiving' GROUP BY j.id ORDER BY MIN(j.num)";
 const JOBS_OF: &str = "SELECT id FROM jobs WHERE submitter_key = $1 AND deleted_at_ms IS NULL AND state <> 'receiving'";
 const SOURCE: &str = "SELECT name FROM sources s WHERE name = $1 AND (deleted_version < version \
      OR EXISTS (SELECT 1 FROM source_versions v WHERE v.source = s.num AND v.state < 2))";
