@@ -23,7 +23,7 @@ pub(super) fn size_tasks(
     };
     let with_units = |units: Counts| match &trial.input.cut {
         InputCut::Split(split) => format!("{option} {}", split.clone().with_count(units)),
-        InputCut::Range(_) => format!("{option} {units}"),
+        InputCut::Range(_) => format!("{option} {}", units.first()),
     };
     match (sizing.choice.size, sizing.choice.counts.clone()) {
         (TaskSize::DependsOnCut, _) => console.say(&format!(
@@ -32,10 +32,16 @@ pub(super) fn size_tasks(
             with_units(Counts::from(1))
         )),
         (TaskSize::Smaller { is_checked }, Some(units)) => {
+            let is_listed = matches!(trial.input.cut, InputCut::Range(_))
+                && units != Counts::from(units.first());
             let now = with_units(units);
-            console.say(&format!(
-                "The work is heavy, so it is cut as with {now} instead of {before}."
-            ));
+            console.say(&if is_listed {
+                format!(
+                    "Later numbers take longer, so tasks start as with {now} and then get smaller."
+                )
+            } else {
+                format!("The work is heavy, so it is cut as with {now} instead of {before}.")
+            });
             if !is_checked {
                 console.say(&format!(
                     "Warning: the trial could not check whether the result depends on this cut. \

@@ -5,16 +5,14 @@ use super::result::{has_files, verified_job};
 use crate::console::Console;
 use crate::coordinator_args::Session;
 use crate::own_function::{OwnFunction, with_file_names};
-use crate::print::{excerpt, plain};
+use crate::print::plain;
 use crate::read_files::ReadFiles;
 use anyhow::Result;
 use shared::api::public::FailureGroup;
 use shared::guest::files::{JobFiles, TaskLabel};
 use shared::ids::JobId;
 use shared::job::Input;
-use shared::job::split::SplitSpec;
 use shared::submitter::output_tree::label_text;
-use shared::submitter::verified_job::VerifiedJob;
 use std::sync::Arc;
 use submitter::connection::ApiClient;
 use submitter::input_files::InputFiles;
@@ -49,7 +47,7 @@ impl JobArgs {
 #[derive(Debug, Default)]
 pub(super) struct OwnFiles {
     function: Option<OwnFunction>,
-    input: Option<Arc<InputFiles>>,
+    pub(super) input: Option<Arc<InputFiles>>,
     /// Set in a job with files.
     pub(super) read_only: Option<JobFiles>,
     /// Files that results must not replace.
@@ -75,52 +73,6 @@ impl OwnFiles {
     pub(super) fn translate(&self, task: u32, messages: &mut String) {
         let place = self.input.as_ref().and_then(|input| input.place(task));
         *messages = with_file_names(messages, self.function.as_ref(), place.as_ref());
-    }
-
-    /// Names a task and, if this user may read it, its input: `task 4 (line 5 of in.txt, "abc")`.
-    pub(super) async fn name_task(
-        &self,
-        session: Option<&Session>,
-        job: &VerifiedJob,
-        task: u32,
-    ) -> String {
-        let blob = match session {
-            Some(session) => session.client.task_input(job, task).await.ok(),
-            None => None,
-        };
-        let blob = blob.unwrap_or_default();
-        let (label, data) = match TaskLabel::split(&blob) {
-            Ok(parts) if job.job().files && job.job().input == Input::Chunks => parts,
-            _ => (TaskLabel::default(), &*blob),
-        };
-        let mut parts = Vec::from_iter((!label.is_empty()).then(|| label_text(&label)));
-        let lines = str::from_utf8(data).unwrap_or_default().lines();
-        // The first line may be a header.
-        if let Some((last, count)) = lines.zip(1_u64..).last() {
-            let place = self.input.as_ref().and_then(|input| input.place(task));
-            parts.extend(place.map(|place| place.describe(count)));
-            let split = self.input.as_ref().map(|input| input.split());
-            let rows = match split.map(SplitSpec::kind) {
-                Some("csv") => count - 1,
-                _ => count,
-            };
-            parts.push(match (job.job().input, rows) {
-                (Input::Range(_), _) => format!("range {}", last.replace(' ', "..")),
-                (_, 1) => format!("\"{}\"", excerpt(last)),
-                _ => format!("ending with \"{}\"", excerpt(last)),
-            });
-            // An outcome does not say how far the task has come.
-            if let Some(split) =
-                split.filter(|split| rows > 1 && matches!(split.kind(), "lines" | "csv"))
-            {
-                let single = split.clone().with_count(1_u64);
-                parts.push(format!("--split {single} finds the line"));
-            }
-        }
-        if parts.is_empty() {
-            return format!("task {task}");
-        }
-        format!("task {task} ({})", plain(&parts.join(", ")))
     }
 
     /// Puts the names of the files into what is said about a group.

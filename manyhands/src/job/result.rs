@@ -3,6 +3,7 @@
 
 mod advice;
 mod output_args;
+mod overrun;
 mod reading;
 mod reruns;
 mod sample;
@@ -50,7 +51,7 @@ use submitter::following::FollowedJobs;
 use submitter::guest_reducer::{SpooledCollection, SpooledReduction};
 use submitter::output_file::{Output, Written};
 use submitter::program_of::{JobNotes, JobProgram};
-use submitter::recomputer::{Origin, RecomputeSetup};
+use submitter::recomputer::{Origin, RecomputeSetup, Recomputer};
 use submitter::spool::Spool;
 
 /// Collects and verifies the outputs of a job.
@@ -363,14 +364,17 @@ impl ResultCollector {
         Ok(policies)
     }
 
-    async fn why_incomplete(&self, without: &Incomplete, session: Option<&Session>) -> String {
+    async fn why_incomplete(
+        &self,
+        without: &Incomplete,
+        session: Option<&Session>,
+        sandbox: Option<&Recomputer>,
+    ) -> String {
         let (job, tasks) = (self.collection.job(), self.collection.tasks());
         let (id, worst) = (job.id(), self.collection.overruns().worst());
         let mut about_limits = Vec::new();
         for one in &worst {
-            let task = self.own_files.name_task(session, job, one.task).await;
-            let (name, value) = (one.kind.name(), one.kind.text(one.limits));
-            about_limits.push(format!("{task} failed with {name}={value}"));
+            about_limits.push(Box::pin(self.explain_overrun(one, session, sandbox)).await);
         }
         let is_owner = session.is_some_and(|session| self.is_owner(session));
         about_limits.extend(advice::more(
@@ -402,9 +406,7 @@ impl ResultCollector {
             let anyway = "To check the results on this machine, add --recompute all. To use them unchecked, add --accept-doubt --recompute 0.";
             doubt::refuse_lies(self.collection.job().id(), &self.review, anyway)?;
         }
-        let time = reading
-            .sample
-            .into_time(self.jobs.as_ref(), &self.collection);
+        let time = reading.sample.time(self.jobs.as_ref(), &self.collection);
         if let Some(time) = &time {
             console.say(&time.message);
         }
@@ -422,9 +424,13 @@ impl ResultCollector {
                 Some(shared::api::jobs::JobReason::Lost) => Exit::Lost,
                 _ => Exit::Failed,
             };
-            let why = Box::pin(self.why_incomplete(without, session)).await;
+            // The Python client reads a stream, and finds the call by itself.
+            let is_final = !args.is_streamed && !self.is_unfinished(args);
+            let sandbox = reading.sample.sandbox().filter(|_| is_final);
+            let why = Box::pin(self.why_incomplete(without, session, sandbox)).await;
             return Err(with_exit(exit, why));
         }
+        drop(reading.sample);
         let policies = Box::pin(self.policies(session)).await?;
         let output = Output::of(args.output.as_deref(), json);
         let written = if args.wants_result() {

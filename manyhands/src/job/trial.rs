@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use shared::api::programs::ProgramView;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::Digest;
-use shared::program::function::FunctionInput;
+use shared::program::function::{FunctionInput, runs_functions};
 use shared::program::local::LocalProgram;
 use shared::program::manifest::{Manifest, Reduce};
 use shared::program::notes::Notes;
@@ -26,6 +26,7 @@ use shared::submitter::sizing::{Choice, PoolCalls, TaskFuel, TaskSize};
 use shared::vote::outcome::Status;
 use std::num::NonZeroU64;
 use std::sync::Arc;
+use submitter::input_files::InputFiles;
 use submitter::local_trial::{LocalTrial, blocking};
 use submitter::submission::{PreparedJob, Submission, SubmissionInput};
 use submitter::trial::can_measure;
@@ -113,7 +114,7 @@ pub(super) async fn try_job(
         return Ok(NOT_TRIED);
     }
     let trying = async {
-        let Some(input) = submission.input.for_trial(&session.client).await? else {
+        let Some(mut input) = submission.input.for_trial(&session.client).await? else {
             return anyhow::Ok(NOT_TRIED);
         };
         let (sha256, cache) = (program.module_sha256, args.output.engine.cache());
@@ -136,6 +137,7 @@ pub(super) async fn try_job(
             is_one_task: args.is_one_task,
             is_public: args.listing.shows_result(),
         };
+        input.may_list_range = runs_functions(&options.manifest);
         if args.input.for_function() == FunctionInput::Sweep {
             options.manifest.reduce = Reduce::None;
         }
@@ -170,7 +172,13 @@ pub(super) async fn try_job(
         if let Some(units) = choice.counts {
             match &mut submission.input {
                 SubmissionInput::Files(files) => Arc::make_mut(files).limit_count(units),
-                SubmissionInput::Range(range) => range.chunk = units.first(),
+                SubmissionInput::Range(range) => match units.list_range(*range) {
+                    Some(list) => {
+                        submission.input =
+                            SubmissionInput::Files(Arc::new(InputFiles::of_range_list(list)?));
+                    }
+                    None => range.chunk = units.first(),
+                },
                 SubmissionInput::Source { .. } => {}
             }
         }

@@ -38,7 +38,7 @@ use shared::job::input::ChunkPlace;
 use shared::job::split::MAX_CHUNK_LIMIT;
 use shared::job::sweep::SweepTable;
 use shared::job::{Limits, MAX_FUEL, MAX_MEMORY_PAGES, MAX_TASKS};
-use shared::program::function::{FunctionInput, FunctionNeeds};
+use shared::program::function::{FunctionInput, FunctionNeeds, runs_functions};
 use shared::program::local::LocalProgram;
 use shared::program::manifest::Reduce;
 use shared::program::manifest::{Manifest, MediaType};
@@ -56,7 +56,7 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, PoisonError};
-use submitter::input_files::InputError;
+use submitter::input_files::{InputError, InputFiles};
 use submitter::local_trial::LocalTrial;
 use submitter::output_file::{Output, Written};
 use submitter::trial::TrialInput;
@@ -173,7 +173,7 @@ impl RunArgs {
         let (mut job, mut input) =
             self.prepare((name, &program), function.as_ref(), plan, console)?;
         if !self.whole && !self.input.names_size() {
-            cut_heavy_work(&job, &mut input, console);
+            cut_heavy_work(&job, &program.manifest, &mut input, console)?;
         }
         let wants_result = self.output.is_some() || self.output_dir.is_none();
         let is_sweep = self.input.for_function() == FunctionInput::Sweep;
@@ -495,18 +495,27 @@ fn with_label(task: String, label: Option<TaskLabel>) -> String {
 }
 
 /// Cuts heavy work as `job submit` does.
-fn cut_heavy_work(job: &LocalJob, input: &mut ProgramInput, console: &Console) {
+fn cut_heavy_work(
+    job: &LocalJob,
+    manifest: &Manifest,
+    input: &mut ProgramInput,
+    console: &Console,
+) -> Result<()> {
     let first = match &*input {
         ProgramInput::Files(files) => files.for_trial(),
         ProgramInput::Range(range) => Some(TrialInput::of_range(*range)),
     };
-    let Some(first) = first.filter(TrialInput::is_divisible) else {
-        return;
+    let Some(mut first) = first.filter(TrialInput::is_divisible) else {
+        return Ok(());
     };
+    first.may_list_range = runs_functions(manifest);
     let sizing = size_tasks(&LocalTrial::of_job(job, &first), Some(MAX_TASKS), console).choice;
-    match (sizing.counts, input) {
+    match (sizing.counts, &mut *input) {
         (Some(units), ProgramInput::Files(files)) => files.limit_count(units),
-        (Some(units), ProgramInput::Range(range)) => range.chunk = units.first(),
+        (Some(units), ProgramInput::Range(range)) => match units.list_range(*range) {
+            Some(list) => *input = ProgramInput::Files(InputFiles::of_range_list(list)?),
+            None => range.chunk = units.first(),
+        },
         (None, _) => {}
     }
     if let Some(task) = sizing.fuel {
@@ -517,6 +526,7 @@ fn cut_heavy_work(job: &LocalJob, input: &mut ProgramInput, console: &Console) {
             console,
         );
     }
+    Ok(())
 }
 
 /// The notes of a built-in program.

@@ -117,6 +117,14 @@ pub struct RangeInput {
 }
 
 impl RangeInput {
+    /// The task that reads this [`range_line`].
+    pub fn of_line(line: &[u8]) -> Option<Self> {
+        let (start, end) = str::from_utf8(line).ok()?.trim_end().split_once(' ')?;
+        let (start, end): (i64, i64) = (start.parse().ok()?, end.parse().ok()?);
+        let chunk = end.abs_diff(start);
+        (start < end).then_some(Self { start, end, chunk })
+    }
+
     /// Number of tasks. `None` when the range is empty, the chunk is 0, or the number does not fit
     /// into a u32.
     pub fn task_count(&self) -> Option<u32> {

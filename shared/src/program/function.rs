@@ -58,6 +58,11 @@ pub fn mistakes_header(manifest: &Manifest, job: &Job, split: &SplitSpec) -> boo
     runs_functions(manifest) && manifest.splits.takes(split) && expects_header != has_header
 }
 
+/// Whether the job's function gets numbers. Its input may still be chunks, which list their ranges.
+pub fn gets_numbers(manifest: &Manifest, job: &Job) -> bool {
+    runs_functions(manifest) && job.args.iter().any(|arg| arg == b"input=range")
+}
+
 /// What a function is called with.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum FunctionInput {

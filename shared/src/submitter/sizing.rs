@@ -101,7 +101,7 @@ pub enum TaskSize {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Choice {
     pub size: TaskSize,
-    /// Lines, rows or numbers of the smaller tasks. For a range it has no changes.
+    /// Lines, rows or numbers of the smaller tasks.
     pub counts: Option<Counts>,
     /// `None` if the program fails.
     pub fuel: Option<TaskFuel>,
@@ -128,6 +128,8 @@ pub struct Sizer<'a, R> {
     fuel_limit: u64,
     run: R,
     pool: Option<PoolCalls>,
+    /// Whether the tasks of a range may differ in size.
+    may_list_range: bool,
     /// Fuel that a task needs however small it is.
     start: u64,
     is_sampling: bool,
@@ -146,10 +148,18 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
             fuel_limit,
             run,
             pool: None,
+            may_list_range: false,
             start: 0,
             is_sampling: false,
             kept_runs: Vec::new(),
         }
+    }
+
+    /// Lets the counts of a range change, for a job that can [list its parts](Counts::list_range).
+    #[must_use]
+    pub const fn may_list_range(mut self, may: bool) -> Self {
+        self.may_list_range = may;
+        self
     }
 
     /// Measures the work. With `max_tasks`, it may choose smaller tasks.
@@ -230,11 +240,11 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
     fn steps(&self, samples: &[Sample]) -> Option<Vec<(u64, u64)>> {
         // A higher count would end no task before the next sample, which knows more.
         let cuts = |sample: &Sample| sample.assumed > 0 && sample.count() < sample.next;
-        let heavy = samples.iter().filter(|one| cuts(one)).find_map(|sample| {
-            self.task_at(sample.position).filter(|task| {
-                let work = sample.assumed.saturating_mul(task.units());
-                sample.is_lower_bound || work / 2 > sample.good_work
-            })
+        let (heavy_at, heavy) = samples.iter().filter(|one| cuts(one)).find_map(|sample| {
+            let task = self.task_at(sample.position)?;
+            let work = sample.assumed.saturating_mul(task.units());
+            let is_heavy = sample.is_lower_bound || work / 2 > sample.good_work;
+            is_heavy.then_some((sample.position, task))
         })?;
         let later = samples
             .iter()
@@ -242,14 +252,25 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
         let mut steps: Vec<_> = later.map(|one| (one.position, one.count())).collect();
         let (position, first) = *steps.first()?;
         if heavy.is_range() {
-            // A signed range has one size, and a change prevents reuse. So later samples change it
-            // only if its tasks might exceed the default limits.
             let uncut = heavy.units();
-            let mut count = if position > uncut {
+            let mut count = if heavy_at > uncut {
                 uncut
             } else {
                 first.min(uncut)
             };
+            if self.may_list_range {
+                // A list has to be uploaded, so small changes are not worth it.
+                steps = vec![(0, count)];
+                for one in samples.iter().filter(|one| one.position >= heavy_at) {
+                    if one.is_lower_bound || one.count() <= count / 4 {
+                        count = one.count();
+                        steps.push((one.position, count));
+                    }
+                }
+                return (count < uncut).then_some(steps);
+            }
+            // A signed range has one size, and a change prevents reuse. So later samples change it
+            // only if its tasks might exceed the default limits.
             let most = u64::from(Limits::default().wall_ms / 1000) * USUAL_FUEL_PER_SECOND / count;
             if samples
                 .iter()

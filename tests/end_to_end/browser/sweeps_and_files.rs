@@ -172,8 +172,7 @@ fn the_pages_warn_of_lost_files_and_equal_runs() {
 #[test]
 fn heavy_work_over_a_range_is_cut_on_the_page_as_on_the_command_line() {
     let cluster = Cluster::start(&[]);
-    let heavy =
-        "const map = n => { let sum = 0; for (let i = 0; i < 1e5; i++) sum += i % n; return sum };";
+    let heavy = "const map = n => { let sum = 0; for (let i = n < 9000 ? 1e5 : 1e6; i--;) sum += i % n; return sum };";
     let browser = writes_function(&cluster, heavy);
     browser.press("Numbers");
     browser.fill("#range-start", "1");
@@ -182,5 +181,22 @@ fn heavy_work_over_a_range_is_cut_on_the_page_as_on_the_command_line() {
     let on_page = cluster.job_of(&browser.agrees_and_submits(), &browser.key_file());
     let job = cluster.submit(&["--function", "function.js", "--range", "1..50000"]);
     assert!(on_page.task_count > 1);
-    assert_eq!(on_page.task_count, cluster.job(&job).task_count);
+    let [on_page, posted] =
+        [on_page, cluster.job(&job)].map(|view| shared::job::read_job(&view.job).unwrap());
+    // The later numbers have smaller tasks, so the job lists them.
+    assert_eq!(posted.input, shared::job::Input::Chunks);
+    assert_eq!(
+        (on_page.input_root, on_page.args),
+        (posted.input_root, posted.args)
+    );
+    browser.close();
+
+    let other = Browser::start();
+    other.open_job(&format!("{}/jobs/{job}", cluster.url()), &cluster.user);
+    other.click("#duplicate");
+    other.until_has("#range-end");
+    assert_eq!(
+        ["#range-start", "#range-end"].map(|css| other.value(css)),
+        ["1", "50000"]
+    );
 }

@@ -2,6 +2,7 @@
 //! when tasks are too short.
 
 use tests::cluster::Cluster;
+use tests::command_line::words;
 
 #[test]
 fn short_tasks_bring_advice_from_the_second_job_on() {
@@ -97,6 +98,59 @@ fn heavy_work_is_cut_alike_by_both_commands_unless_a_split_is_named() {
         .ended(0);
     assert_eq!(ran.json()["task_count"], 5, "{}", ran.stderr);
     assert!(ran.stderr.contains(":count=8,1@8 "), "{}", ran.stderr);
+}
+
+/// Prints an empty line for each number of a range. As in [`HEAVY`], a number costs 2^29 fuel, and
+/// from 200 on eight times as much.
+const RISING: &str = r#"(module
+    (import "wasi_snapshot_preview1" "fd_read" (func $read (param i32 i32 i32 i32) (result i32)))
+    (import "wasi_snapshot_preview1" "fd_write" (func $write (param i32 i32 i32 i32) (result i32)))
+    (memory (export "memory") 1)
+    (data (i32.const 0) "\10\00\00\00\01")
+    (func $number (result i32) (local $value i32) (local $digit i32)
+        (loop $more
+            (local.set $value (i32.add (i32.mul (local.get $value) (i32.const 10)) (local.get $digit)))
+            (drop (call $read (i32.const 0) (i32.const 0) (i32.const 1) (i32.const 8)))
+            (local.set $digit (i32.sub (i32.load8_u (i32.const 16)) (i32.const 48)))
+            (br_if $more (i32.lt_u (local.get $digit) (i32.const 10))))
+        (local.get $value))
+    (func (export "_start") (local $at i32) (local $end i32)
+        (local.set $at (call $number))
+        (local.set $end (call $number))
+        (loop $more (if (i32.lt_u (local.get $at) (local.get $end)) (then
+            (drop (memory.grow (select (i32.const 0x80000) (i32.const 0x400000)
+                (i32.lt_u (local.get $at) (i32.const 200)))))
+            (drop (call $write (i32.const 1) (i32.const 0) (i32.const 1) (i32.const 8)))
+            (local.set $at (i32.add (local.get $at) (i32.const 1)))
+            (br $more))))))"#;
+
+#[test]
+fn a_range_that_is_extended_by_heavier_numbers_reuses_its_first_tasks() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.until_results_are_shared();
+    // With this manifest, the module counts as a program for functions.
+    let manifest = include_str!("../../../programs/javascript/manifest.json");
+    let mut manifest: serde_json::Value = serde_json::from_str(manifest).unwrap();
+    manifest["reduce"] = "none".into();
+    cluster.user.file("p.json", manifest.to_string());
+    cluster.user.file("p.wasm", wat::parse_str(RISING).unwrap());
+    let flags = "p.wasm --manifest p.json --arg code=0 --output result --range";
+    let [short, long] = [192, 280].map(|end| {
+        let line = format!("job submit --wait --recompute all --program {flags} 0..{end}");
+        cluster.run(&words(&line)).ended(0).json()
+    });
+    assert_eq!(cluster.user.read("result"), [b'\n'; 280]);
+    let here = format!("program run --json {flags} 0..280");
+    let here = cluster.user.run(&words(&here)).ended(0).json();
+    assert_eq!(
+        [&short, &long, &here].map(|one| &one["task_count"]),
+        [3, 7, 7]
+    );
+    let mut computed = long["reuse"]["computed"].as_array().unwrap().iter();
+    let new = computed.find(|one| one["because"] != "audited");
+    assert_eq!(new.unwrap()["tasks"], 4, "{long}");
+    assert!(computed.all(|one| one["because"] == "audited"), "{long}");
 }
 
 #[test]

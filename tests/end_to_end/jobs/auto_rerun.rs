@@ -77,7 +77,10 @@ fn a_job_survives_a_default_limit_with_the_same_random_numbers_unless_the_user_h
     let coarse = submit.replace("lines:4", "lines:12 --limit memory=2MiB");
     cluster.user.file("in.txt", "x one\na two\n");
     let said = run(&cluster, &coarse).ended(1).stderr;
-    assert!(said.contains("finds the line"), "{said}");
+    let named = r#"2MiB: line 1 of in.txt, \"x one\" alone exceeds this limit"#;
+    assert!(said.contains(named), "{said}");
+    let said = run(&cluster, &coarse.replace("all", "0")).ended(1).stderr;
+    assert!(said.contains("count=1 gives each line"), "{said}");
     cluster.user.file("in.txt", LINES);
 
     let ran = run(&cluster, &submit).ended(0);
@@ -103,7 +106,12 @@ fn a_repeated_command_reuses_its_reruns_without_volunteers() {
     cluster.until_results_are_shared();
     prepare(&cluster, programs::hard_working(), LINES);
     let job = cluster.submit(&words(JOB));
+    let folder = cluster.user.data().join("reruns");
+    std::fs::create_dir(&folder).unwrap();
+    let [old, _] = ["old", "new"].map(|name| std::fs::File::create(folder.join(name)).unwrap());
+    old.set_modified(std::time::UNIX_EPOCH).unwrap();
     assert_eq!(cluster.result(&job), LINES.as_bytes());
+    assert!(!folder.join("old").exists() && folder.join("new").exists());
     cluster.kill_volunteer("ann");
     cluster.kill_volunteer("bob");
 
@@ -224,4 +232,62 @@ fn a_rerun_over_the_quota_is_reported_and_leaves_the_partial_result() {
         ran.stderr
     );
     assert_eq!(ran.json()["missing"], 2);
+}
+
+#[test]
+fn a_final_error_names_the_line_row_or_number_that_never_ends() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    let user = &cluster.user;
+    user.file("f.js", "function map(n) { while (n == 7); return n }");
+    user.file(
+        "g.js",
+        "function mapRow(row) { while (row.n == 7); return 1 }",
+    );
+    user.file("in.csv", "n\n3\n4\n5\n6\n7\n8\n");
+    for (flags, call) in [
+        ("f.js --range 5..9", "number 7"),
+        (
+            "f.js --input in.csv --split lines:count=4",
+            r#"line 6 of in.csv, \"7\""#,
+        ),
+        (
+            "g.js --input in.csv --split csv:count=3",
+            r#"line 6 of in.csv, \"7\""#,
+        ),
+    ] {
+        let line =
+            format!("job submit --no-trial --limit fuel=100000000 --wait --function {flags}");
+        let said = run(&cluster, &line).ended(1).stderr;
+        assert!(said.contains(&format!(": {call} alone exceeds")), "{said}");
+        assert!(said.contains("--limit fuel=1000000000"), "{said}");
+    }
+}
+
+#[test]
+fn cancelling_and_deleting_a_job_reach_its_single_calls_and_no_other_job() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    prepare(&cluster, programs::hard_working(), "a one\n");
+    let flags = format!("{JOB} --files p.json --fresh");
+    let job = cluster.submit(&words(&flags));
+    let _ = cluster.result(&job);
+    cluster.kill_volunteer("ann");
+    cluster.kill_volunteer("bob");
+    let post = format!("job singles {job} --input in.txt --name calls --post");
+    let singles = cluster.until("the job is complete", |cluster| {
+        let posted = run(cluster, &post).ended(0).json();
+        posted["job_id"].as_str().map(str::to_owned)
+    });
+    let other = cluster.submit(&words(&flags));
+
+    let _ = run(&cluster, &format!("job cancel {job}")).ended(0);
+    cluster.until("the single calls are cancelled", |cluster| {
+        (cluster.job(&singles).state == JobState::Cancelled).then_some(())
+    });
+    let _ = run(&cluster, &format!("job delete {job}")).ended(0);
+    cluster.until("the single calls are deleted", |cluster| {
+        cluster.job(&singles).deleted_at_ms
+    });
+    assert!(!cluster.job(&other).state.has_ended());
 }

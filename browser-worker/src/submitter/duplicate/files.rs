@@ -18,11 +18,11 @@ use page_protocol::submit::{
 use shared::api::jobs::JobView;
 use shared::guest::files::COMMON_PATH;
 use shared::ids::{Digest, JobId};
-use shared::job::leaf::{Leaf, decode_chunk_list};
+use shared::job::leaf::{Leaf, RangeInput, decode_chunk_list};
 use shared::job::split::{MAX_CHUNK_LIMIT, SplitSpec};
 use shared::job::sweep::TextParameters;
 use shared::job::{Input, Job, read_job};
-use shared::program::function::{FunctionNeeds, mistakes_header, runs_functions};
+use shared::program::function::{FunctionNeeds, gets_numbers, mistakes_header, runs_functions};
 use shared::program::manifest::{DefaultSplit, Manifest};
 use shared::submitter::folding::joining;
 use shared::submitter::verified_job::VerifiedJob;
@@ -103,7 +103,17 @@ impl Download<'_> {
         }
         let lacks_input =
             matches!(self.copy.input, InputDraft::Files { .. }) || self.copy.sweep_file.is_some();
-        if job.input == Input::Chunks && lacks_input {
+        if lacks_input && gets_numbers(&manifest, job) {
+            let part = async |task| {
+                let part = RangeInput::of_line(&api.task_input(&verified, task).await?);
+                part.ok_or_else(|| PageError::new(ErrorCode::NotFound, "its tasks are no ranges"))
+            };
+            self.copy.input = InputDraft::Range {
+                start: part(0).await?.start.to_string(),
+                end: part(job.task_count - 1).await?.end.to_string(),
+                chunk: String::new(),
+            };
+        } else if job.input == Input::Chunks && lacks_input {
             let inputs = self.inputs(&verified).await?;
             let function = self.copy.own_function().map(str::as_bytes);
             let needs = FunctionNeeds::of(&manifest, &job.args, function);

@@ -1,7 +1,7 @@
 //! Cuts the input of a draft into tasks.
 
 use crate::submitter::api::Api;
-use crate::submitter::chunks::header_row;
+use crate::submitter::chunks::{header_row, too_many_tasks};
 use crate::submitter::files::CutFiles;
 use crate::submitter::labels::DraftLabels;
 use crate::submitter::program::ChosenProgram;
@@ -12,7 +12,8 @@ use page_protocol::submit::{
 };
 use shared::job::Limits;
 use shared::job::leaf::{Leaf, RangeInput, range_line};
-use shared::job::split::SplitSpec;
+use shared::job::split::{Counts, SplitSpec};
+use shared::program::function::runs_functions;
 use shared::program::manifest::AcceptedSplits;
 use shared::program::notes::check_range;
 use std::num::NonZero;
@@ -67,10 +68,33 @@ impl DraftInput<'_> {
         let (data, split) = match &draft.input {
             InputDraft::Range { start, end, chunk } => {
                 header_row(draft, false)?;
-                let range = range_of(start, end, chunk, splits, limits.tasks)?;
+                // Only sizing writes counts that change.
+                let may_list = runs_functions(&program.manifest);
+                let counts = chunk.parse::<Counts>().ok().filter(|_| may_list);
+                let chunk = counts
+                    .as_ref()
+                    .map_or_else(|| chunk.clone(), |all| all.first().to_string());
+                let range = range_of(start, end, &chunk, splits, limits.tasks)?;
                 fits_args(range, program, draft)?;
-                let first = Rc::new(TrialInput::of_range(range));
-                return Ok((PreparedInput::Range(range), range_facts(range), first));
+                let mut first = TrialInput::of_range(range);
+                first.may_list_range = may_list;
+                let counts = counts.unwrap_or(range.chunk.into());
+                if counts.chunks(range.end.abs_diff(range.start)) > u64::from(limits.tasks) {
+                    return Err(too_many_tasks(limits.tasks));
+                }
+                let Some((text, split)) = counts.list_range(range) else {
+                    return Ok((
+                        PreparedInput::Range(range),
+                        range_facts(range),
+                        Rc::new(first),
+                    ));
+                };
+                let text = FilesOrText::Text(text);
+                let cutting = caches
+                    .counted
+                    .cut(text, split, None, None, limits, on_progress);
+                let (cut, facts, _) = cutting.await?;
+                return Ok((PreparedInput::Chunks(cut), facts, Rc::new(first)));
             }
             InputDraft::Source { source } => {
                 header_row(draft, false)?;

@@ -133,6 +133,22 @@ impl InputFiles {
         Ok(input)
     }
 
+    /// The tasks of a range, from [`Counts::list_range`].
+    pub fn of_range_list((text, split): (String, SplitSpec)) -> Result<Self, InputError> {
+        let mut input = Self::open(&[], split, u64::MAX)?;
+        let path = PathBuf::from("the range");
+        let pipe = Pipe::holding(text.as_bytes()).map_err(|error| unreadable(&path, &error))?;
+        input.files.push(FoundFile {
+            path,
+            len: text.len() as u64,
+            depth: 0,
+            task_name: String::new(),
+            pipe: Some(Arc::new(pipe)),
+            workbook: None,
+        });
+        Ok(input)
+    }
+
     /// Converts the files from this encoding. Fails if the split leaves bytes as they are.
     pub fn in_encoding(self, encoding: Option<InputEncoding>) -> Result<Self, InputError> {
         if encoding.is_some()
@@ -199,7 +215,10 @@ impl InputFiles {
 
     /// Where the input of a task was in the last read, if the split keeps lines whole.
     pub fn place(&self, task: u32) -> Option<ChunkPlace> {
-        self.places().get(task as usize).cloned()
+        self.places()
+            .get(task as usize)
+            .filter(|_| self.has_data)
+            .cloned()
     }
 
     fn places(&self) -> MutexGuard<'_, Vec<ChunkPlace>> {

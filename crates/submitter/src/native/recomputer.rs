@@ -10,8 +10,10 @@ pub use runner::{Origin, RecomputeError, RecomputeSetup};
 use crate::guest_reducer::SpooledCollection;
 use platform::entropy::random_bytes;
 use runner::TaskRunner;
+use shared::job::Job;
 use shared::submitter::sample::{Budget, order};
 use shared::submitter::time_taken::TimedRun;
+use shared::vote::outcome::Outcome;
 use std::sync::Arc;
 use std::time::Instant;
 use tokio::task::JoinHandle;
@@ -105,6 +107,12 @@ impl Recomputer {
             .result_of(task)
             .ok_or(RecomputeError::NoResult(task))?;
         self.runner.run(result.job, task, true).await
+    }
+
+    /// Runs a part of a task's input with the limits of `job`. `None` if the run has no outcome.
+    pub async fn run_part(&self, job: &Job, task: u32, input: Vec<u8>) -> Option<Outcome> {
+        let ended = Box::pin(self.runner.run_input(job, task, input)).await;
+        Some(ended.ok()?.ok()?.0)
     }
 
     pub fn timed_runs(&self) -> Vec<TimedRun> {

@@ -15,6 +15,9 @@ const SAMPLED_BYTES: usize = 64 << 20;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TrialInput {
     pub cut: InputCut,
+    /// Whether the tasks of a range may be listed as chunks, and so differ in size. Set it only for
+    /// functions: coordinators refuse chunks for a program that takes only ranges.
+    pub may_list_range: bool,
     pub first: TaskInput,
     /// `None` if there is none, and for ranges and shared data.
     pub second: Option<TaskInput>,
@@ -50,6 +53,7 @@ impl TrialInput {
         let unit_count = TaskUnits::of_chunk(first.parts().1, &split, 0).units();
         Self {
             cut: InputCut::Split(split),
+            may_list_range: false,
             bytes: first.bytes.len(),
             first,
             second: None,

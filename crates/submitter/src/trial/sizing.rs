@@ -56,7 +56,8 @@ impl<S: Sandbox> Trial<'_, S> {
             }
             TrialEnd::Failed
         };
-        let sizer = Sizer::new(&tasks, self.input.unit_count, self.fuel_limit, run);
+        let sizer = Sizer::new(&tasks, self.input.unit_count, self.fuel_limit, run)
+            .may_list_range(self.input.may_list_range);
         let choice = match pool.zip(max_tasks) {
             Some((pool, max_tasks)) => sizer.spread(pool, max_tasks).await,
             None => sizer.choose(max_tasks).await,

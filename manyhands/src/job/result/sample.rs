@@ -244,9 +244,14 @@ impl Sample {
         })
     }
 
-    /// Ends the sample, and compares its speed with the time that the jobs took.
-    pub(super) fn into_time(
-        self,
+    /// `None` if the user wants no task to run on this machine.
+    pub(super) fn sandbox(&self) -> Option<&Recomputer> {
+        (self.budget.tasks > 0).then_some(&self.recomputer)
+    }
+
+    /// Compares the speed of the sample with the time that the jobs took.
+    pub(super) fn time(
+        &self,
         jobs: Option<&FollowedJobs>,
         collection: &SpooledCollection,
     ) -> Option<Time> {

@@ -47,10 +47,10 @@ impl ChunkPlace {
         place
     }
 
-    /// Names the lines of the file that a chunk of so many lines has.
-    pub fn describe(&self, lines: u64) -> String {
+    /// Names the lines of the file that a chunk has, from its line `first` to `last`.
+    pub fn describe(&self, first: u64, last: u64) -> String {
         let before = self.lines_above + self.lines_before;
-        match (before + self.header_lines + 1, before + lines) {
+        match (before + first.max(self.header_lines + 1), before + last) {
             (first, last) if first < last => format!("lines {first} to {last} of {}", self.file),
             (first, _) => format!("line {first} of {}", self.file),
         }
@@ -92,7 +92,7 @@ mod tests {
     fn the_lines_of_a_chunk_are_named_without_the_header() {
         let mut place = ChunkPlace::start_of("a.csv");
         let mut pass = |chunk: &[u8]| place.pass(chunk, TextKind::Csv);
-        assert_eq!(pass(b"n\n1\n").describe(2), "line 2 of a.csv");
-        assert_eq!(pass(b"n\n2\n3\n").describe(3), "lines 3 to 4 of a.csv");
+        assert_eq!(pass(b"n\n1\n").describe(1, 2), "line 2 of a.csv");
+        assert_eq!(pass(b"n\n2\n3\n").describe(1, 3), "lines 3 to 4 of a.csv");
     }
 }

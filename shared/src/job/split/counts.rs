@@ -1,6 +1,7 @@
 //! The `count=` of a split, which may change along the input: `64,8@128,1@512`.
 
-use super::spec::parse_number;
+use super::spec::{SplitSpec, parse_number};
+use crate::job::leaf::{RangeInput, range_line};
 use std::fmt;
 use std::str::FromStr;
 
@@ -25,13 +26,30 @@ impl Counts {
     }
 
     /// Number of chunks of so many units, if nothing else ends a chunk.
-    pub(crate) fn chunks(&self, mut units: u64) -> u64 {
+    pub fn chunks(&self, mut units: u64) -> u64 {
         let mut chunks = 0;
         for (position, count) in self.changes.iter().rev() {
             chunks += units.saturating_sub(*position).div_ceil(*count);
             units = units.min(*position);
         }
         chunks + units.div_ceil(self.first)
+    }
+
+    /// The inputs of a range's tasks as a text, and the split that makes a chunk of each. These have
+    /// the bytes of a signed range's tasks, so both share results. `None` if the count never changes.
+    pub fn list_range(&self, range: RangeInput) -> Option<(String, SplitSpec)> {
+        self.changes.first()?;
+        let (mut text, mut start, mut count) = (String::new(), range.start, self.first);
+        for (position, next) in self.changes.iter().copied().chain([(u64::MAX, 1)]) {
+            let last = range.start.saturating_add_unsigned(position).min(range.end);
+            while start < last {
+                let end = start.saturating_add_unsigned(count).min(last);
+                text.push_str(&range_line(start, end));
+                start = end;
+            }
+            count = next;
+        }
+        Some((text, "lines:1KiB:count=1".parse().ok()?))
     }
 
     /// Whether a chunk of so many `units` is full, if its last one is at `position`, from 1.

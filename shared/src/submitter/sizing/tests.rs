@@ -163,6 +163,17 @@ proptest! {
     }
 
     #[test]
+    fn a_longer_range_changes_only_the_last_task(
+        fuels in uneven_lines(),
+        more in uneven_lines(),
+        chunk in prop_oneof![Just(1_u64 << 16), 2..200_u64],
+    ) {
+        let (_, mut before) = cut_range(&fuels, chunk, true);
+        before.pop();
+        prop_assert!(cut_range(&[fuels, more].concat(), chunk, true).1.starts_with(&before));
+    }
+
+    #[test]
     fn a_higher_limit_never_makes_tasks_coarser(
         lines in uneven_lines(),
         bits in 28..42_u32,
@@ -287,21 +298,58 @@ fn heavy_lines_are_cut_also_if_only_some_outlast_the_trial() {
     assert_eq!(program.sized(1000).0, "1");
 }
 
+/// The counts for a range from 0 whose numbers need this fuel, and the inputs of its tasks.
+fn cut_range(fuels: &[u64], chunk: u64, may_list: bool) -> (String, Vec<Vec<u64>>) {
+    let end = i64::try_from(fuels.len()).unwrap();
+    let range = RangeInput {
+        start: 0,
+        end,
+        chunk,
+    };
+    let run = async |_: Stage, input: Vec<u8>, given: u64| {
+        let part = RangeInput::of_line(&input).map_or(0..0, |part| part.start..part.end);
+        match part.map(|at| fuels[usize::try_from(at).unwrap()]).sum() {
+            fuel if fuel <= given => TrialEnd::done(fuel, b"", false),
+            _ => TrialEnd::OutOfFuel,
+        }
+    };
+    let tasks = [TaskUnits::of_range(range)];
+    let sizer = Sizer::new(&tasks, fuels.len() as u64, u64::MAX, run).may_list_range(may_list);
+    let choice = ready(sizer.choose(Some(MAX_TASKS)));
+    let mut counts = choice.counts.unwrap_or(chunk.into());
+    let shown = counts.to_string();
+    // A change beyond the end lists a range of one size too.
+    counts.set_after(1 << 40, u64::MAX);
+    let (list, _) = counts.list_range(range).unwrap();
+    (
+        shown,
+        list.lines().map(|line| numbers(line.as_bytes())).collect(),
+    )
+}
+
 #[test]
 fn a_range_keeps_its_first_size_unless_later_numbers_are_far_heavier() {
-    for (factor, expected) in [(2, 64), (16, 64), (32, 2)] {
-        let tasks = [TaskUnits::of_range(RangeInput {
-            start: 0,
-            end: 5000,
-            chunk: 1 << 16,
-        })];
-        let run = async |_: Stage, input: Vec<u8>, _: u64| {
-            let ends = numbers(&input);
-            let tenths = (ends[0]..ends[1]).map(|number| if number < 1000 { 1 } else { factor });
-            TrialEnd::done(tenths.sum::<u64>() * SECOND / 10, b"", false)
-        };
-        let choice = ready(Sizer::new(&tasks, 5000, u64::MAX, run).choose(Some(MAX_TASKS)));
-        assert_eq!(choice.counts.unwrap().first(), expected);
+    for (factor, signed, listed) in [
+        (2, "64", "64"),
+        (5, "64", "64,16@1024"),
+        (32, "1", "64,1@1024"),
+    ] {
+        let fuels = [vec![SECOND / 10; 1000], vec![factor * SECOND / 10; 4000]].concat();
+        assert_eq!(cut_range(&fuels, 1 << 16, false).0, signed);
+        assert_eq!(cut_range(&fuels, 1 << 16, true).0, listed);
+    }
+}
+
+#[test]
+fn a_rising_range_is_listed_in_tasks_of_less_than_a_minute() {
+    let fuel = |number: u64| number * 12 * LAPTOP / 1000;
+    let (counts, tasks) = cut_range(&(0..1000).map(fuel).collect::<Vec<_>>(), 1 << 16, true);
+    assert!(tasks.iter().flat_map(|task| task[0]..task[1]).eq(0..1000));
+    for task in tasks {
+        assert!(
+            (task[0]..task[1]).map(fuel).sum::<u64>() < 60 * SECOND,
+            "{counts}"
+        );
     }
 }
 

@@ -33,6 +33,13 @@ impl Pipe {
         }
     }
 
+    pub(super) fn holding(bytes: &[u8]) -> io::Result<Self> {
+        Ok(Self {
+            path: None,
+            spooled: Mutex::new(Some(copy(bytes)?)),
+        })
+    }
+
     /// Reads from the beginning. The first call waits until the pipe is closed.
     pub(super) fn read(&self) -> io::Result<impl Read + use<>> {
         let mut spooled = self.spooled.lock().unwrap_or_else(PoisonError::into_inner);

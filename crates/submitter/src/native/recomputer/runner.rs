@@ -15,6 +15,7 @@ use guest_runner::{
 use shared::guest::argv::{Stage, argv};
 use shared::guest::files::JobFiles;
 use shared::ids::{Digest, JobId};
+use shared::job::Job;
 use shared::job::split::MAX_CHUNK_LIMIT;
 use shared::submitter::time_taken::TimedRun;
 use shared::submitter::verified_job::VerifiedJob;
@@ -157,13 +158,21 @@ impl TaskRunner {
         may_fetch: bool,
     ) -> Result<RunResult, RecomputeError> {
         let input = self.input(task, may_fetch).await?;
+        self.run_input(part.job(), task, input).await
+    }
+
+    pub(super) async fn run_input(
+        &self,
+        job: &Job,
+        task: u32,
+        input: Vec<u8>,
+    ) -> Result<RunResult, RecomputeError> {
         let _turn = self.take_turn().await?;
         let sandbox = Arc::clone(
             self.sandbox
                 .get_or_try_init(|| Box::pin(self.load()))
                 .await?,
         );
-        let job = part.job();
         let (seed, number) = job.randomness(task, Digest::of(&input));
         let argv = argv(job.argv_mode, Stage::Map, &job.args);
         let mut spec = RunSpec::task(argv, input, seed, number, &job.limits);
