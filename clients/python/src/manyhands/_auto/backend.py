@@ -61,10 +61,10 @@ class Mixin(Base):  # type: ignore[misc]
         self.count += piece.count
         self.latest = self.latest[1], func.items
         with dispatcher.lock:
-            self.profile = dispatcher.backlog.profile_of(function)
+            self.profile = profile = dispatcher.backlog.profile_of(function)
         self.profile.stays_home |= sklearn_name(function) not in (None, *SCORING)
         future.add_done_callback(callback)
-        future.add_done_callback(lambda _: self.read_ahead(dispatcher, piece.profile))
+        future.add_done_callback(lambda _: self.read_ahead(dispatcher, profile))
         if dispatcher.is_stopped:
             future.set_exception(RuntimeError(SHUT_DOWN))
         else:
@@ -129,9 +129,9 @@ class Mixin(Base):  # type: ignore[misc]
         return size_of([one for key, one in latest.items() if key not in earlier])
 
     def abort_everything(self, ensure_ready: bool = True) -> None:
-        if self.dispatcher:
+        if self.dispatcher and not self.dispatcher.is_stopped:
             self.dispatcher.stop()
-        super().abort_everything(ensure_ready)
+            super().abort_everything(ensure_ready)
 
     def terminate(self) -> None:
         if self.dispatcher:
