@@ -9,7 +9,7 @@ use super::votes::Holder;
 use shared::vote::tally::majority;
 
 const WITH_SLOT: [Load; 2] = [Load::Nothing, Load::Slot];
-/// A seat moves after it has been queued for this long. Short tasks begin sooner where they are.
+/// A first seat moves after it has been queued for this long, because the idle node may be a liar.
 const QUEUED_MS: u64 = 1_000;
 /// A task gets a spare seat after running for this long. A high limit alone does not make it long.
 const SPARE_AFTER_MS: u64 = 30_000;
@@ -55,7 +55,8 @@ impl Scheduler {
             // A late node would fill the freed place with a drawn seat, which cannot move.
             let is_late = job.lots.usual_run_ms().is_some()
                 && self.now.since(node.moved_at) > job.lots.patience_ms();
-            let may_move = self.now.since(lease.given_at) >= QUEUED_MS
+            let has_waited = self.now.since(lease.given_at) >= QUEUED_MS;
+            let may_move = (has_waited || task.seating == Seating::Together)
                 && !is_late
                 // Until then, slots are idle because the job is holding back quick liars.
                 && job.is_all_open()

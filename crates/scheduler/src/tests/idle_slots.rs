@@ -36,14 +36,14 @@ fn with_drawn_spare() -> World {
 
 #[test]
 fn queued_seats_move_to_nodes_that_join_later_at_no_cost_to_their_nodes() {
-    for (kind, tasks) in [(node as fn(u64) -> NodeInfo, 3), (newcomer, 6)] {
+    for (kind, tasks, ms) in [(node as fn(u64) -> NodeInfo, 3, 1), (newcomer, 6, 1_000)] {
         let mut world = deployment(1);
         world.join((1..=2).map(kind), 3);
         world.submit(job(tasks));
         let begun = world.running[..2].to_vec();
         world.join((3..=6).map(kind), 3);
         assert_eq!(runners(&world, JOB), [1, 1, 1, 2, 2, 2]);
-        world.later(1_000);
+        world.later(ms);
         assert_eq!(runners(&world, JOB), [1, 2, 3, 4, 5, 6]);
         assert_eq!(world.running[..2], begun);
         assert_eq!(world.facts(1), [&NodeFact::Assigned; 3]);
