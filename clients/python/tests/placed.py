@@ -67,6 +67,15 @@ def deleting(n):
     return n
 
 
+def spawning(n):
+    if n == 3:
+        import subprocess
+
+        with contextlib.suppress(OSError):
+            subprocess.run(["rm", "3"])
+    return n
+
+
 def shelling(n):
     if n == 3:
         os.system("rm -f 3")

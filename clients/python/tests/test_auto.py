@@ -136,6 +136,16 @@ def test_no_call_loses_a_file_or_an_effect(function, tmp_path, monkeypatch):
     assert Path("3").exists() == (function is placed.cached) and counts()[1]
 
 
+@pytest.mark.server
+@pytest.mark.usefixtures("placed_eagerly")
+def test_a_call_that_ignores_a_failed_program_runs_at_home(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    Path("3").touch()
+    with Pool(1, recompute=0) as pool:
+        assert pool.map(placed.spawning, NUMBERS, 1) == NUMBERS
+    assert not Path("3").exists() and counts()[1]
+
+
 @pytest.mark.usefixtures("here")
 def test_a_file_that_workers_keep_open_is_not_replaced(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)

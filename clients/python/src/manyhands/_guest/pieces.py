@@ -19,11 +19,21 @@ effects: set[str] = set()
 watcher: object = None
 
 
+class CannotFork:
+    """`Popen.__init__` tests `_can_fork_exec` and raises, before its audit event (subprocess.py)."""
+
+    def __bool__(self) -> bool:
+        note_effect("subprocess.Popen", ())
+        return False
+
+
 def watch_effects() -> set[str]:
     """Returns a set that collects the effects of what the caller runs next."""
     global watcher
     if not watcher:
         sys.addaudithook(note_effect)
+        if sys.platform == "emscripten":
+            __import__("subprocess")._can_fork_exec = CannotFork()
     watcher = sys._getframe(1).f_code
     effects.clear()
     return effects
