@@ -20,7 +20,7 @@ watcher: object = None
 
 
 class CannotFork:
-    """`Popen.__init__` tests `_can_fork_exec` and raises, before its audit event (subprocess.py)."""
+    """`Popen` tests `_can_fork_exec` and raises, before its audit event (subprocess.py)."""
 
     def __bool__(self) -> bool:
         note_effect("subprocess.Popen", ())
