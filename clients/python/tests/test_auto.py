@@ -392,3 +392,12 @@ def test_home_takes_over_posted_calls_and_then_the_job_ends():
         taken.append(piece)
     assert [row for piece in taken for row in piece.rows] == list(range(96))
     assert events == ["end"] and not backlog.claim(taken[-1])
+
+
+def test_the_idle_process_of_joblib_can_be_stopped():
+    from joblib.externals.loky.backend import get_context
+
+    witness = variables.Witness(get_context("loky"), ())
+    witness.spawn()
+    witness.stop()
+    assert not witness.process.is_alive()

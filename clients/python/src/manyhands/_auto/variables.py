@@ -177,6 +177,8 @@ class Witness:
             if pid and not os.waitpid(pid, os.WNOHANG)[0]:
                 os.kill(pid, signal.SIGKILL)
                 os.waitpid(pid, 0)
-        if self.process:
-            self.process.kill()
+        if self.process and self.process.is_alive():
+            # loky's `Popen` has no `kill`. On Windows, SIGTERM cannot be ignored (`os.kill`).
+            with contextlib.suppress(OSError):
+                os.kill(self.process.pid, getattr(signal, "SIGKILL", signal.SIGTERM))
             self.process.join()
