@@ -20,7 +20,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import NamedTuple
 
-import manyhands
+import manyhands._batch
+import manyhands._guest.loading
 import without_server
 from manyhands import _job_files
 

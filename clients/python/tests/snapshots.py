@@ -10,7 +10,7 @@ import warnings
 from dataclasses import dataclass
 from random import gauss
 
-import manyhands
+import manyhands._batch
 import settings
 import without_server
 from settings import Config

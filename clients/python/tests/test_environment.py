@@ -104,7 +104,8 @@ def test_modules_keep_their_place_and_failed_imports_are_explained(tmp_path, sta
         capture_output=True,
         text=True,
     )
-    assert (ran.returncode, ran.stderr.splitlines()[1:]) == (0, []), ran.stderr
+    assert (ran.returncode, ran.stderr.splitlines()[1:-1]) == (0, []), ran.stderr
+    assert "0 calls ran at home" in ran.stderr.splitlines()[-1]
 
 
 def test_advice_for_an_unedited_script_names_flags():

@@ -106,7 +106,8 @@ def test_files_travel_both_ways_by_relative_and_absolute_paths(home: Path) -> No
         "FileNotFoundError [Errno 2] No such file or directory on volunteers "
         f"(add --files unsent): '{home}/unsent'",
     ]
-    assert ran.stderr.splitlines()[1:] == [
+    assert "0 calls ran at home and 4 on" in ran.stderr.splitlines()[-1]
+    assert ran.stderr.splitlines()[1:-1] == [
         "manyhands:0: UserWarning: a call wrote plots/1/e, which does not come back: "
         "add --outputs plots"
     ]

@@ -73,12 +73,14 @@ class Offer:
                 self.profile.back_off(work_s)
             self.release()
 
+    def next_event(self, seconds: float | None) -> Any:
+        """In Python 3.10, `SimpleQueue.get` with a timeout of 0 can wait for ever."""
+        return self.events.get(seconds is None or seconds > 0.001, seconds)
+
     def post(self) -> bool:
         pool, backlog, share = self.pool, self.pool.backlog, self.share
         with contextlib.suppress(queue.Empty):
-            return not self.events.get(
-                timeout=0 if self.profile.has_agreed else SETTLE_S
-            )
+            return not self.next_event(0 if self.profile.has_agreed else SETTLE_S)
         if not (pool.witness and self.profile.would_gain(backlog.workers)):
             return False
         self.executor = self.make_executor()
@@ -170,7 +172,7 @@ class Offer:
                 end = self.blocked_at + CHECK_S + 2 * placing.SLOWDOWN * task_s
                 wait_s = max(0, end - time.monotonic())
             try:
-                name, *args = self.events.get(timeout=wait_s)
+                name, *args = self.next_event(wait_s)
             except queue.Empty:
                 say(
                     f"the final check of a job of {self.profile.name} did not finish in time."
