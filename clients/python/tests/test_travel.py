@@ -428,7 +428,8 @@ def test_the_answers_of_the_released_client_are_read():
 
 def test_functions_and_classes_in_timed_cells_travel(tmp_path):
     cells = [
-        "import manyhands._batch, without_server; manyhands._batch.Batch.post = without_server.post",
+        "import manyhands._batch, without_server",
+        "manyhands._batch.Batch.post = without_server.post",
         "%%time\nup = lambda x: x + 1",
         "%%time\ndown = lambda x: x - 1",
         "%%time\n\nclass Box:\n    def get(self): return 7\n"
