@@ -17,12 +17,13 @@ use serde_json::{Value, json};
 use shared::api::programs::ProgramView;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::Digest;
-use shared::program::function::{FunctionInput, runs_functions};
+use shared::program::function::FunctionInput;
 use shared::program::local::LocalProgram;
 use shared::program::manifest::{Manifest, Reduce};
 use shared::program::notes::Notes;
+use shared::program::notes::Notes;
 use shared::submitter::raising::LimitKind;
-use shared::submitter::sizing::{Choice, PoolCalls, TaskFuel, TaskSize};
+use shared::submitter::sizing::{Choice, PoolCalls, RangeList, TaskFuel, TaskSize};
 use shared::vote::outcome::Status;
 use std::num::NonZeroU64;
 use std::sync::Arc;
@@ -137,7 +138,7 @@ pub(super) async fn try_job(
             is_one_task: args.is_one_task,
             is_public: args.listing.shows_result(),
         };
-        input.may_list_range = runs_functions(&options.manifest);
+        input.range_list = RangeList::of(&options.manifest, needs_signed_range(session, program));
         if args.input.for_function() == FunctionInput::Sweep {
             options.manifest.reduce = Reduce::None;
         }
@@ -206,6 +207,14 @@ pub(super) async fn try_job(
         }
         tried => tried,
     }
+}
+
+fn needs_signed_range(session: &Session, program: &ProgramView) -> bool {
+    let version = session.client.status().version.get(..4);
+    let notes = program.notes.as_ref();
+    let notes = notes.and_then(|signed| Notes::parse(&signed.notes).ok());
+    matches!(version, Some("0.1." | "0.2." | "0.3." | "0.4."))
+        || notes.is_some_and(|notes| notes.picture.is_some())
 }
 
 /// Gets the module as it was built, for the names of its functions. Call it on a thread that may

@@ -38,7 +38,7 @@ use shared::job::input::ChunkPlace;
 use shared::job::split::MAX_CHUNK_LIMIT;
 use shared::job::sweep::SweepTable;
 use shared::job::{Limits, MAX_FUEL, MAX_MEMORY_PAGES, MAX_TASKS};
-use shared::program::function::{FunctionInput, FunctionNeeds, runs_functions};
+use shared::program::function::{FunctionInput, FunctionNeeds};
 use shared::program::local::LocalProgram;
 use shared::program::manifest::Reduce;
 use shared::program::manifest::{Manifest, MediaType};
@@ -48,7 +48,7 @@ use shared::submitter::folding::joining::Joining;
 use shared::submitter::job_request::{self, LimitArg};
 use shared::submitter::output_tree::label_text;
 use shared::submitter::rows::Layout;
-use shared::submitter::sizing::TaskSize;
+use shared::submitter::sizing::{RangeList, TaskSize};
 use shared::vote::outcome::Status;
 use std::collections::VecDeque;
 use std::io::{self, Write};
@@ -508,7 +508,7 @@ fn cut_heavy_work(
     let Some(mut first) = first.filter(TrialInput::is_divisible) else {
         return Ok(());
     };
-    first.may_list_range = runs_functions(manifest);
+    first.range_list = RangeList::of(manifest, false);
     let sizing = size_tasks(&LocalTrial::of_job(job, &first), Some(MAX_TASKS), console).choice;
     match (sizing.counts, &mut *input) {
         (Some(units), ProgramInput::Files(files)) => files.limit_count(units),

@@ -58,9 +58,10 @@ pub fn mistakes_header(manifest: &Manifest, job: &Job, split: &SplitSpec) -> boo
     runs_functions(manifest) && manifest.splits.takes(split) && expects_header != has_header
 }
 
-/// Whether the job's function gets numbers. Its input may still be chunks, which list their ranges.
+/// Whether the job's program gets numbers. Its input may still be chunks, which list their ranges.
 pub fn gets_numbers(manifest: &Manifest, job: &Job) -> bool {
-    runs_functions(manifest) && job.args.iter().any(|arg| arg == b"input=range")
+    !manifest.splits.takes_data()
+        || (runs_functions(manifest) && job.args.iter().any(|arg| arg == b"input=range"))
 }
 
 /// What a function is called with.

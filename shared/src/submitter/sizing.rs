@@ -17,6 +17,8 @@ use crate::guest::files::TaskOutput;
 use crate::ids::Digest;
 use crate::job::Limits;
 use crate::job::split::Counts;
+use crate::program::function::runs_functions;
+use crate::program::manifest::Manifest;
 use sampling::Sample;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -120,6 +122,31 @@ pub struct PoolCalls {
     pub known_fuel: Option<u64>,
 }
 
+/// When a job [lists the parts](Counts::list_range) of its range, so that they can differ in size.
+/// A signed range has one size, but needs no upload, and anyone can recompute it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RangeList {
+    /// If later tasks might exceed the default limits, all tasks get smaller.
+    Never,
+    /// If later tasks might exceed the default limits.
+    IfNeeded,
+    /// Also if they are about four times as slow.
+    IfUseful,
+}
+
+impl RangeList {
+    /// A job `needs_signed_range` to draw a picture, or for a coordinator before version 0.5.
+    pub fn of(manifest: &Manifest, needs_signed_range: bool) -> Self {
+        if runs_functions(manifest) {
+            Self::IfUseful
+        } else if needs_signed_range {
+            Self::Never
+        } else {
+            Self::IfNeeded
+        }
+    }
+}
+
 /// Trial runs on the input of a job.
 #[derive(Debug)]
 pub struct Sizer<'a, R> {
@@ -128,8 +155,7 @@ pub struct Sizer<'a, R> {
     fuel_limit: u64,
     run: R,
     pool: Option<PoolCalls>,
-    /// Whether the tasks of a range may differ in size.
-    may_list_range: bool,
+    range_list: RangeList,
     /// Fuel that a task needs however small it is.
     start: u64,
     is_sampling: bool,
@@ -148,17 +174,16 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
             fuel_limit,
             run,
             pool: None,
-            may_list_range: false,
+            range_list: RangeList::Never,
             start: 0,
             is_sampling: false,
             kept_runs: Vec::new(),
         }
     }
 
-    /// Lets the counts of a range change, for a job that can [list its parts](Counts::list_range).
     #[must_use]
-    pub const fn may_list_range(mut self, may: bool) -> Self {
-        self.may_list_range = may;
+    pub const fn with_range_list(mut self, range_list: RangeList) -> Self {
+        self.range_list = range_list;
         self
     }
 
@@ -258,27 +283,21 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
             } else {
                 first.min(uncut)
             };
-            if self.may_list_range {
-                // A list has to be uploaded, so small changes are not worth it.
-                steps = vec![(0, count)];
-                for one in samples.iter().filter(|one| one.position >= heavy_at) {
-                    if one.is_lower_bound || one.count() <= count / 4 {
-                        count = one.count();
-                        steps.push((one.position, count));
-                    }
+            let limit = u64::from(Limits::default().wall_ms / 1000) * USUAL_FUEL_PER_SECOND;
+            let least = steps.iter().map(|(_, count)| *count).min()?;
+            steps = vec![(0, count)];
+            for one in samples.iter().filter(|one| one.position >= heavy_at) {
+                let is_needed = one.is_lower_bound || one.measured > limit / count;
+                let is_useful = self.range_list == RangeList::IfUseful && one.count() <= count / 4;
+                if is_needed && self.range_list == RangeList::Never {
+                    return (least < uncut).then(|| vec![(0, least)]);
                 }
-                return (count < uncut).then_some(steps);
+                if is_needed || is_useful {
+                    count = one.count().min(count);
+                    steps.push((one.position, count));
+                }
             }
-            // A signed range has one size, and a change prevents reuse. So later samples change it
-            // only if its tasks might exceed the default limits.
-            let most = u64::from(Limits::default().wall_ms / 1000) * USUAL_FUEL_PER_SECOND / count;
-            if samples
-                .iter()
-                .any(|one| one.is_lower_bound || one.measured > most)
-            {
-                count = steps.iter().map(|(_, count)| *count).min()?;
-            }
-            return (count < uncut).then(|| vec![(0, count)]);
+            return (count < uncut).then_some(steps);
         }
         steps.insert(0, (0, first.max(position)));
         Some(steps)

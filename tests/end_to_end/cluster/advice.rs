@@ -126,16 +126,28 @@ const RISING: &str = r#"(module
 
 #[test]
 fn a_range_that_is_extended_by_heavier_numbers_reuses_its_first_tasks() {
+    // With this manifest, the module counts as a program for functions.
+    let manifest = include_str!("../../../programs/javascript/manifest.json");
+    extend_range(RISING, manifest, "--arg code=0 --range", 7);
+}
+
+#[test]
+fn a_program_that_takes_only_ranges_reuses_its_first_tasks_too() {
+    let manifest = include_str!("../../../programs/primes/manifest.json");
+    // The sample at 256 outlasts the trial, so each later number is a task.
+    let steeper = RISING.replace("0x400000", "0x800000").replace("200", "250");
+    extend_range(&steeper, manifest, "--range", 4 + 24);
+}
+
+fn extend_range(module: &str, manifest: &str, flags: &str, tasks: u32) {
     let mut cluster = Cluster::start(&[]);
     cluster.add_volunteers(&["ann", "bob"]);
     cluster.until_results_are_shared();
-    // With this manifest, the module counts as a program for functions.
-    let manifest = include_str!("../../../programs/javascript/manifest.json");
     let mut manifest: serde_json::Value = serde_json::from_str(manifest).unwrap();
     manifest["reduce"] = "none".into();
     cluster.user.file("p.json", manifest.to_string());
-    cluster.user.file("p.wasm", wat::parse_str(RISING).unwrap());
-    let flags = "p.wasm --manifest p.json --arg code=0 --output result --range";
+    cluster.user.file("p.wasm", wat::parse_str(module).unwrap());
+    let flags = format!("p.wasm --manifest p.json --output result {flags}");
     let [short, long] = [192, 280].map(|end| {
         let line = format!("job submit --wait --recompute all --program {flags} 0..{end}");
         cluster.run(&words(&line)).ended(0).json()
@@ -145,11 +157,11 @@ fn a_range_that_is_extended_by_heavier_numbers_reuses_its_first_tasks() {
     let here = cluster.user.run(&words(&here)).ended(0).json();
     assert_eq!(
         [&short, &long, &here].map(|one| &one["task_count"]),
-        [3, 7, 7]
+        [3, tasks, tasks]
     );
     let mut computed = long["reuse"]["computed"].as_array().unwrap().iter();
     let new = computed.find(|one| one["because"] != "audited");
-    assert_eq!(new.unwrap()["tasks"], 4, "{long}");
+    assert_eq!(new.unwrap()["tasks"], tasks - 3, "{long}");
     assert!(computed.all(|one| one["because"] == "audited"), "{long}");
 }
 

@@ -13,9 +13,9 @@ use page_protocol::submit::{
 use shared::job::Limits;
 use shared::job::leaf::{Leaf, RangeInput, range_line};
 use shared::job::split::{Counts, SplitSpec};
-use shared::program::function::runs_functions;
 use shared::program::manifest::AcceptedSplits;
 use shared::program::notes::check_range;
+use shared::submitter::sizing::RangeList;
 use std::num::NonZero;
 use std::rc::Rc;
 use submitter::input::{ChoiceError, choose_range, choose_split};
@@ -69,15 +69,18 @@ impl DraftInput<'_> {
             InputDraft::Range { start, end, chunk } => {
                 header_row(draft, false)?;
                 // Only sizing writes counts that change.
-                let may_list = runs_functions(&program.manifest);
-                let counts = chunk.parse::<Counts>().ok().filter(|_| may_list);
+                let list = RangeList::of(&program.manifest, program.picture_notes().is_some());
+                let counts = chunk
+                    .parse::<Counts>()
+                    .ok()
+                    .filter(|_| list != RangeList::Never);
                 let chunk = counts
                     .as_ref()
                     .map_or_else(|| chunk.clone(), |all| all.first().to_string());
                 let range = range_of(start, end, &chunk, splits, limits.tasks)?;
                 fits_args(range, program, draft)?;
                 let mut first = TrialInput::of_range(range);
-                first.may_list_range = may_list;
+                first.range_list = list;
                 let counts = counts.unwrap_or(range.chunk.into());
                 if counts.chunks(range.end.abs_diff(range.start)) > u64::from(limits.tasks) {
                     return Err(too_many_tasks(limits.tasks));

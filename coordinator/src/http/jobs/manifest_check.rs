@@ -8,8 +8,9 @@ use shared::api::problem::ProblemCode;
 use shared::guest::rewrite::{WITH_FILE_SYSTEM, WITH_HIGH_LIMITS};
 use shared::job::{ArgvMode, BASE_MEMORY_PAGES, Input, Job};
 use shared::program::function::{mistakes_header, runs_functions};
-use shared::program::manifest::{Manifest, SplitKind};
+use shared::program::manifest::Manifest;
 use shared::source::Source;
+use shared::submitter::folding::joining::has_whole_lines;
 
 /// Checks the job against the program's published manifest.
 pub(super) fn check_against_manifest(program: &ProgramRecord, job: &Job) -> Result<(), ApiError> {
@@ -76,14 +77,11 @@ fn check_rewriter(program: &ProgramRecord, job: &Job) -> Result<(), ApiError> {
 }
 
 fn check_input(manifest: &Manifest, job: &Job) -> Result<(), ApiError> {
-    let takes_data = manifest
-        .splits
-        .accepted
-        .iter()
-        .any(|kind| *kind != SplitKind::Range);
     let fits = match job.input {
         Input::Range(_) => manifest.splits.takes_range(),
-        Input::Chunks | Input::Source { .. } => takes_data,
+        // Lines may be the parts of a range.
+        Input::Chunks => manifest.splits.takes_data() || has_whole_lines(job),
+        Input::Source { .. } => manifest.splits.takes_data(),
         // The parent has the same program and was checked.
         Input::Subset { .. } => true,
     };

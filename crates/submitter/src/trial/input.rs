@@ -4,7 +4,7 @@ use crate::input::TaskInput;
 use shared::job::input::ChunkPlace;
 use shared::job::leaf::RangeInput;
 use shared::job::split::{SplitSpec, Splitter, halves};
-use shared::submitter::sizing::{QUICK_BYTES, TaskUnits};
+use shared::submitter::sizing::{QUICK_BYTES, RangeList, TaskUnits};
 
 /// A quick check of a function uses so many numbers of a range.
 const QUICK_NUMBERS: u64 = 1024;
@@ -15,9 +15,7 @@ const SAMPLED_BYTES: usize = 64 << 20;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TrialInput {
     pub cut: InputCut,
-    /// Whether the tasks of a range may be listed as chunks, and so differ in size. Set it only for
-    /// functions: coordinators refuse chunks for a program that takes only ranges.
-    pub may_list_range: bool,
+    pub range_list: RangeList,
     pub first: TaskInput,
     /// `None` if there is none, and for ranges and shared data.
     pub second: Option<TaskInput>,
@@ -53,7 +51,7 @@ impl TrialInput {
         let unit_count = TaskUnits::of_chunk(first.parts().1, &split, 0).units();
         Self {
             cut: InputCut::Split(split),
-            may_list_range: false,
+            range_list: RangeList::Never,
             bytes: first.bytes.len(),
             first,
             second: None,

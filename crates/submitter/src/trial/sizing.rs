@@ -57,7 +57,7 @@ impl<S: Sandbox> Trial<'_, S> {
             TrialEnd::Failed
         };
         let sizer = Sizer::new(&tasks, self.input.unit_count, self.fuel_limit, run)
-            .may_list_range(self.input.may_list_range);
+            .with_range_list(self.input.range_list);
         let choice = match pool.zip(max_tasks) {
             Some((pool, max_tasks)) => sizer.spread(pool, max_tasks).await,
             None => sizer.choose(max_tasks).await,

@@ -111,9 +111,9 @@ impl ResultCollector {
     fn units_of<'a>(&self, data: &'a [u8]) -> (TaskUnits<'a>, Option<SplitSpec>) {
         let job = self.collection.job().job();
         let manifest = Manifest::parse(&self.program.manifest).ok();
-        let function = manifest.filter(runs_functions);
         let is_range = matches!(job.input, Input::Range(_))
-            || function.as_ref().is_some_and(|one| gets_numbers(one, job));
+            || manifest.as_ref().is_some_and(|one| gets_numbers(one, job));
+        let function = manifest.filter(runs_functions);
         if let Some(range) = RangeInput::of_line(data).filter(|_| is_range) {
             return (TaskUnits::of_range(range), None);
         }

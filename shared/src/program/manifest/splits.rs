@@ -82,6 +82,10 @@ impl AcceptedSplits {
         names.join(", ")
     }
 
+    pub fn takes_data(&self) -> bool {
+        self.accepted.iter().any(|kind| *kind != SplitKind::Range)
+    }
+
     pub fn takes_range(&self) -> bool {
         self.accepted.contains(&SplitKind::Range)
     }

@@ -36,13 +36,8 @@ impl Joining {
     /// For a signed job. Outputs are joined without any change if the nonce does not say how the
     /// input was cut.
     pub fn of_job(job: &Job, manifest: &Manifest) -> Self {
-        let has_whole_lines = match job.input {
-            Input::Range(_) => true,
-            Input::Chunks | Input::Source { .. } => job.nonce.0.ends_with(WHOLE_LINES),
-            Input::Subset { .. } => false,
-        };
         let is_stated = job.manifest_sha256 != plain_tool_sha256();
-        Self::when(has_whole_lines, is_stated.then_some(manifest.output))
+        Self::when(has_whole_lines(job), is_stated.then_some(manifest.output))
     }
 
     const fn when(has_whole_lines: bool, output: Option<MediaType>) -> Self {
@@ -55,6 +50,15 @@ impl Joining {
         } else {
             Self::Bytes
         }
+    }
+}
+
+/// Whether the job says that its tasks get whole lines.
+pub fn has_whole_lines(job: &Job) -> bool {
+    match job.input {
+        Input::Range(_) => true,
+        Input::Chunks | Input::Source { .. } => job.nonce.0.ends_with(WHOLE_LINES),
+        Input::Subset { .. } => false,
     }
 }
 

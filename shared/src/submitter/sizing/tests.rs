@@ -167,10 +167,11 @@ proptest! {
         fuels in uneven_lines(),
         more in uneven_lines(),
         chunk in prop_oneof![Just(1_u64 << 16), 2..200_u64],
+        list in prop_oneof![Just(RangeList::IfNeeded), Just(RangeList::IfUseful)],
     ) {
-        let (_, mut before) = cut_range(&fuels, chunk, true);
+        let (_, mut before) = cut_range(&fuels, chunk, list);
         before.pop();
-        prop_assert!(cut_range(&[fuels, more].concat(), chunk, true).1.starts_with(&before));
+        prop_assert!(cut_range(&[fuels, more].concat(), chunk, list).1.starts_with(&before));
     }
 
     #[test]
@@ -299,7 +300,7 @@ fn heavy_lines_are_cut_also_if_only_some_outlast_the_trial() {
 }
 
 /// The counts for a range from 0 whose numbers need this fuel, and the inputs of its tasks.
-fn cut_range(fuels: &[u64], chunk: u64, may_list: bool) -> (String, Vec<Vec<u64>>) {
+fn cut_range(fuels: &[u64], chunk: u64, list: RangeList) -> (String, Vec<Vec<u64>>) {
     let end = i64::try_from(fuels.len()).unwrap();
     let range = RangeInput {
         start: 0,
@@ -314,7 +315,7 @@ fn cut_range(fuels: &[u64], chunk: u64, may_list: bool) -> (String, Vec<Vec<u64>
         }
     };
     let tasks = [TaskUnits::of_range(range)];
-    let sizer = Sizer::new(&tasks, fuels.len() as u64, u64::MAX, run).may_list_range(may_list);
+    let sizer = Sizer::new(&tasks, fuels.len() as u64, u64::MAX, run).with_range_list(list);
     let choice = ready(sizer.choose(Some(MAX_TASKS)));
     let mut counts = choice.counts.unwrap_or(chunk.into());
     let shown = counts.to_string();
@@ -329,21 +330,28 @@ fn cut_range(fuels: &[u64], chunk: u64, may_list: bool) -> (String, Vec<Vec<u64>
 
 #[test]
 fn a_range_keeps_its_first_size_unless_later_numbers_are_far_heavier() {
-    for (factor, signed, listed) in [
-        (2, "64", "64"),
-        (5, "64", "64,16@1024"),
-        (32, "1", "64,1@1024"),
+    for (factor, expected) in [
+        (2, ["64", "64", "64"]),
+        (5, ["64", "64", "64,16@1024"]),
+        (32, ["1", "64,1@1024", "64,1@1024"]),
     ] {
         let fuels = [vec![SECOND / 10; 1000], vec![factor * SECOND / 10; 4000]].concat();
-        assert_eq!(cut_range(&fuels, 1 << 16, false).0, signed);
-        assert_eq!(cut_range(&fuels, 1 << 16, true).0, listed);
+        let lists = [RangeList::Never, RangeList::IfNeeded, RangeList::IfUseful];
+        assert_eq!(
+            lists.map(|list| cut_range(&fuels, 1 << 16, list).0),
+            expected
+        );
     }
 }
 
 #[test]
 fn a_rising_range_is_listed_in_tasks_of_less_than_a_minute() {
     let fuel = |number: u64| number * 12 * LAPTOP / 1000;
-    let (counts, tasks) = cut_range(&(0..1000).map(fuel).collect::<Vec<_>>(), 1 << 16, true);
+    let (counts, tasks) = cut_range(
+        &(0..1000).map(fuel).collect::<Vec<_>>(),
+        1 << 16,
+        RangeList::IfUseful,
+    );
     assert!(tasks.iter().flat_map(|task| task[0]..task[1]).eq(0..1000));
     for task in tasks {
         assert!(
