@@ -6,8 +6,8 @@ pub(super) use shared::text::plain::{plain, plain_lines};
 use std::io::{self, Write as _};
 pub(super) use terminal::progress::size;
 
-/// Length of an excerpt, in characters.
-const EXCERPT_CHARS: usize = 200;
+/// Length of an excerpt, in characters. Our own warnings must fit, as they end with the remedy.
+const EXCERPT_CHARS: usize = 400;
 
 /// Prints text, or JSON with `--json`.
 #[derive(Debug, Clone, Copy)]
@@ -135,6 +135,6 @@ mod tests {
     fn an_excerpt_is_one_plain_line() {
         assert_eq!(excerpt("2 bytes are not UTF-8\n"), "2 bytes are not UTF-8");
         assert_eq!(excerpt("\n a\x1b[2Jb\r\nmore\n"), "a\u{fffd}[2Jb …");
-        assert_eq!(excerpt(&"x".repeat(300)).chars().count(), EXCERPT_CHARS + 2);
+        assert_eq!(excerpt(&"x".repeat(500)).chars().count(), EXCERPT_CHARS + 2);
     }
 }
