@@ -192,7 +192,7 @@ def test_only_pools_check_by_default_and_only_if_the_call_is_confined(monkeypatc
     assert not finished(abs).ours
 
 
-GROWING = [*range(64), *range(64, 128, 8), *range(128, 200, 16)]
+GROWING = [*range(17), 24, 32, 48, 64, 96, 128, 192]
 
 
 @pytest.mark.parametrize(
@@ -203,7 +203,7 @@ GROWING = [*range(64), *range(64, 128, 8), *range(128, 200, 16)]
         (None, 3, int, GROWING),
         (None, None, lambda _: bytes(60_000), GROWING),
         # Sixteen of these exceed the input of a task.
-        (None, None, lambda n: bytes(60_000 + n), GROWING[:-4]),
+        (None, None, lambda n: bytes(60_000 + n), GROWING[:-5]),
     ],
 )
 def test_the_checked_call_is_the_first_of_any_task(

@@ -21,7 +21,7 @@ import pytest
 
 import manyhands
 import without_server
-from manyhands import _batch, _pool_results, _sizing
+from manyhands import _batch, _pool_results
 from manyhands._processes import ProcessExecutor
 from test_executor import UNMET_TRUST, until
 from travelling import inverse
@@ -230,7 +230,7 @@ def test_imap_waits_for_its_input_keeps_its_variables_and_survives_errors() -> N
 def test_imap_reads_an_endless_iterable_only_so_far_ahead(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(_pool_results, "FEWEST_AHEAD", _sizing.TASKS)
+    monkeypatch.setattr(_pool_results, "FEWEST_AHEAD", _pool_results.CHUNKS_AHEAD)
     numbers = itertools.count()
     with manyhands.Pool() as pool:
         results = pool.imap_unordered(abs, numbers)

@@ -241,10 +241,10 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
         let mut steps = vec![(0, 1)];
         for sample in samples.iter().filter(|one| one.position >= pool.single) {
             // Tasks grow with the calls before them, so that a map of any length fills a room.
-            // Those of less than a second grow sooner.
+            // Those of less than a second grow sooner, because each one starts Python.
             let short = sample
                 .count_for(sample.good_work / 10)
-                .min(sample.position / 8);
+                .min(sample.position / 2);
             let mut count = short.max(sample.position / 64);
             if sample.assumed > 0 {
                 count = count.min(sample.count());

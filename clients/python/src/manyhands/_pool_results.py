@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar
 from ._batch import Batch
 from ._errors import Error, VerificationFailed
 from ._results.answers import Call
-from ._sizing import TASKS
 
 if TYPE_CHECKING:
     from ._pool import Pool
@@ -23,6 +22,7 @@ T = TypeVar("T")
 # Items that `imap` reads ahead of its results. It begins with the smaller number if the
 # iterable has no length, because the loop over the results may end early.
 FEWEST_AHEAD, MOST_AHEAD = 1 << 10, 1 << 16
+CHUNKS_AHEAD = 64
 CANCELLED = (
     "the call was cancelled by Ctrl-C, terminate() or the end of the pool's with block"
 )
@@ -166,7 +166,7 @@ class IMapIterator(Generic[T]):
         """The calls become a job whenever this pauses, as with `Executor.submit`."""
         pool = self._pool
         fewest = MOST_AHEAD if isinstance(iterable, Sized) else FEWEST_AHEAD
-        fewest = max(fewest, TASKS * (template.chunksize or 1))
+        fewest = max(fewest, CHUNKS_AHEAD * (template.chunksize or 1))
         try:
             for item in in_chunks(iterable, template.chunksize or 1):
                 try:

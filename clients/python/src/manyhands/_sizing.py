@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     from ._batch import Batch
 
 # The first calls of a job get a task each: at least so many.
-TASKS = 64
+TASKS = 16
 # A task also ends after so much input.
 TASK_BYTES = 1 << 20
 # The command gives each call with more fuel its own task, so another trial would change nothing.
@@ -41,9 +41,9 @@ def first_calls(batch: "Batch") -> list[int]:
         return list(range(0, count, size))
     starts, position = list(range(start + 1)), 1 << (start - 1).bit_length()
     input_line = layout_of(batch).input_line
-    # After a power of two, the size of tasks divides an eighth of it (`Sizer::spread`).
+    # After a power of two, the size of tasks divides half of it (`Sizer::spread`).
     most = TASK_BYTES // max(len(input_line(line)) for line, _, _ in batch.calls)
-    while position < count and (step := position // 8) < most:
+    while position < count and (step := position // 2) < most:
         starts += range(position + step, min(2 * position + 1, count), step)
         position *= 2
     return starts

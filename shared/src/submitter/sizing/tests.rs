@@ -42,7 +42,7 @@ const CALLS: Program = Program {
     ..HEAVY
 };
 const POOL: PoolCalls = PoolCalls {
-    single: 64,
+    single: 16,
     most: u64::MAX,
     known_fuel: None,
 };
@@ -215,9 +215,9 @@ fn a_pool_cuts_ordinary_maps_well_after_a_short_trial() {
         (even(500, 20 * LAPTOP), 500..=500, 2),
         (even(1000, LAPTOP), 1000..=1000, 2),
         (cheap_first, 1000..=1000, 2),
-        (rising, 1000..=1000, 4),
+        (rising, 990..=1000, 4),
         (even(100_000, LAPTOP / 10), 3125..=3500, 3),
-        (even(5000, 1000), 100..=120, 1),
+        (even(5000, 1000), 30..=40, 1),
     ] {
         let tried = CALLS.mapped(&calls, POOL);
         assert!(tasks.contains(&tried.tasks.len()), "{:?}", tried.choice);
