@@ -3,6 +3,7 @@
 //! Handlers take typed extractors; those in `auth` and `posted` say who may call. `layers` turns
 //! every error into problem+json.
 
+mod accounts;
 mod admin;
 mod auth;
 mod blobs;
@@ -28,6 +29,7 @@ mod posted;
 mod posting;
 mod preview;
 mod programs;
+mod projects;
 mod quotas;
 mod recent;
 mod shares;
@@ -62,6 +64,7 @@ use crate::space::{Accounts, Ballast, Folder, Room};
 use crate::standing_jobs::events::Notifier;
 use crate::store::{Lease, Store, StoreError};
 use axum::Router;
+use axum::body::Bytes;
 use axum::middleware::{from_fn, from_fn_with_state};
 use platform::clock::Clock;
 use server::forwarded::{self, TrustedProxies};
@@ -101,6 +104,8 @@ const PAGE_CACHE_BYTES: u64 = 64 << 20;
 const MAX_PICTURES: u64 = 16;
 /// Pages of the public list that are kept. Each may have a hundred jobs.
 const MAX_PUBLIC_PAGES: u64 = 16;
+/// Views of projects that are kept. Each may take 250 kB.
+const MAX_PROJECTS: u64 = 64;
 /// Memory for request bodies, MiB: room for eight of the largest jobs (57 MiB each), and for two
 /// whose signature can only be checked after the whole body.
 const PROVEN_BODIES_MIB: usize = 464;
@@ -188,6 +193,7 @@ pub struct Api {
     bundles: PageCache<BundleKey>,
     pictures: RecentAnswers<JobId, Option<SmallPicture>>,
     public_jobs: RecentAnswers<String, Option<Page<PublicJob>>>,
+    projects: RecentAnswers<String, Bytes>,
     last_day: RecentAnswers<(), DayCounts>,
     shares: PublicShares,
     standing_events: Notifier,
@@ -241,6 +247,7 @@ impl Api {
             bundles: PageCache::new(PAGE_CACHE_BYTES),
             pictures: RecentAnswers::new(MAX_PICTURES),
             public_jobs: RecentAnswers::new(MAX_PUBLIC_PAGES),
+            projects: RecentAnswers::new(MAX_PROJECTS),
             last_day: RecentAnswers::new(1),
             shares: PublicShares::default(),
             standing_events: Notifier::default(),
@@ -366,6 +373,9 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(nodes::one))
         .routes(routes!(nodes::set_name))
         .routes(routes!(nodes::supply))
+        .routes(routes!(nodes::jobs))
+        .routes(routes!(accounts::one))
+        .routes(routes!(accounts::link))
         .routes(routes!(teams::one))
         .routes(routes!(teams::join))
         .routes(routes!(invitations::accept))
@@ -422,6 +432,10 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
         ))
         .routes(routes!(sources::access_requests::decline))
         .routes(routes!(sources::take_down::take_down))
+        // Projects: everyone and owners
+        .routes(routes!(projects::list))
+        .routes(routes!(projects::one, projects::change::change))
+        .routes(routes!(projects::risk))
         // Standing jobs
         .routes(routes!(
             standing_jobs::show::list,
@@ -466,6 +480,8 @@ fn admin_routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(admin::room::trust_room))
         .routes(routes!(admin::hiding::hide_job))
         .routes(routes!(admin::hiding::hide_name))
+        .routes(routes!(admin::hiding::hide_project))
+        .routes(routes!(projects::list_all))
         .routes(routes!(admin::nodes::pool_members))
         .routes(routes!(invitations::list, invitations::create))
         .routes(routes!(invitations::revoke))

@@ -8,14 +8,18 @@ use submitter::connection::{ApiClient, LINK_PREFIX};
 /// Hex digits of a link, after its prefix.
 const LINK_DIGITS: usize = 32;
 
-/// Address of a job's page, for other people. The address of this machine would not help them.
+/// Address of a job's page, for other people.
 pub(super) fn page_of(client: &ApiClient, job: JobId) -> String {
+    format!("{}/jobs/{job}", site_of(client))
+}
+
+/// Address of the server, for other people. The address of this machine would not help them.
+pub(super) fn site_of(client: &ApiClient) -> String {
     let own = client.address();
     let others = client.status().addresses.first();
     let others = others.filter(|_| own.is_loopback());
     let others = others.and_then(|address| address.parse::<Address>().ok());
-    let address = others.as_ref().unwrap_or(own);
-    format!("{address}/jobs/{job}")
+    others.as_ref().unwrap_or(own).to_string()
 }
 
 /// Whether a text is the secret part of a link.

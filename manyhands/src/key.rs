@@ -66,7 +66,7 @@ pub(super) enum KeyCommand {
         before_help = "Examples:\n  manyhands key quota 1f2e3d4c --bytes 50GiB --fuel 5e14\n  manyhands key quota 1f2e3d4c --tasks none"
     )]
     Quota(usage::QuotaArgs),
-    /// Stop and delete the jobs, sources, uploads and private sums of a key, on all servers
+    /// Stop and delete the jobs, sources, projects, uploads and private sums of a key, on all servers
     #[command(before_help = "Examples:\n  manyhands key delete 1f2e3d4c --yes")]
     Delete(delete::DeleteArgs),
 }

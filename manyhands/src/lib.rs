@@ -38,6 +38,7 @@ mod owners;
 mod print;
 mod program;
 mod program_input;
+mod project;
 mod python_args;
 mod read_files;
 mod reduce_warnings;
@@ -151,6 +152,9 @@ enum InterruptibleCommand {
         before_help = "Examples:\n  manyhands standing list\n  manyhands standing renew ID --until 2027-06-30"
     )]
     Standing(standing::StandingCommand),
+    /// Recruit volunteers with a page for your public jobs
+    #[command(subcommand, before_help = project::EXAMPLES)]
+    Project(project::ProjectCommand),
     /// Compute private sums over data that stays with its owners
     #[command(subcommand, before_help = sum::EXAMPLES)]
     Sum(sum::SumCommand),
@@ -274,6 +278,7 @@ async fn perform(command: Command) -> Result<()> {
         InterruptibleCommand::Program(command) => command.run(&console).await,
         InterruptibleCommand::Source(command) => command.run(&console).await,
         InterruptibleCommand::Standing(command) => command.run(&console).await,
+        InterruptibleCommand::Project(command) => Box::pin(command.run(&console)).await,
         InterruptibleCommand::Sum(command) => Box::pin(command.run(&console)).await,
         InterruptibleCommand::Ledger(command) => command.run(&console).await,
         InterruptibleCommand::Token(command) => command.run(&console).await,

@@ -2,6 +2,7 @@
 //!
 //! Signed or hashed bytes are base64 (standard alphabet, padded), ids are hex, times are Unix ms.
 
+pub mod accounts;
 pub mod audit;
 pub mod behind;
 pub mod blobs;
@@ -22,6 +23,7 @@ pub mod ledger;
 pub mod nodes;
 pub mod problem;
 pub mod programs;
+pub mod projects;
 pub mod public;
 pub mod quotas;
 pub mod routes;

@@ -23,6 +23,7 @@ macro_rules! on_both_databases {
 }
 
 mod access;
+mod accounts;
 mod admin;
 mod auth;
 mod blobs;
@@ -49,6 +50,7 @@ mod posting;
 mod priorities;
 mod programs;
 mod progress;
+mod projects;
 mod public;
 mod public_jobs;
 mod reader_limits;

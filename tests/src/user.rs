@@ -220,6 +220,7 @@ impl TestUser {
         let listing = listing.sign(self.chain, self.secret());
         SetListing {
             listing: listing.expect("the listing keeps the rules"),
+            project: None,
         }
     }
 

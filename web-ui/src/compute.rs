@@ -4,7 +4,7 @@
 //! pressure and visibility. `settings` are the user's limits; `schedule` has the hours and the
 //! daily data cap. `memory` keeps history and team between visits.
 
-mod memory;
+pub(crate) mod memory;
 mod node;
 mod schedule;
 mod settings;
@@ -18,6 +18,8 @@ use crate::components::icon::LOGO;
 use crate::wake_lock::{self, use_wake_lock};
 use node::Node;
 use page_protocol::volunteer::{History, Phase, Reason, Snapshot};
+use shared::ids::UnixMs;
+use shared::volunteer::protocol::ProjectChoice;
 use shared::volunteer::team::TeamChoice;
 use std::rc::Rc;
 use yew::html::ChildrenProps;
@@ -51,8 +53,12 @@ pub(crate) struct View {
     pub(crate) history: Rc<History>,
     /// The team that the user chose last. Its name is empty if they left it.
     pub(crate) team: Option<TeamChoice>,
+    /// The project that the user helps. `None`: all jobs alike.
+    pub(crate) project: Option<ProjectChoice>,
     /// A name that the node gets at the next start.
     pub(crate) name_waits: Option<String>,
+    /// When the volunteer was last here before this page was loaded.
+    pub(crate) last_visit: Option<UnixMs>,
 }
 
 impl View {
@@ -73,7 +79,9 @@ impl View {
             key_handed_out: false,
             history: Rc::new(memory::history()),
             team: memory::team(),
+            project: memory::project(),
             name_waits: memory::name(),
+            last_visit: memory::last_visit(),
         }
     }
 
@@ -135,6 +143,10 @@ pub(crate) enum NodeCommand {
     Name(String),
     /// Be in this team, now or from the next start on.
     Team(TeamChoice),
+    /// Help this project or all jobs alike, now and at later visits.
+    Project(Option<ProjectChoice>),
+    /// Stop sending the chosen team at each start, because a linked device may change it.
+    ForgetTeam,
     /// Compute on battery until the node stops.
     BatteryThisTime,
     /// Change the limits.

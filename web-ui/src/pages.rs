@@ -12,6 +12,8 @@ pub(crate) mod ledger;
 pub(crate) mod me;
 pub(crate) mod not_found;
 pub(crate) mod programs;
+pub(crate) mod project;
+pub(crate) mod projects;
 pub(crate) mod source;
 pub(crate) mod status;
 pub(crate) mod storage;

@@ -16,13 +16,14 @@ pub(crate) use page::PageOfPart;
 pub(crate) use preload::Preload;
 
 use crate::browser;
+use crate::components::compute::record::Record;
 use crate::pages::downloads::DownloadsPage;
 use crate::pages::{
     admin::AdminPage, certificate::CertificatePage, data::DataPage, help::HelpPage, job::JobPage,
     jobs::JobsPage, ledger::LedgerPage, ledger::block::BlockPage, ledger::entry::EntryPage,
-    me::MePage, programs::ProgramsPage, source::SourcePage, status::StatusPage,
-    storage::StoragePage, studies::StudiesPage, study::StudyPage, submit::SubmitPage,
-    team::TeamPage,
+    me::MePage, me::news::News, programs::ProgramsPage, project::ProjectPage,
+    projects::ProjectsPage, source::SourcePage, status::StatusPage, storage::StoragePage,
+    studies::StudiesPage, study::StudyPage, submit::SubmitPage, team::TeamPage,
 };
 use crate::route::Route;
 use crate::texts::LaterTexts;
@@ -52,12 +53,16 @@ pub(crate) enum Part {
     Status,
     /// A volunteer's own page, a certificate, and a team.
     People,
+    /// What the home page adds once this browser has computed.
+    Record,
     /// The programs, help, and downloads.
     Guide,
     /// Running the server.
     Admin,
     /// Private sums.
     Studies,
+    /// The list of projects, and one of them.
+    Projects,
 }
 
 /// Draws the page of a route that belongs to the part.
@@ -83,6 +88,7 @@ impl Part {
             Route::Programs | Route::Help | Route::Downloads => Some(Self::Guide),
             Route::Admin => Some(Self::Admin),
             Route::Studies | Route::Study { .. } => Some(Self::Studies),
+            Route::Projects | Route::Project { .. } => Some(Self::Projects),
         }
     }
 
@@ -91,14 +97,19 @@ impl Part {
     const fn after(shown: Option<Self>) -> Self {
         match shown {
             // A storage node shows its status, and has no list of jobs.
-            Some(Self::Submit | Self::Jobs | Self::Status | Self::People | Self::Admin) => {
-                Self::Job
-            }
+            Some(
+                Self::Submit
+                | Self::Jobs
+                | Self::Status
+                | Self::People
+                | Self::Admin
+                | Self::Projects,
+            ) => Self::Job,
             Some(Self::Guide) => Self::Submit,
             Some(Self::Job | Self::Entry) => Self::Ledger,
             Some(Self::Ledger | Self::Studies) => Self::Entry,
             Some(Self::Data) => Self::Source,
-            None | Some(Self::Source) => Self::Jobs,
+            None | Some(Self::Source | Self::Record) => Self::Jobs,
         }
     }
 
@@ -114,9 +125,11 @@ impl Part {
             Self::Entry => entry().await,
             Self::Status => status().await,
             Self::People => people().await,
+            Self::Record => record().await,
             Self::Guide => guide().await,
             Self::Admin => admin().await,
             Self::Studies => studies().await,
+            Self::Projects => projects().await,
         }
     }
 }
@@ -221,9 +234,19 @@ fn people_page(route: &Route) -> Html {
             html! { <CertificatePage key={key.to_string()} node_key={key} /> }
         }
         Route::Team { id } => html! { <TeamPage key={id.to_string()} {id} /> },
+        Route::Volunteer => html! { <News /> },
         _ => html! { <MePage /> },
     };
     html! { <LaterTexts>{ page }</LaterTexts> }
+}
+
+#[wasm_split(record, fallible)]
+fn record() -> Result<Draw, SplitLoaderError> {
+    Ok(record_sections)
+}
+
+fn record_sections(_: &Route) -> Html {
+    html! { <Record /> }
 }
 
 #[wasm_split(guide, fallible)]
@@ -259,6 +282,20 @@ fn studies_page(route: &Route) -> Html {
         html! { <StudyPage key={name.clone()} name={name.clone()} /> }
     } else {
         html! { <StudiesPage /> }
+    };
+    html! { <LaterTexts>{ page }</LaterTexts> }
+}
+
+#[wasm_split(projects, fallible)]
+fn projects() -> Result<Draw, SplitLoaderError> {
+    Ok(projects_page)
+}
+
+fn projects_page(route: &Route) -> Html {
+    let page = if let Route::Project { name } = route {
+        html! { <ProjectPage key={name.clone()} name={name.clone()} /> }
+    } else {
+        html! { <ProjectsPage /> }
     };
     html! { <LaterTexts>{ page }</LaterTexts> }
 }

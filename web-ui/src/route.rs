@@ -24,6 +24,10 @@ pub(crate) enum Route {
     Data,
     #[at("/data/:name")]
     Source { name: String },
+    #[at("/projects")]
+    Projects,
+    #[at("/projects/:name")]
+    Project { name: String },
     #[at("/studies")]
     Studies,
     #[at("/studies/:name")]
@@ -143,6 +147,7 @@ mod tests {
                     name: "my logs".to_owned(),
                 },
             ),
+            ("/projects", Route::Projects),
             ("/ledger", Route::Ledger),
             ("/ledger/blocks/7", Route::Block { height: 7 }),
             ("/ledger/entries/0", Route::Entry { index: 0 }),

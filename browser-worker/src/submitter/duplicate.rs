@@ -13,7 +13,7 @@ use super::version::name_of;
 use page_protocol::submit::{
     Draft, ErrorCode, InputDraft, LimitsDraft, ListingDraft, PageError, ProgramChoice,
 };
-use shared::ids::JobId;
+use shared::ids::{HOUR_MS, JobId};
 use shared::job::{ArgvMode, Input, Job, ReuseMode, SignedJob};
 use shared::program::function::{CODE_ARG, JOB_ARGS};
 use shared::program::manifest::Manifest;
@@ -36,6 +36,7 @@ pub(super) async fn draft_of(api: &Api, id: JobId) -> Result<Draft, PageError> {
     let limits = LimitsDraft::for_copy(&job.limits, manifest.map(|manifest| manifest.limits));
     let (args, plain_args) = args_of(job);
     let policy_source = Box::pin(policy::source_of(api, &view)).await?;
+    let lasts_ms = job.deadline_ms.since(view.created_at_ms);
     let mut draft = Draft {
         program: ProgramChoice::Published(view.program),
         input: match job.input {
@@ -67,6 +68,7 @@ pub(super) async fn draft_of(api: &Api, id: JobId) -> Result<Draft, PageError> {
         policy: job.policy.to_string(),
         referee: job.referee_allowed,
         priority: view.priority,
+        deadline_hours: (lasts_ms > 0).then_some(((lasts_ms + HOUR_MS / 2) / HOUR_MS).max(1)),
         fresh: job.reuse == ReuseMode::Fresh,
         limits,
         seed: job.seed.to_string(),
@@ -91,12 +93,15 @@ async fn listing_of(api: &Api, id: JobId, job: &Job) -> ListingDraft {
         return ListingDraft::default();
     }
     let progress = api.progress(id).await.ok();
-    let signed = progress.and_then(|progress| progress.listing);
+    let (signed, project) = progress.map_or((None, None), |progress| {
+        (progress.listing, progress.project)
+    });
     let listing = signed
         .and_then(|signed| listing::read(api.chain(), job.submitter_key, &[id], &signed).ok());
     listing.map_or_else(ListingDraft::default, |listing| ListingDraft {
         purpose: listing.purpose,
         by: listing.by,
+        project: project.unwrap_or_default(),
         shown: listing.shown,
     })
 }

@@ -43,7 +43,8 @@ pub(super) async fn sign(
     let listing = make(job_id, api.now(), title, draft)?;
     let signed = api.sign(listing.encode(api.chain())).await?;
     let listing = signed.ok_or(SubmitError::NoKey)?;
-    Ok(SetListing { listing })
+    let project = Some(draft.project.clone());
+    Ok(SetListing { listing, project })
 }
 
 /// Reads the listing of one of these jobs, which their submitter must have signed.
@@ -74,6 +75,7 @@ mod tests {
         let draft = ListingDraft {
             purpose: " For our class\n".into(),
             by: by.into(),
+            project: String::new(),
             shown,
         };
         make(JOB, UnixMs(5), title, &draft)

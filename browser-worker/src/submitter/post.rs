@@ -10,8 +10,9 @@ use super::prepare::{Prepared, PreparedInput};
 use page_protocol::submit::{ListingDraft, PageError};
 use shared::api::jobs::JobSubmitted;
 use shared::api::public::SetListing;
-use shared::ids::JobNonce;
-use shared::job::Policy;
+use shared::crypto::http_auth::MAX_SKEW_MS;
+use shared::ids::{HOUR_MS, JobNonce};
+use shared::job::{MAX_LASTS_MS, Policy};
 use submitter::error::ClientError;
 use submitter::transport::Transport as _;
 use submitter::upload::{JobUpload, SubmitError};
@@ -34,6 +35,10 @@ impl Posting {
     /// Publishes the user's own program and selection policy, if any, then signs the job.
     pub(super) async fn sign(api: &Api, prepared: &Prepared) -> Result<Self, PageError> {
         let key = api.submitter_key().ok_or(SubmitError::NoKey)?;
+        if !prepared.listing.project.is_empty() {
+            // A saved draft may name a project that is gone, or that of an earlier key.
+            api.project_risk(&prepared.listing.project).await?;
+        }
         let nonce = JobNonce(api.transport().random_bytes()?);
         let mut job = prepared.job(key, nonce);
         if let Some(source) = prepared.draft.policy_source() {
@@ -41,6 +46,11 @@ impl Posting {
             job.policy = Policy::Program(view.as_policy());
         }
         job.module_sha256 = prepared.program.publish(api, &job).await?;
+        if let Some(hours) = prepared.draft.deadline_hours {
+            // A whole year would be refused if this clock were slightly ahead.
+            let lasts_ms = (hours * HOUR_MS).min(MAX_LASTS_MS - MAX_SKEW_MS);
+            job.deadline_ms = api.now().plus(lasts_ms);
+        }
         let (files, leaves) = match &prepared.input {
             PreparedInput::Chunks(cut) => (Some(cut.files.clone()), cut.leaves.to_vec()),
             PreparedInput::Range(_) | PreparedInput::Source(_) => (None, Vec::new()),

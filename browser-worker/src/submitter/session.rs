@@ -5,6 +5,7 @@ mod data_page;
 mod job_form;
 mod job_page;
 mod policies;
+mod projects;
 mod sum_page;
 mod workbook;
 
@@ -25,6 +26,7 @@ use page_protocol::submit::{
     ErrorCode, FromSubmitter, PageError, RequestKind, SourceRequest, StandingJobRequest,
     ToSubmitter,
 };
+use shared::ids::AccountSecret;
 use shared::text::qr;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -91,6 +93,9 @@ impl Session {
                 link,
             } => self.job.open(number, job_id, link),
             ToSubmitter::Hidden { hidden } => self.job.set_hidden(hidden),
+            ToSubmitter::Project { number, request } => spawn_local(async move {
+                projects::answer(&session.port, &session.account, number, &request).await;
+            }),
             other => spawn_local(async move {
                 let what = request_kind(&other);
                 let open = session.job.open_job().ok().filter(|_| is_about_job(what));
@@ -114,12 +119,10 @@ impl Session {
                 self.account.tell_key();
             }
             ToSubmitter::ImportKey { text } => {
-                let key = key::import(&text).await?;
-                self.account.use_key(key).await;
+                self.account.use_key(key::import(&text).await?).await;
             }
             ToSubmitter::UseEarlierKey { key } => {
-                let key = key::return_to(key).await?;
-                self.account.use_key(key).await;
+                self.account.use_key(key::return_to(key).await?).await;
             }
             ToSubmitter::ExportKey => self.account.export_key()?,
             ToSubmitter::AskToPost { note } => self.account.ask_to_post(note).await?,
@@ -187,6 +190,7 @@ impl Session {
             ToSubmitter::Sum { number, request } => self.sums.answer(number, &request, files).await,
             ToSubmitter::Policy { number, request } => self.answer_policy(number, &request).await,
             ToSubmitter::Qr { text } => self.draw_qr(text)?,
+            ToSubmitter::LinkDevice(secret) => self.link_device(secret).await,
             // Handled before this function is called.
             ToSubmitter::StopRun
             | ToSubmitter::CloseJob
@@ -200,6 +204,7 @@ impl Session {
             | ToSubmitter::ForgetSeed
             | ToSubmitter::Prepare { .. }
             | ToSubmitter::OpenJob { .. }
+            | ToSubmitter::Project { .. }
             | ToSubmitter::Hidden { .. } => {}
         }
         Ok(())
@@ -207,6 +212,11 @@ impl Session {
 
     async fn answer_policy(&self, number: u32, request: &[u8]) {
         Box::pin(policies::answer(&self.port, &self.account, number, request)).await;
+    }
+
+    async fn link_device(&self, secret: Option<AccountSecret>) {
+        let linked = Box::pin(super::device::link(secret)).await;
+        self.port.post(&FromSubmitter::DeviceLinked(linked));
     }
 
     fn draw_qr(&self, text: String) -> Result<(), PageError> {
@@ -246,6 +256,7 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
         | ToSubmitter::ImportKey { .. }
         | ToSubmitter::UseEarlierKey { .. }
         | ToSubmitter::ExportKey
+        | ToSubmitter::LinkDevice(_)
         | ToSubmitter::ForgetSeed => RequestKind::Key,
         ToSubmitter::CheckPosting { .. } | ToSubmitter::AskToPost { .. } => RequestKind::Posting,
         ToSubmitter::ConvertInput { .. } | ToSubmitter::ReadSheet { .. } => RequestKind::Convert,
@@ -285,7 +296,7 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
         ToSubmitter::OutputFiles { .. } => RequestKind::OutputFiles,
         ToSubmitter::DeleteJob => RequestKind::DeleteJob,
         ToSubmitter::SaveFiles => RequestKind::Zip,
-        ToSubmitter::Publish { .. } => RequestKind::Listing,
+        ToSubmitter::Publish { .. } | ToSubmitter::Project { .. } => RequestKind::Listing,
         ToSubmitter::Share { .. } => RequestKind::Link,
         ToSubmitter::Qr { .. } => RequestKind::Qr,
         ToSubmitter::SaveProof | ToSubmitter::CheckBundle { .. } => RequestKind::Proof,

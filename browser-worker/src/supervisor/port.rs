@@ -68,7 +68,8 @@ impl Channel {
                 }
                 Ok(ChannelMessage::LookAtJobs) => supervisor.send(Message::JobsChanged),
                 Ok(ChannelMessage::OwnerChanged) => supervisor.send(Message::OwnerChanged),
-                Ok(ChannelMessage::Snapshot(_)) | Err(_) => {} // another supervisor or version
+                // For pages, or from another version.
+                Ok(ChannelMessage::Snapshot(_) | ChannelMessage::Project(_)) | Err(_) => {}
             }
         });
         channel.set_onmessage(Some(on_message.as_ref().unchecked_ref()));

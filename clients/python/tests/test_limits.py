@@ -15,6 +15,7 @@ from tqdm import tqdm
 import manyhands
 import without_server
 from manyhands import _hints, _job, _progress, _sizing
+from manyhands._command import Command
 from manyhands._guest import wire
 from manyhands._results import finished
 from test_executor import UNMET_TRUST
@@ -49,8 +50,13 @@ def test_single_calls_keep_their_numbers_and_files(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     Path("results").mkdir()
     sizes = [2500, 2501, 1]
-    with manyhands.Executor(outputs=["results"], limits={"output": "4KiB"}) as pool:
+    create = ["project", "create", "draw", "--title=Drawings", "--purpose=Art"]
+    Command([*create, "--json"]).answer()
+    limits = {"output": "4KiB"}
+    with manyhands.Executor(outputs=["results"], limits=limits, project="draw") as pool:
         values = list(pool.map(draw, sizes, chunksize=2))
+    # The single calls join the project too, or its volunteers would not take them.
+    assert Command(["project", "show", "draw", "--json"]).answer()["task_count"] == 4
     assert {int(one.name) for one in Path("results").iterdir()} == set(sizes)
     (job,) = pool.jobs
     assert [one["task_count"] for one in job.summary["singles"]] == [2]
@@ -89,7 +95,7 @@ def test_a_trial_groups_quick_calls_and_its_estimate_is_accepted():
         job = executor.start(abs, range(300))
         sizes = [len(task.lines) for task in job._all_tasks(["--with-input"])]
         job.cancel()
-        assert sizes[:64] == [1] * 64 and len(sizes) < 100
+        assert sizes[:16] == [1] * 16 and len(sizes) < 30
         assert set(firsts) <= set(itertools.accumulate(sizes, initial=0))
     (estimate,) = executor._settings.estimates.values()
     assert estimate.result()[1] == 300
@@ -251,11 +257,11 @@ def test_a_pool_remembers_the_fuel_of_each_function(script):
 
     pool, script.call_fuel = manyhands.Pool(check=False), 7 * 10**9
     single = "--split=lines:count=1 --no-trial"
-    assert flags(abs, 64) == flags(abs, 100, 1) == single
-    assert [flags(abs, 100) for _ in range(3)] == ["--pool=64", single, single]
+    assert flags(abs, 16) == flags(abs, 100, 1) == single
+    assert [flags(abs, 100) for _ in range(3)] == ["--pool=16", single, single]
     script.call_fuel = 5
-    assert flags(int, 100) == flags(abs, 201) == "--pool=64"
-    assert flags(int, 100) == "--pool=64 --pool-fuel=5"
+    assert flags(int, 100) == flags(abs, 201) == "--pool=16"
+    assert flags(int, 100) == "--pool=16 --pool-fuel=5"
     batch = manyhands.Pool(maxtasksperchild=7)._executor._batch_of(
         abs, [[0]] * 99, None
     )

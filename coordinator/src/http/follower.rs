@@ -4,7 +4,7 @@
 mod proxy;
 
 use super::download::{Codings, Downloads, OFFER, take_named};
-use super::preview::names_job;
+use super::preview::has_subject;
 use super::{ApiError, Hosts, TrustedProxy};
 use crate::store::{BlobInfo, Store};
 use axum::Router;
@@ -138,7 +138,7 @@ impl Follower {
     async fn page(&self, pages: Router, parts: &Parts) -> Option<Response> {
         let is_own = matches!(parts.method, Method::GET | Method::HEAD)
             && !parts.uri.path().starts_with("/api/")
-            && !names_job(&parts.uri)
+            && !has_subject(&parts.uri)
             && self.config.hosts.check(&parts.uri, &parts.headers).is_ok();
         let mut request = Request::from_parts(parts.clone(), Body::empty());
         if !is_own || self.rate.check(&request).is_err() {
@@ -148,7 +148,10 @@ impl Follower {
             let host = host_of(&parts.uri, &parts.headers)?;
             Some(format!("{}://{host}", self.config.scheme))
         });
-        request.extensions_mut().insert(Preview { site, job: None });
+        request.extensions_mut().insert(Preview {
+            site,
+            subject: None,
+        });
         let Ok(answer) = tower::ServiceExt::oneshot(pages, request).await;
         (answer.status() != StatusCode::NOT_FOUND).then_some(answer)
     }

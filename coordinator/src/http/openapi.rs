@@ -34,6 +34,7 @@ use utoipa_swagger_ui::SwaggerUi;
         (name = "programs", description = "What volunteers run"),
         (name = "blobs", description = "Inputs and outputs by their SHA-256"),
         (name = "jobs", description = "Submit, watch, read results, cancel"),
+        (name = "projects", description = "Lasting pages that collect public jobs and recruit volunteers"),
         (name = "sources", description = "Shared data: publish, read and follow versions"),
         (name = "orders", description = "Standing jobs: run for each new version of shared data"),
         (name = "sums", description = "Private sums: totals of data that stays with its owners"),

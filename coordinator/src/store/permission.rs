@@ -29,10 +29,12 @@ pub enum PermissionKind {
     SharedInputs,
     /// The admitted keys of a study, which only its owner can list.
     Admissions,
+    /// The page of a project, with the key of its owner.
+    Project,
 }
 
 impl PermissionKind {
-    pub(crate) const ALL: [Self; 9] = [
+    pub(crate) const ALL: [Self; 10] = [
         Self::Token,
         Self::ApprovedKey,
         Self::TrustedVolunteer,
@@ -42,6 +44,7 @@ impl PermissionKind {
         Self::PublicJob,
         Self::SharedInputs,
         Self::Admissions,
+        Self::Project,
     ];
 
     pub const fn words(self) -> &'static str {
@@ -55,6 +58,7 @@ impl PermissionKind {
             Self::PublicJob => "public job",
             Self::SharedInputs => "inputs of job",
             Self::Admissions => "keys of study",
+            Self::Project => "project of key",
         }
     }
 
@@ -62,7 +66,11 @@ impl PermissionKind {
     pub(crate) const fn expires(self) -> bool {
         !matches!(
             self,
-            Self::TrustedVolunteer | Self::GroupMember | Self::PublicJob | Self::Admissions
+            Self::TrustedVolunteer
+                | Self::GroupMember
+                | Self::PublicJob
+                | Self::Admissions
+                | Self::Project
         )
     }
 
@@ -127,6 +135,10 @@ impl PermissionKind {
                 "job_shared_inputs",
                 "SELECT j.id, j.title AS name FROM job_shared_inputs s JOIN jobs j ON j.num = s.job \
                  WHERE s.expires_at_ms IS NULL OR s.expires_at_ms > $1 ORDER BY s.job",
+            ),
+            Self::Project => (
+                "projects",
+                "SELECT owner_key AS id, name FROM projects WHERE title <> '' AND hidden = 0 ORDER BY num",
             ),
             Self::Admissions => (
                 "studies",

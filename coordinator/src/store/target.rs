@@ -48,6 +48,8 @@ macro_rules! migrations_in {
                 "0021_long_tasks.sql",
                 "0022_policies.sql",
                 "0023_doubts.sql",
+                "0024_projects.sql",
+                "0025_devices.sql",
             ]
         })
     };

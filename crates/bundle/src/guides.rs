@@ -62,6 +62,7 @@ const PAGES: &[(&str, &str)] = pages![
     "programs/rules.md",
     "programs/rust.md",
     "programs/tables.md",
+    "projects.md",
     "python-auto.md",
     "python-client.md",
     "python-differences.md",

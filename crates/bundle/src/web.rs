@@ -74,6 +74,8 @@ pub fn router(behind: Behind) -> Router {
         .route("/me", page())
         .route("/volunteers/{key}", page())
         .route("/teams/{id}", page())
+        .route("/projects", page())
+        .route("/projects/{name}", page())
         .route("/studies", page())
         .route("/studies/{name}", page())
         .route("/programs", page())
@@ -249,6 +251,8 @@ mod tests {
             "/jobs/12ab/screen",
             "/data",
             "/data/logs",
+            "/projects",
+            "/projects/owls",
             "/studies",
             "/studies/wards",
             "/status",

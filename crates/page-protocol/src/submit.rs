@@ -54,8 +54,9 @@ use super::volunteer::KeyStorage;
 use serde::{Deserialize, Serialize};
 use shared::api::jobs::{JobView, Priority, TaskLog, TaskView};
 use shared::api::keys::PostingRight;
+use shared::api::projects::ChangeProject;
 use shared::api::public::{JobLink, JobProgress};
-use shared::ids::{JobId, SubmitterKey};
+use shared::ids::{AccountSecret, JobId, NodeKey, SubmitterKey};
 
 /// Largest result whose rows can be asked for, bytes. The worker reads it into its memory.
 pub const MAX_TABLE_BYTES: u64 = 32 << 20;
@@ -243,10 +244,14 @@ pub enum ToSubmitter {
     Sum { number: u32, request: Vec<u8> },
     /// A [`PolicyRequest`], encoded again like that of a sum.
     Policy { number: u32, request: Vec<u8> },
+    /// A [`ProjectRequest`], encoded again like that of a sum.
+    Project { number: u32, request: Vec<u8> },
     /// Read a sheet of the workbook that comes with this message, by default the first visible one.
     ReadSheet { number: u32, sheet: Option<String> },
     /// Draw a QR code.
     Qr { text: String },
+    /// Link the volunteer's key to the account with this secret, or to none.
+    LinkDevice(Option<AccountSecret>),
 }
 
 /// Message from a submitter worker to its page.
@@ -415,6 +420,8 @@ pub enum FromSubmitter {
     Sum { number: u32, answer: Vec<u8> },
     /// The answer or the error for the [`PolicyRequest`] with this number.
     Policy { number: u32, answer: Vec<u8> },
+    /// The answer or the error for the [`ProjectRequest`] with this number.
+    Project { number: u32, answer: Vec<u8> },
     /// The [`SheetAnswer`] for the request with this number, encoded again like that of a sum.
     Sheet { number: u32, answer: Vec<u8> },
     /// The QR code of a text.
@@ -425,8 +432,19 @@ pub enum FromSubmitter {
         /// SVG path of the dark modules. The quiet zone around them is part of the side.
         path: String,
     },
+    /// The volunteer's key, in answer to [`ToSubmitter::LinkDevice`].
+    DeviceLinked(Result<NodeKey, PageError>),
     /// A request has failed.
     Failed { what: RequestKind, error: PageError },
+}
+
+/// Request about the project with this name, which the submitter's key must sign.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ProjectRequest {
+    /// Answered with `()`. Creates a key if there is none.
+    Change(String, ChangeProject),
+    /// Answered with a [`ProjectRisk`](shared::api::nodes::ProjectRisk).
+    Risk(String),
 }
 
 /// Kind of request that a page makes.

@@ -6,7 +6,7 @@
 use serde::{Deserialize, Serialize};
 use shared::ids::{Digest, JobId, NodeKey, UnixMs};
 use shared::volunteer::progress::Progress;
-use shared::volunteer::protocol::{RefuseReason, Settlement, UnableReason};
+use shared::volunteer::protocol::{ProjectChoice, RefuseReason, Settlement, UnableReason};
 use shared::volunteer::team::TeamChoice;
 
 mod history;
@@ -62,6 +62,8 @@ pub enum ToSupervisor {
     Name { name: String },
     /// Put the node into this team, once it has joined.
     Team(TeamChoice),
+    /// Help this project from now on. It may come before Start.
+    Project(Option<ProjectChoice>),
     /// The user's data limit is reached when the traffic of this session has so many bytes.
     TrafficLimit(Option<u64>),
 }
@@ -112,6 +114,8 @@ pub enum ChannelMessage {
     WhoComputes,
     /// State of the tab that computes.
     Snapshot(Box<Snapshot>),
+    /// The user chose a project in another tab. The page that computes tells its worker.
+    Project(Option<ProjectChoice>),
     /// The user's command in another tab, for the tab that computes.
     TabCommand(TabCommand),
     /// Check again whether a page with an unfinished job is open.

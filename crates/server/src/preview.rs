@@ -6,12 +6,12 @@ pub struct Preview {
     /// Beginning of the page's address, such as `https://hands.example.org`. There is no picture
     /// without it, because chats need whole addresses.
     pub site: Option<String>,
-    /// The public job that the page is about.
-    pub job: Option<JobPreview>,
+    /// The public job or the project that the page is about.
+    pub subject: Option<Subject>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct JobPreview {
+pub struct Subject {
     pub title: String,
     /// What it is for. If it is empty, the words of the site are shown.
     pub text: String,

@@ -23,6 +23,7 @@ pub mod log;
 mod native;
 mod operations;
 pub mod policy;
+mod projects;
 pub mod public;
 pub mod publication;
 pub mod recovery;

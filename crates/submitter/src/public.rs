@@ -204,7 +204,10 @@ mod tests {
             client.public_jobs("").await.unwrap_err();
             client.public_jobs(" a&b ").await.unwrap_err();
             client.progress(job).await.unwrap_err();
-            let listing = SetListing { listing: bytes };
+            let listing = SetListing {
+                listing: bytes,
+                project: None,
+            };
             client.set_listing(job, &listing).await.unwrap_err();
             client.hide_job(job, &hide).await.unwrap_err();
             client.link(job).await.unwrap_err();

@@ -2,10 +2,11 @@
 
 use super::shared_outputs::say_what_readers_get;
 use crate::coordinator_args::Session;
-use crate::failure::{in_words, usage};
+use crate::failure::{Exit, in_words, usage, with_exit};
+use crate::project::parse_name;
 use anyhow::Result;
 use clap::builder::PossibleValue;
-use clap::{Args, ValueEnum};
+use clap::{ArgGroup, Args, ValueEnum};
 use platform::clock::Clock;
 use shared::api::programs::ProgramView;
 use shared::api::public::{JobProgress, SetListing};
@@ -17,6 +18,8 @@ use shared::program::picture::PictureShape;
 use std::fmt::Write as _;
 use submitter::connection::ApiClient;
 use submitter::submission::{PreparedJob, SubmitError};
+
+pub(super) const ONLY_PUBLIC: &str = "--project needs a public job: use --show progress or result";
 
 // The variants have no doc comments, so that the help stays short.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -38,16 +41,21 @@ impl From<ShownArg> for Shown {
 
 /// The listing of a new job.
 #[derive(Debug, Default, Args)]
+#[command(group(ArgGroup::new("public").args(["show", "project"]).multiple(true)))]
 pub(super) struct ListingArgs {
     /// What to make public: the job's progress (including the picture, if the program draws one),
     /// or also its result and the output of every task; needs --title [default: nothing]
     #[arg(long, help_heading = "Job", value_name = "WHAT")]
     show: Option<ShownArg>,
+    /// Add the job to your project. This makes its progress public, by default under the project's
+    /// title
+    #[arg(long, help_heading = "Job", value_name = "NAME", value_parser = parse_name)]
+    project: Option<String>,
     /// Your public name
-    #[arg(long, help_heading = "Job", value_name = "NAME", requires = "show")]
+    #[arg(long, help_heading = "Job", value_name = "NAME", requires = "public")]
     by: Option<String>,
     /// What the job is for, in a few lines that everybody can read
-    #[arg(long, help_heading = "Job", value_name = "TEXT", requires = "show")]
+    #[arg(long, help_heading = "Job", value_name = "TEXT", requires = "public")]
     purpose: Option<String>,
 }
 
@@ -58,7 +66,12 @@ impl ListingArgs {
 
     /// Checks the texts, before anything is posted.
     pub(super) fn check(&self, title: &str) -> Result<()> {
+        if self.project.is_some() && self.show == Some(ShownArg::Nothing) {
+            return Err(usage(ONLY_PUBLIC));
+        }
         match self.listing(JobId([0; 32]), title) {
+            // `title` checks the texts once it has the project's title.
+            Some(_) if title.trim().is_empty() && self.project.is_some() => Ok(()),
             Some(_) if title.trim().is_empty() => {
                 Err(usage("--show needs --title: everybody sees the title"))
             }
@@ -67,8 +80,30 @@ impl ListingArgs {
         }
     }
 
+    /// The title that everybody sees. Fails if the job cannot join the project.
+    pub(super) async fn title(&self, client: &ApiClient, given: &str) -> Result<String> {
+        let Some(name) = &self.project else {
+            return Ok(given.to_owned());
+        };
+        let project = client.project(name).await?.project;
+        if client.submitter_key() != Some(project.owner_key) {
+            let words = format!("the project {name} belongs to another key");
+            return Err(with_exit(Exit::Auth, words));
+        }
+        if !given.trim().is_empty() {
+            return Ok(given.to_owned());
+        }
+        self.check(&project.title)?;
+        Ok(project.title)
+    }
+
+    fn shown(&self) -> Option<ShownArg> {
+        self.show
+            .or(self.project.as_ref().map(|_| ShownArg::Progress))
+    }
+
     fn listing(&self, job_id: JobId, title: &str) -> Option<Listing> {
-        let shown = self.show.map(Shown::from);
+        let shown = self.shown().map(Shown::from);
         Some(Listing {
             job_id,
             time_ms: Clock::System.now(),
@@ -94,7 +129,7 @@ impl ListingArgs {
         };
         let draws = draws_picture(&session.client, prepared.job(), program);
         listing.shown = listing.shown.of_job(draws);
-        if let Err(error) = post_listing(session, &listing).await {
+        if let Err(error) = post_listing(session, &listing, self.project.clone()).await {
             let (why, again) = (in_words(&error), self.again(job));
             session.console.say(&format!(
                 "The job runs, but is not public: {why}\nTry again with: {again}"
@@ -105,10 +140,15 @@ impl ListingArgs {
     /// The command that posts the listing again. The job has kept only its title.
     fn again(&self, job: JobId) -> String {
         let mut command = format!("manyhands job publish {job}");
-        let shown = self.show.and_then(|shown| shown.to_possible_value());
+        let shown = self.shown().and_then(|shown| shown.to_possible_value());
         let shown = shown.as_ref().map(PossibleValue::get_name);
         let (by, purpose) = (self.by.as_deref(), self.purpose.as_deref());
-        for (flag, value) in [("--show", shown), ("--by", by), ("--purpose", purpose)] {
+        for (flag, value) in [
+            ("--show", shown),
+            ("--by", by),
+            ("--purpose", purpose),
+            ("--project", self.project.as_deref()),
+        ] {
             if let Some(value) = value {
                 let value = value.replace('\'', r"'\''");
                 // Writing to a String does not fail.
@@ -130,12 +170,19 @@ pub(super) fn draws_picture(client: &ApiClient, job: &Job, program: &ProgramView
 }
 
 /// Signs a listing and posts it. Says what a public result gives away.
-pub(super) async fn post_listing(session: &Session, listing: &Listing) -> Result<JobProgress> {
+pub(super) async fn post_listing(
+    session: &Session,
+    listing: &Listing,
+    project: Option<String>,
+) -> Result<JobProgress> {
     let (client, job) = (&session.client, listing.job_id);
     let key = client.key().ok_or(SubmitError::NoKey)?;
     let signed = listing.sign(client.chain(), key);
     let signed = signed.map_err(|error| usage(error.to_string()))?;
-    let request = SetListing { listing: signed };
+    let request = SetListing {
+        listing: signed,
+        project,
+    };
     let progress = client.set_listing(job, &request).await?;
     if listing.shown == Shown::Result {
         let undo = format!("manyhands job publish {job} --show nothing");
@@ -154,6 +201,7 @@ mod tests {
             show: Some(ShownArg::Progress),
             by: Some("Ana O'Neill".to_owned()),
             purpose: None,
+            project: None,
         };
         let job = JobId([0xab; 32]);
         let expected =

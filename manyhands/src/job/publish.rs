@@ -1,10 +1,11 @@
 //! `job publish`: says what everybody may see of a job.
 
-use super::listing::{ShownArg, draws_picture, post_listing};
+use super::listing::{ONLY_PUBLIC, ShownArg, draws_picture, post_listing};
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
-use crate::failure::{Exit, with_exit};
+use crate::failure::{Exit, usage, with_exit};
 use crate::job_page::page_of;
+use crate::project::parse_name;
 use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;
@@ -37,12 +38,21 @@ pub(crate) struct PublishArgs {
     /// What the job is for, in a few lines [default: unchanged]
     #[arg(long, value_name = "TEXT")]
     purpose: Option<String>,
+    /// Add the job to your project [default: unchanged]
+    #[arg(long, value_name = "NAME", value_parser = parse_name)]
+    project: Option<String>,
+    /// Take the job out of its project
+    #[arg(long, conflicts_with = "project")]
+    no_project: bool,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
 
 impl PublishArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
+        if self.project.is_some() && self.show == ShownArg::Nothing {
+            return Err(usage(ONLY_PUBLIC));
+        }
         let job = self.job.resolve(&self.coordinator, console).await?;
         let session = self.coordinator.connect_to_post(console).await?;
         let client = &session.client;
@@ -62,7 +72,8 @@ impl PublishArgs {
             by: self.by.clone().unwrap_or(before.by),
             purpose: self.purpose.clone().unwrap_or(before.purpose),
         };
-        let progress = post_listing(&session, &listing).await?;
+        let project = self.project.clone().or(self.no_project.then(String::new));
+        let progress = post_listing(&session, &listing, project).await?;
         session.print.show(&progress, || {
             let seen = match listing.shown {
                 Shown::Nothing => return format!("job {job} is not public"),

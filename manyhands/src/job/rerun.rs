@@ -28,7 +28,7 @@ pub(super) struct RerunArgs {
     #[arg(
         long,
         value_name = "JOB",
-        conflicts_with_all = ["program", "function", "manifest", "input", "header_row", "split", "range", "chunk", "source", "common", "files", "sweep", "named", "seed", "plain", "referee", "deadline", "show", "fresh"]
+        conflicts_with_all = ["program", "function", "manifest", "input", "header_row", "split", "range", "chunk", "source", "common", "files", "sweep", "named", "seed", "plain", "referee", "deadline", "show", "project", "fresh"]
     )]
     rerun: Option<IdArg<JobId>>,
     /// Tasks to run again: failed, or numbers such as 0,4,7-9 [default: failed]

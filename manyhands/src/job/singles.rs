@@ -4,9 +4,11 @@
 //! reader computes the same ID for it, and a server cannot pass off another job in its place.
 
 use super::args::JobArgs;
+use super::listing::post_listing;
 use super::result::verified_job;
 use super::results::RETRY_TIME;
 use crate::console::Console;
+use crate::coordinator_args::Session;
 use crate::failure::unreadable;
 use anyhow::Result;
 use clap::Args;
@@ -17,7 +19,7 @@ use shared::api::problem::ProblemCode;
 use shared::guest::files::TaskLabel;
 use shared::ids::{JobId, JobNonce};
 use shared::job::leaf::input_root;
-use shared::job::{Input, Job};
+use shared::job::{Input, Job, Listing, Shown};
 use std::path::PathBuf;
 use submitter::connection::ApiClient;
 use submitter::upload::{Chunk, JobUpload};
@@ -46,13 +48,14 @@ impl SinglesArgs {
         let job = job.resolve(coordinator, console).await?;
         let mut session = coordinator.connect_as_submitter(console).await?;
         session.retry_for(RETRY_TIME);
-        let id = self.find_or_post(&session.client, job).await?;
+        let id = self.find_or_post(&session, job).await?;
         session.print.show(&json!({ "job_id": id }), || {
             id.as_ref().map(JobId::to_string).unwrap_or_default()
         })
     }
 
-    async fn find_or_post(&self, client: &ApiClient, id: JobId) -> Result<Option<JobId>> {
+    async fn find_or_post(&self, session: &Session, id: JobId) -> Result<Option<JobId>> {
+        let client: &ApiClient = &session.client;
         let view = client.job(id).await?;
         let original = verified_job(client, &view).await?.job().clone();
         if !original.files || client.submitter_key() != Some(original.submitter_key) {
@@ -79,6 +82,7 @@ impl SinglesArgs {
         }
         let upload = upload.with_priority(view.priority.unless_normal());
         let submitted = upload.submit(client).await?;
+        join_project(session, &view, upload.id()).await?;
         let read = || Ok(stream::iter(chunks.clone().into_iter().map(Ok)));
         upload.upload(client, submitted, read, |_| {}).await?;
         Ok(Some(upload.id()))
@@ -102,6 +106,21 @@ pub(super) fn nonce_for(id: JobId, original: &Job) -> JobNonce {
     let mut nonce = original.nonce;
     nonce.0[..12].copy_from_slice(&id.0[..12]);
     nonce
+}
+
+/// Adds the new job to the original's project, whose volunteers may take no other jobs.
+async fn join_project(session: &Session, original: &JobView, job_id: JobId) -> Result<()> {
+    let client = &session.client;
+    let progress = client.progress(original.job_id).await?;
+    if let (Some(project), Some(signed)) = (progress.project, progress.listing) {
+        let listing = Listing {
+            job_id,
+            shown: Shown::Progress,
+            ..Listing::decode_signed(client.chain(), original.submitter_key, &signed)?
+        };
+        post_listing(session, &listing, Some(project)).await?;
+    }
+    Ok(())
 }
 
 /// Work that somebody has cancelled or stopped must not start again.

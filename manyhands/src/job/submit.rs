@@ -226,6 +226,7 @@ impl SubmitArgs {
         let policy_file = PolicyArg::read(self.policy.as_ref(), console)?;
         let mut session = self.coordinator.connect_to_post(console).await?;
         session.retry_for(RETRY_TIME);
+        let title = Box::pin(self.listing.title(&session.client, &self.title)).await?;
         self.check_limits(&session.client.status().limits)?;
         if let Some(plan) = &plan {
             let status = session.client.status();
@@ -276,6 +277,7 @@ impl SubmitArgs {
                 &policy,
             )
             .await?;
+        submission.title.clone_from(&title);
         if !self.standing.is_given() {
             console.set("Nothing was submitted.");
         }
@@ -299,9 +301,7 @@ impl SubmitArgs {
             session.console.say(&advice);
         }
         let id = prepared.id();
-        let posting = self
-            .listing
-            .post(&session, &prepared, &program, &self.title);
+        let posting = self.listing.post(&session, &prepared, &program, &title);
         posting.await;
         let kept = self.keep_sample(&session, &prepared);
         if !self.wait {
@@ -613,6 +613,7 @@ impl SubmitArgs {
         let bars = Arc::new(UploadBars::new(&session.console, total));
         let progress = || Arc::clone(&bars) as Arc<dyn Progress>;
         let priority = submission.priority.unwrap_or_default();
+        let title = submission.title.clone();
         let mut prepared = PreparedJob::sign(client, submission, progress()).await?;
         if self.is_one_task && prepared.task_count() > 1 {
             let most = size(client.status().limits.chunk_bytes);
@@ -625,7 +626,7 @@ impl SubmitArgs {
             session.console.say(&note);
         }
         let notice = match Box::pin(earlier_job(session, &prepared, &self.limits)).await {
-            Some((earlier, view)) if view.title == self.title && view.priority == priority => {
+            Some((earlier, view)) if view.title == title && view.priority == priority => {
                 prepared = earlier;
                 "Resuming an identical earlier job, to reuse the results of its reruns.".to_owned()
             }

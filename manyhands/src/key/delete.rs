@@ -38,7 +38,7 @@ impl DeleteArgs {
         if !self.yes {
             let stored = size(session.client.key_usage(key).await?.used.stored_bytes);
             return Err(usage(format!(
-                "this stops all jobs, standing jobs and private sums of key {key}, and deletes their data and all its sources permanently: {stored}. To do it, add --yes"
+                "this stops all jobs, standing jobs and private sums of key {key}, and deletes their data and all its sources and projects permanently: {stored}. To do it, add --yes"
             )));
         }
         delete(&session, &Target::Key(key)).await

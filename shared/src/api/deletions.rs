@@ -12,7 +12,7 @@ pub enum Target {
     Job(JobId),
     /// All versions of the source with this name.
     Source(String),
-    /// All jobs, standing jobs, sources, uploads and private sums of a key.
+    /// All jobs, standing jobs, sources, projects, uploads and private sums of a key.
     Key(SubmitterKey),
 }
 

@@ -77,6 +77,9 @@ pub struct JobProgress {
     /// How long the job and its reruns took, ms. Absent until all have ended.
     #[serde(default)]
     pub took_ms: Option<u64>,
+    /// When the job expires, or else its oldest unfinished rerun. Absent once all have ended.
+    #[serde(default)]
+    pub deadline_ms: Option<UnixMs>,
     /// The tasks in order, one character for each square: `0` to `9` say how many tenths of its
     /// tasks are done, `+` that all are, and `x` that one or more failed. A square of one task is
     /// `r` while that runs, and until its result is on the ledger.
@@ -90,6 +93,9 @@ pub struct JobProgress {
     #[serde(rename = "face", with = "bytes64::option", default)]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<String>, format = Byte))]
     pub listing: Option<Vec<u8>>,
+    /// Name of the project that the job belongs to.
+    #[serde(default)]
+    pub project: Option<String>,
 }
 
 impl JobProgress {
@@ -126,6 +132,10 @@ pub struct SetListing {
     #[serde(rename = "face", with = "bytes64")]
     #[cfg_attr(feature = "openapi", schema(value_type = String, format = Byte, min_length = 1))]
     pub listing: Vec<u8>,
+    /// Name of the submitter's project that the job belongs to from now on; empty for none. If
+    /// absent, the job stays in its project, unless it shows nothing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub project: Option<String>,
 }
 
 /// Request to make a link with which others see a job and its result, or to take it back.

@@ -15,6 +15,7 @@ use super::nodes::{
     TrustNode, TrustRoom,
 };
 use super::programs::{Preloads, ProgramView, SetPreloads, WithdrawProgram};
+use super::projects::Project;
 use super::public::{Hide, JobProgress};
 use super::quotas::{CancelledJobs, KeyUsage, SetQuota};
 use super::sources::SourceView;
@@ -95,6 +96,9 @@ routes! {
     cancel_job(id: JobId) = POST "jobs/{id}/cancel" with CancelJob => JobView;
     appeal(id: JobId) = POST "jobs/{id}/appeals" with Appeal => Doubts;
     hide_job(id: JobId) = PUT "admin/jobs/{id}/hidden" with Hide => JobProgress;
+
+    all_projects() = GET "admin/projects" => Page<Project>;
+    hide_project(name: &str) = PUT "admin/projects/{name}/hidden" with Hide => Project;
 
     programs() = GET "programs" => Page<ProgramView>;
     policies() = GET "programs?kind=policy" => Page<ProgramView>;

@@ -11,7 +11,7 @@ use tests::downloads::{NAMES, WHEEL, write_example};
 const NO_JOB: &str = "5b1e2f3a4c5d6e7f8091a2b3c4d5e6f708192a3b4c5d6e7f8091a2b3c4d5e6f7";
 
 /// Pages: the name of the screenshot and the address.
-fn pages() -> [(&'static str, String); 13] {
+fn pages() -> [(&'static str, String); 14] {
     [
         ("home", "/".to_owned()),
         ("submit", "/jobs/new".to_owned()),
@@ -19,6 +19,7 @@ fn pages() -> [(&'static str, String); 13] {
         ("job", format!("/jobs/{NO_JOB}")),
         ("no-data", "/data".to_owned()),
         ("no-studies", "/studies".to_owned()),
+        ("no-projects", "/projects".to_owned()),
         ("status", "/status".to_owned()),
         ("programs", "/programs".to_owned()),
         ("help", "/help".to_owned()),

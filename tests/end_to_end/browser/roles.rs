@@ -7,9 +7,11 @@ mod operator;
 mod phone;
 mod publisher;
 mod reader;
+mod recruiter;
 mod researcher;
 mod returning;
 mod sceptic;
+mod second_device;
 mod teacher;
 mod tool_owner;
 

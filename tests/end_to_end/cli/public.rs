@@ -4,7 +4,7 @@ use serde_json::Value;
 use shared::api::public::{JobFailures, JobProgress, PublicJob};
 use shared::job::Shown;
 use tests::cluster::Cluster;
-use tests::command_line::CommandLine;
+use tests::command_line::{CommandLine, words};
 
 /// The public jobs with this text, for somebody without a key.
 fn public(cluster: &Cluster, text: &str) -> Vec<PublicJob> {
@@ -226,4 +226,53 @@ fn a_submitter_who_shares_a_count_is_shown_the_rows_that_readers_get() {
             assert_eq!(said.contains(part), is_told, "{command}: {said}");
         }
     }
+}
+
+#[test]
+fn a_project_is_run_from_the_command_line() {
+    let cluster = Cluster::start(&[]);
+    let run = |line: &str, code| cluster.run(&words(line)).ended(code);
+    let show = || run("project show owls", 0).json();
+    let created = run("project create owls --title Owls --purpose Science", 0).json();
+    assert_eq!(created["url"], format!("{}/projects/owls", cluster.url()));
+    for line in [
+        "edit owls --by Ana",
+        "post owls --text One",
+        "post owls --text Two",
+        "post owls --remove 1",
+    ] {
+        let _ = run(&format!("project {line}"), 0);
+    }
+    let shown = show();
+    assert_eq!(shown["project"]["title"], "Owls");
+    assert_eq!(shown["project"]["by"], "Ana");
+    assert_eq!(shown["updates"].as_array().map(Vec::len), Some(1));
+    assert_eq!(shown["risk"]["volunteers"], 0);
+
+    cluster.user.file("in.txt", "a rose\n");
+    let submit = "job submit --program wordcount --input in.txt --project owls";
+    let _ = run(&format!("{submit} --show nothing"), 2);
+    let _ = run(&format!("{submit} --key other.key"), 4);
+    assert!(run("project show owls --key other.key", 0).json()["risk"].is_null());
+    let job = run(submit, 0).json()["job_id"].as_str().unwrap().to_owned();
+    assert_eq!(public(&cluster, "")[0].title, "Owls");
+    for (flag, project) in [
+        ("--by Ana", Some("owls")),
+        ("--no-project", None),
+        ("--project owls", Some("owls")),
+    ] {
+        let progress = run(&format!("job publish {job} --show progress {flag}"), 0).json();
+        assert_eq!(progress["project"].as_str(), project);
+    }
+
+    let listed = || run("project list", 0).json().as_array().unwrap().len();
+    for (line, count) in [("project hide owls", 0), ("project hide owls --undo", 1)] {
+        let _ = cluster.run_as_admin(&words(line)).ended(0);
+        assert_eq!(listed(), count);
+    }
+    let key = shown["project"]["owner_key"].as_str().unwrap();
+    let _ = cluster
+        .run_as_admin(&["key", "delete", key, "--yes"])
+        .ended(0);
+    assert_eq!(listed(), 0);
 }

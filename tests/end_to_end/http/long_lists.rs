@@ -35,7 +35,8 @@ type Copies = (
     &'static [(&'static str, &'static str)],
 );
 
-const COPIES: [Copies; 19] = [
+const COPIES: [Copies; 20] = [
+    ("projects", "TRUE", &[("num", "n"), ("name", "NAME")]),
     (
         "studies",
         "TRUE",
@@ -93,7 +94,7 @@ const COPIES: [Copies; 19] = [
 ];
 
 /// Lists, with `{id}` for the first run of a standing job.
-const LISTS: [(&str, &str); 25] = [
+const LISTS: [(&str, &str); 28] = [
     ("admin/audit", ""),
     ("admin/invitations", ""),
     ("admin/keys", ""),
@@ -109,6 +110,9 @@ const LISTS: [(&str, &str); 25] = [
     ("nodes", ""),
     ("orders", ""),
     ("programs", ""),
+    ("projects", ""),
+    ("projects", "&owner={owner}"),
+    ("admin/projects", ""),
     ("sources", ""),
     ("sources", "&owner={owner}"),
     ("sources/{name}/jobs", ""),
@@ -153,6 +157,7 @@ impl Filled {
             .await
             .unwrap();
         bob.show(run, Shown::Progress).await;
+        super::projects::create(&ann, "owls").await;
         admin
             .post(&format!("orders/{id}/cancel"), &json!({}))
             .await

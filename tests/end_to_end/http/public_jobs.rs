@@ -18,6 +18,7 @@ async fn show(user: &TestUser, id: JobId, title: &str) {
     let listing = Listing { title, ..listing }.sign(user.chain(), user.secret());
     let request = SetListing {
         listing: listing.unwrap(),
+        project: None,
     };
     user.post(&format!("jobs/{id}/face"), &request)
         .await

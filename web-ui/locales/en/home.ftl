@@ -145,7 +145,7 @@ home-reason-key-unreadable = Your browser cannot read the storage that holds you
 home-reason-insecure = This page can compute only at an https:// address. Ask the person who sent you the link for one. If this is your own server, start it with this command:
 home-reason-banned = You are blocked on this server. Contact its operator{ $who }.
 home-reason-outdated = There is a new version. Reload this page.
-home-reason-taken-over = This key is in use somewhere else. Only one program can use it at a time.
+home-reason-taken-over = This key is in use somewhere else. To compute on two devices, give each its own key and link them on My page.
 home-reason-invalid-votes = Disconnected: the server received three invalid results from this browser.
 home-reason-refused = The server does not accept this key.
 home-reason-false-ledger = This server is not the one it claims to be. Computing has stopped.
@@ -192,13 +192,6 @@ home-pending = waiting for others to confirm
 home-rejected = rejected: most others got a different result
 home-minutes = Your verified results per minute
 home-half-hour-ago = 30 minutes ago
-home-credit = Credit this session: { $steps }.
-home-steps =
-    { $scale ->
-        [large] { $count } billion calculation steps
-        [medium] { $count } million calculation steps
-       *[small] { $count } calculation steps
-    }
 home-guest-time =
     { $unit ->
         [hours] Computing time: { $count } h, all cores together.
@@ -222,36 +215,14 @@ home-helped = Jobs you helped
 home-helped-job = Job
 home-helped-results = Your results
 
-## Receipts
-
-home-receipts = Newest receipts
-home-receipts-what = A receipt shows what happened to your result. Verified results are recorded in the ledger.
-home-when = Time
-home-what = What you computed
-home-verdict = Result
-home-receipt-task = Task { $task } of { $job }
-home-accepted = Verified
-home-accepted-waits = waiting for the storage quorum
-home-entry = Entry { $index }
-home-outvoted = Rejected
-home-late = Arrived too late
-
 ## Record and name
 
-home-record = Your record on this server
+home-record = This device’s record
 home-record-votes =
     { $accepted ->
         [one] { $accepted } result accepted, { $outvoted } rejected.
        *[other] { $accepted } results accepted, { $outvoted } rejected.
     }
-home-record-proven = You are a proven volunteer, so you also get jobs reserved for them.
-home-record-missing =
-    { $missing ->
-        [one] { $missing } more accepted result and you are a proven volunteer. At most 3 results a day count for each submitter.
-       *[other] { $missing } more accepted results and you are a proven volunteer. At most 3 results a day count for each submitter.
-    }
-home-record-another = One of them must be for someone you have not helped yet.
-home-record-known = You can be proven from { $from }, ten minutes after your first accepted result.
 home-record-rests = One of your results was invalid or proven wrong. You get no new tasks until { $until }. Next time the wait doubles.
 home-record-quota =
     { $why ->
@@ -280,7 +251,7 @@ home-key-kept = Stored
 home-key-pool = To join the private group { $pool }, press Start once. Then ask the operator{ $who } to run this command:
 home-key-save = Save the key file
 home-key-safe = I’ve saved it
-home-key-save-now = Save it if you want to use it elsewhere. Once you confirm that you have saved it, it can’t be exported again.
+home-key-save-now = Save it as a backup. Once you confirm that you have saved it, it can’t be exported again.
 home-key-load = Load a key file
 home-key-waits = The key file is valid. It will be used the next time you press Start.
 home-key-refused = This key file can’t be used.
@@ -299,11 +270,21 @@ home-consent-screen = Keeps the screen on while this page is visible and computi
 home-battery-this-time = Compute on battery this time
 home-reason-missing =
     { $count ->
-        [one] This job starts when one more person joins.
-       *[other] This job starts when { $count } more people join.
+        [one] This job continues when one more person joins.
+       *[other] This job continues when { $count } more people join.
     }
 home-pass-on = Share this link
 home-keep-visible = Keep this tab visible, for example in its own window. To save energy, browsers may suspend a hidden tab after five minutes.
 home-name-invalid = This name isn’t allowed. Use up to 24 letters, digits, spaces and - _ . ' with a letter or digit at both ends.
 home-name-waits = This will be saved when you press Start.
-home-to-me = Your page: pictures, team and certificate
+home-to-me = My page: receipts, team and devices
+
+## Projects
+
+home-projects = Projects
+home-projects-working = Projects that need help
+home-projects-all = All projects
+home-project-only = You help only this project:
+home-project-first = You help this project first:
+home-project-leave = Help all jobs instead
+home-project-switch = Switch to this project

@@ -118,7 +118,7 @@ home-reason-key-unreadable = 浏览器目前无法读取保存您志愿者密钥
 home-reason-insecure = 只有通过 https:// 地址打开时，此页面才能计算。请向给您链接的人索取这样的地址。如果这是您自己的服务器，请用这行命令启动它：
 home-reason-banned = 您已被本服务器禁止参与。请联系其管理员{ $who }。
 home-reason-outdated = 有新版本。请重新加载此页面。
-home-reason-taken-over = 此密钥正在别处使用。同一时间只能有一个程序使用它。
+home-reason-taken-over = 这把密钥正在别处使用。要在两台设备上计算，请让它们各用自己的密钥，并在“我的页面”上关联。
 home-reason-invalid-votes = 连接已断开：服务器从本浏览器收到三个无效结果。
 home-reason-refused = 服务器不接受此密钥。
 home-reason-false-ledger = 此服务器与其声称的身份不符。计算已停止。
@@ -161,13 +161,6 @@ home-pending = 等待其他人确认
 home-rejected = 被否决：多数人的结果不同
 home-minutes = 您每分钟通过验证的结果
 home-half-hour-ago = 30 分钟前
-home-credit = 本次积分：{ $steps }。
-home-steps =
-    { $scale ->
-        [large] { $count } 亿次运算
-        [medium] { $count } 万次运算
-       *[small] { $count } 次运算
-    }
 home-guest-time =
     { $unit ->
         [hours] 计算时间：{ $count } 小时（各核心之和）。
@@ -191,28 +184,10 @@ home-helped = 您帮助了谁
 home-helped-job = 作业
 home-helped-results = 您的结果
 
-## 回执
-
-home-receipts = 最新回执
-home-receipts-what = 回执说明您的结果是否被采纳。已验证的结果记录在账本中。
-home-when = 时间
-home-what = 您计算的内容
-home-verdict = 结果
-home-receipt-task = { $job }：任务 { $task }
-home-accepted = 已验证
-home-accepted-waits = 等待足够多的存储节点
-home-entry = 条目 { $index }
-home-outvoted = 被否决
-home-late = 送达过晚
-
 ## 记录与名称
 
-home-record = 您在本服务器上的记录
+home-record = 此设备的记录
 home-record-votes = { $accepted } 个结果被接受，{ $outvoted } 个被否决。
-home-record-proven = 您是可靠的志愿者：只要可靠志愿者的作业也会分给您。
-home-record-missing = 再有 { $missing } 个结果被接受，您就成为可靠的志愿者。同一人的作业每天最多计入 3 个。
-home-record-another = 其中一个必须是为您还没帮过的人计算的。
-home-record-known = 最早要到 { $from }，即您的首个结果被接受十分钟之后。
 home-record-rests = 您有一个结果无效或被证实有误。{ $until } 起才有新任务。再错一次，等待时间加倍。
 home-record-quota =
     { $why ->
@@ -241,7 +216,7 @@ home-key-kept = 保存方式
 home-key-pool = 要加入私人群组 { $pool }，请先按一次“开始计算”，再把下面这行发给管理员{ $who }，由其运行：
 home-key-save = 保存密钥文件
 home-key-safe = 我已保存
-home-key-save-now = 如果想在别处使用，请保存它。确认已保存之后，就不能再导出了。
+home-key-save-now = 请保存一份作为备份。确认已保存后，就无法再次导出。
 home-key-load = 载入密钥文件
 home-key-waits = 密钥文件有效，下次按“开始计算”时使用。
 home-key-refused = 无法使用此密钥文件。
@@ -258,9 +233,19 @@ home-server-how = 在没有屏幕的机器上运行此命令。按 Ctrl-C 停止
 home-only-public = 只帮助公开列表中的作业
 home-consent-screen = 页面显示并计算时，屏幕保持常亮。
 home-battery-this-time = 这次用电池计算
-home-reason-missing = 再有 { $count } 人加入，这个作业就会开始。
+home-reason-missing = 再有 { $count } 人加入，这个作业就会继续。
 home-pass-on = 把这个链接转给别人
 home-keep-visible = 请让这个标签页保持可见，比如放在单独的窗口里。为了省电，浏览器可能在五分钟后挂起隐藏的标签页。
 home-name-invalid = 不能使用这个名字。最多 24 个字母、汉字、数字、空格和 - _ . '，首尾必须是字母、汉字或数字。
 home-name-waits = 按“开始”后即会保存。
-home-to-me = 您的页面：图片、团队和证书
+home-to-me = 我的页面：回执、团队和设备
+
+## 项目
+
+home-projects = 项目
+home-projects-working = 需要帮助的项目
+home-projects-all = 所有项目
+home-project-only = 您只帮助此项目：
+home-project-first = 您优先帮助此项目：
+home-project-leave = 改为帮助所有作业
+home-project-switch = 改为帮助此项目

@@ -5,4 +5,5 @@ pub(crate) mod hero;
 pub(crate) mod how;
 mod now;
 pub(crate) mod numbers;
+pub(crate) mod projects;
 mod thanks;

@@ -2,11 +2,17 @@
 
 use crate::browser;
 use page_protocol::volunteer::{History, Snapshot};
+use shared::ids::UnixMs;
+use shared::volunteer::protocol::ProjectChoice;
 use shared::volunteer::team::TeamChoice;
 
 const HISTORY: &str = "manyhands.history";
 const TEAM: &str = "manyhands.team";
+const PROJECT: &str = "manyhands.project";
 const NAME: &str = "manyhands.name-waits";
+pub(crate) const ACCOUNT: &str = "manyhands.account";
+const LAST_VISIT: &str = "manyhands.last-visit";
+const SEEN_RESULTS: &str = "manyhands.seen-results";
 
 /// Empty if there is none, or if it cannot be read.
 pub(super) fn history() -> History {
@@ -31,9 +37,37 @@ pub(super) fn add_to_history(
     // Another tab may have been the node since this one has read it.
     let saved = Some(history()).filter(|saved| saved.node_key.is_some());
     let mut history = saved.unwrap_or_else(|| known.clone());
-    history.add(before, now);
+    let seen = seen_results().or(history.node_key.is_none().then_some(0));
+    let added = history.add(before, now);
+    if now.node_key.is_some() {
+        save_visit(seen.map(|seen| seen.saturating_add(added)));
+    }
     browser::save(HISTORY, &serde_json::to_string(&history).ok()?);
     Some(history)
+}
+
+/// Browsers that used an older version have only the times of their receipts.
+pub(super) fn last_visit() -> Option<UnixMs> {
+    let saved = browser::saved(LAST_VISIT).and_then(|text| text.parse().ok());
+    saved
+        .map(UnixMs)
+        .or_else(|| Some(history().receipts.first()?.at_ms))
+}
+
+/// The total of verified results, as far as this browser has shown them.
+pub(crate) fn seen_results() -> Option<u64> {
+    browser::saved(SEEN_RESULTS)?.parse().ok()
+}
+
+pub(crate) fn save_visit(seen_results: Option<u64>) {
+    browser::save(LAST_VISIT, &browser::now().0.to_string());
+    if let Some(results) = seen_results {
+        browser::save(SEEN_RESULTS, &results.to_string());
+    }
+}
+
+pub(crate) fn is_linked() -> bool {
+    browser::saved(ACCOUNT).is_some()
 }
 
 pub(super) fn team() -> Option<TeamChoice> {
@@ -42,6 +76,17 @@ pub(super) fn team() -> Option<TeamChoice> {
 
 pub(super) fn save_team(team: &TeamChoice) {
     browser::save(TEAM, &serde_json::to_string(team).unwrap_or_default());
+}
+
+pub(super) fn project() -> Option<ProjectChoice> {
+    serde_json::from_str(&browser::saved(PROJECT)?).ok()
+}
+
+pub(super) fn save_project(project: Option<&ProjectChoice>) {
+    browser::save(
+        PROJECT,
+        &serde_json::to_string(&project).unwrap_or_default(),
+    );
 }
 
 /// A name that the server has not answered to yet.
@@ -56,8 +101,13 @@ pub(super) fn save_name(name: Option<&str>) {
     }
 }
 
-/// Forgets team and name, which were chosen for another key.
-pub(super) fn forget_choices() {
+pub(super) fn forget_team() {
     browser::forget(TEAM);
-    save_name(None);
+}
+
+/// Forgets what belongs to another key.
+pub(super) fn forget_choices() {
+    for name in [TEAM, NAME, ACCOUNT, SEEN_RESULTS] {
+        browser::forget(name);
+    }
 }

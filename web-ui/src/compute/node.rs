@@ -21,6 +21,7 @@ use page_protocol::volunteer::{
     CHANNEL, ChannelMessage, FromSupervisor, PauseCause, Phase, Reason, Snapshot, Start,
     TabCommand, ToSupervisor,
 };
+use shared::volunteer::protocol::ProjectChoice;
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::prelude::*;
@@ -102,8 +103,10 @@ impl Node {
         let node = self.clone();
         let on_message = Closure::<dyn FnMut(_)>::new(move |event: MessageEvent| {
             let text = event.data().as_string().unwrap_or_default();
-            if let Ok(ChannelMessage::Snapshot(snapshot)) = serde_json::from_str(&text) {
-                node.handle_other_tab(*snapshot);
+            match serde_json::from_str(&text) {
+                Ok(ChannelMessage::Snapshot(snapshot)) => node.handle_other_tab(*snapshot),
+                Ok(ChannelMessage::Project(project)) => node.set_project(project),
+                _ => {} // for supervisors
             }
         });
         if let Some(channel) = &self.0.borrow().channel {
@@ -159,12 +162,14 @@ impl Node {
             NodeCommand::RetryNow => (ToSupervisor::RetryNow, None),
             NodeCommand::SaveKey => (ToSupervisor::ExportKey, None),
             NodeCommand::KeyIsSafe => (ToSupervisor::ForgetSeed, None),
-            NodeCommand::Name(name) if location == NodeLocation::ThisTab => {
-                (ToSupervisor::Name { name }, None)
-            }
             NodeCommand::Name(name) => {
                 memory::save_name(Some(&name));
-                self.0.borrow_mut().view.name_waits = Some(name);
+                self.0.borrow_mut().view.name_waits = Some(name.clone());
+                self.report();
+                (ToSupervisor::Name { name }, None)
+            }
+            NodeCommand::ForgetTeam => {
+                self.0.borrow_mut().forget_team();
                 return self.report();
             }
             NodeCommand::Team(team) => {
@@ -172,6 +177,11 @@ impl Node {
                 self.0.borrow_mut().view.team = Some(team.clone());
                 self.report();
                 (ToSupervisor::Team(team), None)
+            }
+            NodeCommand::Project(project) => {
+                memory::save_project(project.as_ref());
+                self.post(&ChannelMessage::Project(project.clone()));
+                return self.set_project(project);
             }
             NodeCommand::BatteryThisTime => {
                 self.0.borrow_mut().battery_this_time = true;
@@ -236,6 +246,7 @@ impl Node {
         match Supervisor::start(start, move |message| node.handle_message(message)) {
             Some(supervisor) => {
                 self.0.borrow_mut().supervisor = Some(supervisor);
+                self.send(&ToSupervisor::Project(self.0.borrow().view.project.clone()));
                 self.send_traffic_limit();
                 self.send_profile();
                 self.watch_machine();
@@ -254,6 +265,12 @@ impl Node {
         if let Some(team) = team {
             self.send(&ToSupervisor::Team(team));
         }
+    }
+
+    fn set_project(&self, project: Option<ProjectChoice>) {
+        self.send(&ToSupervisor::Project(project.clone()));
+        self.0.borrow_mut().view.project = project;
+        self.report();
     }
 
     /// Reports that the worker cannot be loaded. Usually an extension blocks it.
@@ -408,12 +425,23 @@ impl Inner {
         if is_answered && self.view.name_waits.take().is_some() {
             memory::save_name(None);
         }
+        if let (Some(NameState::Saved(name)), Some(team)) = (&snapshot.team, &self.view.team)
+            && *name == team.name
+            && memory::is_linked()
+        {
+            self.forget_team();
+        }
         if let Some(history) =
             memory::add_to_history(&self.view.history, self.own.as_deref(), &snapshot)
         {
             self.view.history = Rc::new(history);
         }
         self.own = Some(Rc::new(snapshot));
+    }
+
+    fn forget_team(&mut self) {
+        memory::forget_team();
+        self.view.team = None;
     }
 
     /// Whether the worker of this tab is the node.

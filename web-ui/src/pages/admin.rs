@@ -10,6 +10,7 @@ mod keys;
 mod list;
 mod overview;
 mod programs;
+mod projects;
 mod room;
 mod storage;
 mod tokens;
@@ -44,6 +45,7 @@ pub(crate) fn AdminPage() -> Html {
         ("overview", texts.say("admin-overview")),
         ("keys", texts.say("admin-keys")),
         ("jobs", texts.say("admin-jobs")),
+        ("projects", texts.say("home-projects")),
         ("programs", texts.say("admin-programs")),
         ("volunteers", texts.say("admin-volunteers")),
         ("storage", texts.say("admin-storage")),
@@ -58,6 +60,7 @@ pub(crate) fn AdminPage() -> Html {
     let view = match shown.as_str() {
         "keys" => html! { <keys::Keys /> },
         "jobs" => html! { <jobs::Jobs /> },
+        "projects" => html! { <projects::Projects /> },
         "programs" => html! { <programs::Programs /> },
         "volunteers" => html! { <volunteers::Volunteers /> },
         "storage" => html! { <storage::Storage /> },

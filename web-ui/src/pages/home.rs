@@ -4,22 +4,19 @@
 use crate::browser;
 use crate::components::command::Command;
 use crate::components::compute::counts::Counts;
-use crate::components::compute::helped::Helped;
-use crate::components::compute::record::{record_lines, use_own_record};
-use crate::components::compute::{key::Key, name::Name, receipts::Receipts};
+use crate::components::compute::record::use_own_name;
+use crate::components::compute::{key::Key, name::Name};
 use crate::components::home::cards::JobCards;
 use crate::components::home::hero::Hero;
 use crate::components::home::how::{How, Invitation};
 use crate::components::home::numbers::ServerNumbers;
+use crate::components::home::projects::WorkingProjects;
 use crate::compute::{NodeLocation, use_compute};
+use crate::parts::{PageOfPart, Part};
 use crate::public_jobs::use_public_feed;
 use crate::route::{Route, use_query_value};
-use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
 use yew::prelude::*;
-
-/// Receipts that are shown. The volunteer's own page has more.
-const RECEIPTS: usize = 5;
 
 /// `?job=NUMBER` says which public job is drawn. QR codes of jobs lead there.
 #[component]
@@ -30,20 +27,19 @@ pub(crate) fn HomePage() -> Html {
     let computing = view.snapshot.running.iter().map(|task| task.job_id);
     let feed = use_public_feed(number, computing.collect());
     let runs = view.location != NodeLocation::NotRunning;
-    let record = use_own_record();
+    let name = use_own_name();
     let has_begun = view.snapshot.started_at_ms.is_some() || !view.history.receipts.is_empty();
     // Who joins a public job is asked for a name beside Start. The field stays where it is.
     let joins = use_mut_ref(|| false);
     *joins.borrow_mut() |=
         number.is_some() || (!runs && feed.running.as_ref().is_some_and(|jobs| !jobs.is_empty()));
-    let name = record
-        .as_ref()
-        .map(|node| node.name.clone().unwrap_or_default());
+    let has_record = name.is_some();
     let name = html! { <Name {name} /> };
-    let (name_above, name_below) = if *joins.borrow() {
-        (name, Html::default())
-    } else {
-        (Html::default(), name)
+    let name_above = joins.borrow().then(|| name.clone());
+    let news = html! {
+        if view.last_visit.is_some() {
+            <PageOfPart part={Part::People} route={Route::Volunteer} is_optional=true />
+        }
     };
     let shown = feed.shown.as_ref().map(|shown| shown.progress.job.job_id);
     let is_idle = feed.running.as_ref().is_some_and(|jobs| jobs.is_empty());
@@ -54,27 +50,20 @@ pub(crate) fn HomePage() -> Html {
     };
     html! {
         <>
-            <Hero feed={feed.clone()} name={name_above} />
+            <Hero feed={feed.clone()} name={html! { <>{ news }{ name_above.unwrap_or_default() }</> }} />
             <Counts />
             // Both also say how it ended.
             if has_begun {
                 <div class="two">
-                    <div class="stack">
-                        <Helped />
-                        <Receipts shown={RECEIPTS} />
-                    </div>
-                    if let Some(node) = &record {
-                        <section class="stack" aria-labelledby="record">
-                            <h2 id="record">{ texts.say("home-record") }</h2>
-                            { record_lines(&texts, node) }
-                            { name_below }
-                            <p><PageLink to={Route::Me}>{ texts.say("home-to-me") }</PageLink></p>
-                        </section>
+                    <PageOfPart part={Part::Record} route={Route::Volunteer} is_optional=true />
+                    if has_record && !*joins.borrow() {
+                        <div class="stack">{ name }</div>
                     }
                 </div>
             } else if let Some(status) = feed.status {
                 <ServerNumbers {status} />
             }
+            <WorkingProjects />
             if let Some(jobs) = cards {
                 <JobCards {title} {jobs} except={shown} />
             }

@@ -156,6 +156,9 @@ fn head(texts: &Texts, id: JobId, state: &JobPageState, title: String) -> Html {
                 if !by.is_empty() {
                     <p id="job-by">{ by }</p>
                 }
+                if let Some(name) = state.job.project() {
+                    <p id="of-project"><PageLink to={Route::Project { name: name.to_owned() }}>{ texts.say_with("project-of-job", [("name", name.into())]) }</PageLink></p>
+                }
             </div>
             if state.job.progress.is_some() {
                 <PageLink to={Route::Screen { id }} class="button"><Icon name={IconName::Full} />{ texts.say("job-screen") }</PageLink>
@@ -248,7 +251,8 @@ fn job(
             }
             if is_own && !is_at_storage_node {
                 <ActionsFold is_open={!is_finished || state.act_error.is_some()}>
-                    <Actions update={update.clone()} has_ended={state.job.has_ended()} address={address.url.clone()} error={state.act_error.clone()} />
+                    <Actions update={update.clone()} project={state.job.project().unwrap_or_default().to_owned()}
+                        has_ended={state.job.has_ended()} address={address.url.clone()} error={state.act_error.clone()} />
                     // A rerun is deleted with its parent.
                     if update.view.parent.is_none() && update.view.deleted_at_ms.is_none() {
                         <DeleteJob />

@@ -5,6 +5,7 @@ use crate::components::submit::Step;
 use crate::components::submit::advanced::Advanced;
 use crate::components::submit::approval::Approval;
 use crate::components::submit::input::Input;
+use crate::components::submit::listing::in_project;
 use crate::components::submit::post::Post;
 use crate::components::submit::program::Program;
 use crate::route::{Route, use_query_value};
@@ -15,7 +16,7 @@ use crate::submitter::use_submitter;
 use crate::texts::use_texts;
 use gloo_timers::callback::Timeout;
 use js_sys::Uint8Array;
-use page_protocol::submit::{FromSubmitter, InputDraft, ProgramChoice, ToSubmitter};
+use page_protocol::submit::{Draft, FromSubmitter, InputDraft, ProgramChoice, ToSubmitter};
 use std::rc::Rc;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::spawn_local;
@@ -33,7 +34,12 @@ pub(crate) fn SubmitPage() -> Html {
     use_worker(&form);
     use_preparing(&form);
     use_status(&form);
-    use_source_of_address(&form);
+    use_field_of_address(&form, "source", |draft, source| {
+        draft.input = InputDraft::Source { source };
+    });
+    use_field_of_address(&form, "project", |draft, name| {
+        draft.listing = in_project(draft.listing.clone(), name, false);
+    });
     use_job_of_address(&form);
     use_example_of_address(&form);
     use_effect_with(form.submitted, move |submitted| {
@@ -87,18 +93,21 @@ fn use_worker(form: &UseReducerHandle<Form>) {
     });
 }
 
-/// Makes the shared data in the page's address the input, such as `logs` in `?source=logs`.
+/// Copies a parameter of the page's address into the draft, such as `logs` in `?source=logs`.
 #[hook]
-fn use_source_of_address(form: &UseReducerHandle<Form>) {
-    let source = use_query_value("source");
+fn use_field_of_address<F>(form: &UseReducerHandle<Form>, name: &'static str, set: F)
+where
+    F: Fn(&mut Draft, String) + 'static,
+{
+    let value = use_query_value(name);
     let navigator = use_navigator().expect("every page is drawn inside the router");
     let form = form.clone();
     // The saved draft would replace it.
-    let source = source.filter(|_| form.is_loaded());
-    use_effect_with(source, move |source| {
-        if let Some(source) = source.clone() {
+    let value = value.filter(|_| form.is_loaded());
+    use_effect_with(value, move |value| {
+        if let Some(value) = value.clone() {
             let mut draft = form.draft.clone();
-            draft.input = InputDraft::Source { source };
+            set(&mut draft, value);
             form.dispatch(Change::Draft(Box::new(draft)));
             // Otherwise it would come back when the page is loaded again.
             navigator.replace(&Route::Submit);

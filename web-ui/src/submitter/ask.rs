@@ -1,10 +1,10 @@
-//! Requests to the submitter worker that have exactly one answer. Those about sums and policies are
-//! encoded again inside their messages, so that only the pages that use them have their code.
+//! Requests to the submitter worker that have exactly one answer. Those about sums, policies and
+//! projects are encoded again inside their messages, so that only their pages have their code.
 
 use super::Submitter;
 use js_sys::{Function, Promise};
 use page_protocol::submit::{
-    ErrorCode, FromSubmitter, PageError, PolicyRequest, RequestKind, ToSubmitter,
+    ErrorCode, FromSubmitter, PageError, PolicyRequest, ProjectRequest, RequestKind, ToSubmitter,
 };
 use page_protocol::sum::{SumAnswer, SumRequest};
 use page_protocol::wire;
@@ -35,6 +35,16 @@ impl Submitter {
         decode(&self.exchange(number, &message, &[]).await?)
     }
 
+    /// `T` is the type of answer that [`ProjectRequest`] names.
+    pub(crate) async fn ask_project<T: DeserializeOwned>(
+        &self,
+        request: &ProjectRequest,
+    ) -> Result<T, PageError> {
+        let (number, request) = (self.next_number(), wire::to_bytes(request));
+        let message = ToSubmitter::Project { number, request };
+        decode(&self.exchange(number, &message, &[]).await?)
+    }
+
     /// Sends the request with the number `own`, and waits for the bytes of its answer.
     async fn exchange(
         &self,
@@ -43,7 +53,9 @@ impl Submitter {
         files: &[JsValue],
     ) -> Result<Vec<u8>, PageError> {
         let pick = move |message: &FromSubmitter, _: &JsValue| match message {
-            FromSubmitter::Sum { number, answer } | FromSubmitter::Policy { number, answer }
+            FromSubmitter::Sum { number, answer }
+            | FromSubmitter::Policy { number, answer }
+            | FromSubmitter::Project { number, answer }
                 if *number == own =>
             {
                 Some(answer.clone())

@@ -106,6 +106,7 @@ def make_parser() -> argparse.ArgumentParser:
         help="use results that are in doubt, even if only caught liars have signed them",
     )
     add("--title", help="title of the jobs, shown to volunteers")
+    add("--project", metavar="NAME", help="your project, which shows the jobs publicly")
     for flag in ("--data", "--key", "--token-file", "--ca"):
         add(flag, metavar="PATH", help="as for manyhands job submit")
     add("-m", action="store_true", help="run a module, as python -m does")

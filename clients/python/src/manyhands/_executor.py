@@ -177,6 +177,8 @@ class Executor(concurrent.futures.Executor):
             the results differ. By default only a `Pool` does, and only where the call
             can be kept from the network and from changing your files.
         title: What volunteers see.
+        project: The name of your project, which the jobs join. Their titles and progress
+            become public. Their inputs and results do not.
         initializer: Called with `initargs` at the start of each task.
         progress: Whether to show a bar. By default in terminals and notebooks.
         data, key, token_file, ca: As the flags of the command line.
@@ -204,6 +206,7 @@ class Executor(concurrent.futures.Executor):
         accept_doubt: bool = False,
         check: bool | None = None,
         title: str | None = None,
+        project: str | None = None,
         initializer: Callable[..., object] | None = None,
         initargs: tuple[Any, ...] = (),
         progress: bool | None = None,
@@ -235,7 +238,7 @@ class Executor(concurrent.futures.Executor):
             ),
             tuple(
                 flags_of(trust=trust, limit=limits, seed=seed, fresh=fresh, title=title)
-                + flags_of(policy=policy_of(policy), priority=priority)
+                + flags_of(policy=policy_of(policy), priority=priority, project=project)
             ),
             tuple(map(requirement_of, several(packages))),
             absolute(requirements),

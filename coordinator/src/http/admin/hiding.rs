@@ -1,14 +1,15 @@
-//! Hides what others wrote: the listing of a job (`PUT admin/jobs/{id}/hidden`), and the name of a
-//! volunteer (`PUT admin/nodes/{key}/name`).
+//! Hides what others wrote: the listing of a job (`PUT admin/jobs/{id}/hidden`), the name of a
+//! volunteer (`PUT admin/nodes/{key}/name`), and a project (`PUT admin/projects/{name}/hidden`).
 
 use super::super::auth::{Admin, NodeAdmin};
 use super::super::extract::{Json, Path};
 use super::super::jobs::progress::renewed;
 use super::super::nodes::find;
-use super::super::{Api, ApiError};
+use super::super::{Api, ApiError, projects};
 use axum::extract::State;
 use shared::api::nodes::NodeView;
 use shared::api::problem::{Problem, ProblemCode};
+use shared::api::projects::Project;
 use shared::api::public::{Hide, JobProgress};
 use shared::ids::{JobId, NodeKey};
 use std::sync::Arc;
@@ -57,4 +58,24 @@ pub(in super::super) async fn hide_name(
     let detail = format!("{key} hidden={hidden}");
     api.audit(&token.id, "node.name", &detail).await?;
     find(&api, key).await.map(axum::Json)
+}
+
+/// Takes a project down, or restores it.
+///
+/// Its jobs stay public, but belong to no project meanwhile. Its name stays taken.
+#[utoipa::path(put, path = "/api/v1/admin/projects/{name}/hidden", tag = "admin", params(("name" = String, Path)),
+    request_body = Hide, security(("token" = ["admin"])),
+    responses((status = 200, body = Project), (status = 403, body = Problem), (status = 404, body = Problem)))]
+pub(in super::super) async fn hide_project(
+    State(api): State<Arc<Api>>,
+    Admin(token): Admin,
+    Path(name): Path<String>,
+    Json(Hide { hidden }): Json<Hide>,
+) -> Result<axum::Json<Project>, ApiError> {
+    let project = projects::find(&api, &name).await?;
+    api.store.project_hide(&name, hidden).await?;
+    api.projects.forget(&name);
+    let detail = format!("{name} hidden={hidden}");
+    api.audit(&token.id, "project.hide", &detail).await?;
+    Ok(axum::Json(Project { hidden, ..project }))
 }

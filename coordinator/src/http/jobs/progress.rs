@@ -161,6 +161,7 @@ async fn read(
         Some(rerun) => Some(task_progress(api, rerun).await?.activity),
         None => None,
     };
+    let unfinished = jobs.iter().find(|one| one.ended_at_ms.is_none());
     let took_ms = took_ms(
         jobs.iter()
             .map(|one| (one.job.created_at_ms, one.ended_at_ms)),
@@ -181,10 +182,12 @@ async fn read(
         waiting: progress.activity.waiting,
         activity,
         took_ms,
+        deadline_ms: unfinished.map(|one| one.job.deadline_ms),
         reruns: u32::try_from(reruns.len()).unwrap_or(u32::MAX),
         squares,
         tasks_per_square,
         helpers: without_banned(api, helpers.named).await?,
+        project: listing.as_ref().and_then(|listing| listing.project.clone()),
         listing: listing.map(|listing| listing.signed),
     })
 }

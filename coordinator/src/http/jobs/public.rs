@@ -12,6 +12,7 @@ use axum::Json;
 use axum::extract::State;
 use serde::Deserialize;
 use shared::api::problem::{Problem, ProblemCode};
+use shared::api::projects::check_name;
 use shared::api::public::PublicJob;
 use shared::api::{Page, PageQuery};
 use shared::ids::{JobId, SubmitterKey};
@@ -37,6 +38,11 @@ pub(in super::super) struct PublicQuery {
     /// With `true`, only jobs with failed tasks. A page may then have fewer jobs than asked for, or
     /// none, although more follow.
     failed: Option<bool>,
+    /// Only the jobs of this project.
+    #[param(max_length = 40, pattern = "^[a-z0-9]+(-[a-z0-9]+)*$")]
+    project: Option<String>,
+    /// With `true`, only jobs that show their picture or result, until their outputs expire.
+    published: Option<bool>,
 }
 
 /// Jobs that everybody may see, newest first.
@@ -52,15 +58,24 @@ pub(in super::super) async fn list(
     Query(wanted): Query<PublicQuery>,
 ) -> Result<Json<Page<PublicJob>>, ApiError> {
     let search = wanted.search.unwrap_or_default();
-    let (number, failed) = (wanted.number, wanted.failed.unwrap_or_default());
     if search.chars().count() > MAX_SEARCH_CHARS {
         let detail = format!("search must have at most {MAX_SEARCH_CHARS} characters");
         return Err(ApiError::new(ProblemCode::InvalidRequest, detail));
     }
+    let checked = wanted.project.as_deref().map_or(Ok(()), check_name);
+    checked.map_err(|detail| ApiError::new(ProblemCode::InvalidRequest, detail))?;
     let states = states.states()?;
+    let filter = PublicFilter {
+        search: &search,
+        states: &states,
+        index: wanted.number,
+        failed: wanted.failed.unwrap_or_default(),
+        project: wanted.project.as_deref().unwrap_or_default(),
+        published: wanted.published.unwrap_or_default(),
+    };
     let before = cursor::read(&query)?;
     let (size, now) = (query.size().min(MAX_PAGE), api.clock.steady_ms());
-    let key = format!("{size} {before:?} {number:?} {failed} {states:?} {search}");
+    let key = format!("{size} {before:?} {filter:?}");
     let slot = api.public_jobs.slot(key.clone(), 1, now).await;
     if slot.is_recent(now)
         && let Some(page) = &slot.value
@@ -76,12 +91,6 @@ pub(in super::super) async fn list(
     {
         return Ok(Json(page.clone()));
     }
-    let filter = PublicFilter {
-        search: &search,
-        states: &states,
-        index: number,
-        failed,
-    };
     let page = read(&api, filter, before, size).await?;
     slot.value = Some(page.clone());
     slot.set_made(now);

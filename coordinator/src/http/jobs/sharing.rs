@@ -6,7 +6,7 @@ use super::super::auth::{Caller, LINK_PREFIX, Reader};
 use super::super::expiry::{audited, expiry_of_share};
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody, check_may_post};
-use super::super::{Api, ApiError};
+use super::super::{Api, ApiError, projects};
 use super::progress;
 use crate::store::JobRecord;
 use axum::Json;
@@ -52,11 +52,12 @@ pub(in super::super) async fn set_listing(
     if listing.shown != Shown::Nothing {
         check_may_post(&api, &parts, &caller).await?;
     }
+    let project = check_project(&api, &record, listing.shown, body.project.as_deref()).await?;
     prepare_change(&api, id, listing.shown != Shown::Nothing).await?;
     caller.change_once(&api).await?;
     if !api
         .store
-        .job_listing_set(&record, &listing, &body.listing)
+        .job_listing_set(&record, &listing, &body.listing, project)
         .await?
     {
         return Err(refused(
@@ -87,6 +88,26 @@ fn check(api: &Api, record: &JobRecord, signed: &[u8]) -> Result<Listing, ApiErr
         return Err(refused(detail));
     }
     Ok(listing)
+}
+
+/// The project to store with a listing: empty for none, and `None` to keep the present one.
+async fn check_project<'a>(
+    api: &Api,
+    record: &JobRecord,
+    shown: Shown,
+    project: Option<&'a str>,
+) -> Result<Option<&'a str>, ApiError> {
+    match (project, shown) {
+        (None, Shown::Nothing) | (Some(""), _) => Ok(Some("")),
+        (None, _) => Ok(None),
+        (Some(_), Shown::Nothing) => Err(refused("only a public job can belong to a project")),
+        (Some(name), _) => {
+            if projects::find_public(api, name).await?.owner_key != record.job.submitter_key {
+                return Err(projects::not_owner(name));
+            }
+            Ok(project)
+        }
+    }
 }
 
 fn refused(detail: impl Into<String>) -> ApiError {

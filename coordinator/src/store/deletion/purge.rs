@@ -28,6 +28,7 @@ const SOURCE: &str = "SELECT name FROM sources s WHERE name = $1 AND (deleted_ve
 const SOURCES_OF: &str = "SELECT name FROM sources s WHERE owner_key = $1 AND (deleted_version < version \
      OR EXISTS (SELECT 1 FROM source_versions v WHERE v.source = s.num AND v.state < 2))";
 const HAS_MORE: &str = "SELECT 1 AS yes FROM blob_owners WHERE owner = $1 \
+     UNION ALL SELECT 1 AS yes FROM projects WHERE owner_key = $1 AND title <> '' \
      UNION ALL SELECT 1 AS yes FROM posting_requests WHERE submitter_key = $1 \
      UNION ALL SELECT 1 AS yes FROM source_wishes WHERE reader_key = $1 \
      UNION ALL SELECT 1 AS yes FROM granted_requests WHERE reader_key = $1 \
@@ -260,6 +261,7 @@ impl Store {
         for sql in [FORGET_TITLES].into_iter().chain(FORGET_NOTES) {
             sql!(sql, key).execute(&self.writer).await?;
         }
+        self.projects_delete(key, None).await?;
         self.purge_sums(key).await
     }
 

@@ -1,14 +1,18 @@
 //! Helpers of jobs: the number of accepted results of each volunteer. The numbers are updated when
 //! they are read, so that committing a decision needs no extra work.
 
-use crate::store::job::JobRecord;
+use crate::store::device::listed_key;
+use crate::store::job::{JobRecord, listing};
+use crate::store::project::jobs_of_project;
 use crate::store::{Lease, Result, Store, StoreError, Tx};
 use futures_util::TryStreamExt as _;
 use server::query::{Batch, Columns as _, bind, sql};
+use shared::api::accounts::NodeJob;
 use shared::api::public::Helper;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{JobId, NodeKey};
 use shared::vote::cert::Cert;
+use sqlx::any::AnyRow;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
@@ -51,21 +55,38 @@ static ADD: LazyLock<Batch> = LazyLock::new(|| {
 const COUNTED_UNTIL: &str = "SELECT helpers_seq FROM jobs WHERE num = $1";
 const SUBTRACT: &str =
     "UPDATE job_helpers SET results = results - 1 WHERE job = $1 AND node_key = $2";
-macro_rules! of_job_and_reruns {
-    () => {
-        "h.results > 0 AND h.job IN (SELECT num FROM jobs WHERE id = $1 UNION ALL SELECT num FROM jobs WHERE parent = $1)"
+/// Queries for the number of helpers of these jobs, and for their names. Linked devices are one
+/// volunteer.
+macro_rules! helper_queries {
+    ($jobs:expr) => {
+        (
+            concat!(
+                "SELECT COUNT(DISTINCT COALESCE(d.account, h.node_key)) AS total FROM job_helpers h \
+                 LEFT JOIN devices d ON d.node_key = h.node_key WHERE ",
+                "h.results > 0 AND h.job IN (", $jobs, ")"
+            ),
+            concat!(
+                "SELECT ",
+                listed_key!(),
+                ", g.name, g.total FROM (SELECT COALESCE(d.account, h.node_key) AS who, n.name, CAST(SUM(h.results) AS BIGINT) AS total \
+                 FROM job_helpers h JOIN node_names n ON n.node_key = h.node_key LEFT JOIN devices d ON d.node_key = h.node_key \
+                 WHERE n.hidden = 0 AND n.name <> '' AND ",
+                "h.results > 0 AND h.job IN (", $jobs, ")",
+                " GROUP BY who, n.name) g ORDER BY g.total DESC, g.name LIMIT $2"
+            ),
+        )
     };
 }
-const TOTAL: &str = concat!(
-    "SELECT COUNT(DISTINCT h.node_key) AS total FROM job_helpers h WHERE ",
-    of_job_and_reruns!()
+const OF_JOB: (&str, &str) = helper_queries!(
+    "SELECT num FROM jobs WHERE id = $1 UNION ALL SELECT num FROM jobs WHERE parent = $1"
 );
-const BY_NAME: &str = concat!(
-    "SELECT n.node_key, n.name, CAST(SUM(h.results) AS BIGINT) AS total FROM job_helpers h JOIN node_names n ON n.node_key = h.node_key \
-     WHERE n.hidden = 0 AND n.name <> '' AND ",
-    of_job_and_reruns!(),
-    " GROUP BY n.node_key, n.name ORDER BY total DESC, n.name LIMIT $2"
-);
+const OF_PROJECT: (&str, &str) = helper_queries!(jobs_of_project!());
+/// Few jobs are public, and with `CROSS JOIN` SQLite reads their listings first.
+const UNCOUNTED: &str = "SELECT j.id FROM job_faces f CROSS JOIN jobs j WHERE j.num = f.job \
+     AND f.shown > 0 AND f.hidden = 0 AND j.helpers_seq < j.last_seq ORDER BY f.job DESC LIMIT 100";
+const OF_NODE: &str = "SELECT f.signed, j.id, j.ended_at_ms, h.results \
+     FROM job_faces f CROSS JOIN job_helpers h CROSS JOIN jobs j WHERE f.shown > 0 AND f.hidden = 0 \
+     AND h.job = f.job AND h.node_key = $1 AND h.results > 0 AND j.num = f.job ORDER BY f.job DESC LIMIT 60";
 
 impl Store {
     /// Counts the helpers of decisions that are stored since the last call, job after job. Ends
@@ -141,21 +162,51 @@ impl Store {
 
     /// The counted helpers of a job and its reruns.
     pub async fn helpers(&self, job: JobId) -> Result<Helpers> {
-        let rows = sql!(BY_NAME, job, NAMED).fetch_all(&self.reader).await?;
-        let named = rows.iter().map(|row| {
-            let (name, results) = (row.string("name")?, row.number("total")?);
-            Ok((row.id("node_key")?, Helper { name, results }))
-        });
-        let named = named.collect::<Result<_>>()?;
+        let rows = sql!(OF_JOB.1, job, NAMED).fetch_all(&self.reader).await?;
+        let named = rows.iter().map(helper).collect::<Result<_>>()?;
         let total = self.helper_count(job).await?;
         Ok(Helpers { total, named })
     }
 
+    /// The counted helpers of all jobs of a project.
+    pub async fn project_helpers(&self, name: &str) -> Result<Helpers> {
+        let total = sql!(OF_PROJECT.0, name).fetch_one(&self.reader).await?;
+        let rows = sql!(OF_PROJECT.1, name, NAMED).fetch_all(&self.reader);
+        Ok(Helpers {
+            total: total.number("total")?,
+            named: rows.await?.iter().map(helper).collect::<Result<_>>()?,
+        })
+    }
+
+    /// The newest public jobs that a node has helped.
+    pub async fn node_jobs(&self, lease: &Lease, node: NodeKey) -> Result<Vec<NodeJob>> {
+        let rows = sqlx::query(UNCOUNTED).fetch_all(&self.reader).await?;
+        let ids: Vec<JobId> = rows.iter().map(|row| row.id("id")).collect::<Result<_>>()?;
+        let jobs = self.jobs_by_id(&ids).await?;
+        let jobs: Vec<&JobRecord> = jobs.values().collect();
+        self.count_helpers(lease, &jobs).await?;
+        let rows = sql!(OF_NODE, node).fetch_all(&self.reader).await?;
+        let jobs = rows.iter().map(|row| {
+            Ok(NodeJob {
+                job_id: row.id("id")?,
+                title: listing::decode(&row.bytes("signed")?)?.title,
+                results: row.number("results")?,
+                ended_at_ms: row.time_or_null("ended_at_ms")?,
+            })
+        });
+        jobs.collect()
+    }
+
     /// Number of volunteers that helped with a job and its reruns.
     pub async fn helper_count(&self, job: JobId) -> Result<u32> {
-        let query = sql!(TOTAL, job);
+        let query = sql!(OF_JOB.0, job);
         query.fetch_one(&self.reader).await?.number("total")
     }
+}
+
+fn helper(row: &AnyRow) -> Result<(NodeKey, Helper)> {
+    let (name, results) = (row.string("name")?, row.number("total")?);
+    Ok((row.id("node_key")?, Helper { name, results }))
 }
 
 fn decode(entry: &[u8]) -> Result<Cert> {

@@ -11,7 +11,7 @@ use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;
 use shared::job::Listing;
 use sqlx::any::AnyRow;
-use std::collections::HashSet;
+use std::collections::HashMap;
 
 /// The latest listing of a job.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,10 +21,12 @@ pub struct ListingRecord {
     pub signed: Vec<u8>,
     /// Whether the operator hides it.
     pub hidden: bool,
+    /// Name of the job's project, unless that was taken down.
+    pub project: Option<String>,
 }
 
 /// Which jobs of the public list are wanted.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Default)]
 pub struct PublicFilter<'a> {
     /// Text in a listing or in the name of the program. Empty: any.
     pub search: &'a str,
@@ -34,33 +36,43 @@ pub struct PublicFilter<'a> {
     pub index: Option<u64>,
     /// Whether only jobs with failed tasks are wanted.
     pub failed: bool,
+    /// Name of a project. Empty: any job.
+    pub project: &'a str,
+    /// Whether only jobs that show a picture or result, and still have it, are wanted.
+    pub published: bool,
 }
 
-const SET: &str = "INSERT INTO job_faces (job, signed, at_ms, shown, text) VALUES ($1, $2, $3, $4, $5) \
+/// Signed listings are public, and tokens can post them. So only a new one changes the project.
+const SET: &str = "INSERT INTO job_faces (job, signed, at_ms, shown, text, project) VALUES ($1, $2, $3, $4, $5, COALESCE($6, '')) \
      ON CONFLICT (job) DO UPDATE SET signed = excluded.signed, at_ms = excluded.at_ms, shown = excluded.shown, \
-     text = excluded.text WHERE job_faces.at_ms <= excluded.at_ms";
+     text = excluded.text, project = COALESCE($6, job_faces.project) WHERE job_faces.at_ms <= excluded.at_ms \
+     AND (job_faces.signed <> excluded.signed OR job_faces.project = COALESCE($6, job_faces.project))";
 const HIDE: &str = "UPDATE job_faces SET hidden = $2 WHERE job = $1";
-const GET: &str =
-    "SELECT signed, hidden FROM job_faces WHERE job = (SELECT num FROM jobs WHERE id = $1)";
+const GET: &str = "SELECT f.signed, f.hidden, c.name AS project FROM job_faces f \
+     LEFT JOIN projects c ON c.name = f.project AND c.hidden = 0 WHERE f.job = (SELECT num FROM jobs WHERE id = $1)";
 /// Few jobs are public, so their listings are read first. An index on states would lead SQLite to
 /// read all jobs instead: it has none on `state || ''`.
-const PAGE: &str = "SELECT f.job, f.signed, f.hidden, j.id FROM job_faces f JOIN jobs j ON j.num = f.job \
+const PAGE: &str = "SELECT f.job, f.signed, f.hidden, j.id, c.name AS project FROM job_faces f JOIN jobs j ON j.num = f.job \
+     LEFT JOIN projects c ON c.name = f.project AND c.hidden = 0 \
      WHERE f.shown > 0 AND f.hidden = 0 AND f.job < $1 AND f.text LIKE $2 ESCAPE '!' AND ($3 < 0 OR j.idx = $3) \
-     AND (j.state || '') IN ($4, $5, $6, $7, $8, $9, $10, $11) AND j.failed >= $13 ORDER BY f.job DESC LIMIT $12";
+     AND (j.state || '') IN ($4, $5, $6, $7, $8, $9, $10, $11) AND j.failed >= $13 \
+     AND ($14 = '' OR c.name = $14) AND ($15 = 0 OR (f.shown > 1 AND j.blobs_deleted = 0)) ORDER BY f.job DESC LIMIT $12";
 
 /// A rerun has the listing of the job whose tasks it runs again.
-const RUNNING: &str = "SELECT j.id FROM jobs j LEFT JOIN jobs p ON p.id = j.parent \
-     JOIN job_faces f ON f.job = COALESCE(p.num, j.num) \
+const RUNNING: &str = "SELECT j.id, c.name AS project FROM jobs j LEFT JOIN jobs p ON p.id = j.parent \
+     JOIN job_faces f ON f.job = COALESCE(p.num, j.num) LEFT JOIN projects c ON c.name = f.project AND c.hidden = 0 \
      WHERE j.num IN (SELECT num FROM jobs WHERE state = 'running' UNION ALL SELECT job FROM repairs WHERE changes > 0) \
      AND f.shown > 0 AND f.hidden = 0";
 
 impl Store {
-    /// Sets the listing of a job. Returns `false` if the job has a later one.
+    /// Sets the listing of a job, and its project if one is given. Returns `false` if the job has a
+    /// later listing.
     pub async fn job_listing_set(
         &self,
         job: &JobRecord,
         listing: &Listing,
         signed: &[u8],
+        project: Option<&str>,
     ) -> Result<bool> {
         let words = [
             &listing.title,
@@ -75,7 +87,8 @@ impl Store {
             signed,
             listing.time_ms,
             listing.shown.number(),
-            text(&words.join("\n"))
+            text(&words.join("\n")),
+            project
         );
         Ok(self.change_audience(set).await? == 1)
     }
@@ -93,10 +106,11 @@ impl Store {
         row.as_ref().map(record).transpose()
     }
 
-    /// Jobs that run or are being repaired, and show something to everybody.
-    pub async fn running_public_jobs(&self) -> Result<HashSet<JobId>> {
+    /// Jobs that run or are being repaired, and show something to everybody, with their projects.
+    pub async fn running_public_jobs(&self) -> Result<HashMap<JobId, Option<String>>> {
         let rows = sqlx::query(RUNNING).fetch_all(&self.reader).await?;
-        rows.iter().map(|row| row.id("id")).collect()
+        let job = |row: &AnyRow| Ok((row.id("id")?, row.string_or_null("project")?));
+        rows.iter().map(job).collect()
     }
 
     /// Jobs that show something to everybody, newest first. The cursor is their `num`.
@@ -117,6 +131,7 @@ impl Store {
             query = bind!(query, if wanted { stage.word() } else { "" });
         }
         let query = bind!(query, one_more(limit), filter.failed);
+        let query = bind!(query, filter.project, filter.published);
         let rows = query.fetch_all(&self.reader).await?;
         let page = Page::cut(rows, limit, |last| last.signed("job"));
         let ids = page.items.iter().map(|row| row.id("id"));
@@ -136,12 +151,18 @@ impl Store {
 /// Reads a listing that was checked when it was set.
 fn record(row: &AnyRow) -> Result<ListingRecord> {
     let signed = row.bytes("signed")?;
-    let body = signed.split_last_chunk::<64>().map(|(body, _)| body);
-    let listing = body.and_then(|body| Listing::decode(body).ok());
-    let (_, listing) = listing.ok_or(StoreError::Corrupt("job_faces.signed"))?;
+    let listing = decode(&signed)?;
     Ok(ListingRecord {
         listing,
         signed,
         hidden: row.flag("hidden")?,
+        project: row.string_or_null("project")?,
     })
+}
+
+pub(super) fn decode(signed: &[u8]) -> Result<Listing> {
+    let body = signed.split_last_chunk::<64>().map(|(body, _)| body);
+    let listing = body.and_then(|body| Listing::decode(body).ok());
+    let (_, listing) = listing.ok_or(StoreError::Corrupt("job_faces.signed"))?;
+    Ok(listing)
 }

@@ -11,9 +11,9 @@ const TEXT: &str = "People post computing jobs that are too big for one computer
      Your browser works on small parts while the page is open. No account, nothing to install.";
 
 pub(super) fn tags(preview: &Preview) -> String {
-    let job = preview.job.as_ref();
-    let title = job.map_or(TITLE, |job| job.title.as_str());
-    let text = job.map(|job| job.text.as_str());
+    let subject = preview.subject.as_ref();
+    let title = subject.map_or(TITLE, |subject| subject.title.as_str());
+    let text = subject.map(|subject| subject.text.as_str());
     let text = text.filter(|text| !text.is_empty()).unwrap_or(TEXT);
     let mut tags = vec![
         tag("og:site_name", "Manyhands"),
@@ -21,7 +21,7 @@ pub(super) fn tags(preview: &Preview) -> String {
         tag("og:title", title),
         tag("og:description", text),
     ];
-    let picture = job.and_then(|job| job.picture.clone());
+    let picture = subject.and_then(|subject| subject.picture.clone());
     if let Some(site) = &preview.site
         && let Some(picture) = picture.or_else(|| asset_path("preview", "jpg"))
     {
@@ -50,12 +50,12 @@ fn escaped(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use server::preview::JobPreview;
+    use server::preview::Subject;
 
     fn of_job(site: Option<&str>) -> String {
         let preview = Preview {
             site: site.map(str::to_owned),
-            job: Some(JobPreview {
+            subject: Some(Subject {
                 title: "\"><script>alert('&')</script>".to_owned(),
                 text: String::new(),
                 picture: Some("/api/v1/jobs/1/picture".to_owned()),

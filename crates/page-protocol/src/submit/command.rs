@@ -68,6 +68,8 @@ pub fn command_line(draft: &Draft, url: &str, files: &[String], common: Option<&
     });
     let priority = draft.priority.unless_normal();
     words.extend(priority.map(|priority| option("priority", priority.as_str())));
+    let hours = draft.deadline_hours;
+    words.extend(hours.map(|hours| format!("--deadline {hours}h")));
     words.extend(draft.referee.then(|| "--referee".to_owned()));
     words.extend(draft.fresh.then(|| "--fresh".to_owned()));
     let limits = draft.limits.named();
@@ -98,6 +100,7 @@ fn listing_options(listing: &ListingDraft) -> impl Iterator<Item = String> {
     let options = shown.map(|shown| {
         [
             Some(option("show", shown)),
+            given("project", &listing.project),
             given("by", &listing.by),
             given("purpose", &listing.purpose),
         ]

@@ -79,6 +79,9 @@ pub struct Draft {
     /// Its priority among the jobs of its key.
     #[serde(default)]
     pub priority: Priority,
+    /// Hours from posting until the job expires. `None` means the default.
+    #[serde(default)]
+    pub deadline_hours: Option<u64>,
     /// Whether all tasks are computed, also those whose results earlier jobs have.
     #[serde(default)]
     pub fresh: bool,
@@ -544,5 +547,8 @@ pub struct ListingDraft {
     pub purpose: String,
     /// Who posts it, in their own words.
     pub by: String,
+    /// Name of the project that the job belongs to; empty if there is none.
+    #[serde(default)]
+    pub project: String,
     pub shown: Shown,
 }

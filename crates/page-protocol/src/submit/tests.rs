@@ -136,6 +136,7 @@ fn the_line_shows_to_others_what_the_draft_shows() {
         listing: ListingDraft {
             purpose: "It's for\nour class".into(),
             by: " Ana ".into(),
+            project: String::new(),
             shown,
         },
         ..Draft::default()

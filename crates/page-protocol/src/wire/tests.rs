@@ -115,6 +115,7 @@ fn what_a_page_asks_is_read_back() {
 fn listing_draft() -> ListingDraft {
     ListingDraft {
         purpose: "For our class\nof 2026".into(),
+        project: "owls".into(),
         by: "Ana".into(),
         shown: Shown::Progress,
     }
@@ -188,6 +189,7 @@ fn the_progress_of_a_job_is_read_back_with_its_listing_and_its_failures() {
         results: 2,
     };
     let mut progress = JobProgress {
+        project: None,
         job,
         reason: None,
         waiting: Some(WaitingReason::BUSY),
@@ -197,6 +199,7 @@ fn the_progress_of_a_job_is_read_back_with_its_listing_and_its_failures() {
             Some([1, 2]),
         )),
         took_ms: None,
+        deadline_ms: None,
         squares: "x0".into(),
         tasks_per_square: 1,
         helpers: vec![helper],
@@ -344,7 +347,9 @@ const PICTURE: PictureShape = PictureShape {
 
 #[test]
 fn the_open_job_is_read_back_with_its_listing_and_its_failures() {
-    let ListingDraft { purpose, by, shown } = listing_draft();
+    let ListingDraft {
+        purpose, by, shown, ..
+    } = listing_draft();
     let group = FailureGroup {
         outcome: Some(Outcome::exit(2, b"", 9)),
         reason: "ended with exit code 2".into(),
@@ -496,12 +501,14 @@ fn progress_is_read_back_with_helpers_and_with_or_without_a_listing() {
     };
     for listing in [None, Some(vec![1, 2, 3])] {
         let progress = JobProgress {
+            project: None,
             job: job.clone(),
             reason: None,
             waiting: Some(WaitingReason::BUSY),
             reruns: 1,
             activity: None,
             took_ms: Some(9),
+            deadline_ms: Some(UnixMs(9)),
             squares: "+5x".into(),
             tasks_per_square: 1,
             helpers: vec![Helper {

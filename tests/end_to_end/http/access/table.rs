@@ -102,6 +102,7 @@ pub(super) fn rows(world: &World) -> Vec<Row> {
     table.state.clear();
     table.public();
     table.sums();
+    table.projects();
     table.submitters();
     table.input_readers();
     table.admins();
@@ -257,15 +258,17 @@ impl Table<'_> {
             .of(world.standing.id(world.server.chain));
         let node = world.volunteer.key.node_key();
         self.open("GET nodes/{key}").of(node);
+        self.open("GET nodes/{key}/jobs").of(node);
         // Only the volunteer's signature in the body counts.
         let unsigned = json!({"statement": "AAAA"});
-        for part in ["name", "team"] {
+        for part in ["name", "team", "account"] {
             self.open(&format!("POST nodes/{{key}}/{part}"))
                 .of(node)
                 .body(&unsigned)
                 .or(&[400]);
         }
         // The id is what lets somebody in.
+        self.open("GET accounts/{id}").of("00".repeat(32));
         self.open("GET teams/{id}").of("00".repeat(16)).or(&[404]);
         // `cluster::sources` searches the ledger of real storage nodes for private data.
         for part in ["blocks", "checkpoint", "evidence", "policy", "restored"] {
@@ -398,6 +401,31 @@ impl Table<'_> {
             self.row("POST jobs/{id}/inputs", allowed)
                 .of(id)
                 .body(json!({"readers": readers}));
+        }
+    }
+
+    fn projects(&mut self) {
+        self.open("GET projects");
+        self.open("GET projects/{name}").of("owls");
+        self.row("GET projects/{name}/risk", OWN).of("owls");
+        self.row("GET admin/projects", &[Admin]);
+        self.row("PUT admin/projects/{name}/hidden", &[Admin])
+            .of("owls")
+            .body(json!({"hidden": false}));
+        let texts = json!({"title": "Bats", "by": "", "purpose": "Science"});
+        self.row("POST projects/{name}", &[Owner, OtherKey])
+            .of("bats")
+            .body(json!({"create": texts}))
+            .or(&[409]);
+        for change in [
+            json!({"edit": texts}),
+            json!({"add_update": "News"}),
+            json!({"remove_update": 1}),
+            json!({"delete": {}}),
+        ] {
+            self.row("POST projects/{name}", &[Owner])
+                .of("owls")
+                .body(change);
         }
     }
 

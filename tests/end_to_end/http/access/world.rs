@@ -100,6 +100,7 @@ impl World {
         for blob in [INPUT, COMMON] {
             owner.upload(blob).await;
         }
+        super::super::projects::create(&owner, "owls").await;
         let kept = sources(&owner).await;
         let mut standing = standing_job(&server, &owner, &program, kept.id(&owner));
         standing.job.common_sha256 = Digest::of(COMMON);

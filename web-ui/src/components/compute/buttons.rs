@@ -3,16 +3,26 @@
 use crate::components::focus::use_focus_after_press;
 use crate::components::icon::{Icon, IconName};
 use crate::compute::{NodeCommand, NodeLocation, View, use_compute};
+use crate::route::Route;
+use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
 use page_protocol::volunteer::{PauseCause, Phase, Reason};
+use shared::volunteer::protocol::ProjectChoice;
 use yew::prelude::*;
 
 /// A tap this soon after another is the second half of a double tap, ms. It is well below a second,
 /// so that Stop still works within a second of Start.
 const DOUBLE_TAP_MS: f64 = 600.0;
 
+#[derive(Properties, PartialEq)]
+pub(crate) struct ButtonsProps {
+    /// The project that Start chooses. Without one, Start keeps the user's earlier choice.
+    #[prop_or_default]
+    pub(crate) project: Option<ProjectChoice>,
+}
+
 #[component]
-pub(crate) fn Buttons() -> Html {
+pub(crate) fn Buttons(ButtonsProps { project }: &ButtonsProps) -> Html {
     let texts = use_texts();
     let compute = use_compute();
     let view = &compute.view;
@@ -24,7 +34,12 @@ pub(crate) fn Buttons() -> Html {
     let group = use_node_ref();
     let pressed = use_focus_after_press(
         group.clone(),
-        (view.location, is_paused || is_on_battery, ends),
+        (
+            view.location,
+            is_paused || is_on_battery,
+            ends,
+            view.project.clone(),
+        ),
     );
     let taps = use_mut_ref(Taps::default);
     let onpointerdown = {
@@ -34,6 +49,7 @@ pub(crate) fn Buttons() -> Html {
         })
     };
     let on_click = |command: NodeCommand| {
+        let project = project.clone().filter(|_| command == NodeCommand::Start);
         let taps = taps.clone();
         let (on_command, pressed) = (compute.on_command.clone(), pressed.clone());
         Callback::from(move |event: MouseEvent| {
@@ -41,6 +57,9 @@ pub(crate) fn Buttons() -> Html {
             let is_second_tap = taps.borrow_mut().is_second(event.time_stamp());
             if event.detail() <= 1 && !is_second_tap {
                 pressed.emit(());
+                if project.is_some() {
+                    on_command.emit(NodeCommand::Project(project.clone()));
+                }
                 on_command.emit(command.clone());
             }
         })
@@ -74,6 +93,15 @@ pub(crate) fn Buttons() -> Html {
                     </button>
                 }
             </div>
+            if runs && project.is_some() && *project != view.project {
+                <button type="button" id="help-project" class="primary" onclick={on_click(NodeCommand::Project(project.clone()))}>{ texts.say("home-project-switch") }</button>
+            } else if let (None, Some(chosen)) = (project, &view.project) {
+                <p id="chosen-project">
+                    { if chosen.helps_others { texts.say("home-project-first") } else { texts.say("home-project-only") } }{ " " }
+                    <PageLink to={Route::Project { name: chosen.name.clone() }}>{ &chosen.name }</PageLink>{ " " }
+                    <button type="button" id="leave-project" class="quiet" onclick={on_click(NodeCommand::Project(None))}>{ texts.say("home-project-leave") }</button>
+                </p>
+            }
             if runs && !ends {
                 <p class="note">
                     { texts.say("home-at-once") }

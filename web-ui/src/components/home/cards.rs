@@ -46,7 +46,7 @@ pub(crate) fn JobCards(props: &JobCardsProps) -> Html {
     }
 }
 
-fn card(texts: &Texts, job: &PublicJob) -> Html {
+pub(crate) fn card(texts: &Texts, job: &PublicJob) -> Html {
     let id = job.job_id;
     let done = u64::from(job.tasks.stored) * 100 / u64::from(job.task_count.max(1));
     let progress = texts.say_with("home-percent", [("percent", done.into())]);

@@ -24,6 +24,8 @@ pub(crate) struct ActionsProps {
     pub(crate) has_ended: bool,
     /// Address of this site, as others open it.
     pub(crate) address: AttrValue,
+    /// Name of the job's project; empty if it has none.
+    pub(crate) project: String,
     /// Why the last action failed.
     pub(crate) error: Option<PageError>,
 }
@@ -72,7 +74,7 @@ pub(crate) fn Actions(props: &ActionsProps) -> Html {
                 <PriorityForm current={view.priority} />
             }
             if is_whole {
-                <Visibility update={props.update.clone()} />
+                <Visibility update={props.update.clone()} project={props.project.clone()} />
             }
             if is_whole && has_inputs {
                 <InputSharing id={view.job_id} address={props.address.clone()} {is_public} />

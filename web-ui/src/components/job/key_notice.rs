@@ -9,11 +9,14 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub(crate) struct KeyNoticeProps {
     pub(crate) facts: KeyFacts,
+    /// What the key is needed for, if not for a job.
+    #[prop_or_default]
+    pub(crate) why: Option<String>,
 }
 
 /// Shows nothing once the file can no longer be saved, or the user has said that it is safe.
 #[component]
-pub(crate) fn KeyNotice(KeyNoticeProps { facts }: &KeyNoticeProps) -> Html {
+pub(crate) fn KeyNotice(KeyNoticeProps { facts, why }: &KeyNoticeProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
     if !facts.can_save {
@@ -25,7 +28,7 @@ pub(crate) fn KeyNotice(KeyNoticeProps { facts }: &KeyNoticeProps) -> Html {
                 if facts.is_saved {
                     { texts.say("job-key-saved") }
                 } else {
-                    <strong>{ texts.say("job-key-save-now") }</strong>{ " " }{ texts.say("job-key-why") }
+                    <strong>{ texts.say("job-key-save-now") }</strong>{ " " }{ why.clone().unwrap_or_else(|| texts.say("job-key-why")) }
                 }
             </p>
             <div class="row">

@@ -154,11 +154,17 @@ impl KnownJob {
         public.and_then(|job| job.number)
     }
 
+    /// Name of the job's project.
+    pub(crate) fn project(&self) -> Option<&str> {
+        self.progress.as_ref()?.project.as_deref()
+    }
+
     /// Address at which others help. `site` is that of this site.
     pub(crate) fn invitation(&self, site: &str) -> String {
-        match self.public_number() {
-            Some(number) => format!("{site}/?job={number}"),
-            None => format!("{site}/"),
+        match (self.project(), self.public_number()) {
+            (Some(name), _) => format!("{site}/projects/{name}"),
+            (None, Some(number)) => format!("{site}/?job={number}"),
+            (None, None) => format!("{site}/"),
         }
     }
 
@@ -232,12 +238,14 @@ mod tests {
             picture: None,
         };
         let progress = JobProgress {
+            project: None,
             job,
             reason: None,
             waiting: Some(WaitingReason::BUSY),
             reruns: 0,
             activity: None,
             took_ms: None,
+            deadline_ms: None,
             squares: String::new(),
             tasks_per_square: 1,
             helpers: Vec::new(),

@@ -1,6 +1,5 @@
 //! What everybody may see of a job. Its submitter signs that.
 
-use super::known::JobUpdateProps;
 use crate::components::error::ErrorBox;
 use crate::components::shared_outputs::shared_outputs;
 use crate::components::submit::input_value;
@@ -13,18 +12,20 @@ use page_protocol::submit::{
 };
 use shared::api::jobs::MAX_TITLE_CHARS;
 use shared::job::Shown;
+use std::rc::Rc;
 use yew::prelude::*;
 
 /// The title, and everything else of the form.
 type Typed = (String, ListingDraft);
 
 /// What the form has before anybody types: what the job shows now.
-fn shown_now(update: &JobUpdate) -> Typed {
+fn shown_now(update: &JobUpdate, project: &str) -> Typed {
     match &update.listing {
         Some(listing) => {
             let draft = ListingDraft {
                 purpose: listing.purpose.clone(),
                 by: listing.by.clone(),
+                project: project.to_owned(),
                 shown: listing.shown,
             };
             (listing.title.clone(), draft)
@@ -42,9 +43,15 @@ fn shown_words(texts: &Texts, shown: Shown) -> String {
     }
 }
 
+#[derive(Properties, PartialEq)]
+pub(crate) struct VisibilityProps {
+    pub(crate) update: Rc<JobUpdate>,
+    pub(crate) project: String,
+}
+
 /// A closed section that says what is shown, with the form to change it.
 #[component]
-pub(crate) fn Visibility(JobUpdateProps { update }: &JobUpdateProps) -> Html {
+pub(crate) fn Visibility(VisibilityProps { update, project }: &VisibilityProps) -> Html {
     let texts = use_texts();
     let signed_at = update.listing.as_ref().map(|listing| listing.time_ms);
     let posting = use_posting();
@@ -55,7 +62,7 @@ pub(crate) fn Visibility(JobUpdateProps { update }: &JobUpdateProps) -> Html {
         // A new listing is what was typed, or what another page has published.
         use_effect_with(signed_at, move |_| typed.set(None));
     }
-    let now = shown_now(update);
+    let now = shown_now(update, project);
     let (title, listing) = (*typed).clone().unwrap_or_else(|| now.clone());
     let needs_title = listing.shown != Shown::Nothing && title.trim().is_empty();
     let retitle = {

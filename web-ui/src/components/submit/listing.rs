@@ -2,8 +2,16 @@
 //! it.
 
 use super::input_value;
+use super::key::use_key;
+use super::select::Select;
+use crate::api;
+use crate::components::home::projects::LIST_MS;
+use crate::polling::use_polled_every;
 use crate::texts::use_texts;
 use page_protocol::submit::ListingDraft;
+use shared::api::Page;
+use shared::api::projects::Project;
+use shared::ids::SubmitterKey;
 use shared::job::{MAX_BY_CHARS, MAX_PURPOSE_CHARS, Shown};
 use yew::prelude::*;
 
@@ -30,7 +38,10 @@ pub(crate) fn ListingFields(props: &ListingFieldsProps) -> Html {
         })
     };
     let option = |shown: Shown, id: &'static str, name: String| {
-        let before = listing.clone();
+        let mut before = listing.clone();
+        if shown == Shown::Nothing {
+            before.project.clear();
+        }
         // The progress of a picture is shown with the picture.
         let checked = listing.shown.of_job(false) == shown;
         let shown = shown.of_job(props.draws);
@@ -45,8 +56,10 @@ pub(crate) fn ListingFields(props: &ListingFieldsProps) -> Html {
             </label>
         }
     };
+    let project = use_project_field(props);
     html! {
         <>
+            { project }
             <fieldset>
                 <legend>{ texts.say("submit-face") }</legend>
                 { option(Shown::Nothing, "shown-nothing", texts.say("submit-face-nothing")) }
@@ -77,4 +90,44 @@ pub(crate) fn ListingFields(props: &ListingFieldsProps) -> Html {
             }
         </>
     }
+}
+
+/// The choice among the user's projects. Nothing if there are none.
+#[hook]
+fn use_project_field(props: &ListingFieldsProps) -> Html {
+    let texts = use_texts();
+    let key = use_key().key.map(|facts| facts.key);
+    let own = use_polled_every(LIST_MS, key, async |key: Option<SubmitterKey>| {
+        let path = format!("projects?owner={}", key?);
+        Some(api::json::<Page<Project>>(&path).await.ok()?.items)
+    });
+    let mut options: Vec<(AttrValue, AttrValue)> =
+        vec![("".into(), texts.say("project-none").into())];
+    let own = own.into_iter().flatten();
+    options.extend(own.map(|project| (project.name.into(), project.title.into())));
+    let value = AttrValue::from(props.listing.project.clone());
+    // A saved draft may name a project that is gone.
+    if options.iter().all(|(name, _)| *name != value) {
+        options.push((value.clone(), value.clone()));
+    }
+    let (before, draws) = (props.listing.clone(), props.draws);
+    let on_choose = props
+        .on_change
+        .reform(move |name| in_project(before.clone(), name, draws));
+    html! {
+        if options.len() > 1 {
+            <div class="field">
+                <label for="job-project">{ texts.say("project-field") }</label>
+                <Select id="job-project" {value} {options} {on_choose} />
+            </div>
+        }
+    }
+}
+
+/// Puts a job into a project, which makes at least its progress public. An empty name is none.
+pub(crate) fn in_project(mut listing: ListingDraft, project: String, draws: bool) -> ListingDraft {
+    if listing.shown == Shown::Nothing && !project.is_empty() {
+        listing.shown = Shown::Progress.of_job(draws);
+    }
+    ListingDraft { project, ..listing }
 }

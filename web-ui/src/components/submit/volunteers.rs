@@ -63,6 +63,8 @@ fn path(form: &Form, own: Option<NodeKey>) -> String {
         "public={}",
         form.draft.listing.shown != Shown::Nothing
     )];
+    let project = &form.draft.listing.project;
+    query.extend((!project.is_empty()).then(|| format!("project={project}")));
     query.extend(own.map(|key| format!("without={key}")));
     query.extend(
         form.program

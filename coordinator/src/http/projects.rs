@@ -1,0 +1,162 @@
+//! Reads projects (`GET projects` and below). `GET jobs/public` lists their jobs.
+
+pub(super) mod change;
+
+use super::auth::{Admin, Reader};
+use super::extract::{Path, Query};
+use super::nodes::without_banned;
+use super::shares::{JSON, Network};
+use super::{Api, ApiError, cursor};
+use crate::store::{JobRecord, JobStage, ProjectFilter};
+use axum::Json;
+use axum::extract::State;
+use axum::response::Response;
+use serde::Deserialize;
+use shared::api::nodes::ProjectRisk;
+use shared::api::problem::{Problem, ProblemCode};
+use shared::api::projects::{Project, ProjectView, check_name};
+use shared::api::{Page, PageQuery};
+use shared::ids::SubmitterKey;
+use std::sync::Arc;
+
+/// Maximum number of projects in a page.
+const MAX_PAGE: u32 = 100;
+
+/// Filter of the list.
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+pub(super) struct ProjectQuery {
+    /// With `true`, only projects with a running job.
+    working: Option<bool>,
+    /// Only the projects of this key.
+    owner: Option<SubmitterKey>,
+}
+
+/// Projects, newest first.
+///
+/// A page has at most 100. With both filters, it may have fewer than asked for, although more follow.
+#[utoipa::path(get, path = "/api/v1/projects", tag = "projects", params(PageQuery, ProjectQuery),
+    responses((status = 200, body = Page<Project>)))]
+pub(super) async fn list(
+    State(api): State<Arc<Api>>,
+    network: Network,
+    Query(query): Query<PageQuery>,
+    Query(ProjectQuery { working, owner }): Query<ProjectQuery>,
+) -> Result<Json<Page<Project>>, ApiError> {
+    let filter = match (working, owner) {
+        (Some(true), _) => ProjectFilter::Working,
+        (_, Some(key)) => ProjectFilter::Owner(key),
+        _ => ProjectFilter::Public,
+    };
+    let _turn = api.shares.turn(network).await?;
+    let mut page = page(&api, filter, &query).await?;
+    page.items
+        .retain(|project| owner.is_none_or(|key| key == project.owner_key));
+    Ok(Json(page))
+}
+
+/// All projects, including those that were taken down.
+#[utoipa::path(get, path = "/api/v1/admin/projects", tag = "admin", params(PageQuery),
+    security(("token" = ["admin"])), responses((status = 200, body = Page<Project>)))]
+pub(super) async fn list_all(
+    State(api): State<Arc<Api>>,
+    _: Admin,
+    Query(query): Query<PageQuery>,
+) -> Result<Json<Page<Project>>, ApiError> {
+    page(&api, ProjectFilter::All, &query).await.map(Json)
+}
+
+async fn page(
+    api: &Api,
+    filter: ProjectFilter,
+    query: &PageQuery,
+) -> Result<Page<Project>, ApiError> {
+    let (before, size) = (cursor::read(query)?, query.size().min(MAX_PAGE));
+    let page = api.store.projects(filter, before, size).await?;
+    Ok(cursor::page(page, |project| project))
+}
+
+/// A project with its progress, updates and volunteers.
+///
+/// The progress is up to a second old.
+#[utoipa::path(get, path = "/api/v1/projects/{name}", tag = "projects", params(("name" = String, Path)),
+    responses((status = 200, body = ProjectView), (status = 404, body = Problem)))]
+pub(super) async fn one(
+    State(api): State<Arc<Api>>,
+    network: Network,
+    Path(name): Path<String>,
+) -> Result<Response, ApiError> {
+    let now = api.clock.steady_ms();
+    if let Some(slot) = api.projects.recent(&name, now) {
+        return api.shares.send(network, JSON, slot.value.clone());
+    }
+    let _turn = api.shares.turn(network).await?;
+    let mut slot = api.projects.slot(name.clone(), 1, now).await;
+    if !slot.is_recent(now) {
+        let json = serde_json::to_vec(&view(&api, &name).await?);
+        slot.value = json.map_err(ApiError::internal)?.into();
+        slot.set_made(now);
+    }
+    api.shares.send(network, JSON, slot.value.clone())
+}
+
+async fn view(api: &Api, name: &str) -> Result<ProjectView, ApiError> {
+    let project = find_public(api, name).await?;
+    let mut view = api.store.project_view(project).await?;
+    let ids = api.store.project_active_jobs(name).await?;
+    let jobs = api.store.jobs_by_id(&ids).await?;
+    let jobs: Vec<&JobRecord> = jobs.values().collect();
+    for record in &jobs {
+        if record.stage == JobStage::Running
+            && let Some(live) = api.hub.job_live(record.job.id).await?
+        {
+            view.unconfirmed += u64::from(live.activity.unconfirmed);
+        }
+    }
+    api.store.count_helpers(&api.lease, &jobs).await?;
+    let helpers = api.store.project_helpers(name).await?;
+    view.helper_count = helpers.total;
+    view.helpers = without_banned(api, helpers.named).await?;
+    Ok(view)
+}
+
+/// The volunteers who take a project now, from which its risk follows.
+///
+/// For its owner and for readers of all jobs, because it would tell liars when to join.
+#[utoipa::path(get, path = "/api/v1/projects/{name}/risk", tag = "projects", params(("name" = String, Path)),
+    security(("signature" = []), ("token" = ["jobs:read"])),
+    responses((status = 200, body = ProjectRisk), (status = 404, body = Problem)))]
+pub(super) async fn risk(
+    State(api): State<Arc<Api>>,
+    Reader(caller): Reader,
+    Path(name): Path<String>,
+) -> Result<Json<ProjectRisk>, ApiError> {
+    let owner = find_public(&api, &name).await?.owner_key;
+    if !caller.may_see(owner) {
+        return Err(not_owner(&name));
+    }
+    caller.read_once(&api)?;
+    Ok(Json(api.hub.project_risk(name, owner).await?))
+}
+
+/// A project, even if it was taken down.
+pub(super) async fn find(api: &Api, name: &str) -> Result<Project, ApiError> {
+    check_name(name).map_err(|_| not_found())?;
+    api.store.project(name).await?.ok_or_else(not_found)
+}
+
+pub(super) async fn find_public(api: &Api, name: &str) -> Result<Project, ApiError> {
+    let project = Some(find(api, name).await?);
+    project
+        .filter(|project| !project.hidden)
+        .ok_or_else(not_found)
+}
+
+fn not_found() -> ApiError {
+    let detail = "there is no such project, or an admin has taken it down";
+    ApiError::new(ProblemCode::NotFound, detail)
+}
+
+pub(super) fn not_owner(name: &str) -> ApiError {
+    let detail = format!("the project {name} belongs to another key");
+    ApiError::new(ProblemCode::Forbidden, detail)
+}

@@ -1,0 +1,212 @@
+//! Projects and their updates. A job's listing names its project.
+
+use super::page::{Page, one_more};
+use super::{Result, Store};
+use server::query::{Columns as _, sql};
+use shared::api::projects::{Project, ProjectTexts, ProjectUpdate, ProjectView};
+use shared::ids::{JobId, SubmitterKey, UnixMs};
+use sqlx::any::AnyRow;
+
+/// Which projects a list has.
+#[derive(Debug, Clone, Copy)]
+pub enum ProjectFilter {
+    Public,
+    /// Those with a running job or rerun.
+    Working,
+    Owner(SubmitterKey),
+    /// Includes those that were taken down.
+    All,
+}
+
+/// A query for the numbers of the public jobs of project `$1`, and of their reruns.
+macro_rules! jobs_of_project {
+    () => {
+        "SELECT f.job FROM job_faces f WHERE f.project = $1 AND f.hidden = 0 \
+         UNION ALL SELECT r.num FROM job_faces f CROSS JOIN jobs o CROSS JOIN jobs r \
+         WHERE f.project = $1 AND f.hidden = 0 AND o.num = f.job AND r.parent = o.id"
+    };
+}
+pub(super) use jobs_of_project;
+
+macro_rules! page {
+    ($condition:literal) => {
+        concat!(
+            "SELECT * FROM projects WHERE title <> '' AND num < $1 ",
+            $condition,
+            " ORDER BY num DESC LIMIT $2"
+        )
+    };
+}
+const ALL: &str = page!("");
+const PUBLIC: &str = page!("AND hidden = 0");
+const OF_OWNER: &str = page!("AND hidden = 0 AND owner_key = $3");
+const WORKING: &str = page!(
+    "AND hidden = 0 AND name IN (SELECT f.project FROM jobs j LEFT JOIN jobs p ON p.id = j.parent \
+     CROSS JOIN job_faces f WHERE j.state = 'running' AND f.job = COALESCE(p.num, j.num) AND f.hidden = 0)"
+);
+const GET: &str = "SELECT * FROM projects WHERE name = $1 AND title <> ''";
+const OTHERS: &str = "SELECT COUNT(*) AS total FROM projects WHERE owner_key = $1 AND name <> $2";
+const CREATE: &str = "INSERT INTO projects (name, title, author, purpose, owner_key) VALUES ($1, $2, $3, $4, $5) \
+     ON CONFLICT (name) DO UPDATE SET title = $2, author = $3, purpose = $4 \
+     WHERE projects.title = '' AND projects.hidden = 0 AND projects.owner_key = $5";
+const EDIT: &str =
+    "UPDATE projects SET title = $2, author = $3, purpose = $4 WHERE name = $1 AND title <> ''";
+const HIDE: &str = "UPDATE projects SET hidden = $2 WHERE name = $1 AND title <> ''";
+/// For one project of the key `$1`, or for all if `$2` is empty.
+const DELETE: [&str; 3] = [
+    "UPDATE projects SET title = '', author = '', purpose = '' WHERE owner_key = $1 AND $2 IN ('', name)",
+    "DELETE FROM project_updates WHERE project IN (SELECT name FROM projects WHERE owner_key = $1 AND $2 IN ('', name))",
+    "UPDATE job_faces SET project = '' WHERE project IN (SELECT name FROM projects WHERE owner_key = $1 AND $2 IN ('', name))",
+];
+const NEXT_UPDATE: &str = "UPDATE projects SET last_update = last_update + 1 WHERE name = $1";
+const ADD_UPDATE: &str = "INSERT INTO project_updates (project, number, at_ms, text) \
+     SELECT name, last_update, $2, $3 FROM projects WHERE name = $1 AND title <> '' \
+     AND (SELECT COUNT(*) FROM project_updates WHERE project = $1) < $4";
+const REMOVE_UPDATE: &str = "DELETE FROM project_updates WHERE project = $1 AND number = $2";
+const UPDATES: &str =
+    "SELECT number, at_ms, text FROM project_updates WHERE project = $1 ORDER BY number DESC";
+const TOTALS: &str = concat!(
+    "SELECT COUNT(*) - COUNT(ended_at_ms) AS open_jobs, CAST(COALESCE(SUM(stored + failed), 0) AS BIGINT) AS done, \
+     CAST(COALESCE(SUM(CASE WHEN ended_at_ms IS NULL THEN task_count ELSE stored + failed END), 0) AS BIGINT) AS total \
+     FROM jobs WHERE num IN (",
+    jobs_of_project!(),
+    ")"
+);
+/// A key has at most 1,000 open jobs.
+const ACTIVE_JOBS: &str = concat!(
+    "SELECT id FROM jobs WHERE (ended_at_ms IS NULL OR helpers_seq < last_seq) AND num IN (",
+    jobs_of_project!(),
+    ") ORDER BY num DESC LIMIT 1000"
+);
+
+impl Store {
+    /// A project, even if it was taken down.
+    pub async fn project(&self, name: &str) -> Result<Option<Project>> {
+        let row = sql!(GET, name).fetch_optional(&self.reader).await?;
+        row.as_ref().map(project).transpose()
+    }
+
+    /// Newest first. The cursor is their `num`.
+    pub async fn projects(
+        &self,
+        filter: ProjectFilter,
+        before: Option<i64>,
+        limit: u32,
+    ) -> Result<Page<Project, i64>> {
+        let (before, rows) = (before.unwrap_or(i64::MAX), one_more(limit));
+        let query = match filter {
+            ProjectFilter::Public => sql!(PUBLIC, before, rows),
+            ProjectFilter::Working => sql!(WORKING, before, rows),
+            ProjectFilter::Owner(key) => sql!(OF_OWNER, before, rows, key),
+            ProjectFilter::All => sql!(ALL, before, rows),
+        };
+        let rows = query.fetch_all(&self.reader).await?;
+        let page = Page::cut(rows, limit, |last| last.signed("num"));
+        Ok(Page {
+            items: page.items.iter().map(project).collect::<Result<_>>()?,
+            next: page.next.transpose()?,
+        })
+    }
+
+    /// Number of the names that a key holds besides this one, including those of deleted projects.
+    pub async fn other_project_names(&self, owner: SubmitterKey, name: &str) -> Result<u32> {
+        let query = sql!(OTHERS, owner, name);
+        query.fetch_one(&self.reader).await?.number("total")
+    }
+
+    /// Returns `false` if the name is taken.
+    pub async fn project_create(
+        &self,
+        name: &str,
+        owner: SubmitterKey,
+        texts: &ProjectTexts,
+    ) -> Result<bool> {
+        let create = sql!(CREATE, name, texts.title, texts.by, texts.purpose, owner);
+        Ok(create.execute(&self.writer).await?.rows_affected() == 1)
+    }
+
+    pub async fn project_edit(&self, name: &str, texts: &ProjectTexts) -> Result<()> {
+        let edit = sql!(EDIT, name, texts.title, texts.by, texts.purpose);
+        edit.execute(&self.writer).await?;
+        Ok(())
+    }
+
+    pub async fn project_hide(&self, name: &str, hidden: bool) -> Result<()> {
+        self.change_audience(sql!(HIDE, name, hidden)).await?;
+        Ok(())
+    }
+
+    /// Deletes the named project of a key, or all of its projects.
+    pub async fn projects_delete(&self, owner: SubmitterKey, name: Option<&str>) -> Result<()> {
+        let mut tx = self.tx("projects_delete").await?;
+        for sql in DELETE {
+            let delete = sql!(sql, owner, name.unwrap_or_default());
+            delete.execute(tx.conn()).await?;
+        }
+        tx.commit().await
+    }
+
+    /// Returns `false` if the project has `limit` updates already.
+    pub async fn project_update_add(
+        &self,
+        name: &str,
+        text: &str,
+        now: UnixMs,
+        limit: u32,
+    ) -> Result<bool> {
+        let mut tx = self.tx("project_update_add").await?;
+        sql!(NEXT_UPDATE, name).execute(tx.conn()).await?;
+        let add = sql!(ADD_UPDATE, name, now, text, limit);
+        if add.execute(tx.conn()).await?.rows_affected() == 0 {
+            return Ok(false);
+        }
+        tx.commit().await?;
+        Ok(true)
+    }
+
+    /// Returns `false` if there is no such update.
+    pub async fn project_update_remove(&self, name: &str, number: u32) -> Result<bool> {
+        let remove = sql!(REMOVE_UPDATE, name, number);
+        Ok(remove.execute(&self.writer).await?.rows_affected() == 1)
+    }
+
+    /// Jobs and reruns of a project that have not ended, or whose helpers are not all counted.
+    pub async fn project_active_jobs(&self, name: &str) -> Result<Vec<JobId>> {
+        let rows = sql!(ACTIVE_JOBS, name).fetch_all(&self.reader).await?;
+        rows.iter().map(|row| row.id("id")).collect()
+    }
+
+    /// Adds progress and updates to a project. Volunteers and their votes are left out.
+    pub async fn project_view(&self, project: Project) -> Result<ProjectView> {
+        let totals = sql!(TOTALS, project.name).fetch_one(&self.reader).await?;
+        let rows = sql!(UPDATES, project.name).fetch_all(&self.reader).await?;
+        let updates = rows.iter().map(|row| {
+            Ok(ProjectUpdate {
+                number: row.number("number")?,
+                at_ms: row.time("at_ms")?,
+                text: row.string("text")?,
+            })
+        });
+        Ok(ProjectView {
+            project,
+            open_jobs: totals.number("open_jobs")?,
+            task_count: totals.number("total")?,
+            tasks_done: totals.number("done")?,
+            unconfirmed: 0,
+            helper_count: 0,
+            helpers: Vec::new(),
+            updates: updates.collect::<Result<_>>()?,
+        })
+    }
+}
+
+fn project(row: &AnyRow) -> Result<Project> {
+    Ok(Project {
+        name: row.string("name")?,
+        owner_key: row.id("owner_key")?,
+        title: row.string("title")?,
+        by: row.string("author")?,
+        purpose: row.string("purpose")?,
+        hidden: row.flag("hidden")?,
+    })
+}

@@ -1,0 +1,143 @@
+//! A researcher who recruits the public for a project, and a visitor who helps it on a phone.
+
+use super::value;
+use shared::text::qr;
+use tests::browser::Browser;
+use tests::cluster::Cluster;
+
+const TITLE: &str = "Count the <b>owls</b>";
+const PURPOSE: &str =
+    "We search a year of field notes for owls, to learn which forests need protection. ";
+
+#[test]
+fn a_recruiter_gets_a_page_whose_start_helps_that_project() {
+    let mut cluster = Cluster::start(&[]);
+    let url = cluster.url();
+    cluster.text_file(1_000);
+    let strangers_job = cluster.count_words("lines:2KiB", &[]);
+    let owner = Browser::start_at(&url);
+    let link = creates_a_project_with_a_job(&owner, &cluster);
+    let preview = || String::from_utf8(cluster.get("/projects/owls").unwrap().1).unwrap();
+    cluster.until("the link has a preview", |_| {
+        preview().contains("Count the &lt;b&gt;owls").then_some(())
+    });
+
+    let visitor = Browser::start();
+    visitor.open(&url);
+    visitor.until_text("#projects", TITLE);
+    checks_look(&visitor, "home-projects");
+    visitor.set_width(375);
+    visitor.press(TITLE);
+    visitor.until_text("#project-progress", "0 of 1 part done");
+    visitor.until_text("#updates", "<i>Ready</i>");
+    let bottom =
+        "return String(document.querySelector('#start').getBoundingClientRect().bottom + scrollY)";
+    let bottom: f64 = visitor.string(bottom).parse().unwrap();
+    assert!(bottom < 550.0, "Start ends at {bottom} pixels");
+    assert!(visitor.workers().is_empty() && !visitor.has("#owner"));
+    visitor.fill("#node-name", "Theo");
+    visitor.click("#start");
+    visitor.until_text("#project-progress", "1 waiting for confirmation");
+    owner.until_text("#risk", "Volunteers now: 1.");
+    cluster.add_volunteers(&["ann"]);
+    visitor.until_text("#project-progress", "1 of 1 part done");
+    visitor.until_text("#helpers", "Theo");
+
+    visitor.volunteers(&url);
+    visitor.until_text("#chosen-project", "only this project: owls");
+    visitor.until_phase("idle");
+    checks_look(&visitor, "home-chosen-project");
+    visitor.press("owls");
+    visitor.until_text("#results", "Spring notes");
+    checks_look(&visitor, "project");
+    assert_eq!(cluster.decided(&strangers_job), 0);
+    // The choice reaches the tab that computes.
+    let _ = visitor.new_tab();
+    visitor.open(&link);
+    visitor.click("#help-others");
+    let _ = cluster.voted_result(&strangers_job);
+    visitor.open(&url);
+    visitor.until_text("#chosen-project", "this project first");
+    visitor.click("#leave-project");
+    visitor.until_gone("#chosen-project");
+    visitor.close();
+
+    if tests::is_full() {
+        checks_look(&owner, "project-owner");
+        owner.assert_keyboard_reaches_every_control();
+        takes_down_and_deletes(&owner, &cluster, &link);
+    } else {
+        owner.assert_axe_is_content();
+    }
+}
+
+fn checks_look(browser: &Browser, name: &str) {
+    if tests::is_full() {
+        browser.set_width(1280);
+        browser.assert_is_in_order_in_both_languages(name);
+    }
+}
+
+fn takes_down_and_deletes(owner: &Browser, cluster: &Cluster, link: &str) {
+    owner.press("Remove this update");
+    owner.until_gone("#updates");
+    owner.press("Admin");
+    owner.upload(
+        "#token-file",
+        &cluster.coordinator.directory().join("admin.token"),
+    );
+    owner.click("#admin-projects");
+    owner.click("#projects .take-down");
+    owner.click("#admin-yes");
+    owner.until_has("#projects .restore");
+    checks_look(owner, "admin-projects");
+    owner.expect_on_console("404");
+    owner.open(link);
+    owner.until_text("h1", "No such project");
+    assert!(
+        !owner
+            .string("return document.head.innerHTML")
+            .contains("Count the")
+    );
+    let _ = cluster
+        .run_as_admin(&["project", "hide", "owls", "--undo"])
+        .ended(0);
+    owner.click("#delete-project summary");
+    owner.press("Delete the project");
+    owner.until_text("h1", "Projects");
+    assert_eq!(cluster.get("/api/v1/projects/owls").unwrap().0, 404);
+}
+
+/// Returns the link of the project, whose page stays open.
+fn creates_a_project_with_a_job(owner: &Browser, cluster: &Cluster) -> String {
+    owner.press("Projects");
+    owner.click("#new-project summary");
+    owner.fill("#project-title", "Owls");
+    owner.fill("#project-purpose", &PURPOSE.repeat(3));
+    owner.fill("#project-by", "Dr Ana Lima");
+    owner.fill("#project-name", "owls");
+    owner.click("#save-project");
+    owner.until_text("#risk", "Nobody takes this project");
+    owner.press("Add a job");
+    owner.until_has("#shown-progress:checked");
+    owner.click("#program-wordcount");
+    owner.until_text(".facts-card strong", "wordcount");
+    owner.upload("#files", &cluster.user.file("notes.txt", "owl bat owl\n"));
+    owner.fill("#job-title", "Spring notes");
+    owner.click("#shown-result");
+    assert_eq!(owner.value("#job-project"), "owls");
+    let _ = owner.agrees_and_submits();
+    owner.click("#of-project a");
+
+    owner.fill("#update", "<i>Ready</i>");
+    owner.click("#post-update");
+    owner.until_text("#updates", "<i>Ready</i>");
+    owner.click("#edit-project summary");
+    owner.fill("#project-title", TITLE);
+    owner.click("#save-project");
+    owner.until_text("h1", TITLE);
+    let link = value(owner, "#project-link");
+    let code = owner.string("return document.querySelector('.qr path').getAttribute('d')");
+    assert_eq!(code, qr::path(&link).unwrap().1);
+    link
+}

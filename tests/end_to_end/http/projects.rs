@@ -1,0 +1,187 @@
+//! Projects: their texts, their jobs, and what is left when they are deleted or taken down.
+
+use platform::clock::Clock;
+use reqwest::Method;
+use serde_json::{Value, json};
+use shared::api::Page;
+use shared::api::projects::ProjectView;
+use shared::api::public::{JobProgress, SetListing};
+use shared::api::tokens::Scope;
+use shared::ids::{JobId, UnixMs};
+use shared::job::Shown;
+use tests::decided::Voters;
+use tests::server::{TestServer, TestServerBuilder};
+use tests::user::{JobBuilder, TestUser};
+
+fn creation(title: &str, by: &str, purpose: &str) -> Value {
+    json!({"create": {"title": title, "by": by, "purpose": purpose}})
+}
+
+async fn change(user: &TestUser, name: &str, body: Value) -> u16 {
+    user.post(&format!("projects/{name}"), &body).await.status
+}
+
+pub(super) async fn create(user: &TestUser, name: &str) {
+    assert_eq!(
+        change(user, name, creation("Owls", "", "Why\nnot")).await,
+        204
+    );
+}
+
+async fn join(user: &TestUser, job: JobId, shown: Shown, name: &str) -> u16 {
+    let request = SetListing {
+        project: Some(name.to_owned()),
+        ..user.listing(job, shown)
+    };
+    user.post(&format!("jobs/{job}/face"), &request)
+        .await
+        .status
+}
+
+/// Number of entries in a public list, once its cached copy has expired.
+async fn count(server: &TestServer, path: &str) -> usize {
+    server.clock.advance(1_000);
+    server
+        .anyone()
+        .get(path)
+        .await
+        .ok::<Page<Value>>()
+        .items
+        .len()
+}
+
+async fn owls(server: &TestServer) -> ProjectView {
+    server.clock.advance(1_000);
+    server.anyone().get("projects/owls").await.ok()
+}
+
+async fn start(builder: TestServerBuilder) -> TestServer {
+    builder
+        .clock(Clock::manual(UnixMs(1_800_000_000_000)))
+        .start()
+        .await
+}
+
+async fn collect_jobs(builder: TestServerBuilder) {
+    let server = start(builder).await;
+    let ((owner, program), other) = (server.publisher().await, server.submitter());
+    create(&owner, "owls").await;
+    create(&other, "bats").await;
+    owner.upload(b"in").await;
+    let job = JobBuilder::chunks(&program, &[b"in", b"in", b"in"]);
+    let id = owner.submit(&job).await.job_id;
+    for (shown, name, status) in [
+        (Shown::Progress, "bats", 403),
+        (Shown::Progress, "none", 404),
+        (Shown::Nothing, "owls", 400),
+        (Shown::Progress, "owls", 200),
+    ] {
+        assert_eq!(join(&owner, id, shown, name).await, status, "{name}");
+    }
+    let writer = server.token(&[Scope::JobsWrite]).await;
+    let copied = SetListing {
+        project: Some(String::new()),
+        ..owner.listing(id, Shown::Progress)
+    };
+    let answer = writer.post(&format!("jobs/{id}/face"), &copied).await;
+    assert_eq!(answer.status, 400, "only a new signature moves a job");
+
+    let voters = Voters::of(&server, job.sign(&owner)).await;
+    voters.accept(0, b"in", b"out", None).await;
+    server.until_stored().await;
+    let view = owls(&server).await;
+    assert_eq!(
+        (view.open_jobs, view.tasks_done, view.task_count),
+        (1, 1, 3)
+    );
+    assert_eq!(view.helper_count, 2);
+    assert_eq!(count(&server, "projects?working=true").await, 1);
+    assert_eq!(count(&server, "jobs/public?project=bats").await, 0);
+    let published = "jobs/public?project=owls&published=true";
+    assert_eq!(count(&server, published).await, 0);
+    let progress = owner.show(id, Shown::Result).await;
+    assert_eq!(progress.project.as_deref(), Some("owls"));
+
+    voters.fail(1, b"in").await;
+    let rerun = owner.submit(&job.again(&owner, &[1])).await.job_id;
+    server.until_stored().await;
+    assert_eq!(owls(&server).await.open_jobs, 2);
+    let admin = server.token(&[Scope::Admin]).await;
+    for (hidden, listed, status) in [(true, 0, 404), (false, 1, 200)] {
+        let ask = admin.ask(Method::PUT, "admin/projects/owls/hidden");
+        ask.json(&json!({"hidden": hidden}))
+            .send()
+            .await
+            .ok::<Value>();
+        assert_eq!(owner.get("projects/owls").await.status, status);
+        assert_eq!(count(&server, published).await, listed);
+        assert_eq!(count(&server, "projects").await, listed + 1);
+        assert_eq!(count(&server, "projects?working=true").await, listed);
+        let running = server.store.running_public_jobs().await.unwrap();
+        assert_eq!([id, rerun].map(|job| running[&job].is_none()), [hidden; 2]);
+    }
+
+    owner.show(id, Shown::Nothing).await;
+    assert_eq!(owls(&server).await.task_count, 0);
+    assert_eq!(join(&owner, id, Shown::Result, "owls").await, 200);
+    assert_eq!(
+        change(&owner, "owls", json!({"add_update": "News"})).await,
+        204
+    );
+    assert_eq!(change(&owner, "owls", json!({"delete": {}})).await, 204);
+    assert_eq!(owner.get("projects/owls").await.status, 404);
+    assert_eq!(change(&other, "owls", creation("a", "", "b")).await, 409);
+    create(&owner, "owls").await;
+    assert!(owls(&server).await.updates.is_empty());
+    let progress: JobProgress = other.get(&format!("jobs/{id}/progress")).await.ok();
+    assert_eq!(progress.project, None);
+}
+
+#[tokio::test]
+async fn a_project_collects_only_the_public_jobs_that_its_owner_chose() {
+    Box::pin(collect_jobs(TestServer::builder())).await;
+}
+
+#[tokio::test]
+async fn texts_and_numbers_are_limited() {
+    let server = start(TestServer::builder()).await;
+    let owner = server.submitter();
+    for name in ["Owls", "-a", "a--b", "a%00", &"a".repeat(41)] {
+        assert_eq!(change(&owner, name, creation("a", "", "b")).await, 400);
+        assert_eq!(owner.get(&format!("projects/{name}")).await.status, 404);
+    }
+    let text = |chars| "🦉".repeat(chars);
+    for (body, status) in [
+        (creation(&text(61), "", "b"), 400),
+        (creation("a", &text(61), "b"), 400),
+        (creation("a", "", &text(601)), 400),
+        (creation("a\nb", "", "b"), 400),
+        (creation("a", "", " \n"), 400),
+        (creation(&text(60), &text(60), &text(600)), 204),
+        (creation("a", "", "b"), 409),
+        (json!({"add_update": "\u{1b}[2J"}), 400),
+        (json!({"add_update": text(1001)}), 400),
+        (json!({"add_update": text(1000)}), 204),
+        (json!({"remove_update": 2}), 404),
+    ] {
+        assert_eq!(change(&owner, "owls", body.clone()).await, status, "{body}");
+    }
+    for number in 2..=51 {
+        server.clock.advance(1_000);
+        let status = if number > 50 { 422 } else { 204 };
+        let update = json!({"add_update": "News"});
+        assert_eq!(change(&owner, "owls", update).await, status);
+        let name = number.to_string();
+        assert_eq!(change(&owner, &name, creation("a", "", "b")).await, status);
+    }
+    assert_eq!(owls(&server).await.updates[0].number, 50);
+}
+
+mod postgres {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_project_collects_only_the_public_jobs_that_its_owner_chose() {
+        Box::pin(collect_jobs(TestServer::builder().on_postgres())).await;
+    }
+}

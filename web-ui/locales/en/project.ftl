@@ -1,0 +1,50 @@
+## Projects
+
+project-lead = Causes that your browser can compute for.
+project-new = New project
+project-title = Title
+project-purpose = Why should people help?
+project-name = Name in its link
+project-name-what = Lowercase letters, digits and hyphens. It can’t be changed later.
+project-create = Create the project
+project-save = Save
+project-saving = Saving…
+project-saved = Saved.
+project-ask = Ask for approval in a new tab
+project-unknown = No such project
+project-unknown-why = The link may be wrong, or the project was deleted or taken down.
+project-more = Read more
+project-less = Show less
+project-no-work = No work right now
+project-unconfirmed = { $count } waiting for confirmation
+project-help-others = Help other jobs when this project has no work
+project-link = Invite others
+project-code = QR code of this page
+project-updates = Updates
+project-results = Published results
+project-jobs = All jobs
+project-older = Show older
+project-newest = Back to the newest
+project-yours = Manage your project
+project-key-why = Without it, only this browser can change the project.
+project-add-job = Add a job
+project-update = Tell your volunteers what’s new
+project-update-post = Post the update
+project-update-remove = Remove this update
+project-edit = Edit
+project-delete = Delete
+project-delete-what = The page and its updates are deleted permanently. The jobs keep running and stay public.
+project-delete-now = Delete the project
+project-risk = Risk of wrong results
+project-risk-nobody = Nobody takes this project right now, so there is no estimate.
+project-risk-is =
+    { $networks ->
+        [1] Volunteers now: { $count }. They are all on one network, so one person could decide every vote. Invite people from elsewhere.
+       *[other] Volunteers now: { $count }, on { $networks } networks. If { $liars }% cheat together (the largest network, at least 5%), the vote alone accepts a wrong result for { $standard }% of tasks at Standard, and { $strict }% at Strict.
+    }
+project-field = Project
+project-none = No project
+project-of-job = Part of the project { $name }
+project-take-down = Take down
+project-take-down-effect = Its page disappears, and its owner can’t bring it back. Its jobs keep running and stay public, outside the project.
+project-restore = Restore

@@ -1,0 +1,50 @@
+## 项目
+
+project-lead = 您的浏览器可以为这些事业出力。
+project-new = 新建项目
+project-title = 标题
+project-purpose = 大家为什么应该帮忙？
+project-name = 链接中的名称
+project-name-what = 小写字母、数字和连字符。以后不能更改。
+project-create = 创建项目
+project-save = 保存
+project-saving = 正在保存…
+project-saved = 已保存。
+project-ask = 在新标签页中申请批准
+project-unknown = 没有这个项目
+project-unknown-why = 链接可能有误，或者项目已被删除或下架。
+project-more = 展开
+project-less = 收起
+project-no-work = 目前没有任务
+project-unconfirmed = { $count } 个等待确认
+project-help-others = 此项目没有任务时帮助其他作业
+project-link = 邀请他人
+project-code = 本页的二维码
+project-updates = 动态
+project-results = 已公开的结果
+project-jobs = 所有作业
+project-older = 查看更早的
+project-newest = 回到最新的
+project-yours = 管理您的项目
+project-key-why = 没有它，就只有这个浏览器能修改此项目。
+project-add-job = 添加作业
+project-update = 告诉志愿者最新进展
+project-update-post = 发布动态
+project-update-remove = 删除这条动态
+project-edit = 编辑
+project-delete = 删除
+project-delete-what = 页面及其动态将被永久删除。作业会继续运行，并保持公开。
+project-delete-now = 删除项目
+project-risk = 结果出错的风险
+project-risk-nobody = 目前没有人参与此项目，因此无法估计。
+project-risk-is =
+    { $networks ->
+        [1] 目前有 { $count } 名志愿者，都在同一个网络，一个人就可能左右所有投票。请邀请其他地方的人加入。
+       *[other] 目前有 { $count } 名志愿者，来自 { $networks } 个网络。如果其中 { $liars }% 串通作弊（按最大的网络计，至少 5%），仅靠投票时，“标准”级别有 { $standard }% 的任务会接受错误结果，“严格”级别有 { $strict }%。
+    }
+project-field = 项目
+project-none = 没有项目
+project-of-job = 属于项目 { $name }
+project-take-down = 下架
+project-take-down-effect = 页面将不再显示，所有者无法恢复。其作业会继续运行并保持公开，但不再属于该项目。
+project-restore = 恢复
