@@ -8,6 +8,7 @@
 mod api;
 mod chunks;
 mod crash;
+mod device;
 mod draft;
 mod duplicate;
 mod file_list;

@@ -224,6 +224,10 @@ byte_id!(
     TeamId, 16
 );
 byte_id!(
+    /// Secret with which a volunteer links devices to one account. It is random.
+    AccountSecret, 16
+);
+byte_id!(
     /// Id of an invitation to a private group: the SHA-256 of its secret.
     InvitationId, 32
 );
@@ -275,6 +279,8 @@ impl LeaderKey {
 
 /// Milliseconds of a day.
 pub const DAY_MS: u64 = 24 * 3600 * 1000;
+/// An hour, ms.
+pub const HOUR_MS: u64 = 3600 * 1000;
 
 /// A point in time, in Unix milliseconds.
 #[derive(

@@ -15,8 +15,9 @@
 
 use crate::ids::{Digest, NodeKey, UnixMs};
 use crate::vote::outcome::Outcome;
-use protocol::{Capabilities, Capacity, IdleReason, Settlement};
+use protocol::{Capabilities, Capacity, IdleReason, ProjectChoice, Settlement};
 
+pub mod account;
 mod capacity;
 mod connection;
 mod event;
@@ -71,6 +72,9 @@ pub struct Volunteer {
     link: Link,
     /// Whether the coordinator has sent [`protocol::ToNode::Extended`] on the newest socket.
     is_extended: bool,
+    /// The same for [`protocol::ToNode::Projects`].
+    has_projects: bool,
+    project: Option<ProjectChoice>,
     /// Token of the newest connection that has joined, if its coordinator can resume it.
     resumable: Option<String>,
     file_lists: Vec<Digest>,
@@ -106,6 +110,8 @@ impl Volunteer {
             settings,
             link: Link::Off,
             is_extended: false,
+            has_projects: false,
+            project: None,
             resumable: None,
             file_lists: Vec::new(),
             backoff: Backoff::default(),
@@ -162,6 +168,7 @@ impl Volunteer {
             Event::SetMode(mode) => self.set_mode(mode),
             Event::OnBattery(is_on_battery) => self.set_on_battery(is_on_battery),
             Event::Capacity(capacity) => self.set_capacity(capacity),
+            Event::Project(project) => self.set_project(project),
             Event::FileLists(lists) => self.set_file_lists(lists),
             Event::Retry => self.retry(now),
             Event::Opened => self.opened(now),

@@ -29,6 +29,8 @@ struct Wanted {
     /// Whether it was sent over the present connection. It is sent again with each new one, because
     /// a coordinator that was restored from the ledger has forgotten all names and teams.
     is_sent: bool,
+    /// Repetitions have the first time, so that they do not undo a later choice of a linked device.
+    signed_at: Option<UnixMs>,
 }
 
 /// Name and team. Each is `None` until the page says it.
@@ -54,6 +56,7 @@ impl Profile {
             choice,
             state: NameState::Sending,
             is_sent: false,
+            signed_at: None,
         });
     }
 
@@ -86,10 +89,11 @@ impl Profile {
             .collect()
     }
 
-    /// Takes the answer to a choice. Answers to earlier ones are ignored.
+    /// Takes the answer to a choice. Answers to earlier or already saved ones are ignored.
     pub(super) fn answered(&mut self, choice: &Choice, answer: NameState) {
         if let Some(wanted) = self.slot(choice)
             && wanted.choice == *choice
+            && !matches!(wanted.state, NameState::Saved(_))
         {
             wanted.state = answer;
         }
@@ -109,7 +113,9 @@ impl Profile {
         };
         for choice in unsent {
             let chain = ChainId::of_origin(origin);
-            let time_ms = UnixMs(clock::now().0.saturating_add_signed(self.skew_ms));
+            let now = UnixMs(clock::now().0.saturating_add_signed(self.skew_ms));
+            let wanted = self.slot(&choice).as_mut();
+            let time_ms = wanted.map_or(now, |wanted| *wanted.signed_at.get_or_insert(now));
             let (key, handle) = (key.clone(), supervisor.clone());
             spawn_local(async move {
                 let state = post(&key, chain, time_ms, &choice).await;
@@ -201,6 +207,7 @@ mod tests {
         assert_eq!(profile.states(), [Some(NameState::Sending), None]);
         let saved = NameState::Saved("Ana".into());
         profile.answered(&name("Ana"), saved.clone());
+        profile.answered(&name("Ana"), NameState::Refused("outdated".into()));
         assert_eq!(profile.states(), [Some(saved), None]);
         profile.set(name("Ben"));
         assert_eq!(profile.states(), [Some(NameState::Sending), None]);

@@ -11,6 +11,7 @@ use crate::store::NodeRow;
 use axum::Json;
 use axum::extract::State;
 use serde::Deserialize;
+use shared::api::accounts::NodeWork;
 use shared::api::nodes::{NodeState, NodeView, Supply, SupplyQuery};
 use shared::api::problem::{Problem, ProblemCode};
 use shared::api::public::NameNode;
@@ -74,6 +75,20 @@ pub(super) async fn one(
     Path(key): Path<NodeKey>,
 ) -> Result<Json<NodeView>, ApiError> {
     find(&api, key).await.map(Json)
+}
+
+/// Public jobs that a volunteer has helped, and its votes that wait for confirmation.
+#[utoipa::path(get, path = "/api/v1/nodes/{key}/jobs", tag = "nodes", params(("key" = NodeKey, Path)),
+    responses((status = 200, body = NodeWork)))]
+pub(super) async fn jobs(
+    State(api): State<Arc<Api>>,
+    network: Network,
+    Path(key): Path<NodeKey>,
+) -> Result<Json<NodeWork>, ApiError> {
+    let _turn = api.shares.turn(network).await?;
+    let jobs = api.store.node_jobs(&api.lease, key).await?;
+    let unconfirmed = api.hub.unconfirmed_votes(vec![key]).await?;
+    Ok(Json(NodeWork { jobs, unconfirmed }))
 }
 
 /// How many connected volunteers could take a job with these needs, and what the others lack.

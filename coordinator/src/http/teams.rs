@@ -1,5 +1,5 @@
 //! Teams of volunteers (`GET teams/{id}`, `POST nodes/{key}/team`). No route lists teams or says
-//! which one a volunteer is in: only those who have a team's link see it.
+//! which one a volunteer is in: only its linked devices and those who have a team's link see it.
 
 use super::extract::{Json, Path, Query};
 use super::nodes::{find, without_banned};

@@ -4,9 +4,8 @@
 use super::{Result, Store, Tx};
 use server::query::{Columns as _, big, sql};
 use shared::api::status::DayCounts;
-use shared::ids::UnixMs;
+use shared::ids::{HOUR_MS, UnixMs};
 
-const HOUR_MS: u64 = 3_600_000;
 /// Number of hours in [`DayCounts`].
 const HOURS: u8 = 24;
 

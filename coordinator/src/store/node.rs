@@ -7,7 +7,7 @@ use super::column::{containing, text};
 use super::connection::Pool;
 use super::hour::hour_of;
 use super::page::{Page, one_more};
-use super::{Result, Store, Tx};
+use super::{Result, Store, Tx, device};
 use server::query::{Batch, Columns as _, bind, sql};
 use shared::api::nodes::NodeRecord;
 use shared::ids::{DAY_MS, NodeKey, UnixMs};
@@ -129,6 +129,9 @@ impl Store {
         let mut tx = self.tx("node_joined").await?;
         let seen = sql!(SEEN, node, now, text(engine), text(agent));
         seen.execute(tx.conn()).await?;
+        if let Some(row) = sql!(device::LOCK, node).fetch_all(tx.conn()).await?.pop() {
+            device::share_profile(&mut tx, row.id("account")?, node).await?;
+        }
         let row = sql!(GET, node).fetch_one(tx.conn()).await?;
         tx.commit().await?;
         record(&row)
@@ -202,6 +205,8 @@ impl Store {
         loop {
             let forget = sql!(FORGET, seen_before, AT_ONCE);
             if forget.execute(&self.writer).await?.rows_affected() == 0 {
+                let links = sql!(device::FORGET, seen_before);
+                links.execute(&self.writer).await?;
                 return self.forget_node_names().await;
             }
         }
@@ -214,14 +219,22 @@ impl Store {
         name: &str,
         signed_at: UnixMs,
     ) -> Result<bool> {
+        let mut tx = self.tx("node_name_set").await?;
+        sql!(device::LOCK, node).execute(tx.conn()).await?;
         let set = sql!(SET, node, text(name), signed_at);
-        Ok(set.execute(&self.writer).await?.rows_affected() == 1)
+        let is_set = set.execute(tx.conn()).await?.rows_affected() == 1;
+        sql!(device::COPY_NAME, node).execute(tx.conn()).await?;
+        tx.commit().await?;
+        Ok(is_set)
     }
 
     /// Hides the name of a node and all later ones, or shows it again.
     pub async fn node_name_hide(&self, node: NodeKey, hidden: bool) -> Result<()> {
-        sql!(HIDE, node, hidden).execute(&self.writer).await?;
-        Ok(())
+        let mut tx = self.tx("node_name_hide").await?;
+        sql!(device::LOCK, node).execute(tx.conn()).await?;
+        sql!(HIDE, node, hidden).execute(tx.conn()).await?;
+        sql!(device::COPY_NAME, node).execute(tx.conn()).await?;
+        tx.commit().await
     }
 
     /// Deletes the names of nodes that were forgotten.

@@ -10,7 +10,9 @@ use serde::{Deserialize, Serialize};
 
 /// The team that a volunteer chooses.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct TeamChoice {
+    /// Id of the team.
     pub id: TeamId,
     /// Name of the team, by the rule for names of volunteers. Empty to be in no team.
     pub name: String,

@@ -37,5 +37,5 @@ fn a_browser_and_a_native_volunteer_agree_on_every_bad_end_and_on_its_fuel() {
     browser.until("its credit is shown", |browser| {
         (browser.credit() == ann.credit).then_some(())
     });
-    browser.until_text("#credit", "million");
+    browser.until_text("#guest-time", "Computing time");
 }

@@ -220,8 +220,9 @@ fn a_volunteer_sees_for_whom_it_computes_and_which_parts_are_its_own() {
         (browser.count("#public-job .tile-mine") > 0).then_some(())
     });
     browser.until_text("#own-parts", "your latest parts");
-    browser.until_text("#receipt-list", "Our class draws a fractal");
     browser.until_text("#helped-list", "Our class draws a fractal");
     browser.until_has(".today .timeline");
     browser.assert_is_in_order_in_both_languages("home-computing");
+    browser.press("My page");
+    browser.until_text("#receipt-list", "Our class draws a fractal");
 }

@@ -257,11 +257,12 @@ fn a_receipt_waits_for_the_storage_quorum_and_then_opens_its_entry() {
     // Of two volunteers, both votes are needed: the browser's is never one that came late and is in
     // no certificate.
     cluster.volunteer("ann", &[]);
+    // The server shows a volunteer nothing of this job. The task comes from the ledger.
+    browser.expect_on_console("Failed to load resource");
+    browser.press("My page");
     browser.until_text("#receipt-list", "waiting for the storage quorum");
     nodes.start_again(&cluster.user, "s2");
     browser.until_has("#receipt-list tbody tr:first-child a[href^='/ledger/entries/']");
-    // The server shows a volunteer nothing of this job. The task comes from the ledger.
-    browser.expect_on_console("Failed to load resource");
     browser.click("#receipt-list tr:has(a[href^='/ledger/entries/']) a[href*='?task=']");
     browser.until_text("#task-receipt", "Your result counted");
     browser.until_text("#task-receipt table", &key);

@@ -21,6 +21,7 @@ fn a_page_that_cannot_be_fetched_says_what_helps_while_the_browser_computes() {
     let browser = Browser::start();
     browser.saves_data();
     browser.volunteers(&url);
+    browser.until_has("#record");
 
     browser.expect_on_console("ERR_EMPTY_RESPONSE");
     is(Deed::Withheld);

@@ -38,7 +38,7 @@ fn going_from_page_to_page_changes_address_title_and_focus_without_loading_again
         ("Post a job", "/jobs/new", "Post a job"),
         ("Jobs", "/jobs", "Jobs"),
         ("Data", "/data", "Published data"),
-        ("Ledger", "/ledger", "Ledger"),
+        ("My page", "/me", "My page"),
         ("Volunteer", "/", "Volunteer"),
     ] {
         browser.press(link);
@@ -82,9 +82,9 @@ fn on_a_phone_the_pages_are_in_a_menu_that_closes_when_one_is_chosen() {
     browser.open(&cluster.url());
     browser.click(".menu-button");
     assert!(is_open(&browser, "#menu"));
-    browser.press("Ledger");
+    browser.press("Jobs");
     browser.until("the page is there", |browser| {
-        (browser.path() == "/ledger" && focused(browser) == "h1").then_some(())
+        (browser.path() == "/jobs" && focused(browser) == "h1").then_some(())
     });
     assert!(!is_open(&browser, "#menu"));
 }

@@ -16,12 +16,12 @@ fn a_volunteer_who_follows_the_link_to_a_job_is_led_to_what_is_open_to_everyone(
     // More tasks than the test can see the end of.
     let primes = ["--program", "primes", "--range", "0..500000000000"];
     let job = cluster.submit(&[&primes[..], &["--chunk", "50000000"]].concat());
-    browser.until_has("#receipt-list tbody a");
+    browser.until_a_task_is_verified();
     // The job that runs now.
     browser.click(".now-list a");
     browser.until_text("#not-yours", "belongs to somebody else");
     assert!(!browser.has("[role=alert]"), "nothing went wrong");
-    browser.press("Volunteer");
+    browser.press("My page");
     let _ = cluster.run(&["job", "cancel", &job]).ended(0);
     browser.click("#receipt-list tbody a");
     browser.until_text("#task-receipt", "Your browser computed task");

@@ -98,7 +98,22 @@ fn a_job_outlives_a_liar_and_a_browser_that_is_killed_and_its_page_says_who_disa
 fn cancel_asks_and_cancels_and_a_copy_of_the_job_stands_in_the_form() {
     let cluster = Cluster::start_with_volunteers(&["ann"], 5_000);
     let browser = Browser::start();
-    let _ = post(&cluster, &browser);
+    browser.drafts_word_count(
+        &cluster.url(),
+        &cluster.user.home().join("input.txt"),
+        SPLIT,
+    );
+    assert_eq!(browser.value("#deadline"), "720");
+    browser.choose("#deadline", "7 days");
+    let job = browser.agrees_and_submits();
+    browser.until_text("#job-deadline", "Deadline: ");
+    let view = cluster.job_of(&job, &browser.key_file());
+    let lasts_ms = view.deadline_ms.since(view.created_at_ms);
+    assert!(
+        lasts_ms.abs_diff(7 * shared::ids::DAY_MS) < 600_000,
+        "{lasts_ms}"
+    );
+    browser.assert_state_is_in_order("job-deadline");
     let open = |cluster: &Cluster| cluster.status().map(|status| status.jobs_open);
     // The page shows the job before it is on the ledger. Only then is it open.
     cluster.until("the job is open", |cluster| {
@@ -121,12 +136,14 @@ fn cancel_asks_and_cancels_and_a_copy_of_the_job_stands_in_the_form() {
     browser.until("it cannot be cancelled again", |browser| {
         (!browser.has("#cancel") && !browser.has("#cancel-yes")).then_some(())
     });
+    browser.until_gone("#job-deadline");
     browser.assert_state_is_in_order("job-cancelled");
     browser.click("#duplicate");
     browser.until_text("#task-count", "3 tasks");
     browser.opens_all_details();
     browser.until_text("#files-note", "input.txt");
     browser.until_text("#submit-line", &format!("--split {SPLIT}"));
+    browser.until_text("#submit-line", "--deadline 168h");
 }
 
 #[test]

@@ -222,12 +222,16 @@ fn a_volunteer_reads_its_own_record_and_what_is_missing_to_be_proven() {
         (verified >= 13).then_some(())
     });
     browser.until_text("#own-record", "results accepted, 0 rejected");
+    // The card of a private job gets no progress.
+    browser.expect_on_console("Failed to load resource");
+    browser.press("My page");
     browser.until_text(
-        "#own-record",
+        "#own-standing",
         "7 more accepted results and you are a proven volunteer",
     );
-    browser.until_text("#own-record", "You can be proven from");
+    browser.until_text("#own-standing", "You can be proven from");
     browser.assert_is_in_order_in_both_languages("own-record");
+    browser.press("Volunteer");
     let key = browser.node_key().to_string();
     let ban = [
         "node",

@@ -10,9 +10,9 @@ use shared::ids::{TeamId, UnixMs};
 use shared::volunteer::team::{Membership, TeamChoice};
 use tests::server::TestServer;
 
-const TEAM: TeamId = TeamId([7; 16]);
+pub(super) const TEAM: TeamId = TeamId([7; 16]);
 
-fn signed(
+pub(super) fn signed(
     server: &TestServer,
     node: &SecretKey,
     time_ms: UnixMs,

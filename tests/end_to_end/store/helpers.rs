@@ -73,6 +73,15 @@ on_both_databases! {
         let all = Helpers { total: 3, named: vec![helper(2, "Bob", 2), helper(1, "Ann", 1)] };
         assert_eq!(restarted.helpers(job).await.unwrap(), all);
         assert_eq!(restarted.helper_count(job).await.unwrap(), 3);
+
+        // Linked devices are one helper.
+        for key in [node(1), node(2)] {
+            restarted.node_joined(key, "wasmi", "test/1", NOW).await.unwrap();
+            restarted.device_link(key, Some(Digest::of(b"account")), NOW).await.unwrap();
+        }
+        let Helpers { total, named } = restarted.helpers(job).await.unwrap();
+        assert_eq!((total, named.len(), &named[0].1), (2, 1, &helper(1, "Ann", 3).1));
+        assert_eq!(restarted.node_jobs(&lease, node(1)).await.unwrap(), [], "the job is private");
         restarted.close().await;
     }
 }

@@ -82,7 +82,7 @@ impl Browser {
 
     /// The credit of this session in fuel, as the page shows it.
     pub fn credit(&self) -> u64 {
-        let script = "return document.querySelector('#credit')?.dataset.fuel ?? ''";
+        let script = "return document.querySelector('#guest-time')?.dataset.fuel ?? ''";
         let credit = self.script(script, &serde_json::json!([]));
         let credit = credit.as_str().unwrap_or_default();
         credit.parse().unwrap_or_default()

@@ -48,6 +48,11 @@ job-answering =
        *[other] { $count } volunteers are answering.
     }
 job-left = Time left: { $time }.
+job-unconfirmed =
+    { $count ->
+        [one] { $count } result is waiting for confirmation.
+       *[other] { $count } results are waiting for confirmation.
+    }
 job-quiet = No result for { $time }.
 job-took =
     { $reused ->
@@ -513,3 +518,4 @@ job-sample-differs = Tasks recomputed at random: { $done } of { $count }. This b
 job-sample-problem = A task of the sample could not run here.
 job-sample-progress = Recomputing a random sample: { $done } of { $count }
 job-sample-skip = Skip the rest
+job-deadline = Deadline: { $time }.

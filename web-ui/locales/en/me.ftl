@@ -10,7 +10,7 @@ me-results =
         [one] verified result
        *[other] verified results
     }
-me-credit = credit: work that others confirmed
+me-credit = of confirmed work, on a typical processor core
 me-more = Show more
 me-name = Name
 me-kept = Your credit and your lists of jobs and receipts belong to a key in this browser. If you clear this site’s data, you lose them. You can save the key on the Volunteer page.
@@ -19,7 +19,7 @@ me-job-results =
         [one] You computed { $count } result.
        *[other] You computed { $count } results.
     }
-me-jobs-counted = These counts come from this browser. A result that was confirmed after you closed or reloaded the page counts only in your total.
+me-jobs-counted = For jobs that aren’t public, these counts include only the results that this browser saw confirmed.
 me-job-result = See the result
 me-job-private = This job is not public, or has been deleted.
 me-team = Team
@@ -34,7 +34,7 @@ me-team-join = Join this team
 me-team-leave = Leave this team
 me-team-member = You are in this team.
 me-team-other = You are in the team { $name }. If you join this one, you will leave it.
-me-team-waits = Your choice is sent to the server each time you press Start.
+me-team-waits = Your choice is sent to the server when you press Start.
 me-team-ranked = Show my name and results in the ranking
 me-team-members =
     { $count ->
@@ -65,12 +65,6 @@ me-certificate-jobs =
         [one] job helped
        *[other] jobs helped
     }
-me-certificate-hours =
-    This work takes a typical processor core { $count ->
-        [0] less than 0.1 hours
-        [one] about 1 hour
-       *[other] about { $count } hours
-    }.
 me-certificate-top-jobs = Jobs helped most
 me-certificate-job =
     { $count ->
@@ -86,3 +80,63 @@ me-certificate-revoked =
         [one] { $count } more result counted at the time, but was later found to be wrong.
        *[other] { $count } more results counted at the time, but were later found to be wrong.
     }
+
+me-receipts = Newest receipts
+me-receipts-what = A receipt shows what happened to your result. Verified results are recorded in the ledger.
+me-when = Time
+me-what = What you computed
+me-verdict = Result
+me-receipt-task = Task { $task } of { $job }
+me-accepted = Verified
+me-accepted-waits = waiting for the storage quorum
+me-entry = Entry { $index }
+me-outvoted = Rejected
+me-late = Arrived too late
+me-record-proven = You are a proven volunteer, so you also get jobs reserved for them.
+me-record-missing =
+    { $missing ->
+        [one] { $missing } more accepted result and you are a proven volunteer. At most 3 results a day count for each submitter.
+       *[other] { $missing } more accepted results and you are a proven volunteer. At most 3 results a day count for each submitter.
+    }
+me-record-another = One of them must be for someone you have not helped yet.
+me-record-known = You can be proven from { $from }, ten minutes after your first accepted result.
+me-linked = You help on { $count } linked devices. Thank you.
+me-devices = Devices
+me-devices-what = Linked devices share your name, team and totals, and can compute at the same time.
+me-device =
+    { $id ->
+        [own] This device
+       *[other] Device { $id }
+    }: { $count ->
+        [one] { $count } result
+       *[other] { $count } results
+    }
+me-device-add = Add a device
+me-device-unlink = Unlink this device
+me-device-link = Open this link on your other device. Keep it private.
+me-device-code = QR code of this link
+me-device-accept = Link this device
+me-device-offer = { $name } created this link. Continue only if that is you: this device will share their name, team and totals.
+me-device-unknown = This link is incomplete or no longer in use. Get a new one from My page on your other device.
+me-news = Since your last visit
+me-news-results =
+    Your total grew by { $count ->
+        [one] { $count } verified result
+       *[other] { $count } verified results
+    }.
+me-news-ended =
+    “{ $title }” has ended, with { $count ->
+        [one] { $count } result
+       *[other] { $count } results
+    } from you.
+me-news-more =
+    { $count ->
+        [one] { $count } more job that you helped has ended.
+       *[other] { $count } more jobs that you helped have ended.
+    }
+me-news-waiting =
+    { $count ->
+        [one] { $count } result is
+       *[other] { $count } results are
+    } still waiting for others to confirm.
+me-news-update = “{ $title }” has posted an update.

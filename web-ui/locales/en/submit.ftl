@@ -430,3 +430,14 @@ submit-approval-note = Who are you, and what do you want to compute?
 submit-approval-asked = You asked on { $at }. The operator{ $who } can see your request, and this page will show the answer.
 submit-approval-declined = Your request was declined. You may ask again.
 submit-volunteers-some = { $count } volunteers are connected. The job will wait if too few of them match your choice of volunteers.
+submit-deadline = Deadline: stop if unfinished after
+submit-deadline-days =
+    { $count ->
+        [one] { $count } day
+       *[other] { $count } days
+    }
+submit-deadline-hours =
+    { $count ->
+        [one] { $count } hour
+       *[other] { $count } hours
+    }

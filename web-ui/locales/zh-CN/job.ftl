@@ -39,6 +39,7 @@ job-answering =
        *[other] { $count } 名志愿者正在响应。
     }
 job-left = 预计还需 { $time }。
+job-unconfirmed = { $count } 个结果等待确认。
 job-quiet = 已有 { $time }没有新结果。
 job-took =
     { $reused ->
@@ -385,3 +386,4 @@ job-sample-differs = 已从 { $count } 个任务中随机重算 { $done } 个。
 job-sample-problem = 样本中有一个任务无法在此运行。
 job-sample-progress = 正在重算随机样本：{ $done } / { $count }
 job-sample-skip = 跳过其余任务
+job-deadline = 截止时间：{ $time }。

@@ -9,12 +9,12 @@ me-results =
     { $count ->
        *[other] 已验证的结果
     }
-me-credit = 贡献：经他人确认的工作量
+me-credit = 经确认的工作量，按普通处理器核心折算
 me-more = 显示更多
 me-name = 名字
 me-kept = 您的贡献属于这个浏览器里的一把密钥，作业和回执的列表也保存在这里。清除本站数据后它们就会丢失。可以在计算页面上保存密钥。
 me-job-results = 您计算了 { $count } 个结果。
-me-jobs-counted = 这些数字来自本浏览器。在您关闭或刷新页面之后才确认的结果只计入总数。
+me-jobs-counted = 对于未公开的作业，这里只统计本浏览器看到已确认的结果。
 me-job-result = 查看结果
 me-job-private = 此作业未公开，或已被删除。
 me-team = 团队
@@ -29,7 +29,7 @@ me-team-join = 加入这个团队
 me-team-leave = 退出这个团队
 me-team-member = 您在这个团队里。
 me-team-other = 您现在在团队 { $name } 里。加入这个团队就会退出它。
-me-team-waits = 每次按“开始”时，服务器会得知您的选择。
+me-team-waits = 按“开始”时，服务器会得知您的选择。
 me-team-ranked = 在排行榜中显示我的名字和结果
 me-team-members =
     { $count ->
@@ -54,11 +54,6 @@ me-certificate-jobs =
     { $count ->
        *[other] 帮助过的作业
     }
-me-certificate-hours =
-    一个普通的处理器核心完成这些计算{ $count ->
-        [0] 用不到 0.1 小时
-       *[other] 大约需要 { $count } 小时
-    }。
 me-certificate-top-jobs = 帮助最多的作业
 me-certificate-job = { $title }：{ $count } 个结果
 me-certificate-code = 本证书核验地址的二维码
@@ -66,3 +61,40 @@ me-certificate-key = 志愿者的密钥
 me-certificate-check = 核验地址
 me-certificate-limits = 根据账本的前 { $count } 条记录统计。账本证明的是这把密钥的数字。名字由志愿者自己选择，未经核实。作业的标题来自服务器。来得太晚而没有用上的结果也算贡献，但不在账本上。
 me-certificate-revoked = 另有 { $count } 个结果当时算数，但后来被发现是错的。
+
+me-receipts = 最新回执
+me-receipts-what = 回执说明您的结果是否被采纳。已验证的结果记录在账本中。
+me-when = 时间
+me-what = 您计算的内容
+me-verdict = 结果
+me-receipt-task = { $job }：任务 { $task }
+me-accepted = 已验证
+me-accepted-waits = 等待足够多的存储节点
+me-entry = 条目 { $index }
+me-outvoted = 被否决
+me-late = 送达过晚
+me-record-proven = 您是可靠的志愿者：只要可靠志愿者的作业也会分给您。
+me-record-missing = 再有 { $missing } 个结果被接受，您就成为可靠的志愿者。同一人的作业每天最多计入 3 个。
+me-record-another = 其中一个必须是为您还没帮过的人计算的。
+me-record-known = 最早要到 { $from }，即您的首个结果被接受十分钟之后。
+me-linked = 您在 { $count } 台已关联的设备上帮忙。谢谢您。
+me-devices = 设备
+me-devices-what = 关联的设备共用您的名字、团队和总数，并且可以同时计算。
+me-device =
+    { $id ->
+        [own] 此设备
+       *[other] 设备 { $id }
+    }：{ $count } 个结果
+me-device-add = 添加设备
+me-device-unlink = 取消关联此设备
+me-device-link = 在您的另一台设备上打开此链接。请勿告诉他人。
+me-device-code = 此链接的二维码
+me-device-accept = 关联此设备
+me-device-offer = 此链接由 { $name } 创建。请确认是您本人再继续：此设备将共用其名字、团队和总数。
+me-device-unknown = 此链接不完整或已停用。请在另一台设备的“我的页面”上获取新链接。
+me-news = 自您上次访问以来
+me-news-results = 您的已验证结果增加了 { $count } 个。
+me-news-ended = “{ $title }”已结束，其中 { $count } 个结果来自您。
+me-news-more = 您帮助过的另外 { $count } 个作业也已结束。
+me-news-waiting = 还有 { $count } 个结果在等待其他人确认。
+me-news-update = “{ $title }”发布了新动态。

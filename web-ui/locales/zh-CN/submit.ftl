@@ -398,3 +398,6 @@ submit-approval-note = 您是谁？想计算什么？
 submit-approval-asked = 您已于 { $at } 提出申请。管理员{ $who }会看到您的申请，有答复时本页面会显示。
 submit-approval-declined = 您的申请被拒绝了。您可以再次申请。
 submit-volunteers-some = 有 { $count } 名志愿者在线。如果其中符合您所选类型的太少，作业就会等待。
+submit-deadline = 截止时间：超过此时长仍未完成则停止
+submit-deadline-days = { $count } 天
+submit-deadline-hours = { $count } 小时

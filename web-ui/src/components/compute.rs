@@ -7,6 +7,5 @@ pub(crate) mod key;
 pub(crate) mod limits;
 pub(crate) mod name;
 pub(crate) mod reason;
-pub(crate) mod receipts;
 pub(crate) mod record;
 mod schedule;

@@ -11,15 +11,6 @@ pub(crate) fn instructions(texts: &Texts, fuel: u64) -> String {
     }
 }
 
-/// The same amount as a volunteer's credit, in words for people who do not program.
-pub(crate) fn steps(texts: &Texts, fuel: u64) -> String {
-    let (scale, count) = scaled(texts, fuel);
-    texts.say_with(
-        "home-steps",
-        [("scale", scale.into()), ("count", count.into())],
-    )
-}
-
 /// The largest unit of the language that fits, as a variant of a text, and the amount in it.
 fn scaled(texts: &Texts, fuel: u64) -> (&'static str, f64) {
     // Chinese numbers have names for every four digits: 万 is 10^4, 亿 is 10^8.

@@ -5,6 +5,7 @@ pub(crate) mod approval;
 mod args;
 mod convert;
 mod crash;
+mod deadline;
 pub(crate) mod files;
 mod function;
 mod function_trial;

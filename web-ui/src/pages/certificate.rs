@@ -6,19 +6,18 @@ use crate::browser;
 use crate::components::address::use_address;
 use crate::components::compute::counts::as_number;
 use crate::components::compute::helped::title;
-use crate::components::fuel::steps;
 use crate::components::ledger::titles::{JobTitles, use_job_titles};
 use crate::components::ledger::{error::CheckErrorBox, whole::failure};
 use crate::components::one_machine::OneMachine;
+use crate::components::qr::qr_code;
 use crate::ledger::{use_head, use_ledger_verification};
+use crate::pages::me::credit_time;
 use crate::polling::use_polled_every;
 use crate::route::use_query_value;
 use crate::shell::page_title::PageTitle;
 use crate::texts::{Texts, use_texts};
 use page_protocol::ledger::{Contribution, Contributor, Head, VerificationState};
 use shared::ids::{JobId, NodeKey};
-use shared::submitter::time_estimate::USUAL_FUEL_PER_SECOND;
-use shared::text::qr;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -113,7 +112,7 @@ fn certificate(
         return html! { <p role="status" id="no-contribution">{ texts.say("me-certificate-nothing") }</p> };
     };
     let address = format!("{site}/volunteers/{node_key}?entries={entries}");
-    let code = qr_code(texts, &address);
+    let code = qr_code(&address, texts.say("me-certificate-code"));
     let job_line = |&(id, results): &(JobId, u64)| {
         let name = title(texts, titles.find(id).unwrap_or_default(), "", id);
         let line = texts.say_with(
@@ -130,9 +129,8 @@ fn certificate(
             <dl class="numbers">
                 <div><dt>{ texts.say_with("me-results", [("count", counted.results.into())]) }</dt><dd id="certified-results">{ texts.number(as_number(counted.results)) }</dd></div>
                 <div><dt>{ texts.say_with("me-certificate-jobs", [("count", counted.jobs.into())]) }</dt><dd id="certified-jobs">{ texts.number(as_number(counted.jobs)) }</dd></div>
-                <div><dt>{ texts.say("me-credit") }</dt><dd class="words">{ steps(texts, counted.fuel) }</dd></div>
+                <div><dt>{ texts.say("me-credit") }</dt><dd id="certified-hours">{ credit_time(texts, counted.fuel) }</dd></div>
             </dl>
-            <p id="certified-hours">{ hours(texts, counted.fuel) }</p>
             <h3>{ texts.say("me-certificate-top-jobs") }</h3>
             <ul id="certified-titles">{ for counted.top_jobs.iter().map(job_line) }</ul>
             <dl class="pairs">
@@ -146,27 +144,5 @@ fn certificate(
             }
             <OneMachine />
         </article>
-    }
-}
-
-/// The ledger records no times, so this is what the credit would take a typical core.
-fn hours(texts: &Texts, fuel: u64) -> String {
-    let hours = as_number(fuel) / as_number(USUAL_FUEL_PER_SECOND * 3_600);
-    let hours = if hours < 0.1 {
-        0.0
-    } else {
-        (hours * 10.0).round() / 10.0
-    };
-    texts.say_with("me-certificate-hours", [("count", hours.into())])
-}
-
-/// Shows nothing if the address is too long for a QR code.
-fn qr_code(texts: &Texts, address: &str) -> Html {
-    let Some((side, path)) = qr::path(address) else {
-        return Html::default();
-    };
-    let label = texts.say("me-certificate-code");
-    html! {
-        <svg class="qr" viewBox={format!("0 0 {side} {side}")} role="img" aria-label={label} shape-rendering="crispEdges"><path d={path} /></svg>
     }
 }

@@ -1,33 +1,45 @@
-//! The volunteer of this browser: name, credit, jobs, team, receipts. Opening it starts nothing.
+//! The volunteer of this browser: name, credit, jobs, team, devices and receipts. Opening it starts
+//! nothing.
+
+pub(crate) mod account;
+mod devices;
+pub(crate) mod news;
+mod receipts;
 
 use crate::api::{self, NotRead};
 use crate::browser::{self, property};
 use crate::components::compute::counts::as_number;
 use crate::components::compute::helped::title;
+use crate::components::compute::name::Name;
 use crate::components::compute::record::{record_lines, use_own_record};
-use crate::components::compute::{name::Name, receipts::Receipts};
-use crate::components::fuel::steps;
 use crate::components::headline::{doubt_mark, headline};
-use crate::compute::{NodeCommand, NodeLocation, use_compute};
+use crate::components::job::time_line::time;
+use crate::compute::{NodeCommand, NodeLocation, memory, use_compute};
 use crate::polling::use_polled_every;
 use crate::public_jobs::PublicPicture;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
 use crate::texts::{Texts, use_texts};
+use account::{keys, use_account, work};
+use devices::{Devices, Offer, PREFIX};
 use js_sys::{Function, Uint8Array};
-use page_protocol::volunteer::{HelpedJob, MAX_RECEIPTS};
+use news::News;
+use page_protocol::volunteer::HelpedJob;
+use receipts::Receipts;
+use shared::api::accounts::{AccountView, NodeJob};
 use shared::api::jobs::Headline;
 use shared::api::nodes::NodeView;
 use shared::api::public::JobProgress;
-use shared::ids::TeamId;
+use shared::ids::{AccountSecret, TeamId};
 use shared::job::Shown;
+use shared::submitter::time_estimate::USUAL_FUEL_PER_SECOND;
 use shared::volunteer::name::{MAX_NAME_CHARS, check_name};
 use shared::volunteer::team::TeamChoice;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
-use yew_router::prelude::use_navigator;
+use yew_router::prelude::{use_location, use_navigator};
 
 /// Jobs that are shown at first, and added by each click. Each costs two requests.
 const JOBS: usize = 6;
@@ -37,7 +49,28 @@ pub(crate) fn MePage() -> Html {
     let texts = use_texts();
     let view = use_compute().view;
     let record = use_own_record();
+    let location = use_location().expect("every page is drawn inside the router");
+    let (account, team) = use_account();
+    let totals = account
+        .as_ref()
+        .and_then(|account| totals(account, record.as_ref()));
+    let account = account.unwrap_or_default();
+    let is_linked = !account.devices.is_empty();
+    let public = use_polled_every(EVERY_MS, keys(&account, view.history.node_key), work);
+    use_effect_with(totals, |totals| {
+        if let Some((results, _)) = totals {
+            memory::save_visit(Some(*results));
+        }
+    });
     let shown = use_state(|| JOBS);
+    if let Some(secret) = location.hash().strip_prefix(PREFIX) {
+        return html! {
+            <div class="page-head stack">
+                <PageTitle text={texts.say("me-device-accept")} />
+                <Offer secret={secret.parse::<AccountSecret>().ok()} />
+            </div>
+        };
+    }
     let more = {
         let shown = shown.clone();
         Callback::from(move |_: MouseEvent| shown.set(*shown + JOBS))
@@ -45,9 +78,13 @@ pub(crate) fn MePage() -> Html {
     let name = record
         .as_ref()
         .map(|node| node.name.clone().unwrap_or_default());
+    let name = is_linked.then(|| account.name.clone()).or(name);
     let heading = name.clone().filter(|name| !name.is_empty());
     let heading = heading.unwrap_or_else(|| texts.say("me-heading"));
     let lead = match &record {
+        _ if account.devices.len() > 1 => {
+            texts.say_with("me-linked", [("count", account.devices.len().into())])
+        }
         Some(node) => texts.say_with(
             "me-since",
             [("time", texts.time(node.first_seen_ms).into())],
@@ -55,7 +92,7 @@ pub(crate) fn MePage() -> Html {
         None if view.history.receipts.is_empty() => texts.say("me-new"),
         None => texts.say("me-no-record"),
     };
-    let jobs = &view.history.jobs;
+    let jobs = all_jobs(view.history.jobs.clone(), public.unwrap_or_default().jobs);
     html! {
         <>
             <header class="page-head stack">
@@ -70,8 +107,9 @@ pub(crate) fn MePage() -> Html {
                     }
                 </p>
             </header>
-            if let Some(node) = &record {
-                { numbers(&texts, node) }
+            <News />
+            if let Some(totals) = totals {
+                { numbers(&texts, totals, record.as_ref()) }
             }
             if !jobs.is_empty() {
                 <section class="stack" aria-labelledby="helped">
@@ -92,32 +130,100 @@ pub(crate) fn MePage() -> Html {
                     <h2 id="name-heading">{ texts.say("me-name") }</h2>
                     <Name {name} />
                 </section>
-                <OwnTeam />
+                <OwnTeam {team} />
             </div>
-            <Receipts shown={MAX_RECEIPTS} />
+            if totals.is_some() {
+                <Devices {account} />
+            }
+            <Receipts />
             <p class="note">{ texts.say("me-kept") }</p>
         </>
     }
 }
 
-fn numbers(texts: &Texts, node: &NodeView) -> Html {
-    let record = &node.record;
+/// Verified results and credit of all devices. `own` is more recent than the account's figures.
+fn totals(account: &AccountView, own: Option<&NodeView>) -> Option<(u64, u64)> {
+    let key = own.map(|node| node.node_key);
+    let others = account
+        .devices
+        .iter()
+        .filter(|one| Some(one.node_key) != key);
+    others
+        .map(|device| (device.results, device.credit))
+        .chain(own.map(|node| (node.record.accepted, node.record.credit)))
+        .reduce(|sum, one| (sum.0 + one.0, sum.1 + one.1))
+}
+
+/// Adds the server's public jobs to those that this browser remembers.
+fn all_jobs(mut jobs: Vec<HelpedJob>, public: Vec<NodeJob>) -> Vec<HelpedJob> {
+    for job in public {
+        match jobs.iter_mut().find(|known| known.job_id == job.job_id) {
+            Some(known) => known.results = known.results.max(job.results),
+            None => jobs.push(HelpedJob {
+                job_id: job.job_id,
+                title: job.title,
+                program: String::new(),
+                results: job.results,
+            }),
+        }
+    }
+    jobs
+}
+
+/// Votes record no times, so this is what the credit would take a typical core.
+pub(crate) fn credit_time(texts: &Texts, fuel: u64) -> String {
+    if fuel == 0 {
+        return texts.say_with("job-time-seconds", [("amount", "0".into())]);
+    }
+    time(texts, fuel / (USUAL_FUEL_PER_SECOND / 1_000))
+}
+
+fn numbers(texts: &Texts, (results, credit): (u64, u64), own: Option<&NodeView>) -> Html {
     html! {
         <div class="two">
             <dl class="numbers">
-                <div><dt>{ texts.say_with("me-results", [("count", record.accepted.into())]) }</dt><dd id="own-results">{ texts.number(as_number(record.accepted)) }</dd></div>
-                <div><dt>{ texts.say("me-credit") }</dt><dd id="own-credit" class="words" data-fuel={record.credit.to_string()}>{ steps(texts, record.credit) }</dd></div>
+                <div><dt>{ texts.say_with("me-results", [("count", results.into())]) }</dt><dd id="own-results">{ texts.number(as_number(results)) }</dd></div>
+                <div><dt>{ texts.say("me-credit") }</dt><dd id="own-credit" data-fuel={credit.to_string()}>{ credit_time(texts, credit) }</dd></div>
             </dl>
-            { record_lines(texts, node) }
+            if let Some(node) = own {
+                <div class="tight">
+                    <p><strong>{ texts.say("home-record") }</strong></p>
+                    { record_lines(texts, node) }
+                    if node.reputation.banned_until_ms.is_none() {
+                        <p class="note" id="own-standing">{ standing(texts, node) }</p>
+                    }
+                </div>
+            }
         </div>
     }
 }
 
+/// Whether the device is proven, or what it still needs.
+fn standing(texts: &Texts, node: &NodeView) -> String {
+    if node.proven {
+        return texts.say("me-record-proven");
+    }
+    let missing = node.reputation.missing.into();
+    let mut lines = vec![texts.say_with("me-record-missing", [("missing", missing)])];
+    if node.reputation.needs_another_submitter {
+        lines.push(texts.say("me-record-another"));
+    }
+    if let Some(from) = node.reputation.proven_from_ms {
+        lines.push(texts.say_with("me-record-known", [("from", texts.time(from).into())]));
+    }
+    lines.join(" ")
+}
+
+#[derive(Properties, PartialEq)]
+struct OwnTeamProps {
+    team: Option<TeamChoice>,
+}
+
 #[component]
-fn OwnTeam() -> Html {
+fn OwnTeam(OwnTeamProps { team }: &OwnTeamProps) -> Html {
     let texts = use_texts();
     let compute = use_compute();
-    let team = compute.view.team.filter(|team| !team.name.is_empty());
+    let team = team.clone().filter(|team| !team.name.is_empty());
     let on_command = compute.on_command;
     let navigator = use_navigator().expect("every page is drawn inside the router");
     let field = use_node_ref();
@@ -131,7 +237,10 @@ fn OwnTeam() -> Html {
                 .map(|field| field.value())
                 .unwrap_or_default();
             let name = name.trim();
-            let Some(id) = new_id().filter(|_| !name.is_empty() && check_name(name).is_ok()) else {
+            let Some(id) = random_id()
+                .map(TeamId)
+                .filter(|_| !name.is_empty() && check_name(name).is_ok())
+            else {
                 return is_invalid.set(true);
             };
             on_command.emit(NodeCommand::Team(TeamChoice {
@@ -166,12 +275,12 @@ fn OwnTeam() -> Html {
 }
 
 /// An id that nobody can guess.
-fn new_id() -> Option<TeamId> {
+fn random_id() -> Option<[u8; 16]> {
     let crypto = property(&browser::window(), "crypto");
     let fill: Function = property(&crypto, "getRandomValues").dyn_into().ok()?;
     let bytes = Uint8Array::new_with_length(16);
     fill.call1(&crypto, &bytes).ok()?;
-    Some(TeamId(bytes.to_vec().try_into().ok()?))
+    bytes.to_vec().try_into().ok()
 }
 
 const EVERY_MS: u32 = 30_000;

@@ -10,9 +10,9 @@ use crate::components::compute::{
     record::use_own_record,
 };
 use crate::components::copy::CopyField;
-use crate::components::fuel::steps;
 use crate::compute::{NodeCommand, NodeLocation, use_compute};
 use crate::pages::jobs::search::use_query_text;
+use crate::pages::me::{account::use_account, credit_time};
 use crate::polling::use_polled;
 use crate::shell::page_title::PageTitle;
 use crate::texts::{Texts, use_texts};
@@ -33,7 +33,8 @@ pub(crate) struct TeamPageProps {
 pub(crate) fn TeamPage(&TeamPageProps { id }: &TeamPageProps) -> Html {
     let texts = use_texts();
     let address = use_address();
-    let own = use_compute().view.team.filter(|team| team.id == id);
+    let (_, chosen) = use_account();
+    let own = chosen.clone().filter(|team| team.id == id);
     let is_member = own.as_ref().is_some_and(|team| !team.name.is_empty());
     let linked = use_query_text("name").filter(|name| check_name(name).is_ok());
     let found = use_polled(id, async |id| {
@@ -71,7 +72,7 @@ pub(crate) fn TeamPage(&TeamPageProps { id }: &TeamPageProps) -> Html {
                 <p class="lead">{ texts.say("me-team-lead") }</p>
             </header>
             <div class="two">
-                <Membership {id} {name} />
+                <Membership {id} {name} {chosen} />
                 <div class="stack">
                     { sums(&texts, team.as_ref(), is_member) }
                     <CopyField id="team-link" label={texts.say("me-team-link")} value={link} />
@@ -86,15 +87,17 @@ pub(crate) fn TeamPage(&TeamPageProps { id }: &TeamPageProps) -> Html {
 struct MembershipProps {
     id: TeamId,
     name: String,
+    /// The volunteer's latest choice, on any device.
+    chosen: Option<TeamChoice>,
 }
 
 #[component]
-fn Membership(MembershipProps { id, name }: &MembershipProps) -> Html {
+fn Membership(MembershipProps { id, name, chosen }: &MembershipProps) -> Html {
     let texts = use_texts();
     let compute = use_compute();
     let record = use_own_record();
     let (id, view) = (*id, &compute.view);
-    let present = view.team.as_ref().filter(|team| !team.name.is_empty());
+    let present = chosen.as_ref().filter(|team| !team.name.is_empty());
     let own = present.filter(|team| team.id == id);
     let choose = |name: String| {
         compute.on_command.reform(move |is_ranked| {
@@ -112,7 +115,7 @@ fn Membership(MembershipProps { id, name }: &MembershipProps) -> Html {
         Some(_) => (texts.say("me-team-leave"), choose(String::new())),
         None => (texts.say("me-team-join"), choose(name.clone())),
     };
-    let is_chosen_here = view.team.as_ref().is_some_and(|team| team.id == id);
+    let is_chosen_here = chosen.as_ref().is_some_and(|team| team.id == id);
     html! {
         <section class="stack" aria-label={texts.say("me-team-join")}>
             if own.is_some() {
@@ -124,7 +127,7 @@ fn Membership(MembershipProps { id, name }: &MembershipProps) -> Html {
             <div id="team-state" role="status">
                 if is_chosen_here && view.location == NodeLocation::ThisTab {
                     { answer(&texts, view.snapshot.team.as_ref()) }
-                } else if is_chosen_here {
+                } else if is_chosen_here && view.team.is_some() {
                     <p class="note">{ texts.say("me-team-waits") }</p>
                 }
             </div>
@@ -156,7 +159,7 @@ fn sums(texts: &Texts, team: Option<&TeamView>, is_member: bool) -> Html {
         <dl class="numbers">
             <div><dt>{ texts.say_with("me-team-members", [("count", members.into())]) }</dt><dd id="team-members">{ texts.number(members) }</dd></div>
             <div><dt>{ texts.say_with("me-results", [("count", results.into())]) }</dt><dd id="team-results">{ texts.number(as_number(results)) }</dd></div>
-            <div><dt>{ texts.say("me-credit") }</dt><dd class="words">{ steps(texts, credit) }</dd></div>
+            <div><dt>{ texts.say("me-credit") }</dt><dd>{ credit_time(texts, credit) }</dd></div>
         </dl>
     }
 }
@@ -181,7 +184,7 @@ fn ranking(texts: &Texts, members: &[RankedMember]) -> Html {
                             <tr>
                                 <th scope="row">{ format!("{place}. {}", member.name) }</th>
                                 <td class="num" data-label={results.clone()}>{ texts.number(as_number(member.results)) }</td>
-                                <td class="num" data-label={credit.clone()}>{ steps(texts, member.credit) }</td>
+                                <td class="num" data-label={credit.clone()}>{ credit_time(texts, member.credit) }</td>
                             </tr>
                         }
                     </tbody>

@@ -15,10 +15,14 @@ use yew::prelude::*;
 pub(crate) struct PageOfPartProps {
     pub(crate) part: Part,
     pub(crate) route: Route,
+    /// Whether this is an addition to another page, which shows nothing until it is fetched.
+    #[prop_or_default]
+    pub(crate) is_optional: bool,
 }
 
 #[component]
-pub(crate) fn PageOfPart(PageOfPartProps { part, route }: &PageOfPartProps) -> Html {
+pub(crate) fn PageOfPart(props: &PageOfPartProps) -> Html {
+    let PageOfPartProps { part, route, .. } = props;
     let texts = use_texts();
     let parts = use_context::<Parts>().unwrap_or_default();
     let tries = use_state(|| 0_u32);
@@ -47,6 +51,9 @@ pub(crate) fn PageOfPart(PageOfPartProps { part, route }: &PageOfPartProps) -> H
     }
     if let Some(draw) = draw {
         return draw(route);
+    }
+    if props.is_optional {
+        return Html::default();
     }
     if *failed == Some(*part) {
         let on_retry = Callback::from(move |_: MouseEvent| {

@@ -35,10 +35,8 @@ pub(super) fn Header() -> Html {
         vec![
             (Route::Volunteer, texts.say("shell-nav-volunteer")),
             (Route::Submit, texts.say("shell-nav-submit")),
-            (Route::Programs, texts.say("shell-nav-programs")),
             (Route::Jobs, texts.say("shell-nav-jobs")),
             (Route::Data, texts.say("shell-nav-data")),
-            (Route::Ledger, texts.say("shell-nav-ledger")),
             (Route::Me, texts.say("shell-nav-me")),
         ]
     };

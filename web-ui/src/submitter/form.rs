@@ -587,6 +587,7 @@ fn is_same_work(one: &Draft, other: &Draft) -> bool {
         title: one.title.clone(),
         listing: one.listing.clone(),
         trust: one.trust,
+        deadline_hours: one.deadline_hours,
         recompute: one.recompute.clone(),
         ..other.clone()
     }

@@ -17,7 +17,7 @@ use shared::api::PageQuery;
 use shared::api::doubts::{Appeal, Doubts, DoubtsPage, MAX_APPEAL_TASKS};
 use shared::api::problem::{Problem, ProblemCode};
 use shared::api::tokens::Scope;
-use shared::ids::{JobId, SubmitterKey};
+use shared::ids::{HOUR_MS, JobId, SubmitterKey};
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -25,7 +25,6 @@ use std::sync::{Arc, Mutex, PoisonError};
 const SEARCH_STEPS: u32 = 16;
 /// Tasks that one key may send to the referee in an hour, or at once.
 const APPEALS_PER_HOUR: u64 = 64;
-const HOUR_MS: u64 = 3_600_000;
 
 /// What has become known about tasks since they were decided.
 ///

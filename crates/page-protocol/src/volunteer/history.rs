@@ -1,5 +1,5 @@
-//! What a browser remembers of its volunteer between visits. The coordinator does not keep which
-//! jobs a volunteer has helped.
+//! What a browser remembers of its volunteer between visits. The coordinator lists only the public
+//! jobs that a volunteer has helped.
 
 use super::{HelpedJob, MAX_RECEIPTS, Receipt, Snapshot};
 use serde::{Deserialize, Serialize};
@@ -21,9 +21,10 @@ pub struct History {
 
 impl History {
     /// Adds what has happened between two states of a worker. Another key begins a new history.
-    pub fn add(&mut self, before: Option<&Snapshot>, now: &Snapshot) {
+    /// Returns the number of newly verified results.
+    pub fn add(&mut self, before: Option<&Snapshot>, now: &Snapshot) -> u64 {
         if now.node_key.is_none() {
-            return;
+            return 0;
         }
         if self.node_key != now.node_key {
             *self = Self {
@@ -32,6 +33,7 @@ impl History {
             };
         }
         let before = before.filter(|before| before.started_at_ms == now.started_at_ms);
+        let mut added = 0;
         for job in now.helped.iter().rev() {
             let is_same = |other: &HelpedJob| other.job_id == job.job_id;
             let counted =
@@ -40,6 +42,7 @@ impl History {
                 .results
                 .saturating_sub(counted.map_or(0, |job| job.results));
             if new > 0 {
+                added += new;
                 let known = self.jobs.iter().position(is_same);
                 let earlier = known.map_or(0, |at| self.jobs.remove(at).results);
                 let results = earlier.saturating_add(new);
@@ -68,6 +71,7 @@ impl History {
             }
         }
         self.receipts.truncate(MAX_RECEIPTS);
+        added
     }
 }
 
@@ -109,8 +113,8 @@ mod tests {
             snapshot(1, 10, &[(8, 1), (7, 5)]),
         );
         history.add(None, &first);
-        history.add(Some(&first), &second);
-        history.add(Some(&second), &second);
+        assert_eq!(history.add(Some(&first), &second), 4);
+        assert_eq!(history.add(Some(&second), &second), 0);
         assert_eq!(jobs(&history), [(8, 1), (7, 5)]);
         history.add(Some(&second), &Snapshot::off(Reason::Starting));
         history.add(Some(&second), &snapshot(1, 20, &[(7, 3)]));

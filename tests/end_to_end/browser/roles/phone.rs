@@ -59,7 +59,7 @@ fn a_phone_computes_on_battery_and_finds_its_work_again() {
     });
     browser.assert_state_is_in_order("phone-on-battery-en");
     browser.click("#battery-this-time");
-    browser.until_text("#node-status", "This job starts when one more person joins");
+    browser.until_text("#node-status", "Others now have to confirm");
     until_wake_locks(&browser, 1);
     browser.until_text("#name-state", "Saved");
     cluster.add_volunteers(&["ann"]);
@@ -91,7 +91,7 @@ fn a_phone_computes_on_battery_and_finds_its_work_again() {
     browser.click("#to-certificate a");
     browser.click("#count-votes");
     browser.until_text("#certified-results", "8");
-    browser.until_text("#certified-hours", "less than 0.1 hours");
+    browser.until_text("#certified-hours", " s");
     browser.until_text("#certificate", "Theo");
     browser.until_text("#certified-titles", "Our class draws a fractal: 8 results");
     browser.until_has("#certificate .qr path[d^=M]");

@@ -43,7 +43,11 @@ fn a_recruiter_gets_a_page_whose_start_helps_that_project() {
     visitor.until_text("#project-progress", "1 of 1 part done");
     visitor.until_text("#helpers", "Theo");
 
-    visitor.volunteers(&url);
+    // As if the last visit had been before the owner's update.
+    visitor.before_every_page("if (location.search) localStorage['manyhands.last-visit'] = 1");
+    visitor.open(&format!("{url}/?later"));
+    visitor.until_text("#news", "has posted an update");
+    visitor.click("#start");
     visitor.until_text("#chosen-project", "only this project: owls");
     visitor.until_phase("idle");
     checks_look(&visitor, "home-chosen-project");
@@ -71,7 +75,7 @@ fn a_recruiter_gets_a_page_whose_start_helps_that_project() {
     }
 }
 
-fn checks_look(browser: &Browser, name: &str) {
+pub(super) fn checks_look(browser: &Browser, name: &str) {
     if tests::is_full() {
         browser.set_width(1280);
         browser.assert_is_in_order_in_both_languages(name);

@@ -1,7 +1,6 @@
 //! Votes of this session: verified, pending and rejected.
 
 use crate::components::bytes::bytes;
-use crate::components::fuel::steps;
 use crate::components::timeline::Timeline;
 use crate::compute::use_compute;
 use crate::texts::{Texts, use_texts};
@@ -37,10 +36,7 @@ pub(crate) fn Counts() -> Html {
                 />
             </div>
             <p class="note">
-                <span id="credit" data-fuel={counts.credit.to_string()}>
-                    { texts.say_with("home-credit", [("steps", steps(&texts, counts.credit).into())]) }
-                </span>{ " " }
-                <span id="guest-time" data-us={snapshot.guest_us.to_string()}>
+                <span id="guest-time" data-us={snapshot.guest_us.to_string()} data-fuel={counts.credit.to_string()}>
                     { guest_time(&texts, snapshot.guest_us / 1_000_000) }
                 </span>{ " " }
                 { traffic(&texts, &snapshot) }

@@ -1,7 +1,7 @@
 //! The name under which public jobs list this volunteer. Without one, they only count it.
 
 use crate::components::error::english_details;
-use crate::compute::{NodeCommand, NodeLocation, use_compute};
+use crate::compute::{NodeCommand, NodeLocation, memory, use_compute};
 use crate::texts::{Texts, use_texts};
 use page_protocol::volunteer::NameState;
 use shared::volunteer::name::{MAX_NAME_CHARS, check_name};
@@ -20,16 +20,20 @@ pub(crate) fn Name(NameProps { name }: &NameProps) -> Html {
     let compute = use_compute();
     let field = use_node_ref();
     let is_invalid = use_state(|| false);
+    let saved = use_mut_ref(String::new);
     let save = {
         let (field, on_command, is_invalid) = (
             field.clone(),
             compute.on_command.clone(),
             is_invalid.setter(),
         );
-        Callback::from(move |event: SubmitEvent| {
-            event.prevent_default();
+        Callback::from(move |only_if_new: bool| {
             if let Some(field) = field.cast::<HtmlInputElement>() {
                 let name = field.value().trim().to_owned();
+                if only_if_new && (name.is_empty() || name == *saved.borrow()) {
+                    return;
+                }
+                saved.borrow_mut().clone_from(&name);
                 let is_valid = check_name(&name).is_ok();
                 is_invalid.set(!is_valid);
                 if is_valid {
@@ -38,6 +42,16 @@ pub(crate) fn Name(NameProps { name }: &NameProps) -> Html {
             }
         })
     };
+    let onsubmit = save.reform(|event: SubmitEvent| {
+        event.prevent_default();
+        false
+    });
+    // Start saves a name that was only typed.
+    use_effect_with(compute.view.location, move |location| {
+        if *location == NodeLocation::ThisTab {
+            save.emit(true);
+        }
+    });
     let state = if *is_invalid {
         html! { <p class="problem">{ texts.say("home-name-invalid") }</p> }
     } else if compute.view.name_waits.is_some() && compute.view.location == NodeLocation::NotRunning
@@ -48,7 +62,7 @@ pub(crate) fn Name(NameProps { name }: &NameProps) -> Html {
     };
     let shown = match name.as_deref() {
         // A browser that has computed has a record, which is still on its way.
-        None if !compute.view.history.receipts.is_empty() => String::new(),
+        None if !compute.view.history.receipts.is_empty() || memory::is_linked() => String::new(),
         None | Some("") => texts.say("home-name-none"),
         Some(name) => texts.say_with("home-name-is", [("name", name.into())]),
     };
@@ -57,7 +71,7 @@ pub(crate) fn Name(NameProps { name }: &NameProps) -> Html {
             <p id="own-name">{ shown }</p>
             // This page cannot have the worker of another tab sign a name.
             if compute.view.location != NodeLocation::OtherTab {
-                <form class="field" onsubmit={save}>
+                <form class="field" {onsubmit}>
                     <label for="node-name">{ texts.say("home-name") }</label>
                     <div class="copy">
                         <input id="node-name" ref={field} maxlength={MAX_NAME_CHARS.to_string()} autocomplete="nickname"

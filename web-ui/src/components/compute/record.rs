@@ -1,11 +1,16 @@
 //! The coordinator's record of this browser's key: its name, its votes, and what limits it.
 
+use super::helped::Helped;
 use crate::api;
-use crate::compute::use_compute;
-use crate::texts::Texts;
+use crate::compute::{View, use_compute};
+use crate::polling::use_polled_every;
+use crate::route::Route;
+use crate::shell::link::PageLink;
+use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Interval;
-use page_protocol::volunteer::Reason;
+use page_protocol::volunteer::{Phase, Reason};
 use shared::api::nodes::NodeView;
+use shared::ids::NodeKey;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -14,24 +19,63 @@ const REFRESH_MS: u32 = 10_000;
 /// Latest time that a JavaScript date can have, ms. A ban beyond it never ends.
 pub(crate) const LAST_DAY_MS: u64 = 8_640_000_000_000_000;
 
+/// The sections of the home page for a browser that has computed.
+#[component]
+pub(crate) fn Record() -> Html {
+    let (texts, record) = (use_texts(), use_own_record());
+    html! {
+        <>
+            <Helped />
+            if let Some(node) = &record {
+                <section class="stack" aria-labelledby="record">
+                    <h2 id="record">{ texts.say("home-record") }</h2>
+                    { record_lines(&texts, node) }
+                    <p><PageLink to={Route::Me}>{ texts.say("home-to-me") }</PageLink></p>
+                </section>
+            }
+        </>
+    }
+}
+
+/// The one field of [`NodeView`] that the first download can parse.
+#[derive(serde::Deserialize)]
+struct Named {
+    name: Option<String>,
+}
+
+/// The name in the record; empty if it has none.
+#[hook]
+pub(crate) fn use_own_name() -> Option<String> {
+    let view = use_compute().view;
+    let is_joining = matches!(view.snapshot.phase, Phase::Starting | Phase::Offline);
+    let question = (known_key(&view), view.snapshot.name.clone(), is_joining);
+    use_polled_every(3 * REFRESH_MS, question, async |(key, ..)| {
+        let node: Named = api::json(&format!("nodes/{}", key?)).await.ok()?;
+        Some(node.name.unwrap_or_default())
+    })
+}
+
+/// The coordinator does not know a key that has never joined.
+fn known_key(view: &View) -> Option<NodeKey> {
+    let (snapshot, history) = (&view.snapshot, &view.history);
+    let has_joined = snapshot.origin.is_some() || snapshot.reason == Some(Reason::Banned);
+    let was_used = snapshot.node_key.is_none() || !history.receipts.is_empty();
+    let key = snapshot.node_key.filter(|_| has_joined);
+    key.or(history.node_key.filter(|_| was_used))
+}
+
 /// The coordinator's record of this browser's key, with the votes of this session that it lacks.
 /// `None` before the key has joined for the first time.
 #[hook]
 pub(crate) fn use_own_record() -> Option<NodeView> {
     let view = use_compute().view;
-    let snapshot = view.snapshot;
+    let snapshot = &view.snapshot;
     // The coordinator's answer, and how many votes of this session were verified by then.
     let node = use_state(|| None::<(NodeView, u64)>);
     let setter = node.setter();
     let verified = use_mut_ref(|| 0);
     *verified.borrow_mut() = snapshot.counts.verified;
-    // The coordinator does not know a key that has never joined.
-    let has_joined = snapshot.origin.is_some() || snapshot.reason == Some(Reason::Banned);
-    let history = &view.history;
-    let key = snapshot.node_key.filter(|_| has_joined);
-    let key = key.or(history
-        .node_key
-        .filter(|_| snapshot.node_key.is_none() || !history.receipts.is_empty()));
+    let (key, history) = (known_key(&view), &view.history);
     // Once a name is saved, the server's answer has it.
     let name = snapshot.name.clone();
     use_effect_with((key, snapshot.phase, name), move |(key, ..)| {
@@ -91,19 +135,6 @@ fn sentences(texts: &Texts, node: &NodeView, accepted: u64) -> Vec<String> {
             )
         });
         return lines;
-    }
-    if node.proven {
-        lines.push(texts.say("home-record-proven"));
-    } else {
-        let missing = reputation.missing.into();
-        lines.push(texts.say_with("home-record-missing", [("missing", missing)]));
-        if reputation.needs_another_submitter {
-            lines.push(texts.say("home-record-another"));
-        }
-        if let Some(from) = reputation.proven_from_ms {
-            let from = texts.time(from).into();
-            lines.push(texts.say_with("home-record-known", [("from", from)]));
-        }
     }
     if let Some(until) = reputation.rests_until_ms {
         let until = texts.time(until).into();

@@ -23,7 +23,7 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub(crate) struct HeroProps {
     pub(crate) feed: PublicFeed,
-    /// The form for a name, if it belongs here.
+    /// News and the form for a name, if they belong here.
     pub(crate) name: Html,
 }
 

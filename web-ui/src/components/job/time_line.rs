@@ -15,11 +15,25 @@ pub(crate) fn time_line(texts: &Texts, job: &KnownJob) -> Html {
         (None, activity) => (running(texts, &activity), activity.reason()),
     };
     let sentences: Vec<String> = sentences.into_iter().flatten().collect();
+    let deadline = match (&job.progress, &job.update) {
+        (Some(progress), _) => progress.deadline_ms,
+        (None, update) => update
+            .as_ref()
+            .filter(|_| !job.has_ended())
+            .map(|update| update.view.deadline_ms),
+    };
+    let unconfirmed = job.activity().unconfirmed;
     html! {
         <p id="job-time">
             { sentences.join(" ") }{ " " }
+            if unconfirmed > 0 {
+                <span id="unconfirmed">{ texts.say_with("job-unconfirmed", [("count", unconfirmed.into())]) }</span>{ " " }
+            }
             if let Some(reason) = reason {
                 <span role={reason.is_standstill().then_some("status")} id="waiting">{ waiting_sentence(texts, &reason) }</span>
+            }
+            if let Some(at) = deadline {
+                { " " }<span id="job-deadline">{ texts.say_with("job-deadline", [("time", texts.time(at).into())]) }</span>
             }
         </p>
     }
@@ -59,7 +73,7 @@ fn ended(texts: &Texts, taken: &TimeTaken) -> [Option<String>; 3] {
     ]
 }
 
-fn time(texts: &Texts, ms: u64) -> String {
+pub(crate) fn time(texts: &Texts, ms: u64) -> String {
     let (amount, unit) = rounded(ms);
     let amount = texts.number_text(&amount.to_string());
     match unit {

@@ -1,5 +1,6 @@
 //! Last step: trust level, title, who may see the job, its price, and the button that posts it.
 
+use super::deadline::Deadline;
 use super::listing::ListingFields;
 use super::policy::{use_check_before, verdict};
 use super::preview::missing_input;
@@ -66,6 +67,7 @@ pub(crate) fn Post(props: &PartProps) -> Html {
                             oninput={title} aria-describedby="job-title-note" />
                         <span id="job-title-note" class="note">{ texts.say("submit-job-title-what") }</span>
                     </div>
+                    <Deadline form={form.clone()} />
                     <ListingFields {listing} {draws} {outputs} on_change={on_listing} />
                     if form.is_public_picture() && form.draft.fresh {
                         <p id="drawn-anew" class="note">{ texts.say("submit-drawn-anew") }</p>

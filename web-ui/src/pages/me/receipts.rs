@@ -1,6 +1,6 @@
 //! Latest settled votes, with links to their tasks and ledger entries.
 
-use super::helped::title;
+use crate::components::compute::helped::title;
 use crate::components::icon::{IconName, state_mark};
 use crate::compute::use_compute;
 use crate::route::Route;
@@ -10,33 +10,27 @@ use page_protocol::volunteer::Receipt;
 use shared::volunteer::protocol::Settlement;
 use yew::prelude::*;
 
-#[derive(Properties, PartialEq)]
-pub(crate) struct ReceiptsProps {
-    /// Maximum number of rows.
-    pub(crate) shown: usize,
-}
-
 /// Shows nothing while there are no receipts.
 #[component]
-pub(crate) fn Receipts(props: &ReceiptsProps) -> Html {
+pub(super) fn Receipts() -> Html {
     let texts = use_texts();
     let history = use_compute().view.history;
     if history.receipts.is_empty() {
         return Html::default();
     }
-    let rows = history.receipts.iter().take(props.shown);
+    let rows = history.receipts.iter();
     html! {
         <section class="stack" aria-labelledby="receipts">
-            <h2 id="receipts">{ texts.say("home-receipts") }</h2>
+            <h2 id="receipts">{ texts.say("me-receipts") }</h2>
             <table id="receipt-list" class="dense">
                 <thead><tr>
-                    <th scope="col">{ texts.say("home-when") }</th>
-                    <th scope="col">{ texts.say("home-what") }</th>
-                    <th scope="col">{ texts.say("home-verdict") }</th>
+                    <th scope="col">{ texts.say("me-when") }</th>
+                    <th scope="col">{ texts.say("me-what") }</th>
+                    <th scope="col">{ texts.say("me-verdict") }</th>
                 </tr></thead>
                 <tbody>{ rows.map(|receipt| row(&texts, receipt)).collect::<Html>() }</tbody>
             </table>
-            <p class="note">{ texts.say("home-receipts-what") }</p>
+            <p class="note">{ texts.say("me-receipts-what") }</p>
         </section>
     }
 }
@@ -46,7 +40,7 @@ fn row(texts: &Texts, receipt: &Receipt) -> Html {
     let query = ("task".into(), task.to_string().into());
     let job = title(texts, &receipt.title, &receipt.program, id);
     let what = texts.say_with(
-        "home-receipt-task",
+        "me-receipt-task",
         [("task", task.into()), ("job", job.into())],
     );
     html! {
@@ -62,17 +56,17 @@ fn row(texts: &Texts, receipt: &Receipt) -> Html {
 fn verdict(texts: &Texts, verdict: Settlement) -> Html {
     match verdict {
         Settlement::Accepted { ledger_index: None } => html! {
-            <>{ state_mark(IconName::Done, &texts.say("home-accepted")) }{ " " }<span class="note">{ texts.say("home-accepted-waits") }</span></>
+            <>{ state_mark(IconName::Done, &texts.say("me-accepted")) }{ " " }<span class="note">{ texts.say("me-accepted-waits") }</span></>
         },
         Settlement::Accepted {
             ledger_index: Some(index),
         } => html! {
             <>
-                { state_mark(IconName::Done, &texts.say("home-accepted")) }{ " " }
-                <PageLink to={Route::Entry { index }}>{ texts.say_with("home-entry", [("index", index.into())]) }</PageLink>
+                { state_mark(IconName::Done, &texts.say("me-accepted")) }{ " " }
+                <PageLink to={Route::Entry { index }}>{ texts.say_with("me-entry", [("index", index.into())]) }</PageLink>
             </>
         },
-        Settlement::Rejected(_) => state_mark(IconName::Disputed, &texts.say("home-outvoted")),
-        Settlement::Superseded => state_mark(IconName::Waiting, &texts.say("home-late")),
+        Settlement::Rejected(_) => state_mark(IconName::Disputed, &texts.say("me-outvoted")),
+        Settlement::Superseded => state_mark(IconName::Waiting, &texts.say("me-late")),
     }
 }

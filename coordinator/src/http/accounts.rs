@@ -1,0 +1,76 @@
+//! Linked devices (`GET accounts/{id}`, `POST nodes/{key}/account`). No route lists accounts or says
+//! which one a node is in.
+
+use super::extract::{Json, Path};
+use super::shares::Network;
+use super::{Api, ApiError};
+use crate::store::DeviceLinked;
+use axum::extract::State;
+use axum::http::StatusCode;
+use shared::api::accounts::{AccountView, LinkDevice};
+use shared::api::problem::{Problem, ProblemCode};
+use shared::crypto::http_auth::MAX_SKEW_MS;
+use shared::ids::{Digest, NodeKey};
+use shared::volunteer::account::{Device, MAX_DEVICES, account_id};
+use std::sync::Arc;
+
+/// The linked devices of a volunteer, for everybody who knows the account's id.
+///
+/// The id is the SHA-256 of the secret in their link.
+#[utoipa::path(get, path = "/api/v1/accounts/{id}", tag = "nodes", params(("id" = Digest, Path)),
+    responses((status = 200, body = AccountView)))]
+pub(super) async fn one(
+    State(api): State<Arc<Api>>,
+    Path(id): Path<Digest>,
+) -> Result<axum::Json<AccountView>, ApiError> {
+    Ok(axum::Json(api.store.account(id).await?))
+}
+
+/// Links a device to an account, or unlinks it.
+///
+/// The device signs this itself. The first one creates the account, and must have connected before.
+#[utoipa::path(post, path = "/api/v1/nodes/{key}/account", tag = "nodes", params(("key" = NodeKey, Path)),
+    request_body = LinkDevice,
+    responses((status = 204, description = "It is in this account"), (status = 400, body = Problem)))]
+pub(super) async fn link(
+    State(api): State<Arc<Api>>,
+    network: Network,
+    Path(key): Path<NodeKey>,
+    Json(request): Json<LinkDevice>,
+) -> Result<StatusCode, ApiError> {
+    let device = Device::decode_signed(api.chain, &request.statement);
+    let device = device.map_err(|error| refused(format!("the signed device: {error}")))?;
+    if device.node_key != key {
+        return Err(refused("the statement is that of another device"));
+    }
+    let (account, now) = (device.secret.map(account_id), api.clock.now());
+    if device.time_ms.0.abs_diff(now.0) > MAX_SKEW_MS {
+        return Err(refused("it is not signed now; check this machine's clock"));
+    }
+    let _turn = api.shares.turn(network).await?;
+    // A caller who hangs up must not leave a link that the scheduler does not know.
+    let linking = tokio::spawn(record(Arc::clone(&api), key, account));
+    linking.await.expect("linking does not panic")
+}
+
+async fn record(
+    api: Arc<Api>,
+    key: NodeKey,
+    account: Option<Digest>,
+) -> Result<StatusCode, ApiError> {
+    let _order = api.hub.lock_devices().await;
+    let detail = match api.store.device_link(key, account, api.clock.now()).await? {
+        DeviceLinked::Done(keys) => {
+            let group = if account.is_some() { keys } else { vec![key] };
+            api.hub.devices_joined(group).await?;
+            return Ok(StatusCode::NO_CONTENT);
+        }
+        DeviceLinked::NoAccount => "no device uses this link; create a new one".to_owned(),
+        DeviceLinked::Full => format!("at most {MAX_DEVICES} devices can be linked"),
+    };
+    Err(refused(detail))
+}
+
+fn refused(detail: impl Into<String>) -> ApiError {
+    ApiError::field(ProblemCode::InvalidRequest, "/statement", detail)
+}

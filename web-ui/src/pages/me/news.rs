@@ -1,0 +1,105 @@
+//! What has happened since the volunteer's last visit.
+
+use super::account::{keys, read_own, work};
+use crate::api::{self, Remote};
+use crate::compute::{View, memory, use_compute};
+use crate::polling::{retry, spawn_effect};
+use crate::route::Route;
+use crate::shell::link::PageLink;
+use crate::texts::use_texts;
+use shared::api::accounts::NodeWork;
+use shared::api::projects::ProjectView;
+use shared::ids::UnixMs;
+use std::cell::RefCell;
+use yew::prelude::*;
+
+/// Maximum number of jobs that are named. My page lists them all.
+const JOBS: usize = 3;
+
+#[derive(Clone, Default, PartialEq)]
+struct Changes {
+    /// Verified results that this browser has not shown yet.
+    results: u64,
+    /// Has only the jobs that have ended since.
+    work: NodeWork,
+    /// The chosen project, if it has new updates.
+    project: Option<ProjectView>,
+}
+
+thread_local! {
+    /// Reading the changes marks them as seen, so they are kept for the other pages of this visit.
+    static CHANGES: RefCell<Option<Changes>> = const { RefCell::new(None) };
+}
+
+/// Shows nothing on a first visit, or if nothing has happened.
+#[component]
+pub(crate) fn News() -> Html {
+    let texts = use_texts();
+    let view = use_compute().view;
+    let changes = use_state(|| Remote::<Changes>::Loading);
+    let setter = changes.setter();
+    use_effect_with((), move |()| {
+        let seen = memory::seen_results();
+        spawn_effect(Box::pin(async move {
+            if let Some(since) = view.last_visit {
+                retry(setter, async || read(&view, since, seen).await).await;
+            }
+        }))
+    });
+    let Some(changes) = changes.newest().filter(|new| **new != Changes::default()) else {
+        return Html::default();
+    };
+    html! {
+        <section class="notice tight" id="news" aria-labelledby="news-heading">
+            <p id="news-heading"><strong>{ texts.say("me-news") }</strong></p>
+            <ul>
+                if changes.results > 0 {
+                    <li>{ texts.say_with("me-news-results", [("count", changes.results.into())]) }</li>
+                }
+                if changes.work.unconfirmed > 0 {
+                    <li>{ texts.say_with("me-news-waiting", [("count", changes.work.unconfirmed.into())]) }</li>
+                }
+                if let Some(ProjectView { project, .. }) = &changes.project {
+                    <li><PageLink to={Route::Project { name: project.name.clone() }}>
+                        { texts.say_with("me-news-update", [("title", project.title.as_str().into())]) }
+                    </PageLink></li>
+                }
+                for job in changes.work.jobs.iter().take(JOBS) {
+                    <li><PageLink to={Route::Job { id: job.job_id }}>
+                        { texts.say_with("me-news-ended", [("title", job.title.as_str().into()), ("count", job.results.into())]) }
+                    </PageLink></li>
+                }
+                if changes.work.jobs.len() > JOBS {
+                    <li>{ texts.say_with("me-news-more", [("count", (changes.work.jobs.len() - JOBS).into())]) }</li>
+                }
+            </ul>
+        </section>
+    }
+}
+
+/// `seen` is the total that the volunteer saw last.
+async fn read(view: &View, since: UnixMs, seen: Option<u64>) -> Option<Changes> {
+    if let Some(known) = CHANGES.with_borrow(Clone::clone) {
+        return Some(known);
+    }
+    let (account, own) = (read_own().await?, view.history.node_key);
+    let total = match own.filter(|_| account.devices.is_empty()) {
+        Some(key) => api::node(&key).await?.record.accepted,
+        None => account.devices.iter().map(|device| device.results).sum(),
+    };
+    let mut work = work(keys(&account, own)).await?;
+    work.jobs.retain(|job| job.ended_at_ms > Some(since));
+    let project: Option<ProjectView> = match &view.project {
+        Some(chosen) => api::json(&format!("projects/{}", chosen.name)).await.ok(),
+        None => None,
+    };
+    let project = project.filter(|found| found.updates.iter().any(|one| one.at_ms > since));
+    let results = seen.map_or(0, |seen| total.saturating_sub(seen));
+    memory::save_visit(Some(total));
+    CHANGES.set(Some(Changes {
+        results,
+        work,
+        project,
+    }));
+    CHANGES.with_borrow(Clone::clone)
+}
