@@ -64,7 +64,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
+use tokio::sync::{Mutex, MutexGuard, OwnedSemaphorePermit, Semaphore, mpsc};
 use tokio_util::sync::CancellationToken;
 use verify::Verifier;
 
@@ -156,6 +156,7 @@ pub struct Hub {
     engine: mpsc::Sender<ToEngine>,
     tokens: Arc<BlobTokens>,
     policies: Arc<PolicyRuns>,
+    linking: Arc<Mutex<()>>,
     quorum_missing: Arc<AtomicBool>,
     blob_store_down: Arc<AtomicBool>,
     time: Arc<TrustedTime>,
@@ -319,11 +320,15 @@ impl Hub {
             engine,
             tokens,
             policies: context.policies.clone(),
+            linking: Arc::default(),
             quorum_missing: Arc::default(),
             blob_store_down: Arc::default(),
             time,
             ended: ended.clone(),
         };
+        for keys in store.device_groups().await? {
+            hub.devices_joined(keys).await?;
+        }
         // Seats come first, because a contradiction that is settled loads its jobs.
         let restored = hub.resume_long_tasks(&context).await?;
         hub.resume_contradictions(&store).await?;
@@ -363,6 +368,12 @@ impl Hub {
     /// The time by which jobs expire and results are deleted.
     pub fn time(&self) -> &Arc<TrustedTime> {
         &self.time
+    }
+
+    /// Hold this from a change of linked devices in the store until [`Hub::devices_joined`]
+    /// returns, so that the scheduler sees the changes in their order.
+    pub async fn lock_devices(&self) -> MutexGuard<'_, ()> {
+        self.linking.lock().await
     }
 
     /// Waits until the hub has stopped, also by a panic.

@@ -9,6 +9,7 @@ use super::config_file::ConfigArgs;
 use super::coordinator_args::DEFAULT_URL;
 use super::data_args::DataArgs;
 use super::engine_args::{EngineArgs, Priority};
+use super::failure::usage;
 use super::signals::stop_on_signal;
 use action::VolunteerAction;
 use anyhow::Result;
@@ -20,10 +21,10 @@ use shared::guest::module_check::MAX_REWRITTEN_BYTES;
 use shared::job::MAX_WALL_MS;
 use shared::volunteer::hours::Hours;
 use shared::volunteer::name::check_name;
-use shared::volunteer::protocol::Capacity;
+use shared::volunteer::protocol::{Capacity, ProjectChoice};
 use std::net::IpAddr;
 use std::path::PathBuf;
-use submitter::connection::check_is_coordinator;
+use submitter::connection::{check_is_coordinator, lacks_project};
 use submitter::key_store;
 use volunteer::{
     MAX_SLOTS, Misbehaviour, Offer, Printing, VolunteerConfig, Yielding, machine_bytes,
@@ -81,6 +82,12 @@ pub(super) struct VolunteerArgs {
     /// Accept only jobs that are in the public list
     #[arg(long)]
     only_public: bool,
+    /// Accept only the jobs of this project
+    #[arg(long, value_name = "NAME", value_parser = crate::project::parse_name)]
+    project: Option<String>,
+    /// Accept other jobs too while the project has no work for this volunteer
+    #[arg(long, requires = "project")]
+    help_others: bool,
     /// Pause until midnight UTC after downloading this much in a day, in MiB [default: no limit]
     #[arg(long, value_name = "MIB", value_parser = clap::value_parser!(u32).range(1..))]
     max_download: Option<u32>,
@@ -178,6 +185,10 @@ impl VolunteerArgs {
                 only_public: self.only_public,
                 pause: None,
             },
+            project: self.project.map(|name| ProjectChoice {
+                name,
+                helps_others: self.help_others,
+            }),
             disk_bytes: self.disk.map(|mib| u64::from(mib) << 20),
             daily_download_bytes: self.max_download.map(|mib| u64::from(mib) << 20),
             engine: self
@@ -191,6 +202,14 @@ impl VolunteerArgs {
             },
         };
         check_is_coordinator(&config.url, config.ca.as_deref()).await?;
+        if let Some(ProjectChoice { name, .. }) = &config.project
+            && lacks_project(&config.url, config.ca.as_deref(), name).await?
+        {
+            let url = &config.url;
+            return Err(usage(format!(
+                "{url} has no project {name}. Use the last part of the address of its page"
+            )));
+        }
         volunteer::run(config, stop_on_signal()?).await
     }
 }

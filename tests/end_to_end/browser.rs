@@ -24,6 +24,7 @@ mod ledger;
 mod ledger_alarm;
 mod ledger_bundle;
 mod ledger_whole;
+mod lone_visitors;
 mod machine;
 mod modules;
 mod notifications;

@@ -7,6 +7,7 @@ mod frames;
 mod guest_processes;
 mod input_files;
 mod large_source;
+mod lone_votes;
 mod notices;
 mod outages;
 mod policies;

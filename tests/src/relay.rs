@@ -18,6 +18,11 @@ pub struct Relay {
 impl Relay {
     /// Starts a relay in front of a server.
     pub fn before(server: SocketAddr) -> Self {
+        Self::from_address(Ipv4Addr::LOCALHOST, server)
+    }
+
+    /// Does the same with a relay that connects from this loopback address.
+    pub fn from_address(from: Ipv4Addr, server: SocketAddr) -> Self {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a free port");
         let address = listener.local_addr();
         let address = address.expect("a bound socket has an address");
@@ -32,7 +37,7 @@ impl Relay {
             for client in listener.incoming().flatten() {
                 let server = *server.lock().expect("no thread panics");
                 // A client without a server finds its connection closed.
-                let _ = pass_on(&client, server, &open);
+                let _ = pass_on(&client, from, server, &open);
             }
         });
         relay
@@ -64,12 +69,29 @@ impl Relay {
     }
 }
 
-fn pass_on(client: &TcpStream, server: SocketAddr, open: &Open) -> std::io::Result<()> {
+/// The standard library cannot choose the local address.
+fn connect(from: Ipv4Addr, server: SocketAddr) -> std::io::Result<TcpStream> {
+    let socket = tokio::net::TcpSocket::new_v4()?;
+    socket.bind((from, 0).into())?;
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_io()
+        .build()?;
+    let stream = runtime.block_on(socket.connect(server))?.into_std()?;
+    stream.set_nonblocking(false)?;
+    Ok(stream)
+}
+
+fn pass_on(
+    client: &TcpStream,
+    from: Ipv4Addr,
+    server: SocketAddr,
+    open: &Open,
+) -> std::io::Result<()> {
     let mut open = open.lock().expect("no thread panics");
     let Some(open) = &mut *open else {
         return client.shutdown(Shutdown::Both);
     };
-    let server = TcpStream::connect(server)?;
+    let server = connect(from, server)?;
     open.extend([client.try_clone()?, server.try_clone()?]);
     for (from, to) in [(client, &server), (&server, client)] {
         let (mut from, mut to) = (from.try_clone()?, to.try_clone()?);

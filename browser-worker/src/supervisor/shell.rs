@@ -35,7 +35,7 @@ use page_protocol::volunteer::{Counts, PauseCause, Reason, Snapshot, Start};
 use shared::ids::{NodeKey, UnixMs};
 use shared::volunteer::preload::{PreloadEnd, Preloader};
 use shared::volunteer::progress::ProgressTracker;
-use shared::volunteer::protocol::{Assignment, Capacity, ToNode, UnableReason};
+use shared::volunteer::protocol::{Assignment, Capacity, ProjectChoice, ToNode, UnableReason};
 use shared::volunteer::{Effect, End, Event, Report, Volunteer, WorkMode};
 use std::collections::VecDeque;
 use std::rc::{Rc, Weak};
@@ -46,6 +46,7 @@ use wasm_bindgen_futures::spawn_local;
 pub(super) struct Shell {
     /// Settings with which the user pressed Start.
     start: Option<Start>,
+    project: Option<ProjectChoice>,
     engine: String,
     lock: Option<NodeLock>,
     /// The state machine. It exists once the key is loaded.
@@ -72,6 +73,7 @@ impl Shell {
         let user_agent = port.scope().navigator().user_agent().unwrap_or_default();
         Self {
             start: None,
+            project: None,
             engine: browser_name::engine(&user_agent),
             lock: None,
             volunteer: None,

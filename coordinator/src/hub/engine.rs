@@ -6,8 +6,8 @@
 //!
 //! At most one commit runs at a time. While the database fails, the batch grows up to a limit, and
 //! then the engine takes no more messages. On shutdown it commits the batch and tells the nodes. A
-//! crash loses the uncommitted batch, and the seats and votes of all but long tasks: those tasks run
-//! again.
+//! crash loses the uncommitted batch, and the seats and votes of all tasks but long ones and those
+//! with lone votes: they run again.
 
 mod contradictions;
 mod effects;
@@ -46,14 +46,14 @@ use repairs::Repairs;
 use scheduler::{CaseId, Effect, Event, Network, NodeFact, NodeId, Reputation, Scheduler, bug};
 use server::blob_store::BlobStore;
 use shared::api::jobs::Priority;
-use shared::ids::{Digest, JobId, NodeKey};
+use shared::ids::{Digest, JobId, NodeKey, SeatNonce};
 use shared::volunteer::protocol::RefuseReason;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 use stored::Unsealed;
 use tokio::sync::mpsc::error::TrySendError;
-use tokio::sync::{mpsc, watch};
+use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
@@ -82,6 +82,8 @@ pub(super) enum ToEngine {
     UnknownVote {
         node_key: NodeKey,
     },
+    /// A node repeats votes from an earlier connection. The answer lists those that still count.
+    VoterReturned(NodeId, NodeKey, oneshot::Sender<Vec<SeatNonce>>),
     Verified(Vec<Verified>),
     /// A job was read from the store. `None` if it does not run.
     Loaded {
@@ -320,6 +322,11 @@ impl Engine {
             ToEngine::Left { node } => self.on_left(node),
             ToEngine::Event(event) => self.event(*event),
             ToEngine::UnknownVote { node_key } => self.record(node_key, &NodeFact::Superseded),
+            ToEngine::VoterReturned(node, key, answer) => {
+                self.event(Event::VoterReturned { node });
+                // The connection may have ended.
+                let _ = answer.send(self.scheduler.unconfirmed_votes(&[key]));
+            }
             ToEngine::Verified(votes) => {
                 for vote in votes {
                     self.on_vote(vote);

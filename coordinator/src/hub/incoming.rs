@@ -8,15 +8,16 @@ use super::control_budget::ControlBudget;
 use super::engine::ToEngine;
 use super::verify::Unverified;
 use crate::store::{BlobError, BlobWriter};
-use scheduler::{Event, NodeId};
+use scheduler::{Event, NodeId, ProjectId};
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce};
 use shared::volunteer::protocol::{
     MAX_FILE_LISTS, MAX_STDERR_BYTES, OUTPUT_PIECE_BYTES, RefuseReason, Settlement, SignedVote,
     ToCoordinator, ToNode, UnableReason,
 };
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
+use tokio::sync::oneshot;
 use tokio::time::Instant;
 
 /// Maximum number of leases that one Alive message may renew.
@@ -38,6 +39,10 @@ pub(super) struct Incoming {
     /// The newest [`Event::Capacity`], while it waits for `next_capacity`.
     capacity: Option<Box<Event>>,
     next_capacity: Instant,
+    /// The [`Event::ProjectChosen`] that goes with the next capacity.
+    project: Option<Box<Event>>,
+    /// Earlier lone votes that the node may repeat. Read at its first unknown vote.
+    lone_votes: Option<BTreeSet<SeatNonce>>,
     /// After a resume, until the first Alive: the assignments that the node may no longer hold.
     unconfirmed: Option<Vec<SeatNonce>>,
 }
@@ -64,6 +69,8 @@ impl Incoming {
             control,
             capacity: None,
             next_capacity: Instant::now(),
+            project: None,
+            lone_votes: None,
             unconfirmed: None,
         }
     }
@@ -89,6 +96,9 @@ impl Incoming {
             && let Some(event) = self.capacity.take()
         {
             self.next_capacity = now + CAPACITY_EVERY;
+            if let Some(project) = self.project.take() {
+                self.tell_engine(ToEngine::Event(project)).await?;
+            }
             self.tell_engine(ToEngine::Event(event)).await?;
         }
         Ok(())
@@ -109,6 +119,7 @@ impl Incoming {
     pub(super) fn resume(&mut self, assigned: &Assigned) -> Vec<ToNode> {
         self.unconfirmed = Some(assigned.running(|_| true));
         self.receiving = None;
+        self.lone_votes = None;
         let wanted = self.wanted.keys().copied();
         wanted.map(|sha256| ToNode::NeedOutput { sha256 }).collect()
     }
@@ -197,6 +208,14 @@ impl Incoming {
                 }));
                 self.pass_on_capacity().await?;
             }
+            ToCoordinator::Project(choice) => {
+                self.spend_control()?;
+                self.project = Some(Box::new(Event::ProjectChosen {
+                    node,
+                    project: choice.as_ref().map(|choice| ProjectId::of(&choice.name)),
+                    helps_others: choice.is_none_or(|choice| choice.helps_others),
+                }));
+            }
             ToCoordinator::Goodbye => return Err(None),
             ToCoordinator::Join { .. } | ToCoordinator::Resume { .. } => {
                 return Err(Some(RefuseReason::Protocol));
@@ -216,6 +235,9 @@ impl Incoming {
                 return Err(Some(RefuseReason::Protocol));
             }
             let Some((open, is_first)) = assigned.vote_on(vote.assignment) else {
+                if self.repeats_lone_vote(vote.assignment).await? {
+                    continue;
+                }
                 self.spend_control()?;
                 let verdict = Settlement::Superseded;
                 answers.push(ToNode::Settled {
@@ -245,6 +267,21 @@ impl Incoming {
             }
         }
         Ok(answers)
+    }
+
+    /// Whether a vote from an earlier connection still counts. Its result then comes on this one.
+    async fn repeats_lone_vote(&mut self, nonce: SeatNonce) -> Result<bool, Refusal> {
+        if self.lone_votes.is_none() {
+            let (answer, answered) = oneshot::channel();
+            self.tell_engine(ToEngine::VoterReturned(self.node, self.node_key, answer))
+                .await?;
+            let nonces = answered.await.map_err(|_| None)?;
+            self.lone_votes = Some(nonces.into_iter().collect());
+        }
+        Ok(self
+            .lone_votes
+            .as_mut()
+            .is_some_and(|nonces| nonces.remove(&nonce)))
     }
 
     /// Stores one piece of a requested output. A piece that was not requested, or is out of order,

@@ -154,6 +154,7 @@ impl JobContext {
             wall_ms: self.job.limits.wall_ms,
             // The engine learns of listings later, because they can change.
             is_private: true,
+            project: None,
         }
     }
 

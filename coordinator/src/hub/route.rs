@@ -19,8 +19,8 @@ use axum::routing::any;
 use scheduler::{NodeId, Reputation};
 use shared::ids::NodeKey;
 use shared::volunteer::protocol::{
-    Capabilities, EXTENDED_QUERY, MAX_FRAME_BYTES, NODE_PATH, NodeLimits, RefuseReason,
-    ToCoordinator, ToNode, decode, encode,
+    Capabilities, EXTENDED_QUERY, MAX_FRAME_BYTES, NODE_PATH, NodeLimits, PROJECTS_QUERY,
+    RefuseReason, ToCoordinator, ToNode, decode, encode,
 };
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
@@ -59,12 +59,17 @@ async fn open(
         .write_buffer_size(0)
         .max_message_size(MAX_FRAME_BYTES)
         .max_frame_size(MAX_FRAME_BYTES);
-    let mut query = uri.query().unwrap_or_default().split('&');
-    let is_extended = query.any(|part| part == EXTENDED_QUERY);
+    let query = uri.query().unwrap_or_default().split('&');
+    let extensions = [
+        (EXTENDED_QUERY, ToNode::Extended),
+        (PROJECTS_QUERY, ToNode::Projects),
+    ];
+    let asked = extensions
+        .into_iter()
+        .filter(|(name, _)| query.clone().any(|part| part == *name));
+    let agreed: Vec<ToNode> = asked.map(|(_, message)| message).collect();
     match hub.take_seat(network_of(peer.ip())) {
-        Ok(seat) => {
-            upgrade.on_upgrade(move |socket| accept(hub, seat, socket, peer.ip(), is_extended))
-        }
+        Ok(seat) => upgrade.on_upgrade(move |socket| accept(hub, seat, socket, peer.ip(), agreed)),
         // Refuse over the open socket: a browser does not show its page why an upgrade failed.
         Err(reason) => {
             upgrade.on_upgrade(move |mut socket| async move { refuse(&mut socket, reason).await })
@@ -92,10 +97,12 @@ async fn accept(
     seat: NodeSeat,
     mut socket: WebSocket,
     peer: IpAddr,
-    is_extended: bool,
+    agreed: Vec<ToNode>,
 ) {
-    if is_extended && send(&mut socket, &ToNode::Extended).await.is_err() {
-        return;
+    for message in agreed {
+        if send(&mut socket, &message).await.is_err() {
+            return;
+        }
     }
     match join(&hub, &seat.entered, &mut socket, peer).await {
         Ok(Admitted::New {

@@ -24,6 +24,7 @@ mod simulation;
 mod strategies;
 #[cfg(test)]
 mod tests;
+mod visitors;
 mod volunteer;
 mod vote;
 
@@ -35,6 +36,7 @@ use kind::Kind;
 use months::Months;
 use odds::Odds;
 use strategies::Damage;
+use visitors::Visited;
 
 use anyhow::{Context as _, Result, ensure};
 use clap::builder::PossibleValuesParser;
@@ -96,6 +98,8 @@ pub(crate) enum Part {
     Policies,
     /// Liars who plan ahead, in large and small jobs.
     Strategies,
+    /// Visitors who never overlap, and a liar who returns with new keys.
+    Visitors,
 }
 
 /// What was measured.
@@ -121,6 +125,8 @@ pub(crate) struct Figures {
     pub(crate) policies: Vec<Hostile>,
     /// What liars who plan ahead achieve, in large and small jobs.
     pub(crate) strategies: Vec<Damage>,
+    /// What a liar achieves among visitors who never overlap.
+    pub(crate) visitors: Vec<Visited>,
 }
 
 /// Shares of liars, as in the table of TRUST.md.
@@ -223,6 +229,19 @@ fn measure(options: &Options, said: impl Fn(&str)) -> Result<Figures> {
             said(&format!("hostile policies, {scheme:?}"));
             let rows = hostile::measure(scheme, size, seed)?;
             figures.policies.extend(rows);
+        }
+    }
+    if is_wanted(Part::Visitors) {
+        said("visitors who never overlap");
+        for changes_networks in [false, true] {
+            for percent in [10, 30, 60, 100] {
+                figures.visitors.push(visitors::measure(
+                    percent,
+                    changes_networks,
+                    SMALL_JOBS,
+                    seed,
+                )?);
+            }
         }
     }
     if is_wanted(Part::Strategies) {

@@ -2,6 +2,7 @@
 
 use super::effect::Lie;
 use super::jobs::{JobPlan, Needs};
+use super::projects::ProjectId;
 use super::reputation::Reputation;
 use super::saved::SavedTask;
 use serde::{Deserialize, Serialize};
@@ -168,6 +169,23 @@ pub enum Event {
     },
     /// The referee and the certificate of another job both contradict this node's vote.
     Lied { key: NodeKey, lie: Box<Lie> },
+    /// A job is in the public list, and in this project. Unlike [`Event::JobListed`], this lets it
+    /// collect lone votes.
+    JobPublished {
+        job: JobId,
+        project: Option<ProjectId>,
+    },
+    /// The project that a node helps from now on. It keeps the seats that it has.
+    ProjectChosen {
+        node: NodeId,
+        project: Option<ProjectId>,
+        /// Whether it takes other jobs while the project has no work for it.
+        helps_others: bool,
+    },
+    /// These are all keys of one person, connected or not. A single key has left its group.
+    DevicesJoined { keys: Vec<NodeKey> },
+    /// This connection waits for the results of the lone votes that its key cast on earlier ones.
+    VoterReturned { node: NodeId },
 }
 
 /// The committed result of a task.

@@ -98,6 +98,9 @@ impl Scheduler {
             && let Some(job) = self.jobs.get_mut(at)
         {
             job.needs.is_private = is_private;
+            if is_private {
+                (job.needs.project, job.lone.are_allowed) = (None, false);
+            }
             self.takers_changed(at);
         }
     }
@@ -184,7 +187,9 @@ impl Scheduler {
         job.lots.slots = self.roster.slots_of(job.census.eligible);
         job.prefers_stayers = job.needs.is_long() && is_weighted(job);
         job.needs_trust = !matches!(job.policy, Policy::Fast | Policy::Pool(_));
-        let is_together = !job.needs_trust || !job.census.has_strangers;
+        job.update_lone_rules(diversity);
+        let is_together =
+            (!job.needs_trust || !job.census.has_strangers) && !job.lone.are_collected;
         if is_together != std::mem::replace(&mut job.is_together, is_together) {
             let waiting = job
                 .pool()

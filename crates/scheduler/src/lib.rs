@@ -16,6 +16,7 @@
 
 mod checks;
 mod config;
+mod devices;
 mod disputes;
 mod draw;
 mod early_seats;
@@ -24,8 +25,10 @@ mod event;
 mod event_log;
 mod idle_slots;
 mod jobs;
+mod lone_votes;
 mod lots;
 mod nodes;
+mod projects;
 mod released;
 mod reputation;
 mod reserve;
@@ -49,11 +52,13 @@ pub use effect::{
 pub use event::{CaseId, Check, Event, Network, NodeId, NodeInfo, Refereed, Sealed, SeatRef};
 pub use event_log::{EventLog, Replay, ReplayError};
 pub use jobs::{JobPlan, NeededFiles, Needs, TaskSet};
+pub use projects::ProjectId;
 pub use released::Release;
 pub use reputation::{Reputation, Source};
 pub use saved::{SavedSeat, SavedTask};
 pub use view::Counters;
 
+use devices::Devices;
 use disputes::RefereeQueue;
 use draw::Draw;
 use jobs::{Jobs, Recounts};
@@ -65,7 +70,7 @@ use saved::Unscheduled;
 use seats::{Assignments, Pauses, ReturnReason};
 use shared::api::jobs::Hold;
 use shared::ids::{JobId, NodeKey, UnixMs};
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::panic::Location;
 use verdicts::OutputRequests;
 use votes::Vote;
@@ -86,7 +91,10 @@ pub struct Scheduler {
     /// The private groups of each node whose groups have changed since the start. A node that is
     /// joining at that moment still arrives with its former groups.
     regrouped: HashMap<NodeKey, Vec<String>>,
-    /// Whether a node became proven or unproven, or began or ended a rest, in the current event.
+    devices: Devices,
+    /// By the index of each node that has chosen a project and also helps others.
+    preferred_projects: BTreeMap<usize, ProjectId>,
+    /// Whether a node's rank, rest or joined devices have changed in the current event.
     ranks_changed: bool,
     jobs: Jobs,
     recounts: Recounts,
@@ -128,6 +136,8 @@ impl Scheduler {
             draw: Draw::new(seed),
             roster: Roster::new(config.network_window),
             regrouped: HashMap::new(),
+            devices: Devices::default(),
+            preferred_projects: BTreeMap::new(),
             ranks_changed: false,
             jobs: Jobs::default(),
             recounts: Recounts::default(),
@@ -224,6 +234,14 @@ impl Scheduler {
             Event::Held(held) => self.set_held(held),
             Event::JobHeld { job, hold } => self.hold_job(job, hold),
             Event::JobListed { job, is_private } => self.list_job(job, is_private),
+            Event::JobPublished { job, project } => self.publish_job(job, project),
+            Event::ProjectChosen {
+                node,
+                project,
+                helps_others,
+            } => self.choose_project(node, project, helps_others),
+            Event::DevicesJoined { keys } => self.devices_joined(&keys),
+            Event::VoterReturned { node } => self.voter_returned(node).unwrap_or_default(),
             Event::JobPrioritised { job, priority } => self.jobs.set_priority(job, priority),
             Event::PolicyRun { job, weights } => self.policy_run(job, weights),
             Event::StoreFailed => self.store_failed_at = Some(now),
@@ -271,6 +289,8 @@ impl Scheduler {
         self.end_pauses();
         self.assignments.forget_cancelled(self.now);
         self.expire_rests();
+        self.review_lone_votes();
+        self.apply_preferences(..);
         self.check_jobs();
         self.use_idle_slots();
         self.run_tail();

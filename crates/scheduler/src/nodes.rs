@@ -39,6 +39,8 @@ impl Scheduler {
         node.lately = lately;
         node.joined_at = self.now;
         self.roster.set_rank(at, rank);
+        self.roster
+            .set_siblings(at, self.devices.siblings(&key).cloned());
         self.roster_changed();
         self.unstick_for(at);
     }
@@ -56,6 +58,7 @@ impl Scheduler {
         let Some(node) = self.roster.leave(at) else {
             return bug("a node leaves twice");
         };
+        self.preferred_projects.remove(&at);
         for lot in &node.lots {
             self.draw_again(id, *lot);
         }
@@ -86,6 +89,7 @@ impl Scheduler {
         if let Some(at) = self.roster.find(id) {
             self.roster.set_capacity(at, capacity, file_lists);
             self.roster_changed();
+            self.apply_preferences(at..=at);
             self.unstick_for(at);
             self.fill_node(at);
         }

@@ -79,6 +79,7 @@ impl Scheduler {
         // The tally strikes the votes of a banned node, in all jobs.
         let is_unproven = !reputation.is_proven(self.now) && !reputation.is_banned(self.now);
         self.reputations.replace(self.now, key, reputation);
+        self.tally_unconfirmed(key);
         if let Some(at) = self.roster.find_key(key) {
             self.update_rank(at);
             // Whether all nodes of a job are trusted decides how its seats begin.

@@ -42,7 +42,7 @@ impl Scheduler {
         !self.config.is_released() && pools.is_some_and(|pools| !pools.contains(name))
     }
 
-    fn revoke_vote(&mut self, key: &NodeKey, job_at: usize, number: u32) {
+    pub(super) fn revoke_vote(&mut self, key: &NodeKey, job_at: usize, number: u32) {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a vote is revoked without a job");
         };

@@ -1,5 +1,5 @@
-//! Saved tasks: the seats and votes of long tasks, which the next coordinator restores (DESIGN.md
-//! section 5, Restart).
+//! Saved tasks: the seats and votes of long tasks, and lone votes, which the next coordinator
+//! restores (DESIGN.md section 5, Restart).
 //!
 //! Saving only reads the scheduler, so it has no events or effects. A restored task begins in the
 //! voting phase. Its tally then asks again for whatever it waited for: seats, output, referee.
@@ -17,7 +17,7 @@ use shared::vote::cert::chosen_seats;
 use shared::vote::outcome::Outcome;
 use std::collections::HashMap;
 
-/// An undecided long task on which a node runs or has voted. Later versions read it from the
+/// An undecided task on which a node runs or has voted. Later versions read it from the
 /// database, so new fields need a default.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SavedTask {
@@ -56,6 +56,11 @@ enum SavedState {
         signature: Signature,
         ran_ms: Option<u64>,
     },
+    VotedAlone {
+        outcome: Outcome,
+        signature: Signature,
+        ran_ms: Option<u64>,
+    },
 }
 
 /// Saved tasks of jobs that are not scheduled.
@@ -68,7 +73,7 @@ pub(super) struct Unscheduled {
 }
 
 impl Scheduler {
-    /// The long tasks that have changed since the last call. `None` means that the task has nothing
+    /// The tasks that have changed since the last call. `None` means that the task has nothing
     /// to save any more. If a task is listed twice, its last entry counts.
     #[must_use]
     pub fn take_unsaved(&mut self) -> Vec<(JobId, u32, Option<SavedTask>)> {
@@ -98,6 +103,8 @@ impl Scheduler {
     fn save_task(&self, job: &Job, number: u32) -> Option<SavedTask> {
         let task = job.task(number)?;
         let seats = task.states().filter_map(|state| self.save_seat(state));
+        let is_unconfirmed = job.lone.tasks.contains_key(&number);
+        let seats = seats.filter(|seat| job.needs.is_long() || (is_unconfirmed && seat.has_vote()));
         // A restored spare seat would count like one that was drawn in its turn.
         let seats: Vec<SavedSeat> = seats.filter(|seat| Some(seat.key) != task.spare).collect();
         if seats.is_empty() || !task.is_undecided() {
@@ -121,10 +128,20 @@ impl Scheduler {
                 (*holder, SavedState::Running { given_at })
             }
             SeatState::Voted(counted) => {
-                let vote = SavedState::Voted {
-                    outcome: counted.outcome,
-                    signature: counted.signature,
-                    ran_ms: counted.ran_ms,
+                let (outcome, signature, ran_ms) =
+                    (counted.outcome, counted.signature, counted.ran_ms);
+                let vote = if counted.is_lone {
+                    SavedState::VotedAlone {
+                        outcome,
+                        signature,
+                        ran_ms,
+                    }
+                } else {
+                    SavedState::Voted {
+                        outcome,
+                        signature,
+                        ran_ms,
+                    }
                 };
                 (counted.holder, vote)
             }
@@ -150,8 +167,11 @@ impl Scheduler {
     pub(super) fn delete_saved(&mut self, id: JobId) {
         let waiting = self.unscheduled.to_restore.remove(&id).unwrap_or_default();
         let mut numbers: Vec<u32> = waiting.iter().map(|saved| saved.task).collect();
-        if let Some(job) = self.jobs.by_id(id).filter(|job| job.needs.is_long()) {
-            numbers.extend(job.open_tasks());
+        if let Some(job) = self.jobs.by_id(id) {
+            if job.needs.is_long() {
+                numbers.extend(job.open_tasks());
+            }
+            numbers.extend(job.lone.tasks.keys());
             numbers.extend(&job.unsaved);
         }
         let tasks = numbers.into_iter().map(|number| (id, number));
@@ -226,6 +246,7 @@ impl SavedTask {
         let mut task = Task::new(chosen, Seating::Together);
         task.attempt = self.attempt;
         task.shadow_draw = self.shadow_draw;
+        task.had_lone_vote = self.seats.iter().any(SavedSeat::is_lone);
         let empty = |attempt: &u16| Seat {
             attempt: *attempt,
             state: SeatState::Empty,
@@ -248,7 +269,11 @@ impl SavedTask {
 
 impl SavedSeat {
     pub const fn has_vote(&self) -> bool {
-        matches!(self.state, SavedState::Voted { .. })
+        !matches!(self.state, SavedState::Running { .. })
+    }
+
+    const fn is_lone(&self) -> bool {
+        matches!(self.state, SavedState::VotedAlone { .. })
     }
 
     fn seat_state(&self) -> SeatState {
@@ -267,11 +292,17 @@ impl SavedSeat {
                 outcome,
                 signature,
                 ran_ms,
+            }
+            | SavedState::VotedAlone {
+                outcome,
+                signature,
+                ran_ms,
             } => SeatState::Voted(CountedVote {
                 holder,
                 outcome,
                 signature,
                 has_output: false,
+                is_lone: self.is_lone(),
                 ran_ms,
             }),
         }

@@ -472,7 +472,11 @@ pub(super) fn find(
     } else {
         depth.ahead
     };
-    let depth = Depth { ahead, ..depth };
+    let mut depth = Depth { ahead, ..depth };
+    if job.lone.are_collected {
+        // Waiting votes are confirmed first, and the node's own ones do not hold it up.
+        (depth.pool, depth.ahead) = (1, depth.open);
+    }
     let may = |job: &Job, task: &Task| may_take(rules, node, job, task);
     job.find(
         draw,

@@ -29,6 +29,9 @@ impl Scheduler {
         let Some(task) = job.task_mut(number) else {
             return; // it was a check, and the dissent has ended it
         };
+        if let Some(key) = self.devices.second_voter(task) {
+            return self.revoke_vote(&key, job_at, number);
+        }
         if task.check.is_some() {
             return self.tally_check(job_at, number, awaits_ruling);
         }
@@ -41,7 +44,7 @@ impl Scheduler {
             Seating::ByLot
         };
         task.promote_spare();
-        let is_first = task.seating == Seating::First;
+        let (is_first, had_lone_vote) = (task.seating == Seating::First, task.had_lone_vote);
         let verdict = tally(&outcomes, task.chosen);
         // Neither of two first seats was drawn, so they must not confirm each other.
         if !outcomes.is_empty() && std::mem::take(&mut task.has_two_firsts) {
@@ -52,7 +55,11 @@ impl Scheduler {
                 self.ask_for_votes(job_at, number, if is_first { 1 } else { more });
             }
             _ if awaits_ruling => self.set_phase(job_at, number, Phase::Disputed),
-            Verdict::Accepted(outcome) => self.accept(job_at, number, outcome),
+            Verdict::Accepted(outcome) => {
+                if !(had_lone_vote && self.asks_for_confirmation(job_at, number, outcome)) {
+                    self.accept(job_at, number, outcome);
+                }
+            }
             Verdict::Impossible => self.next_attempt(job_at, number),
         }
     }

@@ -53,7 +53,13 @@ impl Scheduler {
         match assignment.state {
             AssignmentState::Assigned(_) | AssignmentState::Voted => {
                 let task = self.jobs.task(assignment.job, assignment.seat.task);
-                task.is_some_and(Task::is_undecided)
+                // A lone first vote may wait for days, and the next voter sends the output too.
+                let is_alone = self
+                    .jobs
+                    .get(assignment.job)
+                    .is_some_and(|job| job.lone.are_collected);
+                let waits = |task: &Task| is_alone && task.counted_votes().next().is_none();
+                task.is_some_and(|task| task.is_undecided() && !waits(task))
             }
             AssignmentState::Cancelled(_) => false,
         }
@@ -209,16 +215,25 @@ impl Scheduler {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a seat votes without a job");
         };
-        let task = job.task_mut(number);
-        let place = task.and_then(|task| task.seats.get_mut(usize::from(seat.seat)));
+        let is_lone = job.gets_lone_vote(number);
+        let place = job.task_mut(number).and_then(|task| {
+            task.had_lone_vote |= is_lone;
+            task.seats.get_mut(usize::from(seat.seat))
+        });
         let Some(place) = place else {
             return bug("a seat votes that does not exist");
         };
         let SeatState::Assigned(holder) = place.state else {
             return bug("a seat votes that is not assigned");
         };
-        place.state = SeatState::Voted(CountedVote::new(holder, vote));
+        place.state = SeatState::Voted(CountedVote {
+            is_lone,
+            ..CountedVote::new(holder, vote)
+        });
         job.refile(number);
+        if is_lone {
+            self.limit_lone_votes();
+        }
         self.tally_votes(job_at, number);
     }
 

@@ -15,8 +15,8 @@ use platform::data_dir::DataDir;
 use platform::known_ledgers::LedgersFile;
 use shared::crypto::SecretKey;
 use shared::crypto::key_file::KeyRole;
-use shared::volunteer::protocol::{Capabilities, Capacity, MAX_OWNERS};
-use shared::volunteer::{Settings, Volunteer};
+use shared::volunteer::protocol::{Capabilities, Capacity, MAX_OWNERS, ProjectChoice};
+use shared::volunteer::{Event, Settings, Volunteer};
 use std::net::IpAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -98,6 +98,7 @@ pub struct VolunteerConfig {
     pub memory_pages: u32,
     /// The largest tasks that the owner allows.
     pub capacity: Capacity,
+    pub project: Option<ProjectChoice>,
     /// Size of the cache for files of jobs. `None` chooses it by the free room on the disk.
     pub disk_bytes: Option<u64>,
     /// Limit of each day's downloads.
@@ -157,7 +158,7 @@ async fn run_with(
         .yielding
         .map(|settings| open_watcher(settings, &config, &clock, &console))
         .transpose()?;
-    let volunteer = Volunteer::new(Settings {
+    let mut volunteer = Volunteer::new(Settings {
         node_key: key.node_key(),
         capabilities: Capabilities {
             slots: config.slots,
@@ -169,6 +170,7 @@ async fn run_with(
         least_wall_factor: WASMI_WALL_FACTOR,
         known_origin,
     });
+    volunteer.on_event(clock.now(), Event::Project(config.project));
     let introduction = config.name.map(|name| Introduction {
         name,
         key: key.clone(),

@@ -71,6 +71,7 @@ fn config(coordinator: &Coordinator) -> VolunteerConfig {
         ca: None,
         memory_pages: 4096,
         capacity: Capacity::UNLIMITED,
+        project: None,
         disk_bytes: None,
         daily_download_bytes: None,
         engine: Engine::new(),

@@ -4,6 +4,7 @@ use super::jobs::Lacking;
 use super::whole_number;
 use crate::ids::{NodeKey, UnixMs};
 use crate::volunteer::protocol::Pause;
+use crate::vote::trust_odds;
 use serde::{Deserialize, Serialize};
 
 /// Maximum number of nodes that are listed and trusted as one room. Their keys must fit into a
@@ -11,6 +12,33 @@ use serde::{Deserialize, Serialize};
 pub const MAX_ROOM_NODES: usize = 900;
 /// Longest temporary trust: 30 days.
 pub const MAX_TRUST_HOURS: u32 = 720;
+
+/// The volunteers who take a project: those that are connected, and those whose votes in its jobs
+/// wait for confirmation.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct ProjectRisk {
+    pub volunteers: u32,
+    /// How many of the connected ones have chosen this project.
+    pub chosen: u32,
+    pub proven: u32,
+    pub networks: u32,
+    /// Number of volunteers on the network that has most.
+    pub largest_network: u32,
+}
+
+impl ProjectRisk {
+    /// Assumed share of liars: all of the largest network, which may be one person, and at least
+    /// the 5 % that the trust levels assume.
+    pub fn liars(&self) -> f64 {
+        (f64::from(self.largest_network) / f64::from(self.volunteers.max(1))).max(0.05)
+    }
+
+    /// Chance that the vote alone accepts a wrong result at that share; `None` without volunteers.
+    pub fn wrong(&self, trust: u8) -> Option<f64> {
+        (self.volunteers > 0).then(|| trust_odds::wrong(trust, self.liars()))
+    }
+}
 
 /// State of a node (DESIGN.md section 2).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -241,7 +269,7 @@ pub struct RoomTrusted {
 }
 
 /// What each task of a planned job needs: the query of `GET supply`.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::IntoParams))]
 #[serde(deny_unknown_fields)]
 pub struct SupplyQuery {
@@ -255,6 +283,8 @@ pub struct SupplyQuery {
     pub wall_ms: Option<u32>,
     /// Whether the job will be in the public list.
     pub public: Option<bool>,
+    /// Name of the project that it will be in.
+    pub project: Option<String>,
     /// A volunteer that does not count, such as the submitter's own.
     pub without: Option<NodeKey>,
 }

@@ -1,6 +1,6 @@
 //! Capacity of a volunteer: which tasks it takes, and when it tells the coordinator.
 
-use super::protocol::{Assignment, Capacity, MAX_FILE_LISTS, Pause, ToCoordinator};
+use super::protocol::{Assignment, Capacity, MAX_FILE_LISTS, Pause, ProjectChoice, ToCoordinator};
 use super::{Effect, Volunteer, WorkMode};
 use crate::ids::Digest;
 
@@ -8,6 +8,13 @@ impl Volunteer {
     pub(super) fn set_capacity(&mut self, capacity: Capacity) {
         if self.settings.capacity != capacity {
             self.settings.capacity = capacity;
+            self.capacity_changed();
+        }
+    }
+
+    pub(super) fn set_project(&mut self, project: Option<ProjectChoice>) {
+        if self.project != project {
+            self.project = project;
             self.capacity_changed();
         }
     }
@@ -28,9 +35,10 @@ impl Volunteer {
         }
     }
 
-    /// Whether the coordinator is too old to learn that the node takes only public jobs.
+    /// Whether the coordinator is too old to learn which jobs the node takes.
     pub(super) const fn cannot_choose_jobs(&self) -> bool {
-        self.settings.capacity.only_public && !self.is_extended
+        (self.settings.capacity.only_public && !self.is_extended)
+            || (self.project.is_some() && !self.has_projects)
     }
 
     pub(super) fn capacity_changed(&mut self) {
@@ -53,6 +61,10 @@ impl Volunteer {
             && !joined.knows_capacity
         {
             joined.knows_capacity = true;
+            if self.has_projects {
+                self.effects
+                    .push(Effect::Send(ToCoordinator::Project(self.project.clone())));
+            }
             let pause = match (self.mode, self.is_on_battery) {
                 (WorkMode::Active, _) => None,
                 (_, true) => Some(Pause::Battery),

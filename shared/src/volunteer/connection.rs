@@ -35,7 +35,7 @@ impl Volunteer {
     }
 
     fn open(&mut self, now: UnixMs) {
-        self.is_extended = false;
+        (self.is_extended, self.has_projects) = (false, false);
         self.link = Link::Opening {
             until: now.plus(HANDSHAKE_MS),
         };
@@ -133,6 +133,7 @@ impl Volunteer {
             (Link::Off | Link::Waiting { .. } | Link::Closing { .. }, _) | (_, ToNode::Beat) => {}
             (_, ToNode::Refuse { reason }) => self.refused(reason),
             (Link::Unchallenged { .. }, ToNode::Extended) => self.is_extended = true,
+            (Link::Unchallenged { .. }, ToNode::Projects) => self.has_projects = true,
             (
                 Link::Unchallenged { .. },
                 ToNode::Challenge {
@@ -257,7 +258,11 @@ impl Volunteer {
             self.report(Report::Joined { origin });
         }
         if self.cannot_choose_jobs() {
-            let notice = "this coordinator is older than 0.3.0 and cannot give a volunteer only public jobs, so this one takes none";
+            let notice = if self.project.is_some() {
+                "this coordinator is older than 0.5.0 and has no projects, so this volunteer takes no tasks"
+            } else {
+                "this coordinator is older than 0.3.0 and cannot give a volunteer only public jobs, so this one takes none"
+            };
             self.report(Report::Notice(notice.into()));
         }
     }

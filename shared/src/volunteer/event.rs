@@ -2,8 +2,8 @@
 
 use crate::ids::{ChainId, ChallengeNonce, Digest, SeatNonce, Signature};
 use crate::volunteer::protocol::{
-    Assignment, Capacity, FrameError, IdleReason, NodeLimits, OwnerProof, RefuseReason, Settlement,
-    SignedVote, ToCoordinator, ToNode, UnableReason,
+    Assignment, Capacity, FrameError, IdleReason, NodeLimits, OwnerProof, ProjectChoice,
+    RefuseReason, Settlement, SignedVote, ToCoordinator, ToNode, UnableReason,
 };
 use crate::vote::Vote;
 use crate::vote::outcome::Outcome;
@@ -22,6 +22,8 @@ pub enum Event {
     OnBattery(bool),
     /// Which tasks to take from now on, connected or not. Assignments that are held go on.
     Capacity(Capacity),
+    /// Which project to help from now on, connected or not. Assignments that are held go on.
+    Project(Option<ProjectChoice>),
     /// Hashes of all file lists whose files the shell holds, most recently used first. The
     /// coordinator hears them, so name only those that came from its address.
     FileLists(Vec<Digest>),

@@ -50,8 +50,16 @@ impl Preloader {
         fits: impl Fn(&Preload) -> bool,
     ) -> Option<PreloadStep> {
         let settings = &volunteer.settings;
-        // The list does not say whether the jobs of a program will be public.
-        if self.is_busy || !volunteer.is_active() || settings.capacity.only_public {
+        // The list does not say whether the jobs of a program will be public, or in a project.
+        let has_only_project = volunteer
+            .project
+            .as_ref()
+            .is_some_and(|one| !one.helps_others);
+        if self.is_busy
+            || !volunteer.is_active()
+            || settings.capacity.only_public
+            || has_only_project
+        {
             return None;
         }
         if now >= self.next_list_at {

@@ -27,6 +27,13 @@
 //!            ◀─────────────────── Capacity, before the first Slots and after each change
 //!   AssignWithFiles ─────────────▶            only to a node that has sent Capacity
 //! ```
+//!
+//! Projects are agreed on in the same way, with [`PROJECTS_QUERY`]:
+//!
+//! ```text
+//!   Projects ────────────────────▶            before the Challenge
+//!            ◀─────────────────── Project, before each Capacity
+//! ```
 
 use crate::ids::{
     ChainId, ChallengeNonce, Digest, JobId, JobSeed, NodeKey, SeatNonce, Signature, SubmitterKey,
@@ -43,6 +50,8 @@ pub const VERSION: u8 = 1;
 pub const NODE_PATH: &str = "/api/v1/node";
 /// Query of the WebSocket's address, with which a node asks for [`ToNode::Extended`].
 pub const EXTENDED_QUERY: &str = "extended";
+/// Further part of that query, with which a node asks for [`ToNode::Projects`].
+pub const PROJECTS_QUERY: &str = "projects";
 /// Largest frame, bytes.
 pub const MAX_FRAME_BYTES: usize = 1 << 20;
 /// Largest input or output that is sent inside a frame, bytes.
@@ -124,6 +133,8 @@ pub enum ToNode {
     Extended,
     /// Tasks of jobs with files. The receiver sets [`Assignment::files`].
     AssignWithFiles(Vec<Assignment>),
+    /// The coordinator reads [`ToCoordinator::Project`].
+    Projects,
 }
 
 /// Limits of what the coordinator sends to a node.
@@ -342,6 +353,16 @@ pub enum ToCoordinator {
         /// Token of the lost connection.
         blob_token: String,
     },
+    /// The project that the node helps. It applies together with the next Capacity.
+    Project(Option<ProjectChoice>),
+}
+
+/// The project that a volunteer has chosen.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ProjectChoice {
+    pub name: String,
+    /// Whether it takes other jobs while the project has no work for it.
+    pub helps_others: bool,
 }
 
 /// Which tasks a node takes, apart from [`Capabilities::memory_pages`]. A node that does not say

@@ -255,6 +255,7 @@ fn start_volunteers(server: &TestServer, data: &Path) -> JoinSet<anyhow::Result<
             ca: None,
             memory_pages: 16_384,
             capacity: Capacity::UNLIMITED,
+            project: None,
             disk_bytes: None,
             daily_download_bytes: None,
             engine: Engine::new(),

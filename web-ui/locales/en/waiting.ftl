@@ -46,6 +46,7 @@ waiting-paused-battery =
        *[other] { $count } volunteers are paused, { $battery } of them on battery.
     }
 waiting-lacking-public = Some volunteers help only public jobs.
+waiting-lacking-project = Some volunteers help only their chosen project.
 waiting-policy-starting = The server is running the job’s selection policy.
 waiting-policy-failed = The job’s selection policy failed. The server will try it again.
 waiting-policy-excludes =

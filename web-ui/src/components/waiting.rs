@@ -39,6 +39,9 @@ pub(crate) fn lacking_sentence(texts: &Texts, lacking: &Lacking) -> String {
             .only_public
             .then(|| texts.say("waiting-lacking-public")),
         lacking
+            .other_project
+            .then(|| texts.say("waiting-lacking-project")),
+        lacking
             .version
             .then(|| texts.say("waiting-lacking-version")),
         lacking

@@ -34,6 +34,10 @@ impl Shell {
                 self.status.paused.remove(&cause);
             }
             ToSupervisor::TrafficLimit(bytes) => self.link.traffic.limit = bytes,
+            ToSupervisor::Project(project) => {
+                self.project.clone_from(&project);
+                self.events.push_back(Event::Project(project));
+            }
             ToSupervisor::Finish => self.finish(),
             ToSupervisor::Stop => self.end(Reason::StoppedByUser),
             ToSupervisor::TakeOver if self.status.stage == Stage::OtherTab => {
@@ -163,6 +167,7 @@ impl Shell {
         self.mode = WorkMode::Active;
         self.status.stage = Stage::Running;
         self.status.connection = Connection::Opening;
+        self.events.push_back(Event::Project(self.project.clone()));
         self.events.push_back(Event::Start);
     }
 

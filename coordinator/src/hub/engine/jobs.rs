@@ -10,7 +10,7 @@ use crate::hub::load::{self, LoadedJob, Purpose};
 use crate::hub::policy_runs::feed_scheduler;
 use crate::hub::program_speed::Work;
 use crate::store::{Committed, ContradictionRecord, JobEnd, TaskLogRecord};
-use scheduler::{Event, JobPlan, NodeId};
+use scheduler::{Event, JobPlan, NodeId, ProjectId};
 use server::outage;
 use shared::api::doubts::Obstacle;
 use shared::api::jobs::{JobReason, Priority};
@@ -209,13 +209,23 @@ impl Engine {
         }
     }
 
-    /// Tells the scheduler which jobs have come into the public list, or have left it.
-    pub(super) fn on_public(&mut self, public: &HashSet<JobId>) {
-        let jobs = self.jobs.keys().map(|job| (*job, !public.contains(job)));
-        let changed =
-            jobs.filter(|(job, is_private)| self.scheduler.is_private(*job) != *is_private);
-        for (job, is_private) in changed.collect::<Vec<_>>() {
-            self.event(Event::JobListed { job, is_private });
+    /// Tells the scheduler which jobs have come into the public list or a project, or have left.
+    pub(super) fn on_public(&mut self, public: &HashMap<JobId, Option<String>>) {
+        for job in self.scheduler.jobs_by_priority() {
+            let is_private = !public.contains_key(&job);
+            let project = public
+                .get(&job)
+                .and_then(Option::as_deref)
+                .map(ProjectId::of);
+            if (is_private, project)
+                != (self.scheduler.is_private(job), self.scheduler.project(job))
+            {
+                self.event(if is_private {
+                    Event::JobListed { job, is_private }
+                } else {
+                    Event::JobPublished { job, project }
+                });
+            }
         }
     }
 

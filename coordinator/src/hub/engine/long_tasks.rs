@@ -1,4 +1,5 @@
 //! Long tasks across a restart: saves their seats with each commit, and restores them at the start.
+//! Tasks with lone votes are saved in the same way.
 //!
 //! The node of a restored seat joins as if its socket had just broken, so the usual rules for a
 //! node that is away apply. Its connection begins to wait for it once all its jobs are loaded.

@@ -91,6 +91,7 @@ impl Pace {
             volunteers: self.heard_at.len().try_into().ok(),
             quiet_minutes: self.quiet_ms / MINUTE_MS,
             seconds_left: self.seconds_left(left),
+            unconfirmed: 0,
             waiting,
         }
     }

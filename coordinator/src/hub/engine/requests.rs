@@ -4,18 +4,17 @@ use super::{Engine, Node, ToEngine};
 use crate::hub::{AdminDecision, Hub, HubStopped, JobLive, NodeLive, Totals, reputation_record};
 use crate::store::{Dropped, NodeRow, Store, Stored};
 use scheduler::{Event, NodeId, Scheduler};
-use scheduler::{NeededFiles, Needs};
+use scheduler::{NeededFiles, Needs, ProjectId};
 use shared::api::doubts::Obstacle;
 use shared::api::jobs::{Hold, Priority, TaskCounts, TaskView, WaitingReason};
 use shared::api::nodes::{NodePair, NodeState};
-use shared::api::nodes::{Supply, SupplyQuery};
+use shared::api::nodes::{ProjectRisk, Supply, SupplyQuery};
 use shared::api::programs::{PolicyReach, ProgramSpeed};
 use shared::api::status::{JobWaits, NodeCounts};
 use shared::ids::{Digest, JobId, NodeKey, SubmitterKey};
 use shared::job::read_job;
 use shared::selection::Weights;
 use shared::volunteer::protocol::Pause;
-use std::collections::HashSet;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -151,9 +150,31 @@ impl Hub {
         self.ask(Engine::totals).await
     }
 
-    /// Says which running jobs are in the public list.
-    pub async fn set_public(&self, jobs: HashSet<JobId>) -> Result<(), HubStopped> {
+    /// Says which running jobs are in the public list, and the names of their projects.
+    pub async fn set_public(&self, jobs: HashMap<JobId, Option<String>>) -> Result<(), HubStopped> {
         self.tell(move |engine| engine.on_public(&jobs)).await
+    }
+
+    /// The volunteers who take a project.
+    pub async fn project_risk(
+        &self,
+        name: String,
+        owner: SubmitterKey,
+    ) -> Result<ProjectRisk, HubStopped> {
+        self.ask(move |engine| engine.scheduler.project_risk(ProjectId::of(&name), owner))
+            .await
+    }
+
+    /// Call this with all devices of a person after one has joined them, or with one that has left.
+    pub async fn devices_joined(&self, keys: Vec<NodeKey>) -> Result<(), HubStopped> {
+        self.ask(move |engine| engine.event(Event::DevicesJoined { keys }))
+            .await
+    }
+
+    /// Number of the votes of these keys that wait for later visitors to confirm them.
+    pub async fn unconfirmed_votes(&self, keys: Vec<NodeKey>) -> Result<u32, HubStopped> {
+        let votes = self.ask(move |engine| engine.scheduler.unconfirmed_votes(&keys));
+        Ok(u32::try_from(votes.await?.len()).unwrap_or(u32::MAX))
     }
 
     /// The volunteers that could take a planned job.
@@ -167,6 +188,7 @@ impl Hub {
             }),
             wall_ms: query.wall_ms.unwrap_or_default(),
             is_private: query.public != Some(true),
+            project: query.project.as_deref().map(ProjectId::of),
         };
         self.ask(move |engine| engine.scheduler.supply(&needs, query.without))
             .await
@@ -302,10 +324,9 @@ impl Engine {
     fn job_live(&self, id: JobId) -> Option<JobLive> {
         let running = self.jobs.get(&id).filter(|job| !job.has_ended)?;
         let tasks = self.counts(id);
-        Some(JobLive {
-            tasks,
-            activity: running.pace.activity(tasks, self.waiting(id)),
-        })
+        let mut activity = running.pace.activity(tasks, self.waiting(id));
+        activity.unconfirmed = self.scheduler.unconfirmed_tasks(id);
+        Some(JobLive { tasks, activity })
     }
 
     pub(super) fn waiting(&self, id: JobId) -> Option<WaitingReason> {

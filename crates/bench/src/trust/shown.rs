@@ -1,7 +1,7 @@
 //! Prints the results as tables, beside the formulas.
 
 use super::months::VERSIONS;
-use super::{Damage, Defended, Ending, Figures, Hostile, Months, Odds};
+use super::{Damage, Defended, Ending, Figures, Hostile, Months, Odds, Visited};
 use std::fmt::{Display, Formatter, Result};
 
 /// Accepted difference between a count and its formula, in standard errors.
@@ -45,6 +45,12 @@ impl Display for Figures {
             "liars who plan ahead, among volunteers who come and go, trust 3\n\
             \x20   tasks  liars                                     wrong  right jobs   runs  begun  referee  seconds  honest: paused  banned",
             &self.strategies,
+        )?;
+        write_table(
+            f,
+            "public jobs of 100 tasks, 40 visits that never overlap, a liar with new keys, trust 3\n\
+             \x20 liar's visits  new networks    right    wrong  complete jobs  wrong in those",
+            &self.visitors,
         )
     }
 }
@@ -158,6 +164,21 @@ impl Display for Damage {
             self.seconds,
             self.honest_paused,
             self.honest_banned,
+        )
+    }
+}
+
+impl Display for Visited {
+    fn fmt(&self, f: &mut Formatter<'_>) -> Result {
+        write!(
+            f,
+            "{:>11} %{:>14}{:>9}{:>9}{:>15}{:>16}",
+            self.percent,
+            on_or_off(self.changes_networks),
+            self.right,
+            self.wrong,
+            format!("{} of {}", self.complete, self.jobs),
+            self.wrong_in_complete
         )
     }
 }

@@ -124,6 +124,29 @@ pub(super) fn run_against(conspiracy: Conspiracy, day: u32, setting: Setting) ->
     simulate(Some(conspiracy), day, setting)
 }
 
+/// Runs public jobs that each volunteer visits once and alone. Also returns whether they ended.
+pub(super) fn run_in_turns(mut setting: Setting, visit_ms: u64) -> Result<(Course, bool)> {
+    let visitors = std::mem::take(&mut setting.volunteers);
+    let mut simulation = Simulation::new(setting, None, BEGIN_MS);
+    simulation.run_for(TICK_MS)?;
+    for job in simulation
+        .ledger
+        .jobs()
+        .map(|(id, _)| id)
+        .collect::<Vec<_>>()
+    {
+        simulation.tell(Event::JobPublished { job, project: None })?;
+    }
+    for (number, visitor) in visitors.into_iter().enumerate() {
+        simulation.volunteers.push(visitor);
+        simulation.comes(number)?;
+        simulation.run_for(visit_ms)?;
+        let visitor = simulation.volunteers.last().context("nobody has come")?;
+        simulation.closes(visitor.connection())?;
+    }
+    Ok((simulation.course, simulation.scheduled.is_empty()))
+}
+
 /// When the simulation of a day begins.
 pub(super) fn begin_of_day(day: u32) -> UnixMs {
     UnixMs(BEGIN_MS + u64::from(day) * DAY_MS)
@@ -192,6 +215,15 @@ impl Simulation {
         for volunteer in &self.volunteers {
             let held = self.scheduler.in_flight(volunteer.connection());
             ensure!(held == 0, "{held} assignments are left without a job");
+        }
+        Ok(())
+    }
+
+    fn run_for(&mut self, ms: u64) -> Result<()> {
+        let until_ms = self.clock.now_ms() + ms;
+        while self.clock.now_ms() < until_ms {
+            let happening = self.clock.next().context("time stands still")?;
+            self.happens(happening)?;
         }
         Ok(())
     }

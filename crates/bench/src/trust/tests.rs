@@ -1,6 +1,6 @@
 //! Small runs of the simulations, with at most 2,000 tasks each.
 
-use super::{Attack, Deployment, Kind, Scheme, defence, ending, hostile, months, odds};
+use super::{Attack, Deployment, Kind, Scheme, defence, ending, hostile, months, odds, visitors};
 
 const TASKS: u32 = 2_000;
 
@@ -91,4 +91,13 @@ fn honest_volunteers_leave_no_wrong_result_in_a_hundred_versions() {
     let wrong = (months.first, months.unchecked, months.checked);
     assert_eq!(wrong, (0, 0, 0), "{months:?}");
     assert!(months.audits > 0, "{months:?}");
+}
+
+#[test]
+fn a_liar_who_returns_with_new_keys_confirms_its_lies_only_from_new_networks() {
+    let measure =
+        |percent, changes_networks| visitors::measure(percent, changes_networks, 2, 1).unwrap();
+    assert_eq!(measure(0, false).complete, 2);
+    assert_eq!(measure(60, false).wrong + measure(100, false).wrong, 0);
+    assert_eq!(measure(100, true).wrong, 200);
 }

@@ -1,6 +1,6 @@
 //! The address of a coordinator: `http://HOST:PORT` or `https://HOST[:PORT]`, without a path.
 
-use shared::volunteer::protocol::{EXTENDED_QUERY, NODE_PATH};
+use shared::volunteer::protocol::{EXTENDED_QUERY, NODE_PATH, PROJECTS_QUERY};
 use std::fmt;
 use std::str::FromStr;
 use url::{Host, Url};
@@ -67,7 +67,7 @@ impl Address {
         let scheme = if self.is_tls() { "wss" } else { "ws" };
         let text = self.text();
         let rest = text.split_once(':').map_or("", |(_, rest)| rest);
-        format!("{scheme}:{rest}{NODE_PATH}?{EXTENDED_QUERY}")
+        format!("{scheme}:{rest}{NODE_PATH}?{EXTENDED_QUERY}&{PROJECTS_QUERY}")
     }
 
     /// Host name or IP address. IPv6 addresses have no brackets, because resolvers do not accept
@@ -142,10 +142,16 @@ mod tests {
     #[test]
     fn an_address_leads_to_the_socket_of_volunteers() {
         let address: Address = "https://example.org".parse().unwrap();
-        assert_eq!(address.socket(), "wss://example.org/api/v1/node?extended");
+        assert_eq!(
+            address.socket(),
+            "wss://example.org/api/v1/node?extended&projects"
+        );
         assert_eq!((address.host(), address.port()), ("example.org", 443));
         let six: Address = "http://[::1]:8080".parse().unwrap();
-        assert_eq!(six.socket(), "ws://[::1]:8080/api/v1/node?extended");
+        assert_eq!(
+            six.socket(),
+            "ws://[::1]:8080/api/v1/node?extended&projects"
+        );
         assert_eq!((six.host(), six.port()), ("::1", 8080));
     }
 

@@ -119,6 +119,7 @@ impl Scheduler {
     pub(crate) fn catch(&mut self, key: NodeKey, job: JobId) {
         self.reputations.set_caught(key);
         self.effects.push(Effect::Caught { key, job });
+        self.tally_unconfirmed(&key);
         for job_at in 0..self.jobs.places() {
             let disputed = self.jobs.get(job_at).map(|job| job.disputes.of_key(&key));
             for number in disputed.unwrap_or_default() {

@@ -86,6 +86,7 @@ impl Census {
     ) -> Self {
         let mut census = Self::default();
         let mut networks = HashSet::new();
+        let mut joined = HashSet::new();
         let mut seen = 0;
         for node in places.filter_map(|at| roster.get(at)) {
             if seen == most {
@@ -96,7 +97,12 @@ impl Census {
             if !fit(node) {
                 continue;
             }
-            census.eligible += 1;
+            // Joined devices have one vote together.
+            let is_counted = node.siblings.as_ref().is_some_and(|siblings| {
+                joined.insert(node.key);
+                siblings.iter().any(|key| joined.contains(key))
+            });
+            census.eligible += usize::from(!is_counted);
             census.proven += usize::from(node.proven);
             census.has_strangers |= !node.trusted;
             networks.insert(node.network);
@@ -114,10 +120,10 @@ impl Census {
     }
 }
 
-/// Whether the job's nodes must be counted one by one. In a large network resting nodes do not
-/// matter, because enough others are left.
+/// Whether the job's nodes must be counted one by one. In a large network resting nodes and joined
+/// devices do not matter, because enough others are left.
 fn needs_own_count(job: &Job, roster: &Roster) -> bool {
-    (roster.resting() > 0 && roster.len() <= FEW_NODES)
+    (roster.resting() + roster.with_siblings > 0 && roster.len() <= FEW_NODES)
         || roster.has_owner(&job.submitter_key)
         || roster.takers(job).is_some()
         || roster.least_memory() < job.memory_pages

@@ -11,6 +11,7 @@ use crate::bug;
 use crate::disputes::{Answer, Disputes};
 use crate::draw::Draw;
 use crate::event::Check;
+use crate::lone_votes::LoneVotes;
 use crate::lots::JobLots;
 use crate::nodes::{Runs, Speed};
 use crate::seats::Leavers;
@@ -60,7 +61,7 @@ pub(crate) struct Job {
     stuck: BTreeSet<u32>,
     /// Open tasks that have timed out, and since when no volunteer is left to try them.
     pub(crate) timed_out: BTreeMap<u32, Option<UnixMs>>,
-    /// Long tasks that have changed since they were last saved.
+    /// Long tasks, and tasks with lone votes, that have changed since they were last saved.
     pub(crate) unsaved: BTreeSet<u32>,
     /// Whether the seats of its tasks begin together.
     pub(crate) is_together: bool,
@@ -71,6 +72,7 @@ pub(crate) struct Job {
     /// Whether it has so few tasks that each fills all its seats.
     pub(crate) is_small: bool,
     pub(crate) lots: JobLots,
+    pub(crate) lone: LoneVotes,
     pub(crate) disputes: Disputes,
     /// Checks that have not begun.
     pub(crate) checks: VecDeque<Check>,
@@ -151,6 +153,7 @@ impl Job {
             prefers_stayers: false,
             is_small: plan.undecided.len() + plan.accepted + plan.failed < SMALL_JOB,
             lots: JobLots::default(),
+            lone: LoneVotes::default(),
             disputes: Disputes::default(),
             checks: VecDeque::new(),
             begun_checks: 0,
@@ -198,7 +201,14 @@ impl Job {
             && (!self.pool.is_empty()
                 || !self.shadows.is_empty()
                 || self.may_begin_check()
-                || (self.census.may_start && self.hold.is_none() && !self.unopened.is_empty()))
+                || self.may_open())
+    }
+
+    /// Whether it has a task left to open, and the nodes for that.
+    pub(crate) fn may_open(&self) -> bool {
+        (self.census.may_start || self.lone.have_room(self.open.len()))
+            && self.hold.is_none()
+            && !self.unopened.is_empty()
     }
 
     /// Whether it begins nothing, because too many seats wait for their nodes or too many disputes
@@ -361,7 +371,7 @@ impl Job {
     }
 
     fn open_next(&mut self, depth: Depth) -> Option<u32> {
-        if !self.census.may_start || self.hold.is_some() || self.open.len() >= depth.open {
+        if !self.may_open() || self.open.len() >= depth.open {
             return None;
         }
         let task = self.unopened.pop_first()?;
@@ -388,7 +398,7 @@ impl Job {
         let Some(task) = self.open.get_mut(&number) else {
             return bug("a task is refiled that is not open");
         };
-        if self.needs.is_long() {
+        if (task.had_lone_vote && self.lone.update(number, task)) || self.needs.is_long() {
             self.unsaved.insert(number);
         }
         let is_running = task.is_running() && task.check.is_none();

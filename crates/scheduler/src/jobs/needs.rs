@@ -1,6 +1,7 @@
 //! Needs of a job: what a node must offer to take its tasks, and how much time they get.
 
 use crate::nodes::Node;
+use crate::projects::ProjectId;
 use serde::{Deserialize, Serialize};
 use shared::api::jobs::Lacking;
 use shared::guest::module_check::runs_on_every_release;
@@ -29,6 +30,9 @@ pub struct Needs {
     pub wall_ms: u32,
     /// Whether the job is missing from the public list.
     pub is_private: bool,
+    /// Only [`crate::Event::JobPublished`] may set this: released event logs have no such field.
+    #[serde(skip)]
+    pub project: Option<ProjectId>,
 }
 
 /// The read-only files of a job.
@@ -52,6 +56,8 @@ impl Needs {
             if node.memory_pages < self.memory_pages {
                 lacking.memory_mib = Some(self.memory_pages.div_ceil(PAGES_PER_MIB));
             }
+            lacking.other_project |=
+                node.only_project.is_some() && node.only_project != self.project;
             let Some(capacity) = node.capacity else {
                 lacking.version |= !self.suit_every_release();
                 continue;

@@ -29,6 +29,8 @@ pub(crate) struct Task {
     /// Whether the rules on networks and newcomers are off, because no connected node could take it
     /// otherwise.
     pub(crate) is_relaxed: bool,
+    /// Whether one of its votes is or was a lone one.
+    pub(crate) had_lone_vote: bool,
     /// Whether the job counts it as running.
     pub(crate) counted_running: bool,
     /// How many of its seats the job counts as assigned.

@@ -2,8 +2,10 @@
 
 use super::free::{FreeIndex, Load};
 use super::speed::{Pace, Speeds};
+use crate::devices::Siblings;
 use crate::event::{Network, NodeId};
 use crate::lots::Lot;
+use crate::projects::ProjectId;
 use crate::released::RecentSeats;
 use crate::seats::SettledVote;
 use shared::ids::{Digest, NodeKey, SeatNonce, SubmitterKey, UnixMs};
@@ -44,6 +46,9 @@ pub(crate) struct Node {
     pub(crate) id: NodeId,
     /// `None` for versions 0.1.0 and 0.2.0, which do not say it.
     pub(crate) capacity: Option<Capacity>,
+    /// The only project whose jobs it takes at present.
+    pub(crate) only_project: Option<ProjectId>,
+    pub(crate) siblings: Option<Siblings>,
     /// Seats that were drawn for it while it was busy, oldest first. Some may no longer be needed.
     pub(crate) lots: SmallVec<[Lot; 2]>,
     /// In the order in which the node got them.

@@ -7,8 +7,10 @@ use super::node::{HeldSeat, Node};
 use super::speed::{Pace, Speed, Speeds};
 use super::takers::{Takers, TakersTable};
 use crate::bug;
+use crate::devices::Siblings;
 use crate::event::{Network, NodeId, NodeInfo};
 use crate::jobs::Job;
+use crate::projects::ProjectId;
 use crate::released::{RecentSeats, Seats};
 use crate::reputation::Rank;
 use rustc_hash::FxHashMap;
@@ -51,7 +53,7 @@ pub(crate) struct Roster {
     pools: HashMap<String, BTreeSet<usize>>,
     memory: BTreeMap<u32, usize>,
     takers: TakersTable,
-    /// Nodes that some policy program has begun or stopped to admit in the current event.
+    /// Nodes that some job has begun or stopped to admit in the current event.
     reclassified: Vec<usize>,
     pub(crate) file_voters: FileVoters,
     proven: BTreeSet<usize>,
@@ -63,6 +65,8 @@ pub(crate) struct Roster {
     pub(crate) booked: usize,
     /// Nodes that get no tasks for now.
     resting: usize,
+    /// Nodes that are joined to other devices.
+    pub(crate) with_siblings: usize,
     /// Only in a replay.
     pub(crate) seats: Seats,
     /// When to check the leases of each node that holds assignments.
@@ -101,6 +105,8 @@ impl Roster {
             slots: info.slots,
             memory_pages: info.memory_pages,
             capacity: None,
+            only_project: None,
+            siblings: None,
             has_reported: false,
             file_lists: Vec::new(),
             engines: info.engines,
@@ -148,6 +154,30 @@ impl Roster {
         };
         (node.capacity, node.file_lists) = (Some(capacity), file_lists);
         self.takers.add(at, node);
+    }
+
+    pub(crate) fn set_only_project(&mut self, at: usize, project: Option<ProjectId>) {
+        if self
+            .get(at)
+            .is_some_and(|node| node.only_project == project)
+        {
+            return;
+        }
+        self.takers.remove(at, &self.nodes);
+        let Some(node) = self.nodes.get_mut(at) else {
+            return bug("a node changes that is not connected");
+        };
+        node.only_project = project;
+        self.takers.add(at, node);
+        self.reclassified.push(at);
+    }
+
+    pub(crate) fn set_siblings(&mut self, at: usize, siblings: Option<Siblings>) {
+        if let Some(node) = self.nodes.get_mut(at) {
+            self.with_siblings -= usize::from(node.siblings.is_some());
+            self.with_siblings += usize::from(siblings.is_some());
+            node.siblings = siblings;
+        }
     }
 
     /// Notes that a node has reported slots. Returns true if that shows for the first time that it
@@ -247,6 +277,7 @@ impl Roster {
         }
         self.proven.remove(&at);
         self.trusted -= usize::from(node.trusted);
+        self.with_siblings -= usize::from(node.siblings.is_some());
         self.slots -= usize::from(node.slots.min(COUNTED_SLOTS));
         self.resting -= usize::from(!node.may_work());
         Some(node)
@@ -396,7 +427,7 @@ impl Roster {
         }
     }
 
-    /// Nodes that some policy program has begun or stopped to admit since the last call. They may
+    /// Nodes that some job has begun or stopped to admit since the last call. They may
     /// have left since.
     pub(crate) fn take_reclassified(&mut self) -> Vec<usize> {
         std::mem::take(&mut self.reclassified)

@@ -109,11 +109,13 @@ pub(crate) fn may_take(rules: Rules, node: &Node, job: &Job, task: &Task) -> boo
     } else {
         rules
     };
+    let needs_other_network = keeps_networks_apart(rules.diversity, job, task.chosen)
+        || (task.had_lone_vote && job.lone.need_other_network);
     !task.is_held_by(&node.key)
+        && !node.has_sibling_in(task)
         && (job.hold().is_none() || task.holders().next().is_some())
         && task.former.admits(&node.key, rules.now)
-        && (!keeps_networks_apart(rules.diversity, job, task.chosen)
-            || is_in_other_network(node, task))
+        && (!needs_other_network || is_in_other_network(node, task))
         && (!rules.limits(node, job, task.chosen) || admits_newcomer(rules, task))
         // A drawn seat waits for the slot instead.
  && (task.seating == Seating::ByLot || !rules.keep_last_slot(node, job))

@@ -41,6 +41,7 @@ fn a_released_node_gets_only_what_its_version_runs() {
         files: None,
         wall_ms: 120_000,
         is_private: false,
+        project: None,
     };
     for (needs, seats) in [
         (most, 2),

@@ -11,6 +11,7 @@ pub(super) const SIX_HOURS: Needs = Needs {
     files: None,
     wall_ms: 6 * 3_600_000,
     is_private: false,
+    project: None,
 };
 const OTHER: JobId = JobId([2; 32]);
 

@@ -25,6 +25,7 @@ const ONE_HOUR: Needs = Needs {
     files: None,
     wall_ms: 3_600_000,
     is_private: false,
+    project: None,
 };
 
 /// One job of long tasks, its nodes, and what the store has.

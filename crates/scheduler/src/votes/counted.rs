@@ -47,6 +47,8 @@ pub(crate) struct CountedVote {
     pub(crate) outcome: Outcome,
     pub(crate) signature: Signature,
     pub(crate) has_output: bool,
+    /// Whether it was cast while too few nodes were connected for a majority.
+    pub(crate) is_lone: bool,
     /// Time that the node spent on the task; `None` if the coordinator cannot tell.
     pub(crate) ran_ms: Option<u64>,
 }
@@ -70,6 +72,7 @@ impl CountedVote {
             outcome: vote.outcome,
             signature: vote.signature,
             has_output: vote.has_output,
+            is_lone: false,
             ran_ms: vote.ran_ms,
         }
     }

@@ -345,6 +345,22 @@ pub async fn check_is_reachable(address: &Address, ca: Option<&Path>) -> Result<
     }
 }
 
+/// Whether the coordinator says that it has no such project. False if it does not answer.
+pub async fn lacks_project(
+    address: &Address,
+    ca: Option<&Path>,
+    name: &str,
+) -> Result<bool, ClientError> {
+    let (ca, notice) = (ca.map(Path::to_owned), Arc::new(|_: &str| {}));
+    let settings = Settings::anonymous(address.clone(), ca, Duration::ZERO, notice);
+    let transport = HttpTransport::new(settings)?;
+    let call = Call::get(Caller::Anyone, &format!("projects/{name}"));
+    let answer = RequestSender::without_ledger(&transport)
+        .json::<serde_json::Value>(&call)
+        .await;
+    Ok(answer.is_err_and(|error| error.code() == Some(ProblemCode::NotFound)))
+}
+
 /// Makes a node a member of the private group of an invitation.
 pub async fn accept_invitation(
     address: &Address,

@@ -87,6 +87,7 @@ impl OwnVolunteers {
                 ca: self.ca.clone(),
                 memory_pages: offer.memory_pages,
                 capacity: Capacity::UNLIMITED,
+                project: None,
                 disk_bytes: None,
                 daily_download_bytes: None,
                 // They share a cache, so one of them compiles a program for all.

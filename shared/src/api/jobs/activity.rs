@@ -19,6 +19,10 @@ pub struct Activity {
     /// What the job waits for, or why it is slow.
     #[serde(with = "json_text", default)]
     pub waiting: Option<WaitingReason>,
+    /// Tasks of a public job that a volunteer computed while too few others were connected, and
+    /// that wait for confirmation.
+    #[serde(default)]
+    pub unconfirmed: u32,
 }
 
 impl Activity {
@@ -56,6 +60,12 @@ impl Activity {
                 .map(|([from, to], unit)| format!("{from} to {to} {} left", unit.name())),
             self.quiet_ms()
                 .map(|ms| format!("no result for {}", time_words(ms))),
+            (self.unconfirmed > 0).then(|| {
+                format!(
+                    "{} waiting for confirmation",
+                    counted(self.unconfirmed, "result")
+                )
+            }),
             self.reason().map(|reason| reason.to_string()),
         ];
         parts.into_iter().flatten().collect::<Vec<_>>().join("; ")

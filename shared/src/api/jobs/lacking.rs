@@ -24,6 +24,10 @@ pub struct Lacking {
     pub paused: u32,
     /// How many of these pause because they run on battery.
     pub on_battery: u32,
+    /// Whether some help a project that the job is not in (`volunteer --project`).
+    // Omitted if false, because released event logs hold a hash of these fields.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub other_project: bool,
 }
 
 impl Lacking {
@@ -56,6 +60,8 @@ impl std::fmt::Display for Lacking {
                 .map(|seconds| format!("{seconds} s for a task")),
             self.only_public
                 .then(|| "consent to jobs that are not public".to_owned()),
+            self.other_project
+                .then(|| "consent to jobs outside their project".to_owned()),
         ];
         let needs: Vec<String> = needs.into_iter().flatten().collect();
         if self.paused > 0 {

@@ -217,3 +217,34 @@ fn a_node_for_public_jobs_asks_a_released_coordinator_for_no_tasks() {
     let asks = |effect: &Effect| matches!(effect, Effect::Send(ToCoordinator::Slots { free: 1.. }));
     assert!(!effects.iter().any(asks), "{effects:?}");
 }
+
+#[test]
+fn a_node_names_its_project_before_it_asks_for_tasks_and_asks_a_released_coordinator_for_none() {
+    let choice = Some(crate::volunteer::protocol::ProjectChoice {
+        name: "tides".into(),
+        helps_others: true,
+    });
+    let named = sent(ToCoordinator::Project(choice.clone()));
+    let asks = sent(ToCoordinator::Slots { free: 4 });
+    for has_projects in [true, false] {
+        let mut shell = Shell::new(settings());
+        for event in [Event::Project(choice.clone()), Event::Start, Event::Opened] {
+            shell.handle(event);
+        }
+        if has_projects {
+            shell.handle(Event::Received(ToNode::Projects));
+        }
+        let mut effects = shell.join_extended("token");
+        effects.retain(|effect| [&named, &asks].contains(&effect));
+        if has_projects {
+            assert_eq!(effects, [named.clone(), asks.clone()]);
+        } else {
+            assert!(effects.is_empty());
+        }
+        let effects = shell.handle(Event::Project(None));
+        assert_eq!(
+            effects.contains(&sent(ToCoordinator::Project(None))),
+            has_projects
+        );
+    }
+}

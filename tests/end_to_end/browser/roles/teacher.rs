@@ -60,7 +60,7 @@ fn a_rehearsal_does_not_take_the_lesson_away_and_the_projector_says_why_it_waits
     teacher.assert_state_is_in_order("teacher-waiting-en");
 
     pupil.click("#battery-this-time");
-    pupil.until_text("#node-status", "when one more person joins");
+    pupil.until_text("#node-status", "Others now have to confirm");
     assert!(value(&pupil, "#pass-on").starts_with(&format!("{address}/?job=")));
     pupil.assert_state_is_in_order("first-pupil-en");
     cluster.volunteer("eve", &["--name", "Eve"]);

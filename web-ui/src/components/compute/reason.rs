@@ -41,8 +41,12 @@ pub(crate) fn ReasonLine(&ReasonLineProps { missing }: &ReasonLineProps) -> Html
         snapshot.running.len(),
         texts.clone(),
         missing,
+        snapshot.counts.pending > 0,
     );
     let words = match (&snapshot.reason, missing) {
+        (Some(Reason::NoWork), _) if snapshot.counts.pending > 0 => {
+            sentence(&texts, &Reason::SeatRules)
+        }
         (Some(Reason::NoWork), Some(count)) => {
             texts.say_with("home-reason-missing", [("count", count.into())])
         }
