@@ -21,7 +21,6 @@ use shared::program::function::FunctionInput;
 use shared::program::local::LocalProgram;
 use shared::program::manifest::{Manifest, Reduce};
 use shared::program::notes::Notes;
-use shared::program::notes::Notes;
 use shared::submitter::raising::LimitKind;
 use shared::submitter::sizing::{Choice, PoolCalls, RangeList, TaskFuel, TaskSize};
 use shared::vote::outcome::Status;
