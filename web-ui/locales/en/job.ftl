@@ -113,7 +113,7 @@ job-tasks-so-far =
     }
 job-helpers =
     { $count ->
-        [0] No results from volunteers yet
+        [0] No confirmed results yet
         [one] { $count } volunteer has helped so far
        *[other] { $count } volunteers have helped so far
     }

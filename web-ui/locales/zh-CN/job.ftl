@@ -75,7 +75,7 @@ job-picture-so-far = 目前的图像。{ $count } 个任务中已完成 { $done 
 job-tasks-so-far = { $count } 个任务：{ $done } 个已完成，{ $failed } 个失败
 job-helpers =
     { $count ->
-        [0] 志愿者尚未算出结果
+        [0] 尚无已确认的结果
        *[other] 至今已有 { $count } 名志愿者帮过忙
     }
 job-helpers-ended =

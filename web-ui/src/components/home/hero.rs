@@ -65,9 +65,11 @@ pub(crate) fn Hero(HeroProps { feed, name }: &HeroProps) -> Html {
                     <PassOn {number} />
                 }
                 { name.clone() }
-                if view.location == NodeLocation::ThisTab && !browser::is_phone() {
-                    <p class="note" id="keep-visible">{ texts.say("home-keep-visible") }</p>
-                }
+                // Never removed: an empty component before it would still point to it while its
+                // siblings are inserted (`Scope::reuse` in Yew 0.23), and Yew would panic.
+                <p class="note" id="keep-visible" hidden={view.location != NodeLocation::ThisTab || browser::is_phone()}>
+                    { texts.say("home-keep-visible") }
+                </p>
                 <OneMachine />
                 <Limits />
             </div>
