@@ -52,15 +52,17 @@ pub(crate) fn HomePage() -> Html {
         <>
             <Hero feed={feed.clone()} name={html! { <>{ news }{ name_above.unwrap_or_default() }</> }} />
             <Counts />
-            // Both also say how it ended.
-            if has_begun {
-                <div class="two">
+            // Always there: Yew 0.23 panics if an element is inserted before an empty component
+            // while the one after it is removed (`Scope::reuse` updates its position later).
+            <div class={has_begun.then_some("two")} hidden={!has_begun}>
+                if has_begun {
                     <PageOfPart part={Part::Record} route={Route::Volunteer} is_optional=true />
                     if has_record && !*joins.borrow() {
                         <div class="stack">{ name }</div>
                     }
-                </div>
-            } else if let Some(status) = feed.status {
+                }
+            </div>
+            if let Some(status) = feed.status.filter(|_| !has_begun) {
                 <ServerNumbers {status} />
             }
             <WorkingProjects />
