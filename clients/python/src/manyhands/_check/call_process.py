@@ -3,30 +3,26 @@
 It prints the path of an empty folder, in which the client writes the job's files and
 `REQUEST`. The first byte on its input starts a child, which prints the call's answer. The
 next byte, or the end of the input, ends all children and removes the folder.
+
+Python starts up to four times for each job, beside its tasks, so modules are imported late.
 """
 
-import contextlib
-import importlib
-import json
+import marshal
 import os
-import shutil
-import signal
 import sys
-import tempfile
-from pathlib import Path
-from typing import NoReturn
 
-from . import redirection
-from .seeding import Numbers
-
-# The request is JSON: the arguments of `run`, and the binary that confines it, if any.
+# The request has the arguments of `run`, and the binary that confines it, if any.
 JOB, REQUEST = "job", "request"
 START = b"\1"
 
 
 def main() -> None:
     if len(sys.argv) > 2:
-        run_child(Path(sys.argv[2]), is_confined=True)
+        run_child(sys.argv[2], is_confined=True)
+    import contextlib
+    import signal
+    import tempfile
+
     # Ctrl-C must reach only the client. A new session would do that too, but Linux gives
     # each session its own share of the processor, whatever its priority (sched(7)).
     os.setpgid(0, 0)
@@ -35,7 +31,7 @@ def main() -> None:
         if os.read(0, 1) != START:
             return
         if not (child := os.fork()):
-            run_child(Path(folder), is_confined=False)
+            run_child(folder, is_confined=False)
         # Either process may be the first to run.
         with contextlib.suppress(OSError):
             os.setpgid(child, child)
@@ -46,17 +42,24 @@ def main() -> None:
         os.waitpid(child, 0)
 
 
-def run_child(folder: Path, *, is_confined: bool) -> NoReturn:
-    """To be confined, the child has the binary restart it, with the folder as an argument."""
+def give_way() -> None:
+    import contextlib
+
+    os.nice(19)
+    # Linux ends this process first when memory is short (proc_pid_oom_score_adj(5)).
+    with contextlib.suppress(OSError), open("/proc/self/oom_score_adj", "w") as file:
+        file.write("1000")
+
+
+def run_child(folder: str, *, is_confined: bool) -> None:
+    """Never returns. To be confined, it has the binary restart it with the folder's path."""
     try:
-        request = json.loads((folder / REQUEST).read_text())
+        with open(f"{folder}/{REQUEST}", "rb") as file:
+            request = marshal.load(file)  # noqa: S302
         binary = request.pop("confiner")
         if not is_confined:
             os.setpgid(0, 0)
-            os.nice(19)
-            # Linux ends this process first when memory is short (proc_pid_oom_score_adj(5)).
-            with contextlib.suppress(OSError):
-                Path("/proc/self/oom_score_adj").write_text("1000")
+            give_way()
             if binary:
                 command = [binary, "confine", folder, "--", *sys.orig_argv, folder]
                 os.execv(binary, command)  # noqa: S606
@@ -66,7 +69,7 @@ def run_child(folder: Path, *, is_confined: bool) -> NoReturn:
 
 
 def run(
-    folder: Path,
+    folder: str,
     path: list[str],
     argv: list[str],
     is_confined: bool,
@@ -77,23 +80,34 @@ def run(
     answer = os.dup(1)
     for stream in (0, 1):
         os.dup2(os.open(os.devnull, os.O_RDWR), stream)
-    job, sys.argv = folder / JOB, argv
+    job, sys.argv = f"{folder}/{JOB}", argv
     if not is_confined:
+        import shutil
+
         # The job's folder has links to the user's files, and the call may write to them.
-        job = Path(shutil.copytree(job, folder / "copy"))
+        job = shutil.copytree(job, f"{folder}/copy")
+    with open(f"{job}/manyhands/calls/all") as file:
+        line = file.read().rstrip("\n")
+    scratch = os.environ["TMPDIR"] = f"{folder}/scratch"
+    os.mkdir(scratch)
+    if tempfile := sys.modules.get("tempfile"):
+        vars(tempfile)["tempdir"] = scratch
+    numbers = None
+    if seed is not None:
+        from .seeding import Numbers
+
+        numbers = Numbers(seed)
+    if outputs:
+        from . import redirection
     os.chdir(job)
-    (calls,) = Path("manyhands/calls").iterdir()
-    line = calls.read_text().rstrip("\n")
-    tempfile.tempdir = os.environ["TMPDIR"] = tempfile.mkdtemp(dir=folder)
-    numbers = None if seed is None else Numbers(seed)
     # Only this package comes from the job. All else is what the user's script imports.
-    sys.path[:] = [str(job)]
-    importlib.import_module("manyhands")
+    sys.path[:] = [job]
+    __import__("manyhands")
     sys.path[:0] = path
     if outputs:
-        state = importlib.import_module("manyhands._guest.state")
-        redirection.redirect(outputs, str(job), state.WRITING)
-    script = importlib.import_module("manyhands_job")
+        state = __import__("manyhands._guest.state", fromlist=["WRITING"])
+        redirection.redirect(outputs, job, state.WRITING)
+    script = __import__("manyhands_job")
     if numbers:
         numbers.begin(line)
     output = script.map(line)

@@ -4,6 +4,7 @@ import contextlib
 import copy
 import functools
 import json
+import marshal
 import os
 import secrets
 import subprocess
@@ -155,10 +156,10 @@ class Check:
             del self.batch
 
     def call(self, seed: str | None, hash_seed: str) -> bytes:
-        path = [os.path.abspath(one) for one in sys.path]
+        path = [str(os.path.abspath(one)) for one in sys.path]
         request: dict[str, object] = {
             "path": path,
-            "argv": sys.argv,
+            "argv": list(map(str, sys.argv)),
             "seed": seed,
             "outputs": self.batch.settings.outputs.aliases(),
             "confiner": _command.binary() if can_confine() else None,
@@ -175,21 +176,21 @@ class Check:
             env={"PYTHONHASHSEED": hash_seed, **os.environ, "MPLBACKEND": "agg"},
         ) as process:
             try:
-                return self.talk_to(process, json.dumps(request))
+                return self.talk_to(process, marshal.dumps(request))
             finally:
                 with self.lock:
                     self.process = process
                     self.send(b"\0")
                     self.process = None
 
-    def talk_to(self, process: "subprocess.Popen[Any]", request: str) -> bytes:
+    def talk_to(self, process: "subprocess.Popen[Any]", request: bytes) -> bytes:
         """See `call_process`."""
         with open(process.stdout.fileno(), "rb", closefd=False) as output:  # type: ignore[union-attr]
             if not (place := output.readline()[:-1]):
                 raise ChildProcessError("its process has not started")
             folder = Path(os.fsdecode(place))
             _job_files.write(self.batch, folder / call_process.JOB)
-            (folder / call_process.REQUEST).write_text(request)
+            (folder / call_process.REQUEST).write_bytes(request)
             with self.lock:
                 self.process = process
                 self.send(b"\0" if self.is_stopped else call_process.START)

@@ -5,12 +5,17 @@ are drawn before the call differ, and so do those of an unseeded numpy generator
 created before it. The second run of the check finds such a call not to be repeatable.
 """
 
+from __future__ import annotations
+
 import hashlib
 import os
 import random
 import sys
 from importlib.machinery import ModuleSpec, PathFinder
-from typing import Any
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
 
 
 class Numbers:

@@ -6,6 +6,15 @@ late. `typing` is slow to import too, which is why modules define their own `TYP
 
 import sys
 
+if "functools" not in sys.modules:
+    # `_pickle` takes only `partial` from it (`_Pickle_InitState` in CPython's _pickle.c), which
+    # is written in C. The rest would import `collections` and what that needs.
+    sys.modules["functools"] = __import__("_functools")
+    try:
+        __import__("_pickle")
+    finally:
+        del sys.modules["functools"]
+
 # The names by which pickles know these modules. They must never change: a call's random numbers
 # follow from its pickle, and users keep pickles of results.
 PICKLED_NAMES = {
