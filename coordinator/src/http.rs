@@ -21,6 +21,7 @@ mod jobs;
 mod layers;
 mod ledger_features;
 mod metrics;
+mod node_statement;
 mod nodes;
 mod openapi;
 mod origin;

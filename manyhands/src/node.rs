@@ -59,6 +59,15 @@ pub(super) enum NodeCommand {
         before_help = "Examples:\n  manyhands node pool add 1f2e3d4c lab3"
     )]
     Pool(PoolCommand),
+    /// Count the volunteers who would take a private job now, for the Python client
+    #[command(hide = true, before_help = "Examples:\n  manyhands node count")]
+    Count {
+        /// Count for a job of this project instead
+        #[arg(long, value_name = "NAME")]
+        project: Option<String>,
+        #[command(flatten)]
+        coordinator: CoordinatorArgs,
+    },
 }
 
 #[derive(Debug, Subcommand)]
@@ -153,6 +162,14 @@ impl NodeCommand {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         match self {
             Self::List(args) => list(args, console).await,
+            Self::Count {
+                project,
+                coordinator,
+            } => {
+                let session = coordinator.connect(console).await?;
+                let supply = session.client.supply(project.as_deref()).await?;
+                session.print.show(&supply, || supply.able.to_string())
+            }
             Self::Show(args) => show(args, console).await,
             Self::Pairs(args) => pairs(args, console).await,
             Self::Trust(args) => trust(args, true, console).await,

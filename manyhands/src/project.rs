@@ -207,10 +207,17 @@ fn risk_text(risk: ProjectRisk) -> String {
         return "nobody takes this project now".to_owned();
     };
     let [liars, three, seven] = [risk.liars(), three, seven].map(|share| share * 100.0);
+    let estimate = if risk.networks == 1 {
+        "with only one network, one person could decide every vote; invite people from elsewhere"
+            .to_owned()
+    } else {
+        format!(
+            "if {liars:.0} % of them lie together (the largest network, at least 5 %), the vote alone\n\
+             accepts a wrong result for {three:.2} % of tasks at --trust 3, and {seven:.2} % at --trust 7"
+        )
+    };
     format!(
-        "taking it now: {}, by choice: {}, proven: {}, networks: {}\n\
-         if {liars:.0} % of them lie together (the largest network, at least 5 %), the vote alone\n\
-         accepts a wrong result for {three:.2} % of tasks at --trust 3, and {seven:.2} % at --trust 7",
+        "taking it now: {}, by choice: {}, proven: {}, networks: {}\n{estimate}",
         risk.volunteers, risk.chosen, risk.proven, risk.networks
     )
 }

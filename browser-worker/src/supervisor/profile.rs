@@ -182,6 +182,7 @@ mod tests {
             id: TeamId([1; 16]),
             name: "7b".into(),
             is_ranked: false,
+            is_public: false,
         });
         let mut profile = Profile::default();
         assert_eq!(profile.take_unsent(true), []);

@@ -44,7 +44,7 @@ def placed_eagerly(monkeypatch):
 @pytest.fixture
 def here(monkeypatch, placed_eagerly):
     monkeypatch.setattr(_batch.Batch, "post", without_server.post)
-    monkeypatch.setattr(_job.Server, "count_volunteers", lambda _: 2)
+    monkeypatch.setattr(_job.Server, "count_volunteers", lambda *_: 2)
     monkeypatch.setattr(without_server.Job, "cancel", lambda _: None)
 
 
@@ -165,7 +165,7 @@ def test_what_cannot_travel_stays_at_home(capfd):
 
 @pytest.mark.usefixtures("here")
 def test_without_volunteers_nothing_is_posted(monkeypatch, capfd):
-    monkeypatch.setattr(_job.Server, "count_volunteers", lambda _: 1)
+    monkeypatch.setattr(_job.Server, "count_volunteers", lambda *_: 1)
     with Pool(1) as pool:
         assert pool.map(abs, NUMBERS, 1) == NUMBERS and not pool.jobs
     assert capfd.readouterr().err.count("fewer than 2 volunteers") == 1

@@ -2,13 +2,14 @@
 //! which one a node is in.
 
 use super::extract::{Json, Path};
+use super::node_statement::{check_signed, refused};
 use super::shares::Network;
 use super::{Api, ApiError};
 use crate::store::DeviceLinked;
 use axum::extract::State;
 use axum::http::StatusCode;
 use shared::api::accounts::{AccountView, LinkDevice};
-use shared::api::problem::{Problem, ProblemCode};
+use shared::api::problem::Problem;
 use shared::crypto::http_auth::MAX_SKEW_MS;
 use shared::ids::{Digest, NodeKey};
 use shared::volunteer::account::{Device, MAX_DEVICES, account_id};
@@ -40,11 +41,9 @@ pub(super) async fn link(
 ) -> Result<StatusCode, ApiError> {
     let device = Device::decode_signed(api.chain, &request.statement);
     let device = device.map_err(|error| refused(format!("the signed device: {error}")))?;
-    if device.node_key != key {
-        return Err(refused("the statement is that of another device"));
-    }
-    let (account, now) = (device.secret.map(account_id), api.clock.now());
-    if device.time_ms.0.abs_diff(now.0) > MAX_SKEW_MS {
+    check_signed(&api, "device", key, device.node_key, device.time_ms)?;
+    let account = device.secret.map(account_id);
+    if api.clock.now().since(device.time_ms) > MAX_SKEW_MS {
         return Err(refused("it is not signed now; check this machine's clock"));
     }
     let _turn = api.shares.turn(network).await?;
@@ -65,12 +64,11 @@ async fn record(
             api.hub.devices_joined(group).await?;
             return Ok(StatusCode::NO_CONTENT);
         }
-        DeviceLinked::NoAccount => "no device uses this link; create a new one".to_owned(),
+        DeviceLinked::NoAccount => {
+            "a link needs a device that has computed; press Start, then create a new link"
+                .to_owned()
+        }
         DeviceLinked::Full => format!("at most {MAX_DEVICES} devices can be linked"),
     };
     Err(refused(detail))
-}
-
-fn refused(detail: impl Into<String>) -> ApiError {
-    ApiError::field(ProblemCode::InvalidRequest, "/statement", detail)
 }

@@ -4,6 +4,7 @@
 
 use super::extract::{self, Path, Query};
 use super::jobs::public::MAX_SEARCH_CHARS;
+use super::node_statement::{check_signed, refused};
 use super::shares::Network;
 use super::{Api, ApiError, cursor};
 use crate::hub::{self, NodeLive};
@@ -16,7 +17,6 @@ use shared::api::nodes::{NodeState, NodeView, Supply, SupplyQuery};
 use shared::api::problem::{Problem, ProblemCode};
 use shared::api::public::NameNode;
 use shared::api::{Page, PageQuery};
-use shared::crypto::http_auth::MAX_SKEW_MS;
 use shared::ids::{NodeKey, UnixMs};
 use shared::volunteer::name::NodeName;
 use std::sync::Arc;
@@ -160,34 +160,17 @@ pub(super) async fn set_name(
     Path(key): Path<NodeKey>,
     extract::Json(request): extract::Json<NameNode>,
 ) -> Result<Json<NodeView>, ApiError> {
-    let name = check_name(&api, key, &request.statement)?;
+    let name = NodeName::decode_signed(api.chain, &request.statement);
+    let name = name.map_err(|error| refused(format!("the signed name: {error}")))?;
+    check_signed(&api, "name", key, name.node_key, name.time_ms)?;
     find(&api, key).await?;
     // Anybody can join and post names, and each is written to the disk at once.
     let _turn = api.shares.turn(network).await?;
     let is_set = api.store.node_name_set(key, &name.name, name.time_ms);
     if !is_set.await? {
-        return Err(name_refused(
+        return Err(refused(
             "the volunteer has a later name already; sign this one again",
         ));
     }
     find(&api, key).await.map(Json)
-}
-
-/// Reads a name that this node has signed itself.
-fn check_name(api: &Api, key: NodeKey, statement: &[u8]) -> Result<NodeName, ApiError> {
-    let name = NodeName::decode_signed(api.chain, statement);
-    let name = name.map_err(|error| name_refused(format!("the signed name: {error}")))?;
-    if name.node_key != key {
-        return Err(name_refused("the signed name is that of another volunteer"));
-    }
-    // A name from the future would block all others until that time.
-    if name.time_ms.since(api.clock.now()) > MAX_SKEW_MS {
-        let detail = "the name is signed in the future; check this machine's clock";
-        return Err(name_refused(detail));
-    }
-    Ok(name)
-}
-
-fn name_refused(detail: impl Into<String>) -> ApiError {
-    ApiError::field(ProblemCode::InvalidRequest, "/statement", detail)
 }

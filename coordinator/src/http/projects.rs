@@ -14,9 +14,11 @@ use axum::response::Response;
 use serde::Deserialize;
 use shared::api::nodes::ProjectRisk;
 use shared::api::problem::{Problem, ProblemCode};
-use shared::api::projects::{Project, ProjectView, check_name};
+use shared::api::projects::{Project, ProjectTeam, ProjectView, check_name};
 use shared::api::{Page, PageQuery};
-use shared::ids::SubmitterKey;
+use shared::ids::{SubmitterKey, TeamId};
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Maximum number of projects in a page.
@@ -113,9 +115,28 @@ async fn view(api: &Api, name: &str) -> Result<ProjectView, ApiError> {
         }
     }
     api.store.count_helpers(&api.lease, &jobs).await?;
-    let helpers = api.store.project_helpers(name).await?;
-    view.helper_count = helpers.total;
-    view.helpers = without_banned(api, helpers.named).await?;
+    let (count, named) = api.store.project_helpers(name).await?;
+    view.helper_count = count;
+    let mut teams = BTreeMap::<TeamId, ProjectTeam>::new();
+    for (helper, team) in without_banned(api, named).await? {
+        if let Some((id, name)) = team {
+            let team = teams.entry(id).or_default();
+            team.name = name;
+            team.members.push(helper.name.clone());
+            team.results += u64::from(helper.results);
+        }
+        view.helpers.push(helper);
+    }
+    view.teams = teams.into_values().collect();
+    // Ties must not be in the order of the ids, from which a stranger could work one out.
+    let rank = |team: &ProjectTeam| {
+        (
+            Reverse(team.results),
+            team.name.clone(),
+            team.members.clone(),
+        )
+    };
+    view.teams.sort_by_cached_key(rank);
     Ok(view)
 }
 

@@ -2,6 +2,7 @@
 //! which one a volunteer is in: only its linked devices and those who have a team's link see it.
 
 use super::extract::{Json, Path, Query};
+use super::node_statement::{check_signed, refused};
 use super::nodes::{find, without_banned};
 use super::shares::Network;
 use super::{Api, ApiError};
@@ -9,9 +10,8 @@ use crate::store::TeamJoined;
 use axum::extract::State;
 use axum::http::StatusCode;
 use serde::Deserialize;
-use shared::api::problem::{Problem, ProblemCode};
+use shared::api::problem::Problem;
 use shared::api::teams::{JoinTeam, TeamView};
-use shared::crypto::http_auth::MAX_SKEW_MS;
 use shared::ids::{NodeKey, TeamId};
 use shared::volunteer::team::Membership;
 use std::sync::Arc;
@@ -55,15 +55,7 @@ pub(super) async fn join(
 ) -> Result<StatusCode, ApiError> {
     let membership = Membership::decode_signed(api.chain, &request.statement);
     let membership = membership.map_err(|error| refused(format!("the signed team: {error}")))?;
-    if membership.node_key != key {
-        return Err(refused("the signed team is that of another volunteer"));
-    }
-    // A statement from the future would block all others until that time.
-    if membership.time_ms.since(api.clock.now()) > MAX_SKEW_MS {
-        return Err(refused(
-            "the team is signed in the future; check this machine's clock",
-        ));
-    }
+    check_signed(&api, "team", key, membership.node_key, membership.time_ms)?;
     find(&api, key).await?;
     let _turn = api.shares.turn(network).await?;
     match api.store.team_join(&membership).await? {
@@ -73,8 +65,4 @@ pub(super) async fn join(
         )),
         TeamJoined::OtherName => Err(refused("the team with this id has another name")),
     }
-}
-
-fn refused(detail: impl Into<String>) -> ApiError {
-    ApiError::field(ProblemCode::InvalidRequest, "/statement", detail)
 }

@@ -21,11 +21,11 @@ pub enum DeviceLinked {
 }
 
 /// For lists that are grouped by `g.who`, which is an account or the key of an unlinked node: the
-/// key that stands for the group. A banned device comes first, because a ban hides the shared name.
+/// key that stands for the group. A banned device comes last, so that its ban hides no other device.
 macro_rules! listed_key {
     () => {
         "COALESCE((SELECT x.node_key FROM devices v JOIN nodes x ON x.node_key = v.node_key \
-         WHERE v.account = g.who ORDER BY x.ban_reason IS NULL LIMIT 1), g.who) AS node_key"
+         WHERE v.account = g.who ORDER BY x.ban_reason IS NOT NULL, x.last_seen_ms DESC LIMIT 1), g.who) AS node_key"
     };
 }
 pub(super) use listed_key;
@@ -129,7 +129,8 @@ impl Store {
             account.team = Some(TeamChoice {
                 id: row.id("team")?,
                 name: row.string("name")?,
-                is_ranked: row.flag("ranked")?,
+                is_ranked: row.signed("ranked")? > 0,
+                is_public: row.signed("ranked")? > 1,
             });
         }
         Ok(account)

@@ -195,6 +195,7 @@ impl Store {
             unconfirmed: 0,
             helper_count: 0,
             helpers: Vec::new(),
+            teams: Vec::new(),
             updates: updates.collect::<Result<_>>()?,
         })
     }

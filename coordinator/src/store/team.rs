@@ -49,7 +49,7 @@ const RANKING: &str = concat!(
     ", g.name, g.results, g.credit FROM (SELECT COALESCE(d.account, m.node_key) AS who, a.name, \
      CAST(SUM(n.accepted - m.accepted_before) AS BIGINT) AS results, CAST(SUM(n.credit - m.credit_before) AS BIGINT) AS credit \
      FROM team_members m JOIN nodes n ON n.node_key = m.node_key JOIN node_names a ON a.node_key = m.node_key \
-     LEFT JOIN devices d ON d.node_key = m.node_key WHERE m.team = $1 AND m.name <> '' AND m.ranked = 1 \
+     LEFT JOIN devices d ON d.node_key = m.node_key WHERE m.team = $1 AND m.name <> '' AND m.ranked > 0 \
      AND a.hidden = 0 AND a.name <> '' GROUP BY who, a.name) g ORDER BY g.credit DESC, g.name LIMIT 100"
 );
 
@@ -68,7 +68,7 @@ impl Store {
             node,
             team.id,
             text(&team.name),
-            team.is_ranked,
+            u32::from(team.visibility()),
             membership.time_ms
         );
         if join.execute(tx.conn()).await?.rows_affected() == 0 {

@@ -7,6 +7,9 @@ use shared::ids::{ChainId, Digest};
 use shared::submitter::page_error::{ErrorCode, PageError};
 use std::path::PathBuf;
 
+/// What every release says about a path that it does not know.
+pub(crate) const NO_ROUTE: &str = "no such route";
+
 #[derive(Debug, thiserror::Error)]
 pub enum ClientError {
     #[cfg(not(target_family = "wasm"))]
@@ -201,7 +204,8 @@ fn in_words(problem: &Problem) -> String {
         text.push_str(&fault.detail);
     }
     // The words of `serde::de::Error::unknown_field`. Requests leave out options that are not used.
-    if problem.code == ProblemCode::InvalidRequest && problem.detail.contains("unknown field") {
+    let has = |code, words: &str| problem.code == code && problem.detail.contains(words);
+    if has(ProblemCode::InvalidRequest, "unknown field") || has(ProblemCode::NotFound, NO_ROUTE) {
         text.push_str(
             "\nThe coordinator is probably of an older release, which lacks this option.",
         );

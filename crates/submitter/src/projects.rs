@@ -5,7 +5,7 @@ use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::Transport;
 use http::Method;
-use shared::api::nodes::ProjectRisk;
+use shared::api::nodes::{ProjectRisk, Supply};
 use shared::api::projects::{ChangeProject, Project, ProjectView};
 use shared::api::public::Hide;
 use shared::api::routes::{self, percent_encoded};
@@ -23,6 +23,13 @@ impl<T: Transport> Client<T> {
     pub async fn project_risk(&self, name: &str) -> Result<ProjectRisk, ClientError> {
         let path = format!("{}/risk", path(name));
         self.json(&Call::get(Caller::Key, &path)).await
+    }
+
+    /// The volunteers who would take a job of this project, or else a private job.
+    pub async fn supply(&self, project: Option<&str>) -> Result<Supply, ClientError> {
+        let query = project.map(|name| format!("?public=true&project={}", percent_encoded(&name)));
+        let path = format!("supply{}", query.unwrap_or_default());
+        self.json(&Call::get(Caller::Anyone, &path)).await
     }
 
     pub async fn change_project(

@@ -60,6 +60,10 @@ pub(super) struct ListingArgs {
 }
 
 impl ListingArgs {
+    pub(super) const fn has_project(&self) -> bool {
+        self.project.is_some()
+    }
+
     pub(super) fn shows_result(&self) -> bool {
         self.show == Some(ShownArg::Result)
     }

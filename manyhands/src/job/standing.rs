@@ -21,7 +21,7 @@ pub(super) struct StandingArgs {
     #[arg(
         long,
         requires = "source",
-        conflicts_with_all = ["rerun", "agreed", "deadline", "show", "project", "wait", "output", "output_dir", "partial", "header", "proof"]
+        conflicts_with_all = ["rerun", "agreed", "deadline", "show", "wait", "output", "output_dir", "partial", "header", "proof"]
     )]
     standing: bool,
     #[command(flatten)]

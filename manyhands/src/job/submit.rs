@@ -400,6 +400,12 @@ impl SubmitArgs {
         }
         self.listing.check(&self.title)?;
         self.standing.check()?;
+        if self.standing.is_given() && self.listing.has_project() {
+            return Err(usage(
+                "a standing job cannot join a project: a job becomes public only with your signature, \
+                 and its runs start without you. Add a run with: manyhands job publish JOB --show progress --title TITLE --project NAME",
+            ));
+        }
         if self.standing.is_given() && !self.source.is_name() {
             return Err(usage(
                 "--standing runs for each new version: give --source only the NAME of the data",

@@ -49,8 +49,22 @@ pub struct ProjectView {
     pub helper_count: u32,
     /// Volunteers with a name, most results first; at most 100.
     pub helpers: Vec<Helper>,
+    /// The teams that these volunteers chose to show, most results first.
+    pub teams: Vec<ProjectTeam>,
     /// Newest first.
     pub updates: Vec<ProjectUpdate>,
+}
+
+/// A team on the page of a project. Its id is left out, because it would let anybody join.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct ProjectTeam {
+    /// Plain text. Other teams may have the same name.
+    pub name: String,
+    /// Names of the members who chose to show it.
+    pub members: Vec<String>,
+    /// Their results in this project.
+    pub results: u64,
 }
 
 /// News from the owner of a project.

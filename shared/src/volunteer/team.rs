@@ -18,6 +18,16 @@ pub struct TeamChoice {
     pub name: String,
     /// Whether the team's ranking shows the volunteer.
     pub is_ranked: bool,
+    /// Whether the pages of projects may name the team with this volunteer. Needs `is_ranked`.
+    #[serde(default)]
+    pub is_public: bool,
+}
+
+impl TeamChoice {
+    /// The `ranked` field of LEDGER.md's Team, which the database has too.
+    pub fn visibility(&self) -> u8 {
+        u8::from(self.is_ranked) + u8::from(self.is_ranked && self.is_public)
+    }
 }
 
 /// The team of a node (LEDGER.md section 2, Team). The latest one counts.
@@ -37,21 +47,22 @@ impl Canonical for Membership {
         out.extend_from_slice(&self.time_ms.0.to_be_bytes());
         out.extend_from_slice(&self.team.id.0);
         put_var8(out, self.team.name.as_bytes());
-        out.push(self.team.is_ranked.into());
+        out.push(self.team.visibility());
     }
 
     fn decode_fields(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let (node_key, time_ms) = (NodeKey(reader.array("node_key")?), reader.time("time_ms")?);
         let (id, name) = (TeamId(reader.array("team_id")?), reader.text8("name")?);
         check_name(&name)?;
-        let is_ranked = match reader.array("ranked")? {
-            [0] => false,
-            [1] => true,
+        let (is_ranked, is_public) = match reader.array("ranked")? {
+            [0] => (false, false),
+            [1] => (true, false),
+            [2] => (true, true),
             [other] => {
                 return Err(DecodeError::value(
                     "ranked",
                     other.to_string(),
-                    "must be 0 or 1",
+                    "must be 0, 1 or 2",
                 ));
             }
         };
@@ -62,6 +73,7 @@ impl Canonical for Membership {
                 id,
                 name,
                 is_ranked,
+                is_public,
             },
         })
     }
@@ -96,6 +108,7 @@ mod tests {
                 id: TeamId([2; 16]),
                 name: "Class 7b".into(),
                 is_ranked: true,
+                is_public: true,
             },
         };
         let signed = membership.sign(chain, &key).unwrap();

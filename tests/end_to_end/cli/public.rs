@@ -229,6 +229,21 @@ fn a_submitter_who_shares_a_count_is_shown_the_rows_that_readers_get() {
 }
 
 #[test]
+fn a_volunteer_of_one_project_counts_only_for_that_project() {
+    let mut cluster = Cluster::start(&[]);
+    let create = words("project create owls --title Owls --purpose Science");
+    let _ = cluster.run(&create).ended(0);
+    cluster.volunteer("ann", &["--project", "owls"]);
+    let able =
+        |cluster: &Cluster, line: &str| cluster.run(&words(line)).ended(0).json()["able"].clone();
+    cluster.until("it takes the project's jobs", |cluster| {
+        (able(cluster, "node count --project owls") == 1).then_some(())
+    });
+    assert_eq!(able(&cluster, "node count"), 0);
+    assert_eq!(able(&cluster, "node count --project bats"), 0);
+}
+
+#[test]
 fn a_project_is_run_from_the_command_line() {
     let cluster = Cluster::start(&[]);
     let run = |line: &str, code| cluster.run(&words(line)).ended(code);
@@ -252,6 +267,8 @@ fn a_project_is_run_from_the_command_line() {
     cluster.user.file("in.txt", "a rose\n");
     let submit = "job submit --program wordcount --input in.txt --project owls";
     let _ = run(&format!("{submit} --show nothing"), 2);
+    let standing = "job submit --program wordcount --source logs --standing --project owls";
+    assert!(run(standing, 2).stderr.contains("start without you"));
     let _ = run(&format!("{submit} --key other.key"), 4);
     assert!(run("project show owls --key other.key", 0).json()["risk"].is_null());
     let job = run(submit, 0).json()["job_id"].as_str().unwrap().to_owned();

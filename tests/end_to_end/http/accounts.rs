@@ -151,7 +151,10 @@ async fn trust_groups_and_bans_belong_to_one_device() {
     let other = view(&server, &laptop).await;
     assert!(other.proven && other.reputation.banned_until_ms.is_none());
     let team: TeamView = server.anyone().get(&format!("teams/{TEAM}")).await.ok();
-    assert_eq!(team.ranking, [], "the banned device has this name too");
+    assert_eq!(team.ranking.len(), 1, "the laptop keeps its place");
+    set(&laptop, "ban", json!({"banned": true, "reason": "rude"})).await;
+    let team: TeamView = server.anyone().get(&format!("teams/{TEAM}")).await.ok();
+    assert_eq!(team.ranking, []);
 }
 
 #[tokio::test]

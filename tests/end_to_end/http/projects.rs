@@ -7,8 +7,9 @@ use shared::api::Page;
 use shared::api::projects::ProjectView;
 use shared::api::public::{JobProgress, SetListing};
 use shared::api::tokens::Scope;
-use shared::ids::{JobId, UnixMs};
+use shared::ids::{JobId, NodeKey, TeamId, UnixMs};
 use shared::job::Shown;
+use shared::volunteer::team::{Membership, TeamChoice};
 use tests::decided::Voters;
 use tests::server::{TestServer, TestServerBuilder};
 use tests::user::{JobBuilder, TestUser};
@@ -62,6 +63,41 @@ async fn start(builder: TestServerBuilder) -> TestServer {
         .await
 }
 
+/// The first two volunteers have one result each.
+async fn credits_teams(server: &TestServer, [ann, bob, _]: [NodeKey; 3]) {
+    let store = &server.store;
+    let teams = async || json!(owls(server).await.teams);
+    let team =
+        |members: &[&str]| json!([{"name": "7b", "members": members, "results": members.len()}]);
+    for (node_key, name, is_public, expected) in [
+        (ann, "Ann", false, json!([])),
+        (bob, "", true, json!([])),
+        (bob, "Bob", true, team(&["Bob"])),
+        (ann, "Ann", true, team(&["Ann", "Bob"])),
+    ] {
+        let time_ms = server.clock.now();
+        let joined = store.node_joined(node_key, "wasmi", "test/1", time_ms);
+        joined.await.unwrap();
+        store.node_name_set(node_key, name, time_ms).await.unwrap();
+        let team = TeamChoice {
+            id: TeamId([7; 16]),
+            name: "7b".to_owned(),
+            is_ranked: true,
+            is_public,
+        };
+        let membership = Membership {
+            node_key,
+            time_ms,
+            team,
+        };
+        store.team_join(&membership).await.unwrap();
+        assert_eq!(teams().await, expected);
+    }
+    assert_eq!(store.team_ranking(TeamId([7; 16])).await.unwrap().len(), 2);
+    store.node_name_hide(bob, true).await.unwrap();
+    assert_eq!(teams().await, team(&["Ann"]));
+}
+
 async fn collect_jobs(builder: TestServerBuilder) {
     let server = start(builder).await;
     let ((owner, program), other) = (server.publisher().await, server.submitter());
@@ -95,6 +131,7 @@ async fn collect_jobs(builder: TestServerBuilder) {
         (1, 1, 3)
     );
     assert_eq!(view.helper_count, 2);
+    credits_teams(&server, voters.keys()).await;
     assert_eq!(count(&server, "projects?working=true").await, 1);
     assert_eq!(count(&server, "jobs/public?project=bats").await, 0);
     let published = "jobs/public?project=owls&published=true";

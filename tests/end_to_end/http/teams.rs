@@ -23,6 +23,7 @@ pub(super) fn signed(
         id: TEAM,
         name: name.to_owned(),
         is_ranked,
+        is_public: false,
     };
     let membership = Membership {
         node_key: node.node_key(),

@@ -402,6 +402,8 @@ fn restore_and_the_first_start_list_the_access_that_is_valid_again() {
         cluster.add_volunteers(&["ann", "bob"]);
         cluster.text_file(100);
         let job = cluster.count_words("lines:1KiB", &["--title", "Tides", "--show", "result"]);
+        let create = ["project", "create", "owls", "--title=Owls", "--purpose=Why"];
+        let _ = cluster.run(&create).ended(0);
         let link = cluster.run(&["job", "share", &job]).ended(0).json();
         let admin = |args: &[&str]| cluster.run_as_admin(args).ended(0).json();
         let key = cluster.submitter().submitter_key().to_string();
@@ -431,7 +433,8 @@ fn restore_and_the_first_start_list_the_access_that_is_valid_again() {
         assert!(restored.text().contains("is valid again"), "{restored:?}");
         cluster.spawn_server();
         let mut lists = vec![cluster.until("the log has the list", |cluster| {
-            Some(cluster.log()).filter(|log| log.contains("Tides") && log.contains("public job"))
+            Some(cluster.log())
+                .filter(|log| log.contains("Tides") && log.contains("project of key"))
         })];
         lists.extend(args.is_empty().then(|| restored.text().to_owned()));
         for list in lists {
@@ -442,6 +445,7 @@ fn restore_and_the_first_start_list_the_access_that_is_valid_again() {
                 ("member of group", &key),
                 ("link to job", &job),
                 ("public job", &job),
+                ("project of key", &key),
             ] {
                 let is_listed = list
                     .lines()

@@ -44,6 +44,7 @@ entry-order-line =
         [one] A standing job was signed. It runs for each new version of its data, at most { $runs } time.
        *[other] A standing job was signed. It runs for each new version of its data, at most { $runs } times.
     }
+entry-upload-line = A program without a name was uploaded.
 entry-prog-line = Program { $name } { $version } was published.
 entry-withdraw-line = Program { $name } { $version } can’t be used for new jobs.
 entry-source-line = Version { $version } of the data { $name } was published.

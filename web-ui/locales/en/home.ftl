@@ -23,7 +23,7 @@ home-finish = Finish these tasks, then stop
 
 home-loading = Looking for a job to show…
 home-no-job = No public job is running right now.
-home-no-job-start = Press Start to help with the next one. Your browser also works on jobs that aren’t public.
+home-no-job-start = Press Start to help with the next one. Unless you have limited it, your browser also works on private jobs.
 home-done =
     { $count ->
         [one] { $done } of { $count } part done

@@ -28,6 +28,7 @@ ledger-age-days = { $count ->
    *[other] { $count } days ago
 }
 ledger-quorum = storage nodes that signed; { $threshold } of { $members } must sign
+ledger-signers = Signed by
 ledger-embedded = The storage nodes all run inside the server that writes the ledger. Nobody else has signed.
 ledger-stale = This state is old. Newer entries cannot be seen here.
 ledger-compare = Compare with others

@@ -36,6 +36,7 @@ me-team-member = You are in this team.
 me-team-other = You are in the team { $name }. If you join this one, you will leave it.
 me-team-waits = Your choice is sent to the server when you press Start.
 me-team-ranked = Show my name and results in the ranking
+me-team-public = Show this team publicly, with my name, on projects that I help
 me-team-members =
     { $count ->
         [one] member
@@ -113,6 +114,9 @@ me-device =
     }
 me-device-add = Add a device
 me-device-unlink = Unlink this device
+me-device-lost = Lost a device?
+me-device-lost-what = Remove all other devices and their results from your totals. You get a new link to open on those that you still have.
+me-device-renew = Remove the other devices
 me-device-link = Open this link on your other device. Keep it private.
 me-device-code = QR code of this link
 me-device-accept = Link this device
@@ -139,4 +143,6 @@ me-news-waiting =
         [one] { $count } result is
        *[other] { $count } results are
     } still waiting for others to confirm.
+me-news-gone = The project “{ $name }” was deleted or taken down, and has no more work for you.
+me-news-choose = Choose another project
 me-news-update = “{ $title }” has posted an update.

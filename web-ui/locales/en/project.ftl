@@ -22,6 +22,12 @@ project-link = Invite others
 project-code = QR code of this page
 project-updates = Updates
 project-results = Published results
+project-teams = Teams
+project-team-results =
+    { $count ->
+        [one] { $count } result
+       *[other] { $count } results
+    }
 project-jobs = All jobs
 project-older = Show older
 project-newest = Back to the newest
@@ -39,7 +45,7 @@ project-risk = Risk of wrong results
 project-risk-nobody = Nobody takes this project right now, so there is no estimate.
 project-risk-is =
     { $networks ->
-        [1] Volunteers now: { $count }. They are all on one network, so one person could decide every vote. Invite people from elsewhere.
+        [1] Volunteers now: { $count }. With only one network taking part, one person could decide every vote. Invite people from elsewhere.
        *[other] Volunteers now: { $count }, on { $networks } networks. If { $liars }% cheat together (the largest network, at least 5%), the vote alone accepts a wrong result for { $standard }% of tasks at Standard, and { $strict }% at Strict.
     }
 project-field = Project

@@ -30,6 +30,7 @@ entry-done-line = 作业 { $job } 已结束（{ $reason }）：{ $accepted } 个
 entry-void-line = 条目 { $index } 中的结果不再计入。
 entry-same-line = 作业 { $job } 从作业 { $earlier } 取用了 { $tasks } 个任务的结果。
 entry-order-line = 签署了一个作业：其数据每有新版本就运行一次，最多 { $runs } 次。
+entry-upload-line = 上传了一个未命名的程序。
 entry-prog-line = 发布了程序 { $name } { $version }。
 entry-withdraw-line = 程序 { $name } { $version } 不再接受新作业。
 entry-source-line = 发布了数据 { $name } 的第 { $version } 版。

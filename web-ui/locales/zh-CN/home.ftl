@@ -23,7 +23,7 @@ home-finish = 完成这些任务后停止
 
 home-loading = 正在查找可显示的作业…
 home-no-job = 目前没有公开作业正在运行。
-home-no-job-start = 按“开始计算”，为下一个作业做好准备。您的浏览器也会计算非公开作业的任务。
+home-no-job-start = 按“开始计算”，为下一个作业做好准备。如果您未加限制，浏览器也会计算非公开作业。
 home-done = 共 { $count } 个部分，已完成 { $done } 个
 home-ended = 结束于 { $time }。
 home-own-parts = 黄框：您最近计算的部分。

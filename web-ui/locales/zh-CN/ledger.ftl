@@ -22,6 +22,7 @@ ledger-age-minutes = { $count } 分钟前
 ledger-age-hours = { $count } 小时前
 ledger-age-days = { $count } 天前
 ledger-quorum = 已签署的存储节点；{ $members } 个中须有 { $threshold } 个签署
+ledger-signers = 签署者
 ledger-embedded = 它们都在写入账本的服务器内部运行，没有其他人签名。
 ledger-stale = 此状态已过时，看不到之后的条目。
 ledger-compare = 与他人比对

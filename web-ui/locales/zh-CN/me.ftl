@@ -31,6 +31,7 @@ me-team-member = 您在这个团队里。
 me-team-other = 您现在在团队 { $name } 里。加入这个团队就会退出它。
 me-team-waits = 按“开始”时，服务器会得知您的选择。
 me-team-ranked = 在排行榜中显示我的名字和结果
+me-team-public = 在我帮助的项目页面上公开显示这个团队和我的名字
 me-team-members =
     { $count ->
        *[other] 成员
@@ -87,6 +88,9 @@ me-device =
     }：{ $count } 个结果
 me-device-add = 添加设备
 me-device-unlink = 取消关联此设备
+me-device-lost = 设备丢失了？
+me-device-lost-what = 移除其他所有设备，其结果不再计入您的总数。您会得到一个新链接，请在仍在使用的设备上打开。
+me-device-renew = 移除其他设备
 me-device-link = 在您的另一台设备上打开此链接。请勿告诉他人。
 me-device-code = 此链接的二维码
 me-device-accept = 关联此设备
@@ -97,4 +101,6 @@ me-news-results = 您的已验证结果增加了 { $count } 个。
 me-news-ended = “{ $title }”已结束，其中 { $count } 个结果来自您。
 me-news-more = 您帮助过的另外 { $count } 个作业也已结束。
 me-news-waiting = 还有 { $count } 个结果在等待其他人确认。
+me-news-gone = 项目“{ $name }”已被删除或下架，不会再有任务。
+me-news-choose = 选择其他项目
 me-news-update = “{ $title }”发布了新动态。

@@ -22,6 +22,8 @@ project-link = 邀请他人
 project-code = 本页的二维码
 project-updates = 动态
 project-results = 已公开的结果
+project-teams = 团队
+project-team-results = { $count } 个结果
 project-jobs = 所有作业
 project-older = 查看更早的
 project-newest = 回到最新的
@@ -39,7 +41,7 @@ project-risk = 结果出错的风险
 project-risk-nobody = 目前没有人参与此项目，因此无法估计。
 project-risk-is =
     { $networks ->
-        [1] 目前有 { $count } 名志愿者，都在同一个网络，一个人就可能左右所有投票。请邀请其他地方的人加入。
+        [1] 目前有 { $count } 名志愿者。只有一个网络参与，一个人就可能左右所有投票。请邀请其他地方的人加入。
        *[other] 目前有 { $count } 名志愿者，来自 { $networks } 个网络。如果其中 { $liars }% 串通作弊（按最大的网络计，至少 5%），仅靠投票时，“标准”级别有 { $standard }% 的任务会接受错误结果，“严格”级别有 { $strict }%。
     }
 project-field = 项目

@@ -158,7 +158,10 @@ fn totals(account: &AccountView, own: Option<&NodeView>) -> Option<(u64, u64)> {
 fn all_jobs(mut jobs: Vec<HelpedJob>, public: Vec<NodeJob>) -> Vec<HelpedJob> {
     for job in public {
         match jobs.iter_mut().find(|known| known.job_id == job.job_id) {
-            Some(known) => known.results = known.results.max(job.results),
+            Some(known) => {
+                known.results = known.results.max(job.results);
+                known.title = job.title;
+            }
             None => jobs.push(HelpedJob {
                 job_id: job.job_id,
                 title: job.title,
@@ -247,6 +250,7 @@ fn OwnTeam(OwnTeamProps { team }: &OwnTeamProps) -> Html {
                 id,
                 name: name.to_owned(),
                 is_ranked: false,
+                is_public: false,
             }));
             // Cannot fail for strings.
             drop(navigator.push_with_query(&Route::Team { id }, &[("name", name)]));

@@ -13,6 +13,7 @@ use crate::components::compute::{
 use crate::components::copy::CopyField;
 use crate::components::home::cards::card;
 use crate::components::job::{helpers::Helpers, invitation::nobody_can_join};
+use crate::components::ledger::joined;
 use crate::components::qr::qr_code;
 use crate::compute::{NodeCommand, use_compute};
 use crate::pages::me::news::News;
@@ -186,6 +187,22 @@ fn Findings(ViewProps { view }: &ViewProps) -> Html {
             { results }
             if view.helper_count > 0 {
                 <div class="prose"><Helpers count={view.helper_count} named={view.helpers.clone()} has_ended=false /></div>
+            }
+            if !view.teams.is_empty() {
+                <section class="stack prose" id="teams">
+                    <h2>{ texts.say("project-teams") }</h2>
+                    <ol class="lines as-written" role="list">
+                        for team in &view.teams {
+                            <li>
+                                <div class="ends">
+                                    <strong>{ &team.name }</strong>
+                                    <span>{ texts.say_with("project-team-results", [("count", team.results.into())]) }</span>
+                                </div>
+                                <p class="note">{ joined(&texts, &team.members) }</p>
+                            </li>
+                        }
+                    </ol>
+                </section>
             }
             { jobs }
         </>

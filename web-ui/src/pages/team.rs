@@ -100,16 +100,18 @@ fn Membership(MembershipProps { id, name, chosen }: &MembershipProps) -> Html {
     let present = chosen.as_ref().filter(|team| !team.name.is_empty());
     let own = present.filter(|team| team.id == id);
     let choose = |name: String| {
-        compute.on_command.reform(move |is_ranked| {
+        compute.on_command.reform(move |(is_ranked, is_public)| {
             NodeCommand::Team(TeamChoice {
                 id,
                 name: name.clone(),
                 is_ranked,
+                is_public,
             })
         })
     };
-    let rank = choose(name.clone())
-        .reform(|event: Event| event.target_unchecked_into::<HtmlInputElement>().checked());
+    let is_checked = |event: Event| event.target_unchecked_into::<HtmlInputElement>().checked();
+    let rank = choose(name.clone()).reform(move |event| (is_checked(event), false));
+    let publish = choose(name.clone()).reform(move |event| (true, is_checked(event)));
     // The same button joins and leaves, so it keeps the focus.
     let (words, onclick) = match own {
         Some(_) => (texts.say("me-team-leave"), choose(String::new())),
@@ -123,7 +125,7 @@ fn Membership(MembershipProps { id, name, chosen }: &MembershipProps) -> Html {
             } else if let Some(other) = present {
                 <p>{ texts.say_with("me-team-other", [("name", other.name.as_str().into())]) }</p>
             }
-            <p><button type="button" id="join-team" class={own.is_none().then_some("primary")} onclick={onclick.reform(|_| false)}>{ words }</button></p>
+            <p><button type="button" id="join-team" class={own.is_none().then_some("primary")} onclick={onclick.reform(|_| (false, false))}>{ words }</button></p>
             <div id="team-state" role="status">
                 if is_chosen_here && view.location == NodeLocation::ThisTab {
                     { answer(&texts, view.snapshot.team.as_ref()) }
@@ -137,6 +139,10 @@ fn Membership(MembershipProps { id, name, chosen }: &MembershipProps) -> Html {
                     <span>{ texts.say("me-team-ranked") }</span>
                 </label>
                 if own.is_ranked {
+                    <label class="choice">
+                        <input id="team-public" type="checkbox" checked={own.is_public} onchange={publish} />
+                        <span>{ texts.say("me-team-public") }</span>
+                    </label>
                     <Name name={record.map(|node| node.name.unwrap_or_default())} />
                 }
             }

@@ -82,10 +82,10 @@ class Server:
         noun, verb, *rest = args
         return Command([noun, verb, "--json", *self.flags, *rest], folder, on_message)
 
-    def count_volunteers(self) -> int:
-        """Those that are connected and not paused."""
-        nodes = self.command(["node", "list"]).answer()
-        return sum(one["state"] != "offline" and not one.get("pause") for one in nodes)
+    def count_volunteers(self, job_flags: Iterable[str]) -> int:
+        """Those that would take a job with these flags now."""
+        project = [one for one in job_flags if one.startswith("--project=")]
+        return int(self.command(["node", "count", *project]).answer()["able"])
 
     def show_state(self, state: str, bar: "tqdm[Any]") -> None:
         bar.set_postfix_str(state)

@@ -10,7 +10,7 @@ use server::query::{Batch, Columns as _, bind, sql};
 use shared::api::accounts::NodeJob;
 use shared::api::public::Helper;
 use shared::crypto::codec::Canonical as _;
-use shared::ids::{JobId, NodeKey};
+use shared::ids::{JobId, NodeKey, TeamId};
 use shared::vote::cert::Cert;
 use sqlx::any::AnyRow;
 use std::collections::BTreeMap;
@@ -29,6 +29,9 @@ pub struct Helpers {
     /// Names and numbers of results, most results first; at most 100.
     pub named: Vec<(NodeKey, Helper)>,
 }
+
+/// A helper, with the id and name of its team if it chose to show that.
+type TeamHelper = (Helper, Option<(TeamId, String)>);
 
 /// Results of decisions that are not counted yet.
 struct NextResults {
@@ -56,9 +59,9 @@ const COUNTED_UNTIL: &str = "SELECT helpers_seq FROM jobs WHERE num = $1";
 const SUBTRACT: &str =
     "UPDATE job_helpers SET results = results - 1 WHERE job = $1 AND node_key = $2";
 /// Queries for the number of helpers of these jobs, and for their names. Linked devices are one
-/// volunteer.
+/// volunteer. `$before` and `$after` enclose the second query.
 macro_rules! helper_queries {
-    ($jobs:expr) => {
+    ($jobs:expr $(, $before:literal, $after:literal)?) => {
         (
             concat!(
                 "SELECT COUNT(DISTINCT COALESCE(d.account, h.node_key)) AS total FROM job_helpers h \
@@ -66,13 +69,15 @@ macro_rules! helper_queries {
                 "h.results > 0 AND h.job IN (", $jobs, ")"
             ),
             concat!(
+                $($before,)?
                 "SELECT ",
                 listed_key!(),
                 ", g.name, g.total FROM (SELECT COALESCE(d.account, h.node_key) AS who, n.name, CAST(SUM(h.results) AS BIGINT) AS total \
                  FROM job_helpers h JOIN node_names n ON n.node_key = h.node_key LEFT JOIN devices d ON d.node_key = h.node_key \
                  WHERE n.hidden = 0 AND n.name <> '' AND ",
                 "h.results > 0 AND h.job IN (", $jobs, ")",
-                " GROUP BY who, n.name) g ORDER BY g.total DESC, g.name LIMIT $2"
+                " GROUP BY who, n.name) g ORDER BY g.total DESC, g.name LIMIT $2",
+                $($after)?
             ),
         )
     };
@@ -80,7 +85,11 @@ macro_rules! helper_queries {
 const OF_JOB: (&str, &str) = helper_queries!(
     "SELECT num FROM jobs WHERE id = $1 UNION ALL SELECT num FROM jobs WHERE parent = $1"
 );
-const OF_PROJECT: (&str, &str) = helper_queries!(jobs_of_project!());
+const OF_PROJECT: (&str, &str) = helper_queries!(
+    jobs_of_project!(),
+    "SELECT p.*, m.team, COALESCE(m.name, '') AS team_name FROM (",
+    ") p LEFT JOIN team_members m ON m.node_key = p.node_key AND m.ranked = 2 ORDER BY p.total DESC, p.name"
+);
 /// Few jobs are public, and with `CROSS JOIN` SQLite reads their listings first.
 const UNCOUNTED: &str = "SELECT j.id FROM job_faces f CROSS JOIN jobs j WHERE j.num = f.job \
      AND f.shown > 0 AND f.hidden = 0 AND j.helpers_seq < j.last_seq ORDER BY f.job DESC LIMIT 100";
@@ -168,14 +177,12 @@ impl Store {
         Ok(Helpers { total, named })
     }
 
-    /// The counted helpers of all jobs of a project.
-    pub async fn project_helpers(&self, name: &str) -> Result<Helpers> {
+    /// The number of counted helpers of all jobs of a project, and the named ones.
+    pub async fn project_helpers(&self, name: &str) -> Result<(u32, Vec<(NodeKey, TeamHelper)>)> {
         let total = sql!(OF_PROJECT.0, name).fetch_one(&self.reader).await?;
         let rows = sql!(OF_PROJECT.1, name, NAMED).fetch_all(&self.reader);
-        Ok(Helpers {
-            total: total.number("total")?,
-            named: rows.await?.iter().map(helper).collect::<Result<_>>()?,
-        })
+        let named = rows.await?.iter().map(team_helper).collect::<Result<_>>()?;
+        Ok((total.number("total")?, named))
     }
 
     /// The newest public jobs that a node has helped.
@@ -207,6 +214,12 @@ impl Store {
 fn helper(row: &AnyRow) -> Result<(NodeKey, Helper)> {
     let (name, results) = (row.string("name")?, row.number("total")?);
     Ok((row.id("node_key")?, Helper { name, results }))
+}
+
+fn team_helper(row: &AnyRow) -> Result<(NodeKey, TeamHelper)> {
+    let ((key, helper), name) = (helper(row)?, row.string("team_name")?);
+    let id = (!name.is_empty()).then(|| row.id("team")).transpose()?;
+    Ok((key, (helper, id.zip(Some(name)))))
 }
 
 fn decode(entry: &[u8]) -> Result<Cert> {

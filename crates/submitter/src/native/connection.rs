@@ -2,7 +2,7 @@
 
 use crate::call::{Call, Caller};
 use crate::client::Client;
-use crate::error::ClientError;
+use crate::error::{ClientError, NO_ROUTE};
 use crate::ledger::known::KnownLedgers;
 use crate::request_sender::RequestSender;
 use crate::transport::{Answer, Broken, Header, RetryLimit, Transport, signed_headers};
@@ -345,7 +345,8 @@ pub async fn check_is_reachable(address: &Address, ca: Option<&Path>) -> Result<
     }
 }
 
-/// Whether the coordinator says that it has no such project. False if it does not answer.
+/// Whether the coordinator says that it has no such project. False if it does not answer. Fails if
+/// its release has no projects.
 pub async fn lacks_project(
     address: &Address,
     ca: Option<&Path>,
@@ -358,7 +359,10 @@ pub async fn lacks_project(
     let answer = RequestSender::without_ledger(&transport)
         .json::<serde_json::Value>(&call)
         .await;
-    Ok(answer.is_err_and(|error| error.code() == Some(ProblemCode::NotFound)))
+    match answer {
+        Err(error) if error.to_string().contains(NO_ROUTE) => Err(error),
+        other => Ok(other.is_err_and(|error| error.code() == Some(ProblemCode::NotFound))),
+    }
 }
 
 /// Makes a node a member of the private group of an invitation.

@@ -1,5 +1,6 @@
 //! A publisher who shares a table with some of those who ask.
 
+use super::recruiter::checks_look;
 use tests::browser::Browser;
 use tests::cluster::Cluster;
 use tests::command_line::CommandLine;
@@ -13,13 +14,17 @@ fn a_publisher_sees_who_asks_declines_one_and_remembers_the_other() {
     owner.open(&url);
     owner.press("Data");
     owner.click("#open-publish");
+    owner.makes_key();
+    let _ = owner.downloaded("manyhands-submitter.key");
+    // The next visit does not ask for the file again.
+    owner.reload();
+    owner.click("#open-publish");
     owner.fill("#data-name", "air");
     owner.fill("#data-title", "City air");
     owner.upload(
         "#data-files",
         &cluster.user.file("air.csv", "day,dust\nMon,12\n"),
     );
-    owner.makes_key();
     owner.click("#publish-now");
     owner.until_text("#first-rows", "dust");
 
@@ -33,6 +38,7 @@ fn a_publisher_sees_who_asks_declines_one_and_remembers_the_other() {
     owner.press("Data");
     owner.click("#waiting-requests a");
     owner.until_text("#wishes li", "I sell ads");
+    checks_look(&owner, "source-requests");
     owner.click("#wishes .decline");
     owner.until_text("#wishes li", "Ann");
     owner.click("#wishes .let-in");

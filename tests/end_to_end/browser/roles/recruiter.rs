@@ -1,9 +1,11 @@
 //! A researcher who recruits the public for a project, and a visitor who helps it on a phone.
 
+use super::super::home::public_picture;
 use super::value;
 use shared::text::qr;
 use tests::browser::Browser;
 use tests::cluster::Cluster;
+use tests::command_line::words;
 
 const TITLE: &str = "Count the <b>owls</b>";
 const PURPOSE: &str =
@@ -42,6 +44,7 @@ fn a_recruiter_gets_a_page_whose_start_helps_that_project() {
     cluster.add_volunteers(&["ann"]);
     visitor.until_text("#project-progress", "1 of 1 part done");
     visitor.until_text("#helpers", "Theo");
+    owner.until_text("#risk", "2, on 2 networks. If 50% cheat");
 
     // As if the last visit had been before the owner's update.
     visitor.before_every_page("if (location.search) localStorage['manyhands.last-visit'] = 1");
@@ -64,6 +67,9 @@ fn a_recruiter_gets_a_page_whose_start_helps_that_project() {
     visitor.until_text("#chosen-project", "this project first");
     visitor.click("#leave-project");
     visitor.until_gone("#chosen-project");
+    if tests::is_full() {
+        switches_to_a_project_that_ends(&visitor, &mut cluster);
+    }
     visitor.close();
 
     if tests::is_full() {
@@ -80,6 +86,53 @@ pub(super) fn checks_look(browser: &Browser, name: &str) {
         browser.set_width(1280);
         browser.assert_is_in_order_in_both_languages(name);
     }
+}
+
+/// The visitor computes in another tab.
+fn switches_to_a_project_that_ends(visitor: &Browser, cluster: &mut Cluster) {
+    let (url, picture) = (cluster.url(), public_picture(cluster));
+    let run = |line: &str| drop(cluster.run(&words(line)).ended(0));
+    run("project create bats --title Bats --purpose Science");
+    for title in 0..6 {
+        run(&format!(
+            "job submit --program wordcount --input notes.txt --project bats --title {title}"
+        ));
+    }
+    run(&format!(
+        "job publish {picture} --show result --project bats"
+    ));
+    let _ = cluster.voted_result(&picture);
+    cluster.until("the preview has the picture", |cluster| {
+        let page = String::from_utf8(cluster.get("/projects/bats")?.1).ok()?;
+        page.contains(&format!("{picture}/picture")).then_some(())
+    });
+
+    visitor.open(&format!("{url}/teams/{}?name=7b", "07".repeat(16)));
+    for control in ["#join-team", "#ranked", "#team-public", "#start"] {
+        visitor.click(control);
+    }
+    visitor.until_text("#ranking", "Theo");
+    visitor.press("Projects");
+    visitor.press("Bats");
+    visitor.until_text("#teams", "7b");
+    visitor.until_count("#project-jobs li", 6);
+    visitor.press("Show older");
+    visitor.until_count("#project-jobs li", 1);
+    checks_look(visitor, "project-switch");
+    visitor.press("Switch to this project");
+    visitor.until_gone("#help-project");
+    cluster.until("the server knows the choice", |cluster| {
+        let shown = cluster.run(&words("project show bats")).ended(0).json();
+        (shown["risk"]["chosen"] == 1).then_some(())
+    });
+
+    visitor.expect_on_console("404");
+    let _ = cluster.run_as_admin(&words("project hide bats")).ended(0);
+    visitor.open(&url);
+    visitor.until_text("#news", "“bats” was deleted or taken down");
+    checks_look(visitor, "home-project-gone");
+    visitor.click("#leave-project");
+    visitor.until_gone("#news a[href='/projects']");
 }
 
 fn takes_down_and_deletes(owner: &Browser, cluster: &Cluster, link: &str) {
@@ -131,6 +184,17 @@ fn creates_a_project_with_a_job(owner: &Browser, cluster: &Cluster) -> String {
     owner.click("#shown-result");
     assert_eq!(owner.value("#job-project"), "owls");
     let _ = owner.agrees_and_submits();
+    owner.click("#open-share");
+    for (option, links) in [("No project", 0), ("Owls", 1)] {
+        owner.until_count("#of-project", 1 - links);
+        owner.opens_until_text("#publish-face", "Save");
+        owner.choose("#job-project", option);
+        owner.click("#publish-face");
+        owner.until_count("#of-project", links);
+        owner.until_text("#face-state", "Saved");
+    }
+    owner.until_text("#public-sees", "listed in the project owls");
+    owner.click("#close-share");
     owner.click("#of-project a");
 
     owner.fill("#update", "<i>Ready</i>");

@@ -91,6 +91,10 @@ fn a_returning_volunteer_reads_the_news_and_links_a_phone() {
     phone.until_text("#team-members", "1");
     phone.press("Leave this team");
     laptop.until_has("#found-team");
+    laptop.click("#lost-device summary");
+    laptop.click("#renew-link");
+    laptop.until_count("#device-list li", 1);
+    assert_ne!(value(&laptop, "#device-link"), link);
     laptop.press("Unlink this device");
     laptop.until_gone("#device-link");
     until_total(&laptop, accepted(&cluster, first));

@@ -2,6 +2,7 @@
 //! nested lists, so that screen readers say the same.
 
 use super::behind::behind_mark;
+use crate::components::compute::helped::program_name;
 use crate::components::icon::{IconName, state_mark};
 use crate::components::standing_job::words::{
     newest_run, standing_problem, standing_runs, standing_state,
@@ -122,7 +123,7 @@ fn cause(texts: &Texts, source: &ChainSource) -> Html {
 fn standing_box(texts: &Texts, standing: &StandingJobView) -> Html {
     html! {
         <div class="chain-job">
-            <p><strong>{ &standing.program }</strong></p>
+            <p><strong>{ program_name(texts, &standing.program) }</strong></p>
             <p class="note">{ standing_state(texts, &standing.status()) }{ " · " }{ standing_runs(texts, standing) }</p>
             if let Some(run) = standing.newest_runs.first() {
                 { newest_run(texts, run, false) }

@@ -1,6 +1,7 @@
 //! Jobs over a source.
 
 use super::pagination::Pagination;
+use crate::components::compute::helped::program_name;
 use crate::components::headline::state_word;
 use crate::components::ledger::titles::{JobTitles, use_job_titles};
 use crate::route::Route;
@@ -54,7 +55,7 @@ fn line(texts: &Texts, titles: &JobTitles, job: &SourceJob, own_key: Option<Subm
     let id = job.job_id;
     let version = texts.say_with("data-of-version", [("version", job.version.into())]);
     let facts = [
-        job.program.clone(),
+        program_name(texts, &job.program),
         version,
         state_word(texts, job.state),
         texts.time(job.created_at_ms),

@@ -61,7 +61,7 @@ pub(crate) fn HeadCard(HeadCardProps { head, is_old }: &HeadCardProps) -> Html {
                 </div>
                 <div>
                     <dt>{ quorum }</dt>
-                    <dd id="head-cosigned">{ joined(&texts, &names) }</dd>
+                    <dd id="head-cosigned">{ names.len() }</dd>
                 </div>
             </dl>
             if head.is_embedded {
@@ -72,6 +72,7 @@ pub(crate) fn HeadCard(HeadCardProps { head, is_old }: &HeadCardProps) -> Html {
                 <p>{ texts.say("ledger-compare-what") }</p>
                 <dl class="pairs">
                     <dt>{ texts.say("ledger-name") }</dt><dd><code>{ &head.origin }</code></dd>
+                    <dt>{ texts.say("ledger-signers") }</dt><dd>{ joined(&texts, &names) }</dd>
                     <dt>{ texts.say("ledger-root") }</dt><dd><code>{ head.root.to_string() }</code></dd>
                 </dl>
             </details>

@@ -7,6 +7,7 @@ use crate::texts::Texts;
 use shared::ledger::entry::done::DoneReason;
 use shared::ledger::entry::evidence::EvidenceKind;
 use shared::ledger::entry::statement::Statement;
+use shared::program::is_ad_hoc_name;
 use shared::source::{Grant, Source};
 use shared::vote::cert::{Cert, Relaxed};
 use shared::vote::fail::FailReason;
@@ -125,6 +126,7 @@ pub(crate) fn entry_line(texts: &Texts, titles: &JobTitles, statement: &Statemen
         Statement::StandingJob(_, standing) => {
             texts.say_with("entry-order-line", [("runs", standing.runs.into())])
         }
+        Statement::Prog(prog) if is_ad_hoc_name(&prog.name) => texts.say("entry-upload-line"),
         Statement::Prog(prog) => texts.say_with(
             "entry-prog-line",
             [

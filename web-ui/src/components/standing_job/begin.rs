@@ -3,6 +3,7 @@
 use super::action::{ActionState, use_action};
 use super::bounds::use_bounds;
 use crate::api::{self, Remote};
+use crate::components::compute::helped::program_name;
 use crate::components::error::ErrorBox;
 use crate::components::events::on_toggle;
 use crate::components::submit::input_value;
@@ -214,6 +215,6 @@ fn use_own_jobs(name: &str, key: SubmitterKey) -> Remote<Vec<SourceJob>> {
 fn job_option(texts: &Texts, job: &SourceJob) -> (AttrValue, AttrValue) {
     let version = texts.say_with("data-of-version", [("version", job.version.into())]);
     let at = texts.time(job.created_at_ms);
-    let facts = [job.program.clone(), version, at];
+    let facts = [program_name(texts, &job.program), version, at];
     (job.job_id.to_string().into(), facts.join(" · ").into())
 }

@@ -3,6 +3,7 @@
 use super::action::{ActionState, use_action};
 use super::bounds::use_bounds;
 use super::words::{newest_run, standing_problem, standing_runs, standing_state};
+use crate::components::compute::helped::program_name;
 use crate::components::error::ErrorBox;
 use crate::components::focus::use_focus_after_press;
 use crate::polling::while_visible;
@@ -131,7 +132,7 @@ fn facts(texts: &Texts, standing: &StandingJobView) -> Html {
     let until = texts.time(standing.until_ms);
     html! {
         <div class="tight">
-            <p><strong>{ &standing.program }</strong>{ " " }{ standing_state(texts, &standing.status()) }</p>
+            <p><strong>{ program_name(texts, &standing.program) }</strong>{ " " }{ standing_state(texts, &standing.status()) }</p>
             <p class="note">
                 { texts.say("standing-reads") }{ " " }{ source(&standing.reads) }
                 if let Some(name) = &standing.publishes {

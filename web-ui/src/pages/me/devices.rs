@@ -57,6 +57,16 @@ pub(super) fn Devices(DevicesProps { account }: &DevicesProps) -> Html {
                     <ul id="device-list">{ for account.devices.iter().map(line) }</ul>
                 }
                 <LinkButton {secret} {label} />
+                // A lost device knows the secret, so only a new secret keeps it out.
+                if link.is_some() {
+                    <details id="lost-device">
+                        <summary>{ texts.say("me-device-lost") }</summary>
+                        <div class="stack">
+                            <p>{ texts.say("me-device-lost-what") }</p>
+                            <LinkButton id="renew-link" secret={*new} label={texts.say("me-device-renew")} class="danger" />
+                        </div>
+                    </details>
+                }
             </div>
             if let Some(link) = link {
                 <div class="stack">
@@ -101,6 +111,8 @@ pub(super) fn Offer(&OfferProps { secret }: &OfferProps) -> Html {
 
 #[derive(Properties, PartialEq)]
 struct LinkButtonProps {
+    #[prop_or("link-device")]
+    id: &'static str,
     /// `None` unlinks the device.
     secret: Option<AccountSecret>,
     label: String,
@@ -147,7 +159,7 @@ fn LinkButton(props: &LinkButtonProps) -> Html {
     }));
     html! {
         <>
-            <p><button type="button" id="link-device" class={props.class.clone()} aria-disabled={is_blocked.then_some("true")} {onclick}>{ &props.label }</button></p>
+            <p><button type="button" id={props.id} class={props.class.clone()} aria-disabled={is_blocked.then_some("true")} {onclick}>{ &props.label }</button></p>
             if let Some(error) = (*error).clone() {
                 <ErrorBox {error} is_final=true />
             }

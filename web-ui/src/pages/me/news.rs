@@ -1,9 +1,9 @@
 //! What has happened since the volunteer's last visit.
 
 use super::account::{keys, read_own, work};
-use crate::api::{self, Remote};
+use crate::api::{self, NotRead, Remote};
 use crate::compute::{View, memory, use_compute};
-use crate::polling::{retry, spawn_effect};
+use crate::polling::{retry, spawn_effect, use_polled_every};
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::use_texts;
@@ -15,6 +15,8 @@ use yew::prelude::*;
 
 /// Maximum number of jobs that are named. My page lists them all.
 const JOBS: usize = 3;
+/// Time between two checks that the chosen project still exists, ms.
+const PROJECT_MS: u32 = 60_000;
 
 #[derive(Clone, Default, PartialEq)]
 struct Changes {
@@ -36,6 +38,12 @@ thread_local! {
 pub(crate) fn News() -> Html {
     let texts = use_texts();
     let view = use_compute().view;
+    let chosen = view.project.as_ref().map(|choice| choice.name.clone());
+    let gone = use_polled_every(PROJECT_MS, chosen.clone(), async |name: Option<String>| {
+        let answer = api::json::<ProjectView>(&format!("projects/{}", name.as_ref()?)).await;
+        Some(name.filter(|_| answer == Err(NotRead::NotFound)))
+    });
+    let gone = gone.filter(|name| *name == chosen).flatten();
     let changes = use_state(|| Remote::<Changes>::Loading);
     let setter = changes.setter();
     use_effect_with((), move |()| {
@@ -46,13 +54,20 @@ pub(crate) fn News() -> Html {
             }
         }))
     });
-    let Some(changes) = changes.newest().filter(|new| **new != Changes::default()) else {
+    let changes = changes.newest().cloned().unwrap_or_default();
+    if changes == Changes::default() && gone.is_none() {
         return Html::default();
-    };
+    }
     html! {
         <section class="notice tight" id="news" aria-labelledby="news-heading">
             <p id="news-heading"><strong>{ texts.say("me-news") }</strong></p>
             <ul>
+                if let Some(name) = gone {
+                    <li>
+                        { texts.say_with("me-news-gone", [("name", name.into())]) }{ " " }
+                        <PageLink to={Route::Projects}>{ texts.say("me-news-choose") }</PageLink>
+                    </li>
+                }
                 if changes.results > 0 {
                     <li>{ texts.say_with("me-news-results", [("count", changes.results.into())]) }</li>
                 }

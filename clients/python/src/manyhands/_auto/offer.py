@@ -143,8 +143,8 @@ class Offer:
         trust = next(one[8:] for one in settings.flags if one.startswith("--trust="))
         needed, problem = int(trust) // 2 + 1, None
         try:
-            if settings.server.count_volunteers() < needed:
-                problem = f"{url} has fewer than {needed} volunteers. Anyone can join on its page."
+            if settings.server.count_volunteers(settings.flags) < needed:
+                problem = f"{url} has fewer than {needed} volunteers for your jobs. Anyone can join on its page."
         except Error as error:
             option = "--url" if settings.outputs.has_flags else "url="
             problem = (
