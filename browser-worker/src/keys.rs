@@ -7,7 +7,7 @@ mod sealed;
 mod unsaved;
 mod web_crypto;
 
-pub use unsaved::forget as forget_seed;
+pub use unsaved::{forget as forget_seed, note_download, was_downloaded};
 
 use crate::clock;
 use crate::database::{Database, DatabaseError};

@@ -11,6 +11,25 @@ fn record_name(public: [u8; 32]) -> String {
     format!("unsaved {}", to_hex(&public))
 }
 
+fn download_name(public: [u8; 32]) -> String {
+    format!("downloaded {}", to_hex(&public))
+}
+
+/// Records that the owner got the key file. If that fails, they are asked once more to save it.
+pub async fn note_download(public: [u8; 32]) {
+    if let Ok(Some(database)) = super::open().await {
+        let _ = database.put(&download_name(public), &true.into()).await;
+    }
+}
+
+pub async fn was_downloaded(public: [u8; 32]) -> bool {
+    let Ok(Some(database)) = super::open().await else {
+        return false;
+    };
+    let record = database.get(&download_name(public)).await;
+    record.is_ok_and(|record| record.is_truthy())
+}
+
 /// Stores the seed of a new key. If that fails, the key can be saved only in this session.
 pub(super) async fn keep(database: &Database, secret: &SecretKey) {
     let record = Object::new().into();

@@ -45,7 +45,7 @@ pub(super) struct Session {
     data: DataPage,
     sums: SumPage,
     ledger: LedgerCheck,
-    /// Stops the trial run of the first task, or the reduction of published outputs.
+    /// Stops a download, or the reduction of published outputs.
     stop: RefCell<Stop>,
 }
 
@@ -74,6 +74,7 @@ impl Session {
                 self.stop.borrow().set();
                 self.job.with_open(|open| open.stop.set());
             }
+            ToSubmitter::StopTrial => self.form.stop_trial(),
             ToSubmitter::CloseJob => self.job.close(),
             ToSubmitter::RetryNow => self.job.with_open(|open| open.notifier.notify()),
             ToSubmitter::FoldPartial => self.job.with_open(OpenJob::fold_partial),
@@ -95,6 +96,12 @@ impl Session {
             ToSubmitter::Hidden { hidden } => self.job.set_hidden(hidden),
             ToSubmitter::Project { number, request } => spawn_local(async move {
                 projects::answer(&session.port, &session.account, number, &request).await;
+            }),
+            ToSubmitter::TryFirst { number, is_bounded } => {
+                spawn_local(async move { session.form.try_first(number, is_bounded).await });
+            }
+            ToSubmitter::ReadSheet { number, sheet } => spawn_local(async move {
+                workbook::answer(&session.port, number, sheet, &files).await;
             }),
             other => spawn_local(async move {
                 let what = request_kind(&other);
@@ -124,12 +131,9 @@ impl Session {
             ToSubmitter::UseEarlierKey { key } => {
                 self.account.use_key(key::return_to(key).await?).await;
             }
-            ToSubmitter::ExportKey => self.account.export_key()?,
+            ToSubmitter::ExportKey => self.account.export_key().await?,
             ToSubmitter::AskToPost { note } => self.account.ask_to_post(note).await?,
             ToSubmitter::ConvertInput { encoding } => self.form.convert_input(encoding).await?,
-            ToSubmitter::ReadSheet { number, sheet } => {
-                workbook::answer(&self.port, number, sheet, &files).await;
-            }
             ToSubmitter::PreviewPicture => self.form.preview_picture().await?,
             ToSubmitter::Spreadsheet { export, columns } => {
                 self.job.save_spreadsheet(export, columns).await?;
@@ -147,7 +151,6 @@ impl Session {
             ToSubmitter::TaskFiles { kept } => self.form.take_task_files(&kept, files).await,
             ToSubmitter::SweepFile => self.form.take_sweep_file(files).await,
             ToSubmitter::LoadDraft => self.form.load_draft().await?,
-            ToSubmitter::TryFirst => self.form.try_first(&self.stop).await?,
             ToSubmitter::Submit => self.form.submit(&self.job).await?,
             ToSubmitter::Jobs => {
                 let (jobs, truncated) = self.account.api().await?.newest_jobs().await?;
@@ -193,6 +196,7 @@ impl Session {
             ToSubmitter::LinkDevice(secret) => self.link_device(secret).await,
             // Handled before this function is called.
             ToSubmitter::StopRun
+            | ToSubmitter::StopTrial
             | ToSubmitter::CloseJob
             | ToSubmitter::RetryNow
             | ToSubmitter::FoldPartial
@@ -205,6 +209,8 @@ impl Session {
             | ToSubmitter::Prepare { .. }
             | ToSubmitter::OpenJob { .. }
             | ToSubmitter::Project { .. }
+            | ToSubmitter::TryFirst { .. }
+            | ToSubmitter::ReadSheet { .. }
             | ToSubmitter::Hidden { .. } => {}
         }
         Ok(())
@@ -274,9 +280,10 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
         | ToSubmitter::TaskFiles { .. }
         | ToSubmitter::SweepFile
         | ToSubmitter::CommonFile => RequestKind::Program,
-        ToSubmitter::TryFirst
+        ToSubmitter::TryFirst { .. }
         | ToSubmitter::ComputeHere
         | ToSubmitter::StopRun
+        | ToSubmitter::StopTrial
         | ToSubmitter::Prepare { .. } => RequestKind::Try,
         ToSubmitter::Submit => RequestKind::Submit,
         ToSubmitter::Jobs => RequestKind::Jobs,

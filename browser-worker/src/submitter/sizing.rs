@@ -3,18 +3,18 @@
 use super::api::Api;
 use super::prepare::Prepared;
 use super::stop::Stop;
-use super::trial::{messages, trial_of};
+use super::trial::trial_of;
 use futures_util::FutureExt as _;
 use futures_util::future::{LocalBoxFuture, Shared};
-use page_protocol::submit::{Draft, ErrorCode, InputDraft, PageError, TaskSizing, TrialFailure};
+use page_protocol::submit::{Draft, ErrorCode, InputDraft, PageError, TaskSizing};
 use shared::job::split::Counts;
 use shared::submitter::job_request::JobRequest;
 use std::cell::RefCell;
 use std::rc::Rc;
 use submitter::trial::can_measure;
 
-/// The size of tasks, the counts of smaller ones, and how the first one has failed, if it has.
-type Measured = (TaskSizing, Option<Counts>, Option<TrialFailure>);
+/// The size of tasks, and the counts of smaller ones.
+type Measured = (TaskSizing, Option<Counts>);
 
 /// The last sizing. It goes on while the user edits what does not matter to it, such as the title.
 #[derive(Debug, Default)]
@@ -112,13 +112,13 @@ pub(super) fn with_units(prepared: &Prepared, units: Counts) -> Draft {
 
 async fn size(api: Rc<Api>, prepared: Rc<Prepared>, stop: Stop) -> Result<Measured, PageError> {
     if !can_measure(prepared.program.rewriter) {
-        return Ok((TaskSizing::UNKNOWN, None, None));
+        return Ok((TaskSizing::UNKNOWN, None));
     }
     let trial = match trial_of(&api, &prepared, stop).await {
         Ok(trial) => trial,
         Err(error) if error.is_temporary() => return Err(error),
         // Volunteers may run what this browser cannot.
-        Err(_) => return Ok((TaskSizing::UNKNOWN, None, None)),
+        Err(_) => return Ok((TaskSizing::UNKNOWN, None)),
     };
     let max_tasks = may_cut(&prepared).then_some(api.status().limits.tasks);
     let sizing = trial.size_tasks(max_tasks, None).await;
@@ -126,18 +126,10 @@ async fn size(api: Rc<Api>, prepared: Rc<Prepared>, stop: Stop) -> Result<Measur
     if let Some(error) = sizing.errors.into_iter().rfind(interrupts) {
         return Err(error);
     }
-    // A program may fail on a part of a task and still do the whole.
-    let failed = sizing
-        .failed
-        .filter(|_| sizing.choice.fuel.is_none_or(|task| task.is_lower_bound));
-    let failure = failed.map(|run| TrialFailure {
-        outcome: run.outcome,
-        stderr: messages(&run, Some(&prepared.trial_input.first)),
-    });
     let measured = TaskSizing {
         size: sizing.choice.size,
         fuel: sizing.choice.fuel,
         speed: prepared.program.speed,
     };
-    Ok((measured, sizing.choice.counts, failure))
+    Ok((measured, sizing.choice.counts))
 }

@@ -15,6 +15,7 @@ use shared::job::input::PASTED_TEXT;
 use shared::job::{Limits, ReuseMode, seed_for_input};
 use shared::program::manifest::Reduce;
 use shared::submitter::lost_files::LostByStage;
+use shared::submitter::time_estimate::USUAL_FUEL_PER_SECOND;
 use shared::vote::outcome::Status;
 use std::cell::{Cell, OnceCell, RefCell};
 use submitter::input::TaskInput;
@@ -25,6 +26,8 @@ use wasm_bindgen::JsValue;
 pub(super) const DATA: &str = "your data";
 /// Output files whose paths the page gets.
 const SHOWN_FILES: usize = 10;
+/// Fuel for all runs of a trial that the user has not asked for.
+const BOUNDED_FUEL: u64 = 5 * USUAL_FUEL_PER_SECOND;
 
 /// Runs the program of a draft in workers, and records what the runs have used.
 #[derive(Debug)]
@@ -32,6 +35,8 @@ pub(super) struct WorkerSandbox<'a> {
     prepared: &'a Prepared,
     runner: Runner,
     stop: Stop,
+    /// Fuel that the remaining runs may use together. Zero once a run has lacked it.
+    fuel_left: Cell<u64>,
     first_run_ms: OnceCell<u64>,
     most_memory_pages: Cell<u32>,
     lost_files: RefCell<LostByStage>,
@@ -47,6 +52,7 @@ pub(super) async fn trial_of<'a>(
         prepared,
         runner: prepared.runner(api).await?,
         stop,
+        fuel_left: Cell::new(u64::MAX),
         first_run_ms: OnceCell::new(),
         most_memory_pages: Cell::new(0),
         lost_files: RefCell::default(),
@@ -66,9 +72,13 @@ pub(super) async fn trial_of<'a>(
 pub(super) async fn try_draft(
     api: &Api,
     prepared: &Prepared,
+    is_bounded: bool,
     stop: Stop,
 ) -> Result<(TryReport, JsValue), PageError> {
     let trial = trial_of(api, prepared, stop).await?;
+    if is_bounded {
+        trial.sandbox.fuel_left.set(BOUNDED_FUEL);
+    }
     let (program, began) = (&prepared.program.manifest.name, clock::now());
     let mut found = match prepared.draft.own_function() {
         Some(source) => trial.check_function(program, source).await?,
@@ -88,7 +98,10 @@ pub(super) async fn try_draft(
     let last = found.reduce.as_ref().or(found.second_map.as_ref());
     let last = last.unwrap_or(&found.map);
     let first_ms = sandbox.first_run_ms.into_inner().unwrap_or_default();
+    let is_unfinished = sandbox.fuel_left.get() == 0;
     let report = TryReport {
+        has_failed: !last.is_success && !is_unfinished,
+        is_unfinished,
         pace: prepared.pace(api.status(), Some((&found.map.outcome, first_ms))),
         outcome: last.outcome,
         took_ms: ms_since(began),
@@ -103,6 +116,7 @@ pub(super) async fn try_draft(
         Some(trap) if report.outcome.status == Status::Trap => {
             describe_crash(api, prepared, trap).await.into()
         }
+        _ if !last.is_success => JsValue::UNDEFINED,
         _ => Uint8Array::from(last.output.as_slice()).into(),
     };
     Ok((report, attached))
@@ -118,7 +132,7 @@ async fn describe_crash(api: &Api, prepared: &Prepared, mut trap: Trap) -> Strin
 }
 
 /// The messages of a run. Those of a task name the user's file and line.
-pub(super) fn messages(run: &Run, task: Option<&TaskInput>) -> String {
+fn messages(run: &Run, task: Option<&TaskInput>) -> String {
     let Some(mut place) = task.and_then(|task| task.place.clone()) else {
         return run.stderr.clone();
     };
@@ -141,6 +155,8 @@ impl Sandbox for WorkerSandbox<'_> {
         let Self { runner, stop, .. } = self;
         stop.check()?;
         let (request, began) = (&self.prepared.request, clock::now());
+        let left = self.fuel_left.get();
+        let fuel = fuel.min(left);
         let run = match stage {
             Stage::Map => {
                 let randomness = randomness(request.reuse, request.seed, task, &input);
@@ -158,6 +174,10 @@ impl Sandbox for WorkerSandbox<'_> {
                     .await?
             }
         };
+        self.fuel_left.set(match run.outcome.status {
+            Status::OutOfFuel => left - fuel,
+            _ => left.saturating_sub(run.outcome.fuel).max(1),
+        });
         self.first_run_ms.get_or_init(|| ms_since(began));
         self.most_memory_pages
             .update(|most| most.max(run.memory_pages));

@@ -47,7 +47,7 @@ pub use standing_job::{
 };
 pub use table::{ColumnKind, ResultTable, RowsPage, RowsQuery, TableExport};
 pub use tool_command::{ShellError, ToolCommand, tool_name};
-pub use trial::{ErrorPlace, Findings, TrialFailure, TryReport, function_file};
+pub use trial::{ErrorPlace, Findings, TryReport, function_file};
 
 use super::ledger::{Answer, PinnedLedger, Question, VerificationProgress};
 use super::volunteer::KeyStorage;
@@ -126,8 +126,15 @@ pub enum ToSubmitter {
     LoadDraft,
     /// Run the first task of the prepared draft in a sandbox in this browser. For the user's own
     /// function, also run the reduce stage.
-    TryFirst,
-    /// Stop the run that `TryFirst` started, or the reduce stage of the open job.
+    TryFirst {
+        /// Repeated in the answer.
+        number: u32,
+        /// Whether to end after a few seconds of work.
+        is_bounded: bool,
+    },
+    /// Stop the run that `TryFirst` started. It gets no answer then.
+    StopTrial,
+    /// Stop a download, or the reduce stage of the open job or of published outputs.
     StopRun,
     /// Submit the prepared draft.
     Submit,
@@ -309,15 +316,11 @@ pub enum FromSubmitter {
         number: u32,
         error: PageError,
     },
-    /// The draft with this number has failed while its tasks were measured.
-    TrialFailed {
+    /// The trial run has ended. Its output, or a description of its crash, comes with this message.
+    Tried {
         number: u32,
-        failure: Box<TrialFailure>,
+        report: Result<Box<TryReport>, PageError>,
     },
-    /// The trial run has begun.
-    Trying,
-    /// The trial run has ended. Its output comes with this message.
-    Tried(Box<TryReport>),
     /// Progress of a submission.
     Submitting {
         /// Bytes that are uploaded or were already there.

@@ -45,11 +45,11 @@ fn assert_crashes_are_explained(cluster: &Cluster, browser: &Browser) {
         ("3", "Stack exhausted: local variables", "large_frame"),
     ] {
         browser.fill("#range-start", digit);
-        browser.click("#try-first");
         browser.until_text("#crash", cause);
         assert_eq!(browser.text("#crash code").as_deref(), Some(function));
     }
     browser.until_text("#crash dd:last-child", "main");
+    browser.until_text("#submit-job", "Post anyway");
     browser.assert_state_is_in_order("trial-crash");
 }
 
@@ -83,7 +83,7 @@ fn a_module_that_may_be_no_program_is_refused_at_once_with_the_reason() {
     browser.until_text("main [role=alert]", "not a WebAssembly module");
     browser.upload("#module", &foreign);
     browser.until_text("main [role=alert]", "peek");
-    assert!(browser.has("#submit-job:disabled") && browser.has("#try-first:disabled"));
+    assert!(browser.has("#submit-job:disabled"));
     browser.upload_all("#module", &[&torn, &bare]);
     browser.until_text("main [role=alert]", "manifest");
     browser.upload_all("#module", &[&manifest, &bare]);
@@ -151,7 +151,6 @@ fn an_uploaded_program_is_tried_here_kept_over_a_reload_and_its_line_posts_the_s
     browser.fill("#seed", "77");
     browser.until_text("#task-count", "3 tasks");
 
-    browser.click("#try-first");
     browser.until_text("#tried", "It works");
     browser.until_text("#tried pre", "-3 0");
     assert_eq!(cluster.status().map(|status| status.jobs_open), Some(0));

@@ -120,7 +120,6 @@ fn a_class_draws_a_picture_in_every_kind_of_browser() {
         browser.open(&format!("{}/jobs/new", cluster.url()));
         browser.press("Your own function");
         browser.until_text("#task-count", "1 task");
-        browser.click("#try-first");
         browser.until_text("#tried", "It works");
     }
 }
@@ -146,7 +145,7 @@ fn helps_with_picture(pupil: &Browser, cluster: &mut Cluster) {
         let (drawn, all) = pupil.drawn_pixels();
         (drawn * 10 > all * 9).then_some(())
     });
-    pupil.press("Show on a big screen");
+    pupil.press("Big screen");
     pupil.until_has("#qr path[d^=M]");
     pupil.click(".pill");
     pupil.click("#pill-stop");

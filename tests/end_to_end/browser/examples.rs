@@ -41,11 +41,9 @@ fn each_built_in_program_is_tried_and_posted_with_its_example_and_gives_a_result
             browser.fill("#arg-width", "96");
             browser.fill("#arg-height", "64");
         }
-        browser.click("#try-first");
         browser.until_text("#tried", "It works");
-        let shown = browser
-            .text("#tried pre")
-            .expect("every example writes something");
+        let shown = browser.text("#tried pre").unwrap_or_default();
+        assert_eq!(shown.is_empty(), browser.has(".small-picture"), "{name}");
         assert!(!shown.contains('\u{fffd}'), "{name}: {shown}");
         if name == "fractal" {
             browser.assert_is_in_order_in_both_languages("example");

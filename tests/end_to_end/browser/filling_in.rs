@@ -50,7 +50,6 @@ fn the_range_follows_the_arguments_and_one_that_cannot_be_computed_is_refused_be
     browser.fill("#range-end", "720");
     browser.until_text("#task-count", "45 tasks");
     // The first rows are the cheapest, so they are no measure for the others.
-    browser.click("#try-first");
     browser.until_text("#tried", "It works");
     assert!(!browser.has("#parts-advice"));
     browser.choose("#program", "nqueens");
@@ -94,13 +93,12 @@ fn a_fasta_record_that_is_pasted_as_an_argument_keeps_its_lines() {
     browser.opens_all_details();
     browser.fill("#arg-query", ">mine\nACGTACGTCCGAT");
     browser.until_text("#submit-line", "query=>mine\nACGT");
-    browser.click("#try-first");
     browser.until_text("#tried", "It works");
     browser.until_text("#tried pre", "13=");
     // In one line, all of it is the header.
     browser.fill("#arg-query", ">mineACGTACGTCCGAT");
-    browser.click("#try-first");
-    browser.until_text("#tried", "a FASTA header (>) without residues");
+    browser.until_text("#post", "a FASTA header (>) without residues");
+    browser.until_text("#submit-job", "Post anyway");
 }
 
 #[test]

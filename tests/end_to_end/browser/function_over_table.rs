@@ -51,7 +51,6 @@ fn a_table_that_the_page_publishes_serves_csv_stats_and_functions() {
         "is split as csv:1MiB:steady, but this job needs a split such as lines",
     );
     browser.choose("#program", "csv-stats");
-    browser.click("#try-first");
     browser.until_text("#tried-result pre", "5050");
 
     browser.press("Your own function");
@@ -59,11 +58,9 @@ fn a_table_that_the_page_publishes_serves_csv_stats_and_functions() {
         "#function",
         "const mapRow = row => ({ n: Number(row.item) })",
     );
-    browser.click("#try-first");
     browser.until_text("#tried", "It ran, but");
     browser.until_text("#tried", "the field \"n\" is NaN");
     browser.fill("#function", SUM);
-    browser.click("#try-first");
     browser.until_text("#tried", "It works");
     browser.until_text("#tried-result pre", "5050");
 }

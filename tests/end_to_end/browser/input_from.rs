@@ -46,7 +46,6 @@ fn a_table_is_downloaded_as_csv_and_reaches_the_next_function_whole_also_after_a
     browser.until_text("#files-note", "result-");
     browser.press("Your own function");
     browser.fill("#function", "const mapRow = (row) => row;");
-    browser.click("#try-first");
     browser.until_text("#tried", r#"{"flag":"-O2""#);
     browser.reload();
     browser.until_text("#task-count", "1 task");

@@ -34,12 +34,10 @@ fn a_typed_function_is_tried_kept_over_a_reload_and_computed_by_volunteers() {
     writes_function(&browser, &cluster);
     browser.fill("#input-text", "{\"home\": {\"city\": \"Ulm\"}}\n{}");
     browser.fill("#function", FAILS);
-    browser.click("#try-first");
     browser.until_text("#tried", "line 2 of your data");
     browser.until_text("#tried", "function.js:2:");
 
     browser.fill("#function", WORKS);
-    browser.click("#try-first");
     browser.until_text("#tried", "It works");
     browser.opens_all_details();
     browser.until_text("#submit-line", "--common function.js");
@@ -59,8 +57,7 @@ fn an_error_is_marked_at_its_line_and_a_button_puts_the_cursor_there() {
     writes_function(&browser, &cluster);
     browser.fill("#input-text", "{}");
     browser.fill("#function", FAILS);
-    browser.click("#try-first");
-    browser.until_text("#error-line[role=alert]", "Line 2 of your function:");
+    browser.until_text("#error-line", "Line 2 of your function:");
     browser.until_text("#error-line", "return JSON.parse(line).home.city;");
     browser.until_text(".code-wrong:nth-child(2)", "JSON.parse(line)");
     assert!(browser.has("#function[aria-invalid=true]"));
@@ -72,7 +69,6 @@ fn an_error_is_marked_at_its_line_and_a_button_puts_the_cursor_there() {
         (browser.script(line, &json!([])) == json!(2)).then_some(())
     });
     browser.fill("#function", "function map(line {\n}");
-    browser.click("#try-first");
     browser.until_text("#error-line", "Line 1 of your function:");
     browser.fill("#function", WORKS);
     browser.until("nothing is marked any longer", |browser| {
@@ -91,7 +87,6 @@ pub(super) fn tries_examples(browser: &Browser, row: &str, totals: &str) {
         ("Throw dice", None, "Ann: 3."),
     ] {
         browser.choose("#function-example", title);
-        browser.click("#try-first");
         browser.until_text("#tried", "It works");
         browser.until_text("#tried-result pre", result);
         match mapped {
@@ -105,7 +100,6 @@ pub(super) fn tries_examples(browser: &Browser, row: &str, totals: &str) {
     ] {
         browser.press(kind);
         browser.until_text(".code-lines", code);
-        browser.click("#try-first");
         browser.until_text("#tried", "It works");
         browser.until_text("#tried-result pre", result);
     }
@@ -162,19 +156,48 @@ fn a_function_that_fails_in_the_background_is_posted_only_after_a_warning() {
     writes_function(&browser, &cluster);
     browser.fill("#input-text", "{}");
     browser.fill("#function", FAILS);
-    browser.until_text("#trial-failure", "function.js:2:");
+    browser.until_text("#trial-outcome", "function.js:2:");
     browser.fill("#function", WORKS);
+    browser.until_text("#trial-outcome", "It works");
     browser.until_text("#submit-job", "Post the job");
-    assert!(!browser.has("#trial-failure"));
 
     browser.press("Parameters");
     browser.fill("#sweep", "n=0..30");
     browser.fill("#function", "const mapRow = (row) => Math.sqr(row.n);");
-    browser.until_text("#trial-failure", "not a function");
+    browser.until_text("#trial-outcome", "not a function");
     browser.until_text("#submit-job", "Post anyway");
     browser.assert_is_in_order_in_both_languages("trial-failure");
     let job = browser.agrees_and_submits();
     assert!(browser.path().ends_with(&job));
+}
+
+#[test]
+fn the_test_of_an_endless_function_is_bounded_and_a_whole_one_ends_by_stop_or_an_edit() {
+    let cluster = Cluster::start(&[]);
+    let browser = Browser::start();
+    writes_function(&browser, &cluster);
+    // A sandbox is a nested worker, which has no address.
+    let until_sandbox = |runs: bool| {
+        browser.until("a sandbox runs or not", |browser| {
+            (browser.workers().iter().any(String::is_empty) == runs).then_some(())
+        });
+    };
+    browser.fill(
+        "#function",
+        &format!("{SAME}function reduce() {{ for (;;); }}"),
+    );
+    browser.until_text("#trial-outcome", "needs more time");
+    browser.until_text("#submit-job", "Post the job");
+    browser.click("#trial-outcome a");
+    browser.tabs_to("#try-to-end");
+    browser.assert_state_is_in_order("trial-unfinished");
+    for runs in [true, false, true] {
+        browser.click("#try-to-end");
+        until_sandbox(runs);
+    }
+    assert!(browser.has("#try-to-end:focus"));
+    browser.fill("#function", "");
+    until_sandbox(false);
 }
 
 #[test]
@@ -184,7 +207,6 @@ fn the_job_has_the_result_that_the_test_has_shown() {
     let browser = Browser::start();
     writes_function(&browser, &cluster);
     browser.choose("#function-example", "Total per group");
-    browser.click("#try-first");
     browser.until_text("#tried-result pre", ROME);
     let job = browser.agrees_and_submits();
     browser.click("#download-xlsx");
@@ -229,7 +251,6 @@ fn typical_mistakes_are_found_in_the_test_with_a_way_out() {
         ),
     ] {
         browser.fill("#function", &function);
-        browser.click("#try-first");
         browser.until_text("#hints", hint);
         browser.until_text("#tried", "It ran, but");
     }
@@ -238,7 +259,6 @@ fn typical_mistakes_are_found_in_the_test_with_a_way_out() {
     browser.assert_is_in_order_in_both_languages("own-function-hints");
     let right = reduce("return lines.reduce((sum, line) => sum + Number(line), 0);");
     browser.fill("#function", &right);
-    browser.click("#try-first");
     browser.until_text("#tried", "It works");
     browser.until_text("#tried-result pre", "3");
     assert!(!browser.has("#hints"));
@@ -252,7 +272,6 @@ fn an_error_in_reduce_is_found_before_the_job_is_posted() {
     browser.fill("#input-text", "1\n2");
     let function = format!("{SAME}function reduce(lines) {{\n  return lines[0].home.city;\n}}");
     browser.fill("#function", &function);
-    browser.click("#try-first");
     browser.until_text("#tried", "reduce stopped with an error");
     browser.until_text("#tried", "at reduce (function.js:3:");
     browser.until_text("#error-line", "return lines[0].home.city;");

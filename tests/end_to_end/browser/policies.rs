@@ -96,6 +96,7 @@ fn a_published_policy_is_chosen_in_the_form_and_shown_in_the_proof() {
     browser.until_text("#post-policy", "admits 2 of 2 connected volunteers");
     browser.until_text("#submit-line", "--policy careful@");
     browser.opens_until_text(".selection-script", "function weight");
+    browser.until_text("#tried", "It works");
     browser.assert_is_in_order_in_both_languages("submit-published-policy");
     browser.assert_keyboard_reaches_every_control();
     let job = browser.agrees_and_submits();

@@ -18,16 +18,13 @@ fn the_form_and_share_show_the_rows_that_the_readers_of_a_count_get() {
     assert!(!browser.has("[data-shared]"));
     browser.click("#shown-result");
     browser.until_text("[data-shared]", "the output of every single task");
-    browser.click("#show-outputs");
     browser.until_text("[data-shared] pre", ROWS);
     browser.assert_is_in_order_in_both_languages("draft-public");
 
     browser.click("#shown-nothing");
     let _ = browser.agrees_and_submits();
-    browser.opens_until_text("#sharing [data-shared] pre", ROWS);
-    browser.opens_all_details();
-    browser.click("#shown-result");
-    browser.opens_until_text("#visibility [data-shared] pre", ROWS);
+    browser.click("#open-share");
+    browser.until_text("#share-dialog [data-shared] pre", ROWS);
 }
 
 #[test]

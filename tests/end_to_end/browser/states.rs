@@ -16,8 +16,7 @@ fn the_pages_of_submitters_are_in_order_whatever_has_happened() {
     let browser = Browser::start();
 
     browser.drafts_word_count(&cluster.url(), &input, "lines:16KiB");
-    browser.click("#try-first");
-    browser.until("it was tried", |browser| browser.text("#tried"));
+    browser.until_text("#tried", "It works");
     browser.assert_is_in_order_in_both_languages("draft");
     browser.assert_keyboard_reaches_every_control();
 

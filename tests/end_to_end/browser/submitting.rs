@@ -18,9 +18,12 @@ fn a_new_user_has_a_first_result_after_four_clicks() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_volunteers(&["ann", "bob"]);
     let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
+    browser.until_count(".program img", 9);
+    let words = browser.words("main");
+    assert!(words <= 329, "the empty form has {words} words");
     browser.click("#program-wordcount");
     browser.click("#use-example");
-    browser.until_text("main", "volunteers and this server can read my data");
+    browser.until_text("#post", "volunteers and this server can read my data");
     browser.click("#understood");
     browser.click("#submit-job");
     let job = browser.posted_job();
@@ -44,7 +47,7 @@ fn a_job_posted_on_one_page_finishes_on_three_other_browsers() {
     submitter.drafts_word_count(&cluster.url(), &input, SPLIT);
     // Three must agree, so no browser is left out because it is slow.
     submitter.click("input[name=trust][value='5']");
-    submitter.until_text(".trust-level.chosen", "5 volunteers, 3 must agree");
+    submitter.until_text(".trust-level.chosen", "3 of 5");
     let job = submitter.agrees_and_submits();
     let expected = cluster.local("wordcount", "input.txt");
     assert!(
@@ -119,10 +122,11 @@ fn cancel_asks_and_cancels_and_a_copy_of_the_job_stands_in_the_form() {
     cluster.until("the job is open", |cluster| {
         (open(cluster) == Some(1)).then_some(())
     });
-    browser.until_text("#priority-now", "normal priority");
+    browser.press("Actions");
+    assert_eq!(browser.value("#priority"), "normal");
     browser.choose("#priority", "High");
-    browser.click("#set-priority");
-    browser.until_text("#priority-now", "high priority");
+    browser.until_text("#priority-now", "Saved");
+    assert_eq!(browser.value("#priority"), "high");
     browser.click("#cancel");
     browser.until_text("[role=alertdialog]", "Cancel this job?");
     browser.click("#cancel-no");
@@ -252,6 +256,10 @@ fn the_draft_is_there_again_after_a_reload() {
         "#input-text",
         "some words of a person who thinks before posting",
     );
+    // The text outlasts a look at a program that takes none.
+    browser.click("#program-primes");
+    browser.until_has("#range-end");
+    browser.click("#program-wordcount");
     browser.fill("#job-title", "my words");
     // The page keeps what the user typed when it is loaded again.
     browser.until_text("#task-count", "1 task");

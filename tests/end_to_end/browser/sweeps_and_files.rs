@@ -69,14 +69,14 @@ fn a_sweep_on_the_page_is_that_of_the_command_line_and_gives_a_table() {
     );
     browser.until_text("#task-count", "4 tasks");
     browser.until_text("#local-time", "This computer alone is faster");
-    browser.until_text(".price", "ready in");
+    browser.until_text("#job-time", "Ready in");
     browser.assert_is_in_order_in_both_languages("submit-sweep");
     let options = shown_options(&browser);
     let job = browser.agrees_and_submits();
     let table = "seed\trate\tproduct\n1\t10\t10\n1\t7\t7\n2\t10\t20\n2\t7\t14\n";
     assert_eq!(browser.result_as(&job, "tsv"), table.as_bytes());
     browser.until_text("#preview thead", "product");
-    assert!(!browser.has("#equal-runs"));
+    assert!(!browser.has("#equal-runs, .downloads #download-files"));
     // Only the workbook shows that the quoted rate and the product are texts.
     browser.click("#download-xlsx");
     let rows = tests::spreadsheet::rows(&browser.downloaded_result(&job, "xlsx"));
@@ -109,7 +109,6 @@ fn tasks_and_reduce_read_the_files_of_the_form_and_the_page_gives_a_zip() {
     browser.until_text(".notice.input-note", "data/.env");
     browser.reload();
     browser.until_text("#task-count", "2 tasks");
-    browser.click("#try-first");
     browser.until_text("#tried-files", "ü.txt");
     browser.until_text("#tried", "It works");
     browser.assert_is_in_order_in_both_languages("submit-files");
@@ -123,6 +122,7 @@ fn tasks_and_reduce_read_the_files_of_the_form_and_the_page_gives_a_zip() {
     browser.until_text("#download-files.primary", "6 files");
     browser.until_text("#result-files", "Hello Ann");
     browser.until_text("#result-files", "from in/late/a");
+    assert_eq!(browser.count("#result-files li"), 4, "without stdout");
     // The bytes make it a picture, whatever its name is.
     browser.until_count("#result-files img", 2);
     browser.assert_state_is_in_order("job-files-en");
@@ -156,7 +156,6 @@ fn the_pages_warn_of_lost_files_and_equal_runs() {
     browser.press("Parameters");
     browser.fill("#sweep", "run=0..3\nof=a.jpg");
     browser.until_text("#task-count", "3 tasks");
-    browser.click("#try-first");
     browser.until_text("#lost-files", "plot.svg");
     browser.until_text("#tried", "the result may be wrong");
     browser.assert_state_is_in_order("submit-lost-files-en");

@@ -11,12 +11,12 @@ use tests::cluster::Cluster;
 
 const SHORT: &str = "lines:1KiB";
 
-/// Waits until the form has an estimated time for the job, or says that there is none yet.
+/// Waits until the form has an estimated time for the job, or has none.
 fn until_estimated(browser: &Browser, is_known: bool) {
-    browser.until("the estimate is there or not", |browser| {
-        let time = browser.text(".trust-level.chosen .trust-time")?;
-        (time.contains(|found: char| found.is_ascii_digit()) == is_known).then_some(())
+    browser.until("the draft is checked", |browser| {
+        (!browser.text("#tasks")?.contains("Checking")).then_some(())
     });
+    browser.until_count("#job-time", is_known.into());
 }
 
 #[test]
@@ -24,7 +24,7 @@ fn odds_and_price_follow_the_level_and_the_assumed_share_of_cheats_also_by_keybo
     let cluster = Cluster::start(&[]);
     let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
     let chosen = ".trust-level.chosen";
-    for part in ["Standard", "about 2 times", "Waits"] {
+    for part in ["Standard", "2 of 3"] {
         browser.until_text(chosen, part);
     }
     let risk = "#trust-risk";
@@ -33,11 +33,11 @@ fn odds_and_price_follow_the_level_and_the_assumed_share_of_cheats_also_by_keybo
     browser.until_text(risk, "about 5,165 in 5,166 tasks");
     browser.press("Custom");
     browser.choose("#trust-count", "15");
-    browser.until_text(chosen, "15 volunteers, 8 must agree");
+    browser.until_text(chosen, "8 of 15");
     browser.opens_until_text("#submit-line", "--trust 15");
     browser.press("Careful");
     browser.until_text(risk, "about 862 in 863 tasks");
-    browser.until_text(chosen, "about 3 times");
+    browser.until_text("#trust-runs", "about 3 times");
     browser.click("#liars-more");
     browser.until_text("label[for=liars]", "6% of volunteers");
     browser.until_text(risk, "about 507 in 508 tasks");
@@ -55,7 +55,7 @@ fn the_way_volunteers_are_chosen_is_part_of_the_job_and_of_its_line() {
     let browser = Browser::start();
     let input = cluster.user.home().join("input.txt");
     browser.drafts_word_count(&cluster.url(), &input, SHORT);
-    browser.until_text("#trust-standard", "about 3 times");
+    browser.until_text("#trust-runs", "about 3 times");
     browser.until_text("label:has([value=fast])", "gives up the random draw");
     browser.click("input[name=policy][value='pool:']");
     browser.until("the group has no name yet", |browser| {
@@ -65,7 +65,7 @@ fn the_way_volunteers_are_chosen_is_part_of_the_job_and_of_its_line() {
     browser.fill("#pool", "my lab");
     browser.click("#referee");
     browser.until_text("#submit-line", "--policy 'pool:my lab'");
-    browser.until_text("#trust-standard", "about 2 times");
+    browser.until_text("#trust-runs", "about 2 times");
     browser.until_text("#submit-line", "--referee");
     browser.until_text("#task-count", "11 tasks");
     let job = browser.agrees_and_submits();
@@ -87,7 +87,7 @@ fn once_a_program_was_run_its_next_job_has_a_time_and_short_tasks_bring_advice()
     let input = cluster.user.home().join("input.txt");
     browser.drafts_word_count(&cluster.url(), &input, SHORT);
     until_estimated(&browser, true);
-    browser.until_text(".price", "Free, ready in");
+    browser.until_text("#job-time", "Ready in");
     for (policy, is_known) in [("proven", false), ("fast", true), ("pool:", false)] {
         browser.click(&format!("input[name=policy][value='{policy}']"));
         until_estimated(&browser, is_known);
@@ -113,8 +113,6 @@ fn a_task_that_was_tried_here_brings_advice_although_nobody_else_has_run_the_pro
     let input = cluster.user.home().join("input.txt");
     browser.drafts_word_count(&cluster.url(), &input, SHORT);
     browser.until_text("#task-count", "tasks");
-    assert!(!browser.has("#parts-advice"), "nobody knows yet");
-    browser.click("#try-first");
     browser.until_text("#parts-advice", "Make the parts bigger");
     until_estimated(&browser, false);
 }

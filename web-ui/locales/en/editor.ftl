@@ -1,10 +1,9 @@
 # The editor for functions.
 
-editor-keys = While you edit, Tab indents and Shift+Tab removes an indent. To leave the editor by keyboard, press Esc and then Tab.
+editor-keys = Tab indents. To leave the editor, press Esc and then Tab.
 editor-loading = Loading the editor… You can already type.
 editor-not-loaded = The editor could not be loaded. You can still write and post your function, without colours and indenting.
 editor-outdated = This server has a new version. Reload the page to get colours and indenting.
-editor-examples-follow = The examples match the kind of data that you choose in step 2. Choose “Parameters” there for a sweep with a chart.
 editor-earlier-code = Your earlier code
 editor-example-primes = Count prime numbers
 editor-example-queue = Waiting time in a queue, as a chart
@@ -15,7 +14,7 @@ editor-example-epidemic = Epidemic with scipy, as a chart
 editor-no-python = Python is not available on this server yet
 editor-add-python = The operator{ $who } can add Python by running this command on the server.
 editor-check-again = Check again
-editor-packages-by-import = To use a package such as numpy or scipy, import it. Your imports select one of this server’s package sets.
+editor-packages-by-import = To use a package such as numpy or scipy, import it.
 editor-packages = Your function runs in Python { $version } with { $packages }.
 editor-missing = Missing packages: { $packages }
 editor-add-packages = The operator{ $who } can add a set with all the packages of your function by running this command, with the key that published Python on this server.

@@ -1,11 +1,9 @@
 # Post a job.
 
 submit-heading = Post a job
-submit-lead = Volunteers compute your job. Your browser checks their results and puts them together.
-submit-step-program = What should be computed?
-submit-step-data = Which data should it use?
+submit-step-program = What to compute
+submit-step-data = Your data
 submit-step-post = Post it
-submit-kept = Your browser saves this form until you post it. To see your results later, you need your key, which is a small file. If you don’t have one yet, your browser creates it when you post the job, and you can save it on the next page.
 
 ## Approval
 
@@ -27,6 +25,15 @@ submit-program-all = All programs
 submit-program-choose = Choose…
 submit-program-loading = Loading the programs…
 submit-program-about = About this program
+submit-card-wordcount = How often each occurs
+submit-card-grep = Lines that match
+submit-card-csv-stats = Statistics per column
+submit-card-align = DNA or proteins
+submit-card-kmers = Frequencies of k-mers
+submit-card-fractal = The Mandelbrot set
+submit-card-montecarlo = Monte Carlo simulation
+submit-card-primes = In a range of numbers
+submit-card-nqueens = A chess puzzle
 submit-module-size = Size
 submit-module-hash = Fingerprint (SHA-256)
 submit-module-imports = System calls
@@ -39,8 +46,8 @@ submit-module-plain = It has no description file (manifest), so it is treated as
 submit-upload = Upload your own program
 submit-upload-guide = How to run your own tool here
 submit-upload-file = Choose a program (.wasm)
-submit-upload-what = A command-line tool compiled to WebAssembly (WASI preview 1), for example from Rust, C or Go. If it comes with a .json file that describes it, choose both. It is checked in this browser.
-submit-docs = How to write a program
+submit-upload-what = A command-line tool compiled to WebAssembly (WASI preview 1). If it comes with a .json file, choose both.
+submit-docs = How to write a function
 submit-upload-size = Size as uploaded
 submit-upload-hash = Fingerprint as uploaded
 submit-upload-changed = It was modified so that it gives the same result on every computer:
@@ -79,12 +86,11 @@ submit-function = Your own function
 submit-function-language = Language
 submit-function-example = Example
 submit-function-own = Your own code
-submit-function-map = gets one line of your data, as text. Return what you want to know about that line. If you return nothing, the line is skipped.
-submit-function-reduce = is optional. Use it if the result needs all lines together, such as a total. It gets all lines that map returned, and returns the result.
+submit-function-map = gets each line or number.
+submit-function-reduce = can combine what they return. It gets lines of text.
 submit-function-lines = Each line that reduce gets is text. Convert it to a number with { $number }, or to an object with { $object }.
-submit-function-map-row = can replace map. It gets one row of a table (CSV or TSV), with its cells named after the header. Read a number with { $number }.
-submit-function-map-lines = get many lines or rows at once. If you add them up there, a shared result reveals only the sums.
-submit-function-limits = Your function has no internet and no clock, and only the files that you give it. So it gives the same result on every computer.
+submit-function-map-row = gets each row of a table instead.
+submit-function-sweep = gets one combination of your parameters, and returns its result.
 submit-function-line = Line { $line } of your function:
 submit-function-go = Go to this line
 submit-example-days = Days above a limit
@@ -102,6 +108,8 @@ submit-input-parameters = Parameters
 submit-input-source = Published data
 submit-input-text-paste = Paste your text here
 submit-input-example = Fill in an example
+submit-no-data = No data? Each program has an example.
+submit-adapt-example = This function is an example. Adapt it to your data.
 submit-files-choose = Choose files
 submit-folder-choose = Choose a folder
 submit-files-drop = Or drop files or a folder here.
@@ -128,6 +136,7 @@ submit-files-more =
 submit-range-start = First number
 submit-range-end = Up to (not included)
 submit-range-chunk = Numbers per task
+submit-range-follows = This program needs no data. The numbers follow its settings.
 submit-source-name = Name of the data
 submit-source-what = For example logs for the newest version, or logs@7 for version 7.
 submit-source-version = Version { $version }, { $size }
@@ -160,7 +169,6 @@ submit-args-number = Enter a number from { $min } to { $max }.
 submit-args-too-long = This text is too long.
 submit-sweep = Parameters, one on each line
 submit-sweep-what = Each combination is a task, and a row of the result. A range stops before its end: 1..100 means 1 to 99, and 0.1..0.4:0.1 means 0.1, 0.2 and 0.3.
-submit-sweep-function = Your function receives each combination as the row argument of mapRow (Python: map_row).
 submit-sweep-tool = Put { $braces } in the argument that should get the value.
 submit-sweep-file = Choose a CSV or .xlsx file
 submit-sweep-file-what = Its header names the parameters. Each row is one combination.
@@ -183,7 +191,6 @@ submit-preview-tasks =
        *[other] { $count } tasks
     }
 submit-preview-bytes = , { $total } in total, the largest { $longest }
-submit-preview-what = A task is one part of the work. Several volunteers compute each task, and most of them must get the same result.
 submit-preview-first = The first task begins with:
 submit-preview-binary = The first task’s data is not text, so it has no preview.
 submit-input-changes = Input: { $changes }
@@ -232,24 +239,23 @@ submit-sized-whole = The tasks are long, but splitting them further would change
 
 ## Trying it here
 
-submit-try-first = Test the first task here
-submit-try-function = Test with the first lines
-submit-try-what = The test runs in this browser. Nothing is sent.
-submit-try-function-what = The test runs map and reduce in this browser. Nothing is sent.
 submit-try-stop = Stop
-submit-try-runs = Running…
-submit-try-works = It works.
-submit-try-doubtful = It ran, but the result may be wrong. See the hints below.
-submit-try-failed = It stopped with an error.
+submit-try-runs = Testing in this browser…
+submit-try-unfinished = No error so far, but the test needs more time.
+submit-try-stopped = The test did not finish.
+submit-try-to-end = Run the whole test
+submit-try-details = See the test’s details
+submit-try-works = It works on the first task.
+submit-try-doubtful = It ran, but the result may be wrong.
+submit-try-failed = The test failed.
 submit-try-reduce-failed = map works, but reduce stopped with an error.
 submit-try-why = Reason: { $why }.
 submit-try-used = { $seconds } s, { $mib } MiB of memory.
 submit-try-mapped = The output of map begins with:
 submit-try-mapped-nothing = map returned nothing.
 submit-try-reduced = The result after reduce begins with:
-submit-try-output = The result begins with:
-submit-try-no-output = There is no result.
-submit-try-stderr = Messages from the program:
+submit-try-output = Its output begins with:
+submit-try-no-output = It has no output.
 submit-try-files = Its first output files:
 submit-try-lost = Write results to out/, and temporary files to tmp/. These files are outside out/, so they are discarded:
 submit-try-lost-by-reduce = The result is only what reduce returns. The files that it writes are discarded:
@@ -275,18 +281,15 @@ submit-hint-missing = “{ $value }” stands for a value that does not exist. C
 
 ## Trust level
 
-submit-trust = How carefully should results be checked?
-submit-trust-what = Several volunteers compute each task, and a result counts only if most of them agree. More volunteers are safer, and take longer.
+submit-trust = Trust level: how many volunteers must agree on each result?
 submit-trust-standard = Standard
 submit-trust-careful = Careful
 submit-trust-strict = Strict
 submit-trust-custom = Custom
 submit-trust-count = Volunteers per task
-submit-trust-level = { $k } volunteers, { $m } must agree
-submit-trust-time = Time: { $time }
-submit-trust-waits = Waits for more volunteers
+submit-trust-level = { $m } of { $k }
 submit-trust-price = Each task runs about { $runs } times.
-submit-trust-odds = If { $percent }% of volunteers cheat together, the vote alone gets about { $right } in { $tasks } tasks right at this level.
+submit-trust-odds = If { $percent }% of volunteers cheat together, the vote alone gets about { $right } in { $tasks } tasks right.
 submit-trust-honest = If nobody cheats, no wrong result is accepted.
 submit-trust-assumes = How this is estimated
 submit-trust-share = Suppose { $percent }% of volunteers cheat together
@@ -294,35 +297,30 @@ submit-trust-percent = { $percent }%
 submit-trust-fewer = Suppose that fewer cheat
 submit-trust-more = Suppose that more cheat
 submit-trust-assumption = The share of cheaters is only an assumption. The estimate also assumes that all cheaters give the same wrong result, and that each volunteer is chosen at random from many. It leaves out that the server normally settles disagreements itself, and has the work of caught cheaters checked again. Even so, a single wrong result can survive, and nobody can prove that different volunteers are different people.
-submit-trust-least = Three volunteers are the minimum: with two there would be no majority. Jobs under 20 tasks normally use all volunteers of their level, so their tasks run more often.
-submit-trust-time-how = The time is estimated from a test in this browser, from how fast volunteers ran this program recently, and from how many are connected. Other jobs may need some of them.
 
 ## Posting
 
 submit-job-title = Title
 submit-job-title-what = Volunteers see it.
-submit-face = Who may see this job?
-submit-face-nothing = Only you
-submit-face-progress = Everybody can see its progress
-submit-face-result = Everybody can see its progress and result
+submit-face = Make it public?
+submit-face-nothing = Not public
+submit-face-progress = Public progress
+submit-face-result = Public progress and result
 submit-face-draws = This program makes a picture. People who can see the job’s progress can also see the picture.
 submit-face-common = Everybody can then also read the job’s common file, or your own function.
-submit-face-show-outputs = Show the first lines
 submit-face-purpose = What is it for?
 submit-face-purpose-what = Everybody can read this.
 submit-face-by = Who is posting it? For example, your name or your class.
 submit-who-understood = I understand that volunteers and this server can read my data.
-submit-ledger-keeps = Your settings and a tool’s command line stay in this server’s public record, the ledger, even if the job is deleted.
-submit-price = Free
-submit-price-time = Free, ready in { $time }
-submit-time-measuring = Your browser is measuring how long a task takes…
+submit-ledger-keeps = Settings and command lines stay public in the ledger, even if you delete the job.
+submit-time = Ready in { $time }
 submit-time-here = On this computer alone: { $time } with
 submit-time-faster = This computer alone is faster: { $time } with
 submit-time-limits = The job will take longer if some volunteers do not accept tasks with your limits.
-submit-time-longer = The test did not finish, so the job may take much longer.
+submit-time-longer = A task was too long to measure, so the job may take much longer.
 submit-post = Post the job
 submit-post-anyway = Post anyway
-submit-trial-failed = A trial in this browser failed.
+submit-after-test = The job will be posted if the test finds no error.
 submit-volunteers =
     { $count ->
         [one] { $count } volunteer can take this job now.
@@ -342,12 +340,8 @@ submit-uploading = Uploading: { $done } of { $total }
 ## Advanced
 
 submit-advanced = Advanced
-submit-advanced-chosen = { $policy }, { $limits }, { $file }
-submit-advanced-balanced = balanced choice of volunteers
 submit-advanced-policy = your choice of volunteers
-submit-advanced-standard = standard limits
 submit-advanced-limits = your own limits
-submit-advanced-no-file = no common file
 submit-advanced-file = a common file
 submit-policy = Choice of volunteers
 submit-policy-balanced = Balanced: prefers a reliable and fast volunteer for a task’s first run, then draws the others at random.
@@ -399,7 +393,7 @@ submit-key-wrapped = encrypted, in this browser
 submit-key-in-memory = only in memory: it is lost when you close this page
 submit-key-save-now = Save the key file now. It lets you use your jobs and your data in any browser and on the command line.
 submit-key-save = Save the key file
-submit-key-saved = The key file is saved. You can save it again until you close this page.
+submit-key-saved = The key file was downloaded. Keep it in a safe place.
 submit-key-earlier = Earlier keys of this browser
 submit-key-use-earlier = Use it again
 submit-key-safe = I’ve saved it

@@ -1,10 +1,9 @@
 # The editor for functions.
 
-editor-keys = 编辑时，按 Tab 增加缩进，按 Shift+Tab 减少缩进。要用键盘离开编辑器，请先按 Esc，再按 Tab。
+editor-keys = 按 Tab 缩进。要离开编辑器，请先按 Esc，再按 Tab。
 editor-loading = 正在加载编辑器…您现在就可以输入。
 editor-not-loaded = 无法加载编辑器。您仍可编写并提交函数，只是没有语法高亮和自动缩进。
 editor-outdated = 服务器有新版本。请重新加载页面，以使用语法高亮和自动缩进。
-editor-examples-follow = 示例会随第 2 步所选的数据类型而变化。在那里选择“参数扫描”，即可得到带图表的参数扫描。
 editor-earlier-code = 之前写的代码
 editor-example-primes = 统计素数个数
 editor-example-queue = 排队等待时间（图表）
@@ -15,7 +14,7 @@ editor-example-epidemic = 用 scipy 模拟传染病（图表）
 editor-no-python = 此服务器尚未提供 Python
 editor-add-python = 管理员{ $who }可以在服务器上运行这行命令来添加 Python。
 editor-check-again = 重新检查
-editor-packages-by-import = 要使用 numpy、scipy 等软件包，直接导入即可。系统会根据导入语句选用此服务器上的一组软件包。
+editor-packages-by-import = 要使用 numpy、scipy 等软件包，直接导入即可。
 editor-packages = 您的函数在 Python { $version } 中运行，可使用 { $packages }。
 editor-missing = 缺少软件包：{ $packages }
 editor-add-packages = 管理员{ $who }可以用在此服务器上发布 Python 的密钥运行这行命令，添加您的函数所需的全部软件包。

@@ -1,22 +1,22 @@
-//! Posts a job in three steps: what to compute, with which data, and what others may see of it.
+//! Posts a job in three steps: its data, what to compute, and what others may see of it.
 
 use crate::api;
-use crate::components::submit::Step;
 use crate::components::submit::advanced::Advanced;
 use crate::components::submit::approval::Approval;
 use crate::components::submit::input::Input;
 use crate::components::submit::listing::in_project;
 use crate::components::submit::post::Post;
 use crate::components::submit::program::Program;
+use crate::components::submit::{PartProps, Step};
 use crate::route::{Route, use_query_value};
 use crate::shell::page_title::PageTitle;
-use crate::submitter::form::{Change, Form};
+use crate::submitter::form::{Change, Form, Trial};
 use crate::submitter::output_preview::preview_output;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
 use gloo_timers::callback::Timeout;
 use js_sys::Uint8Array;
-use page_protocol::submit::{Draft, FromSubmitter, InputDraft, ProgramChoice, ToSubmitter};
+use page_protocol::submit::{FromSubmitter, InputDraft, ProgramChoice, ToSubmitter};
 use std::rc::Rc;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::spawn_local;
@@ -33,15 +33,9 @@ pub(crate) fn SubmitPage() -> Html {
     let navigator = use_navigator().expect("every page is drawn inside the router");
     use_worker(&form);
     use_preparing(&form);
+    use_trial_and_submission(&form);
     use_status(&form);
-    use_field_of_address(&form, "source", |draft, source| {
-        draft.input = InputDraft::Source { source };
-    });
-    use_field_of_address(&form, "project", |draft, name| {
-        draft.listing = in_project(draft.listing.clone(), name, false);
-    });
-    use_job_of_address(&form);
-    use_example_of_address(&form);
+    use_address(&form);
     use_effect_with(form.submitted, move |submitted| {
         if let Some(id) = *submitted {
             navigator.push(&Route::Job { id });
@@ -49,22 +43,20 @@ pub(crate) fn SubmitPage() -> Html {
     });
     html! {
         <>
-            <div class="page-head tight">
+            <div class="page-head">
                 <PageTitle text={texts.say("submit-heading")} />
-                <p class="lead">{ texts.say("submit-lead") }</p>
             </div>
             <Approval form={form.clone()} />
             <fieldset disabled={!form.is_loaded() || !form.knows_programs()}>
-                <Step number={1_u8} heading={texts.say("submit-step-program")}>
-                    <Program form={form.clone()} />
-                </Step>
-                <Step number={2_u8} heading={texts.say("submit-step-data")}>
+                <Step number={1_u8} heading={texts.say("submit-step-data")}>
                     <Input form={form.clone()} />
+                </Step>
+                <Step number={2_u8} heading={texts.say("submit-step-program")}>
+                    <Program form={form.clone()} />
                 </Step>
                 <Step number={3_u8} heading={texts.say("submit-step-post")}>
                     <Post form={form.clone()} />
                     <Advanced {form} />
-                    <p class="note">{ texts.say("submit-kept") }</p>
                 </Step>
             </fieldset>
         </>
@@ -79,13 +71,12 @@ fn use_worker(form: &UseReducerHandle<Form>) {
     use_effect_with((), move |()| {
         let subscription = submitter.subscribe(move |message, attached| {
             let output = match message {
-                FromSubmitter::Tried(_) => output(attached),
+                FromSubmitter::Tried { .. } => {
+                    attached.as_string().unwrap_or_else(|| output(attached))
+                }
                 _ => String::new(),
             };
             dispatcher.dispatch(Change::Message(Box::new(message.clone()), output));
-            if let (FromSubmitter::Tried(_), Some(described)) = (message, attached.as_string()) {
-                dispatcher.dispatch(Change::Crash(described));
-            }
         });
         submitter.send(&ToSubmitter::LoadDraft);
         submitter.send(&ToSubmitter::Programs);
@@ -93,65 +84,45 @@ fn use_worker(form: &UseReducerHandle<Form>) {
     });
 }
 
-/// Copies a parameter of the page's address into the draft, such as `logs` in `?source=logs`.
+/// Fills in what the page's address names: `?source=logs`, `?project=NAME`, the result of the job
+/// `?from=ID`, or `?example=wordcount`, which does not replace what the user has begun.
 #[hook]
-fn use_field_of_address<F>(form: &UseReducerHandle<Form>, name: &'static str, set: F)
-where
-    F: Fn(&mut Draft, String) + 'static,
-{
-    let value = use_query_value(name);
-    let navigator = use_navigator().expect("every page is drawn inside the router");
-    let form = form.clone();
-    // The saved draft would replace it.
-    let value = value.filter(|_| form.is_loaded());
-    use_effect_with(value, move |value| {
-        if let Some(value) = value.clone() {
-            let mut draft = form.draft.clone();
-            set(&mut draft, value);
-            form.dispatch(Change::Draft(Box::new(draft)));
-            // Otherwise it would come back when the page is loaded again.
-            navigator.replace(&Route::Submit);
-        }
-    });
-}
-
-/// Makes the result of the job in the page's address the input, as in `?from=ID`.
-#[hook]
-fn use_job_of_address(form: &UseReducerHandle<Form>) {
-    let job = use_query_value("from");
-    let navigator = use_navigator().expect("every page is drawn inside the router");
-    let dispatcher = form.dispatcher();
-    // The saved draft would replace it.
-    let job = job.filter(|_| form.is_loaded());
-    use_effect_with(job, move |job| {
-        if let Some(job) = job {
-            dispatcher.dispatch(Change::InputFrom(job.parse().ok()));
-            // Otherwise it would come back when the page is loaded again.
-            navigator.replace(&Route::Submit);
-        }
-    });
-}
-
-/// Fills in the example of the program in the page's address, such as `wordcount` in
-/// `?example=wordcount`. What the user has begun stays.
-#[hook]
-fn use_example_of_address(form: &UseReducerHandle<Form>) {
-    let wanted = use_query_value("example");
-    let navigator = use_navigator().expect("every page is drawn inside the router");
+fn use_address(form: &UseReducerHandle<Form>) {
     let submitter = use_submitter();
-    let form = form.clone();
-    let wanted = wanted.filter(|_| form.is_loaded() && form.knows_programs());
-    use_effect_with(wanted, move |wanted| {
-        let Some(wanted) = wanted else {
-            return;
-        };
-        if let Some(program) = form.newest(wanted).filter(|_| !form.has_draft()) {
+    let part = PartProps { form: form.clone() };
+    let source = part.edit(|draft, source| draft.input = InputDraft::Source { source });
+    let project = part.edit(|draft, name| {
+        draft.listing = in_project(draft.listing.clone(), name, false);
+    });
+    let dispatcher = form.dispatcher();
+    let job = move |job: String| dispatcher.dispatch(Change::InputFrom(job.parse().ok()));
+    let example = move |wanted: String| {
+        let form = &part.form;
+        if let Some(program) = form.newest(&wanted).filter(|_| !form.has_draft()) {
             let name = program.name.clone();
             form.dispatch(Change::ProgramWithExample(name.clone()));
             submitter.send(&ToSubmitter::ChooseProgram { name });
         }
-        // Otherwise the example would come back when the page is loaded again.
-        navigator.replace(&Route::Submit);
+    };
+    // The saved draft would replace them.
+    let is_loaded = form.is_loaded();
+    let has_programs = is_loaded && form.knows_programs();
+    use_parameter("source", is_loaded, source);
+    use_parameter("project", is_loaded, project);
+    use_parameter("from", is_loaded, job.into());
+    use_parameter("example", has_programs, example.into());
+}
+
+/// Passes on a parameter of the address and removes it, so that a reload does not apply it again.
+#[hook]
+fn use_parameter(name: &'static str, is_ready: bool, apply: Callback<String>) {
+    let value = use_query_value(name);
+    let navigator = use_navigator().expect("every page is drawn inside the router");
+    use_effect_with(value.filter(|_| is_ready), move |value| {
+        if let Some(value) = value.clone() {
+            apply.emit(value);
+            navigator.replace(&Route::Submit);
+        }
     });
 }
 
@@ -161,7 +132,7 @@ fn use_status(form: &UseReducerHandle<Form>) {
     let dispatcher = form.dispatcher();
     let estimated = (
         form.split.is_some(),
-        form.tried.is_some(),
+        form.trial.report().is_some(),
         form.able_volunteers,
     );
     use_effect_with(estimated, move |_| {
@@ -198,5 +169,27 @@ fn use_preparing(form: &UseReducerHandle<Form>) {
             })
         });
         move || drop(timer)
+    });
+}
+
+/// Has the worker run the trial and post the job. An edit or leaving the page stops the trial.
+#[hook]
+fn use_trial_and_submission(form: &UseReducerHandle<Form>) {
+    let submitter = use_submitter();
+    let running = match form.trial {
+        Trial::Running { number, is_bounded } => Some((number, is_bounded)),
+        _ => None,
+    };
+    let worker = submitter.clone();
+    use_effect_with(running, move |running| {
+        if let Some((number, is_bounded)) = *running {
+            worker.send(&ToSubmitter::TryFirst { number, is_bounded });
+        }
+        move || worker.send(&ToSubmitter::StopTrial)
+    });
+    use_effect_with(form.submissions, move |count| {
+        if *count > 0 {
+            submitter.send(&ToSubmitter::Submit);
+        }
     });
 }

@@ -2,17 +2,18 @@
 
 #[cfg(test)]
 mod tests;
+mod trial;
+
+pub(crate) use trial::Trial;
 
 use super::function::{Example, FunctionLanguage, TypedFunctions};
 use page_protocol::submit::{
     CheckedPolicy, Draft, ErrorCode, FileFacts, FromSubmitter, InputDraft, KeyFacts, PageError,
     PolicySource, ProgramChoice, ProgramFacts, ProgramLine, RequestKind, SplitFacts, ToolCommand,
-    TrialFailure, TryReport,
 };
 use shared::api::status::Status;
 use shared::ids::{JobId, UnixMs};
 use shared::job::Shown;
-use shared::vote::outcome;
 use std::mem::discriminant;
 use std::rc::Rc;
 use yew::Reducible;
@@ -60,6 +61,8 @@ pub(crate) struct Form {
     pub(crate) folder: Option<String>,
     /// The job whose result will be the input file, until that result is here.
     pub(crate) input_from: Option<JobId>,
+    /// The user's text, while a program is chosen that takes none.
+    unused_text: Option<InputDraft>,
     pub(crate) typed: TypedFunctions,
     pub(crate) common: Option<FileFacts>,
     /// Progress of splitting the input: bytes done, and all bytes.
@@ -68,16 +71,11 @@ pub(crate) struct Form {
     pub(crate) split: Option<Rc<SplitFacts>>,
     /// Why the draft cannot be submitted.
     pub(crate) error: Option<PageError>,
-    /// Whether the first task is running in this browser.
-    pub(crate) is_trying: bool,
-    /// Report of that run, and the start of its output.
-    pub(crate) tried: Option<(TryReport, String)>,
-    /// The worker's description of a crash in that run. Empty without one.
-    pub(crate) crash: String,
-    /// Why that run failed.
-    pub(crate) try_error: Option<PageError>,
-    /// How the draft has failed, in that run or in the background.
-    pub(crate) failure: Option<TrialFailure>,
+    pub(crate) trial: Trial,
+    /// Whether the user has pressed Post, and the job waits for its trial.
+    pub(crate) is_held: bool,
+    /// Grows whenever the worker should post the job.
+    pub(crate) submissions: u32,
     /// Progress of the submission: bytes done, and all bytes.
     pub(crate) submitting: Option<(u64, u64)>,
     /// Why the submission failed.
@@ -127,8 +125,9 @@ pub(crate) enum Change {
     PolicyCheck(PolicySource, PolicyCheck),
     /// A message of the worker, and the start of an output if one came with it.
     Message(Box<FromSubmitter>, String),
-    /// The description of a crash, which came with the report of a trial.
-    Crash(String),
+    /// The user wants a trial without a bound.
+    TryToEnd,
+    StopTrial,
 }
 
 impl Reducible for Form {
@@ -149,13 +148,15 @@ impl Reducible for Form {
                 if !matches!(draft.input, InputDraft::Files { .. }) {
                     form.input_from = None;
                 }
-                let failure = form
-                    .failure
-                    .take()
-                    .filter(|_| is_same_work(&form.draft, &draft));
+                if draft.input != form.draft.input {
+                    form.unused_text = None;
+                }
+                let is_same_work = trial::is_same_work(&form.draft, &draft);
                 form.draft = *draft;
                 form.draft_changed();
-                form.failure = failure;
+                if is_same_work {
+                    form.trial.clone_from(&self.trial);
+                }
             }
             Change::Program(choice) => form.choose_program(choice),
             Change::ProgramWithExample(name) => {
@@ -180,10 +181,7 @@ impl Reducible for Form {
                 form.common = common;
                 form.draft_changed();
             }
-            Change::Submit => {
-                form.submitting = Some((0, 0));
-                form.submit_error = None;
-            }
+            Change::Submit => form.submit(),
             Change::Status(status) => form.status = Some(status),
             Change::AbleVolunteers(count) => form.able_volunteers = Some(count),
             Change::PolicyCheck(source, check) => {
@@ -192,8 +190,10 @@ impl Reducible for Form {
                 }
             }
             Change::Message(message, output) => form.apply_message(*message, output),
-            Change::Crash(described) => form.crash = described,
+            Change::TryToEnd => form.start_trial(false),
+            Change::StopTrial => form.trial = Trial::Stopped,
         }
+        form.start_due_trial();
         Rc::new(form)
     }
 }
@@ -242,6 +242,9 @@ impl Form {
             self.draft.input = InputDraft::default();
         }
         Example::remove_input(&mut self.draft);
+        if let Some(text) = self.unused_text.take() {
+            self.draft.input = text;
+        }
         self.replace_program(choice);
     }
 
@@ -374,9 +377,8 @@ impl Form {
         self.split = None;
         self.error = None;
         self.preparing = None;
-        self.tried = None;
-        self.try_error = None;
-        self.failure = None;
+        self.trial = Trial::Due;
+        self.is_held = false;
         self.submit_error = None;
     }
 
@@ -452,30 +454,14 @@ impl Form {
             FromSubmitter::NotPrepared { number, error } if self.is_current(number) => {
                 self.preparing = None;
                 self.split = None;
+                self.is_held = false;
                 self.error = Some(error);
             }
             // Another key may be allowed to read the data.
             FromSubmitter::Key(Some(_)) if self.lacks_source() => self.draft_changed(),
-            FromSubmitter::Trying => {
-                self.is_trying = true;
-                self.tried = None;
-                self.try_error = None;
-            }
-            FromSubmitter::TrialFailed { number, failure } if self.is_current(number) => {
-                self.failure = Some(*failure);
-            }
-            FromSubmitter::Tried(report) => {
-                // For a tool, other exit codes may count as success.
-                if self.draft.own_function().is_some() {
-                    let has_failed = report.outcome.status != outcome::Status::Ok;
-                    self.failure = has_failed.then(|| TrialFailure {
-                        outcome: report.outcome,
-                        stderr: report.stderr.clone(),
-                    });
-                }
-                self.is_trying = false;
-                self.tried = Some((*report, output));
-                self.crash.clear();
+            FromSubmitter::Tried { number, report } => {
+                let end = report.map_or_else(Trial::Broken, |report| Trial::Ended(report, output));
+                self.end_trial(number, end);
             }
             FromSubmitter::Submitting {
                 done_bytes,
@@ -499,9 +485,13 @@ impl Form {
         let is_of_another = before.is_some()
             && self.draft.own_function().is_none()
             && matches!(self.draft.input, InputDraft::Range { .. });
-        let wants_range = is_untouched && program.default_split.is_none();
+        let wants_range = (is_untouched && program.default_split.is_none())
+            || matches!(&self.draft.input, InputDraft::Range { start, end, .. } if start.is_empty() && end.is_empty());
         if is_other && (is_of_another || wants_range || !input_fits(&self.draft, &program)) {
             let whole = program.whole_range_end(&self.draft.args);
+            if matches!(self.draft.input, InputDraft::Text { .. }) {
+                self.unused_text = Some(self.draft.input.clone());
+            }
             self.draft.input = if program.takes_range() {
                 InputDraft::Range {
                     start: whole.map(|_| "0".to_owned()).unwrap_or_default(),
@@ -535,61 +525,18 @@ impl Form {
                 self.program_error = Some(error);
                 self.split = None;
             }
-            RequestKind::Try => {
-                self.is_trying = false;
-                self.try_error = Some(error);
-            }
             RequestKind::Submit => {
                 self.submitting = None;
-                let is_explained = error.code == ErrorCode::Stopped && self.failure.is_some();
-                self.submit_error = (!is_explained).then_some(error);
+                self.submit_error = Some(error);
             }
             RequestKind::Worker => {
                 self.loaded();
                 self.programs_error = Some(error.clone());
                 self.program_error = Some(error);
             }
-            RequestKind::Key
-            | RequestKind::Posting
-            | RequestKind::Jobs
-            | RequestKind::Job
-            | RequestKind::Rows
-            | RequestKind::OutputFiles
-            | RequestKind::DeleteJob
-            | RequestKind::Zip
-            | RequestKind::Spreadsheet
-            | RequestKind::Convert
-            | RequestKind::PicturePreview
-            | RequestKind::Content
-            | RequestKind::Listing
-            | RequestKind::Link
-            | RequestKind::Qr
-            | RequestKind::Tasks
-            | RequestKind::Cancel
-            | RequestKind::Priority
-            | RequestKind::Duplicate
-            | RequestKind::Rerun
-            | RequestKind::Proof
-            | RequestKind::Ledger
-            | RequestKind::Source
-            | RequestKind::Publish
-            | RequestKind::Chain
-            | RequestKind::Reduce
-            | RequestKind::StandingJobs
-            | RequestKind::StandingJob => {}
+            // The component that has asked shows the error.
+            _ => {}
         }
-    }
-}
-
-/// Whether two drafts differ only in the last step of the form.
-fn is_same_work(one: &Draft, other: &Draft) -> bool {
-    *one == Draft {
-        title: one.title.clone(),
-        listing: one.listing.clone(),
-        trust: one.trust,
-        deadline_hours: one.deadline_hours,
-        recompute: one.recompute.clone(),
-        ..other.clone()
     }
 }
 

@@ -76,14 +76,6 @@ impl FunctionLanguage {
         }
     }
 
-    /// The functions that get many lines or rows at once.
-    pub(crate) const fn map_lines(self) -> &'static str {
-        match self {
-            Self::JavaScript => "mapLines(lines), mapRows(rows)",
-            Self::Python => "map_lines(lines), map_rows(rows)",
-        }
-    }
-
     /// Makes a number of a line.
     pub(crate) const fn to_number(self) -> &'static str {
         match self {

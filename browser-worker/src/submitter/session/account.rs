@@ -75,9 +75,13 @@ impl Account {
 
     async fn set_key(&self, key: Option<ProfileKey>) {
         let earlier = key::earlier(key.as_ref()).await;
+        let is_saved = match &key {
+            Some(key) => keys::was_downloaded(key.public).await,
+            None => false,
+        };
         self.key.replace(key.map(|current| Key {
             current,
-            is_saved: false,
+            is_saved,
             earlier,
         }));
         self.is_loaded.set(true);
@@ -139,7 +143,10 @@ impl Account {
     }
 
     /// Gives the page the key file.
-    pub(super) fn export_key(&self) -> Result<(), PageError> {
+    pub(super) async fn export_key(&self) -> Result<(), PageError> {
+        if let Some(key) = self.key() {
+            keys::note_download(key.0).await;
+        }
         let text = self.key.borrow_mut().as_mut().and_then(|key| {
             let secret = key.current.unsaved.as_ref()?;
             key.is_saved = true;

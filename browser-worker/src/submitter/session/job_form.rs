@@ -14,7 +14,7 @@ use crate::submitter::sizing::{SizingCache, may_cut, with_units};
 use crate::submitter::stop::Stop;
 use crate::submitter::task_files::ChosenFiles;
 use crate::submitter::trial::try_draft;
-use futures_util::future::{Either, join, select};
+use futures_util::future::join;
 use gloo_timers::future::TimeoutFuture;
 use page_protocol::submit::{
     Draft, ErrorCode, FromSubmitter, PageError, ProgramChoice, ProgramLine, TaskSizing,
@@ -28,6 +28,7 @@ use shared::program::notes::{Notes, PythonSet};
 use shared::program::python::trusted_sets;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
+use wasm_bindgen::JsValue;
 use web_sys::Blob;
 
 /// Time without a change of the draft after which its tasks are sized, ms.
@@ -45,8 +46,8 @@ pub(super) struct JobForm {
     newest: Cell<u32>,
     prepared: RefCell<Option<Rc<Prepared>>>,
     sizing: SizingCache,
-    /// Whether the page has been told that the newest draft fails.
-    has_failed: Cell<bool>,
+    /// Stops the trial run.
+    trying: RefCell<Stop>,
     /// Stops the preview of an earlier draft.
     previewing: RefCell<Stop>,
 }
@@ -62,7 +63,7 @@ impl JobForm {
             newest: Cell::new(0),
             prepared: RefCell::default(),
             sizing: SizingCache::default(),
-            has_failed: Cell::new(false),
+            trying: RefCell::default(),
             previewing: RefCell::default(),
         }
     }
@@ -232,7 +233,6 @@ impl JobForm {
     /// Drops the tasks of earlier drafts.
     pub(super) fn begin_draft(&self, number: u32) {
         self.newest.set(number);
-        self.has_failed.set(false);
         self.prepared.replace(None);
     }
 
@@ -266,7 +266,10 @@ impl JobForm {
         }
         let prepared = match made {
             Ok(prepared) => Rc::new(prepared),
-            Err(error) => return self.tell(number, Err(error)),
+            Err(error) => {
+                self.sizing.stop();
+                return self.tell(number, Err(error));
+            }
         };
         if !self.sizing.keep_only(&prepared) {
             self.tell(number, Ok(Rc::clone(&prepared)));
@@ -306,13 +309,8 @@ impl JobForm {
     /// Measures the tasks, cuts heavy ones, and tells the page.
     async fn size(&self, number: u32, prepared: &Rc<Prepared>) -> Result<Rc<Prepared>, PageError> {
         let api = self.account.api().await?;
-        let (sizing, counts, failure) = self.sizing.size(&api, prepared).await?;
+        let (sizing, counts) = self.sizing.size(&api, prepared).await?;
         let is_newest = || self.newest.get() == number;
-        if let Some(failure) = failure.filter(|_| is_newest()).map(Box::new) {
-            self.has_failed.set(true);
-            self.port
-                .post(&FromSubmitter::TrialFailed { number, failure });
-        }
         let made = match counts {
             Some(units) if is_newest() => {
                 self.make_tasks(&with_units(prepared, units), |_, _| is_newest())
@@ -353,36 +351,30 @@ impl JobForm {
         Ok(prepared)
     }
 
-    pub(super) async fn try_first(&self, running: &RefCell<Stop>) -> Result<(), PageError> {
+    pub(super) async fn try_first(&self, number: u32, is_bounded: bool) {
         let stop = Stop::default();
-        running.replace(stop.clone());
-        self.port.post(&FromSubmitter::Trying);
-        let prepared = match select(Box::pin(self.ready()), stop.stopped()).await {
-            Either::Left((prepared, _)) => prepared?,
-            Either::Right(_) => return stop.check(),
+        self.trying.replace(stop.clone()).set();
+        let trial = async {
+            let prepared = self.ready().await?;
+            let api = self.account.api().await?;
+            try_draft(&api, &prepared, is_bounded, stop.clone()).await
         };
-        let api = self.account.api().await?;
-        let (report, attached) = try_draft(&api, &prepared, stop).await?;
+        let (report, attached) = match Box::pin(trial).await {
+            _ if stop.is_set() => return,
+            Ok((report, attached)) => (Ok(Box::new(report)), attached),
+            Err(error) => (Err(error), JsValue::UNDEFINED),
+        };
         self.port
-            .post_with(&FromSubmitter::Tried(Box::new(report)), &attached);
-        Ok(())
+            .post_with(&FromSubmitter::Tried { number, report }, &attached);
+    }
+
+    pub(super) fn stop_trial(&self) {
+        self.trying.borrow().set();
     }
 
     /// Posts the prepared draft. Makes a key if there is none.
     pub(super) async fn submit(&self, job_page: &JobPage) -> Result<(), PageError> {
-        let was_warned = self.has_failed.get();
-        let mut prepared = self.ready().await?;
-        // As on the command line, only a function is held back. The user can post it again.
-        let is_function = prepared.draft.own_function().is_some();
-        if is_function && prepared.facts.pace.sizing.is_none() {
-            prepared = self.size(self.newest.get(), &prepared).await?;
-        }
-        if is_function && self.has_failed.get() && !was_warned {
-            return Err(PageError::new(
-                ErrorCode::Stopped,
-                "the function has failed in its trial",
-            ));
-        }
+        let prepared = self.ready().await?;
         self.account.make_key().await?;
         let api = self.account.api().await?;
         let posting = Posting::sign(&api, &prepared).await?;

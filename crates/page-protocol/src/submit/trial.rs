@@ -7,19 +7,15 @@ use shared::submitter::hint::Hint;
 use shared::submitter::lost_files::LostByStage;
 use shared::vote::outcome::Outcome;
 
-/// How a program has failed in a trial run.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TrialFailure {
-    pub outcome: Outcome,
-    /// Untrusted text.
-    pub stderr: String,
-}
-
 /// Result of a trial run in this browser.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TryReport {
     /// How the last run ended.
     pub outcome: Outcome,
+    /// Whether the job would not accept that outcome.
+    pub has_failed: bool,
+    /// Whether a bounded trial has used up its fuel. That is no failure.
+    pub is_unfinished: bool,
     /// Duration of all runs, ms.
     pub took_ms: u64,
     /// Maximum memory that a run had at its end, in pages of 64 KiB.

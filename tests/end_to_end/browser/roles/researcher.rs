@@ -33,7 +33,6 @@ fn a_sweep_in_python_is_typed_corrected_charted_and_continued_with_numpy() {
     browser.fill("#sweep", "n=1,2,3");
     types_and_finds_typo(&browser);
     browser.fill("#function", &format!("import simpy\n{SQUARE}"));
-    browser.click("#try-first");
     browser.until_text("#add-packages", "add-python --with simpy");
     browser.until_text("#tried", "add the package’s wheel under");
     browser.assert_is_in_order_in_both_languages("researcher-package");
@@ -51,7 +50,6 @@ fn a_sweep_in_python_is_typed_corrected_charted_and_continued_with_numpy() {
     browser.click("#check-programs");
     browser.until_text("#python-packages", "runs in Python 3.14");
     browser.until_text("#task-count", "3 tasks");
-    browser.click("#try-first");
     browser.until_text("#tried-result pre", "4711");
 }
 
@@ -65,12 +63,7 @@ fn types_and_finds_typo(browser: &Browser) {
     browser.types("#function", ESCAPE);
     browser.key(Key::Tab);
     browser.until_gone("#function:focus");
-    browser.click("#try-first");
     browser.until_text(".code-wrong", "return typo");
-    assert!(
-        browser.has("#try-first:focus"),
-        "the button keeps the focus"
-    );
 }
 
 /// Publishes what `program add-python --numpy` has made.

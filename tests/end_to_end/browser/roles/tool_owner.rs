@@ -39,9 +39,9 @@ fn a_c_program_runs_over_a_folder_of_pictures_and_the_page_gives_a_zip() {
 
     let browser = Browser::start_at(&cluster.url());
     browser.press("Post a job");
+    browser.upload("#folder", &home.join("photos"));
     browser.upload("#module", &home.join("stamp.wasm"));
     browser.until_text(".facts-card", "stamp.wasm");
-    browser.upload("#folder", &home.join("photos"));
     browser.fill("#plain-args", "stamp mine {} > out/{}");
     browser.until_text("#plain-args-reading", "Redirection");
     browser.until_text("#submit-lacks", "Correct “Command line”");
@@ -51,10 +51,12 @@ fn a_c_program_runs_over_a_folder_of_pictures_and_the_page_gives_a_zip() {
     browser.until_text("#first-is-binary", "photos/a.jpg");
     assert!(!browser.has(".first-tasks"));
     browser.until_text("#trust-risk", "about 137 in 138 tasks");
-    browser.until_text("#trust-careful", "Waits for more volunteers");
-    browser.click("#try-first");
+    browser.press("Careful");
+    browser.until_text("#supply", "This job will wait");
+    browser.press("Standard");
     browser.until_text("#tried", "It works");
     browser.until_text("#tried-files", "a.jpg.new");
+    browser.assert_state_is_in_order("tool-form-en");
 
     let job = browser.agrees_and_submits();
     browser.click("#download-files");

@@ -81,13 +81,14 @@ pub(crate) fn Publish(props: &PublishProps) -> Html {
             submitter.send_with_files(&ToSubmitter::Source(request), &files);
         })
     };
-    let has_key = card.has_saved_key();
     let lacks = if !is_program_name(&draft.name) {
         texts.say("data-name-rule")
     } else if files.is_empty() {
         texts.say("data-lacks-files")
-    } else if !has_key {
+    } else if card.key.is_none() {
         texts.say("data-lacks-key")
+    } else if !card.has_saved_key() {
+        texts.say("data-lacks-key-file")
     } else {
         String::new()
     };

@@ -1,6 +1,5 @@
 //! Advanced settings, whose defaults suit nearly everybody.
 
-use super::input::{Range, has_own_range};
 use super::key::{Key, use_key};
 use super::limits::Limits;
 use super::policy::Policy;
@@ -12,6 +11,7 @@ use crate::components::command::Command;
 use crate::components::file_button::FileButton;
 use crate::components::icon::{IconName, state_mark};
 use crate::components::job::priority::priority_field;
+use crate::components::ledger::joined;
 use crate::submitter::form::{Change, Form};
 use crate::submitter::function::FunctionLanguage;
 use crate::submitter::use_submitter;
@@ -38,9 +38,6 @@ pub(crate) fn Advanced(props: &PartProps) -> Html {
                 { priority_field(&texts, form.draft.priority, &prioritise) }
                 <section aria-labelledby="parts-heading" class="stack">
                     <h3 id="parts-heading">{ texts.say("submit-parts") }</h3>
-                    if has_own_range(form) {
-                        <Range form={form.clone()} />
-                    }
                     <Split form={form.clone()} />
                     <SharedFile form={form.clone()} />
                 </section>
@@ -66,32 +63,18 @@ pub(crate) fn Advanced(props: &PartProps) -> Html {
     }
 }
 
-/// What is chosen here, in a few words.
+/// What differs from the defaults, in a few words.
 fn chosen(texts: &Texts, form: &Form) -> String {
-    let draft = &form.draft;
-    let policy = if matches!(&*draft.policy, "" | DEFAULT_POLICY) {
-        texts.say("submit-advanced-balanced")
-    } else {
-        texts.say("submit-advanced-policy")
-    };
-    let limits = if draft.limits.named().next().is_none() {
-        texts.say("submit-advanced-standard")
-    } else {
-        texts.say("submit-advanced-limits")
-    };
-    let shared = if form.common.is_none() {
-        texts.say("submit-advanced-no-file")
-    } else {
-        texts.say("submit-advanced-file")
-    };
-    texts.say_with(
-        "submit-advanced-chosen",
-        [
-            ("policy", policy.into()),
-            ("limits", limits.into()),
-            ("file", shared.into()),
-        ],
-    )
+    let has_policy = !matches!(&*form.draft.policy, "" | DEFAULT_POLICY);
+    let has_limits = form.draft.limits.named().next().is_some();
+    let changes = [
+        has_policy.then(|| texts.say("submit-advanced-policy")),
+        has_limits.then(|| texts.say("submit-advanced-limits")),
+        form.common
+            .as_ref()
+            .map(|_| texts.say("submit-advanced-file")),
+    ];
+    joined(texts, &changes.into_iter().flatten().collect::<Vec<_>>())
 }
 
 /// The command that posts the same job.

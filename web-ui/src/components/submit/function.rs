@@ -3,10 +3,9 @@
 mod editor;
 mod python;
 
-use super::function_trial::lines_are_text;
 use super::select::Select;
-use super::try_here::{TryButton, TryResult, error_place};
-use super::upload::writing_programs;
+use super::try_here::{error_place, trial_details};
+use super::upload::guide_link;
 use super::{PartProps, input_value};
 use crate::browser;
 use crate::components::tabs::Tabs;
@@ -15,7 +14,7 @@ use crate::submitter::function::{Example, FunctionLanguage};
 use crate::submitter::{Submitter, use_submitter};
 use crate::texts::{Texts, use_texts};
 use editor::Editor;
-use page_protocol::submit::ToSubmitter;
+use page_protocol::submit::{InputDraft, ToSubmitter};
 use python::PythonPackages;
 use yew::prelude::*;
 
@@ -47,25 +46,22 @@ pub(super) fn OwnFunction(props: &PartProps) -> Html {
                 </div>
                 <Editor code={form.draft.function.clone()} {language} {error_line} {on_change} />
                 <PythonPackages form={form.clone()} />
-                <TryResult form={form.clone()} />
             </div>
             <div class="stack">
-                <TryButton form={form.clone()} />
-                <div id="function-note" class="note stack">
-                    <p><code>{ "map(line)" }</code>{ " " }{ texts.say("submit-function-map") }</p>
-                    <p>
-                        <code>{ "reduce(lines)" }</code>{ " " }{ texts.say("submit-function-reduce") }
-                        { " " }{ lines_are_text(&texts, language) }
-                    </p>
-                    <p>
-                        <code>{ language.map_row() }</code>{ " " }
-                        { texts.say_with("submit-function-map-row", [("number", r#"number(row["rain"])"#.into())]) }
-                    </p>
-                    <p><code>{ language.map_lines() }</code>{ " " }{ texts.say("submit-function-map-lines") }</p>
-                    <p>{ texts.say("editor-examples-follow") }</p>
-                    <p>{ texts.say("submit-function-limits") }</p>
-                    <p>{ writing_programs(&texts, language.guide()) }</p>
+                <div id="function-note" class="note tight">
+                    if form.draft.input == InputDraft::Parameters {
+                        <p><code>{ language.map_row() }</code>{ " " }{ texts.say("submit-function-sweep") }</p>
+                    } else {
+                        <p><code>{ "map(line)" }</code>{ " " }{ texts.say("submit-function-map") }</p>
+                        <p><code>{ language.map_row() }</code>{ " " }{ texts.say("submit-function-map-row") }</p>
+                        <p><code>{ "reduce(lines)" }</code>{ " " }{ texts.say("submit-function-reduce") }</p>
+                    }
+                    <p>{ guide_link(language.guide(), &texts.say("submit-docs")) }</p>
                 </div>
+                if error_line.is_some() && Example::of(&form.draft.function).is_some() && !form.draft.has_sweep() {
+                    <p class="notice">{ texts.say("submit-adapt-example") }</p>
+                }
+                { trial_details(&texts, form) }
             </div>
         </div>
     }

@@ -5,7 +5,6 @@ use crate::submitter::form::Form;
 use crate::submitter::function::FunctionLanguage;
 use crate::texts::Texts;
 use page_protocol::submit::{LikelyFault, TryReport};
-use shared::vote::outcome::Status;
 use yew::prelude::*;
 
 /// Names of the functions, in JavaScript and in Python.
@@ -14,7 +13,7 @@ const REDUCE: &str = "reduce";
 
 /// Whether `reduce` has failed. If `map` fails, `reduce` does not run.
 pub(super) fn has_reduce_failed(report: &TryReport) -> bool {
-    report.outcome.status != Status::Ok && report.function.mapped.is_some()
+    report.has_failed && report.function.mapped.is_some()
 }
 
 /// What `map` returned, unless that is the result.
@@ -74,7 +73,7 @@ fn fault_words(texts: &Texts, language: FunctionLanguage, fault: LikelyFault) ->
 }
 
 /// What the lines are that `reduce` gets, and how to use them.
-pub(super) fn lines_are_text(texts: &Texts, language: FunctionLanguage) -> String {
+fn lines_are_text(texts: &Texts, language: FunctionLanguage) -> String {
     texts.say_with(
         "submit-function-lines",
         [

@@ -1,16 +1,13 @@
-//! Data of the job: files, a text, numbers, parameters, or published data. Then the program's
-//! arguments, and what tasks come of it.
+//! Data of the job: files, a text, numbers, parameters, or published data. Beside it, its tasks.
 
-use super::args::Args;
 use super::files::Files;
 use super::input_from::InputFrom;
 use super::preview::Preview;
 use super::source::PublishedData;
 use super::sweep::Sweep;
-use super::task_files::TaskFiles;
 use super::{PartProps, input_value};
 use crate::components::tabs::Tabs;
-use crate::submitter::form::{Form, takes_sweep};
+use crate::submitter::form::{Form, Trial, takes_sweep};
 use crate::texts::{Texts, use_texts};
 use page_protocol::submit::InputDraft;
 use yew::prelude::*;
@@ -85,7 +82,7 @@ impl Kind {
     /// Whether the program takes it. Without a program, all data can be chosen.
     fn is_taken(self, form: &Form) -> bool {
         let Some(program) = &form.program else {
-            return self != Self::Parameters;
+            return true;
         };
         match self {
             Self::Files | Self::Text | Self::Source => program.takes_data(),
@@ -93,12 +90,6 @@ impl Kind {
             Self::Parameters => takes_sweep(&form.draft, program),
         }
     }
-}
-
-/// Whether the range follows from the program's arguments. Then it is shown as a technical detail.
-pub(super) fn has_own_range(form: &Form) -> bool {
-    let program = form.program.as_ref();
-    program.is_some_and(|program| !program.range_end.is_empty())
 }
 
 #[component]
@@ -120,29 +111,30 @@ pub(crate) fn Input(props: &PartProps) -> Html {
         draft.header_row.clear();
         draft.input = kind.map(Kind::empty).unwrap_or_default();
     });
+    // The preview keeps its height while an edit is checked, or the editor below it would jump.
+    let preview = use_node_ref();
+    let is_pending = matches!(form.trial, Trial::Due | Trial::Running { .. });
+    let shown = preview.cast::<web_sys::Element>().filter(|_| is_pending);
+    let height = shown.map_or(0, |shown| shown.client_height());
     html! {
         <>
-            <div class="row">
-                if tabs.len() > 1 {
-                    <Tabs name="input-kind" label={texts.say("submit-input-kind")} {tabs} chosen={chosen.name()} {on_choose} />
-                }
-                { example(props, &texts) }
-            </div>
-            <div class="two">
+            <Tabs name="input-kind" label={texts.say("submit-input-kind")} {tabs} chosen={chosen.name()} {on_choose} />
+            <div class="two job-data">
                 <div class="stack">
                     { match &form.draft.input {
                         InputDraft::Files { .. } => files(form),
                         InputDraft::Text { text, .. } => text_field(props, &texts, text),
-                        InputDraft::Range { .. } if has_own_range(form) => Html::default(),
                         InputDraft::Range { .. } => html! { <Range form={form.clone()} /> },
                         InputDraft::Source { .. } => html! { <PublishedData form={form.clone()} /> },
                         InputDraft::Parameters => html! { <Sweep form={form.clone()} /> },
                     } }
-                    <HeaderRow form={form.clone()} />
-                    <Args form={form.clone()} />
-                    <TaskFiles form={form.clone()} />
+                    <div><HeaderRow form={form.clone()} /></div>
+                    if form.program.as_ref().is_some_and(|program| !program.range_end.is_empty()) {
+                        <p class="note">{ texts.say("submit-range-follows") }</p>
+                    }
                 </div>
-                <div class="stack">
+                <div ref={preview}>
+                    <svg width="0" height={height.to_string()} aria-hidden="true" />
                     <Preview form={form.clone()} />
                     <Advice form={form.clone()} />
                 </div>
@@ -160,27 +152,6 @@ fn files(form: &UseReducerHandle<Form>) -> Html {
             }
             <InputFrom form={form.clone()} />
         </>
-    }
-}
-
-/// A button that fills in the program's own example. Functions have examples of their own, and
-/// tools without a manifest have none.
-fn example(props: &PartProps, texts: &Texts) -> Html {
-    let form = &props.form;
-    let program = form.program.as_ref();
-    let program =
-        program.filter(|program| !program.is_plain_tool() && form.draft.own_function().is_none());
-    let Some(program) = program else {
-        return Html::default();
-    };
-    let (input, args) = (program.example_input.clone(), program.example_args.clone());
-    let onclick = props.edit(move |draft, _: MouseEvent| {
-        draft.input = input.clone();
-        draft.header_row.clear();
-        draft.args.clone_from(&args);
-    });
-    html! {
-        <button type="button" class="quiet" id="use-example" {onclick}>{ texts.say("submit-input-example") }</button>
     }
 }
 
@@ -227,7 +198,7 @@ fn HeaderRow(props: &PartProps) -> Html {
 fn Advice(props: &PartProps) -> Html {
     let texts = use_texts();
     let form = &props.form;
-    let tried = form.tried.as_ref().map(|(report, _)| &report.pace);
+    let tried = form.trial.report().map(|report| &report.pace);
     let pace = tried.or(form.split.as_ref().map(|split| &split.pace));
     let Some(advice) = pace.and_then(|pace| pace.advice.clone()) else {
         return Html::default();
@@ -258,7 +229,7 @@ fn Advice(props: &PartProps) -> Html {
 
 /// A range of numbers as input. Shows nothing for other input.
 #[component]
-pub(super) fn Range(props: &PartProps) -> Html {
+fn Range(props: &PartProps) -> Html {
     let texts = use_texts();
     let InputDraft::Range { start, end, .. } = &props.form.draft.input else {
         return Html::default();

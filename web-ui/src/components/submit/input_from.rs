@@ -5,6 +5,7 @@
 use super::key::use_key;
 use super::select::Select;
 use super::{PartProps, file_facts};
+use crate::components::compute::helped::program_name;
 use crate::components::error::ErrorBox;
 use crate::components::job::result::file_name;
 use crate::components::short::short_id;
@@ -54,7 +55,7 @@ pub(super) fn InputFrom(props: &PartProps) -> Html {
     let mut options = vec![option(String::new(), texts.say("submit-from-choose"))];
     for job in &*jobs {
         let name = if job.title.is_empty() {
-            &job.program
+            &program_name(&texts, &job.program)
         } else {
             &job.title
         };

@@ -1,22 +1,22 @@
-//! Last step: trust level, title, who may see the job, its price, and the button that posts it.
+//! Last step: trust level, title, who may see the job, and Post with the outcome of the trial.
 
 use super::deadline::Deadline;
 use super::listing::ListingFields;
 use super::policy::{use_check_before, verdict};
 use super::preview::missing_input;
-use super::time::local_time;
-use super::trust::{Trust, price_of};
-use super::try_here::{TryButton, TryResult, failure};
+use super::time::{local_time, seconds};
+use super::trust::Trust;
+use super::try_here::trial_beside_post;
 use super::volunteers::Volunteers;
 use super::{PartProps, input_value};
 use crate::browser;
 use crate::components::bytes::bytes;
 use crate::components::error::ErrorBox;
 use crate::components::shared_outputs::shared_outputs;
-use crate::submitter::form::{Change, Form, PolicyCheck};
-use crate::submitter::use_submitter;
+use crate::components::time_range::time_range;
+use crate::submitter::form::{Change, Form, PolicyCheck, Trial};
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{ListingDraft, ToSubmitter};
+use page_protocol::submit::ListingDraft;
 use shared::api::jobs::MAX_TITLE_CHARS;
 use shared::job::Shown;
 use yew::prelude::*;
@@ -24,7 +24,6 @@ use yew::prelude::*;
 #[component]
 pub(crate) fn Post(props: &PartProps) -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
     let is_understood = use_state(|| false);
     let form = &props.form;
     let title = props.edit(|draft, event: InputEvent| draft.title = input_value(&event));
@@ -40,7 +39,6 @@ pub(crate) fn Post(props: &PartProps) -> Html {
         let form = form.clone();
         Callback::from(move |()| {
             form.dispatch(Change::Submit);
-            submitter.send(&ToSubmitter::Submit);
             // The worker makes a key if there is none. Losing it means losing the results. The
             // browser's answer changes nothing here.
             browser::ask_to_persist(|_| {});
@@ -55,11 +53,11 @@ pub(crate) fn Post(props: &PartProps) -> Html {
         ..form.draft.listing.clone()
     };
     // The outputs of a picture are its tiles, and say no more than the picture.
-    let outputs = html! { if !draws { <TriedOutputs form={form.clone()} /> } };
+    let outputs = html! { if !draws { { shared_outputs(&texts, first_outputs(form)) } } };
     html! {
         <>
             <Trust form={form.clone()} />
-            <div class="wide-left">
+            <div class="two">
                 <div class="stack">
                     <div class="field">
                         <label for="job-title">{ texts.say("submit-job-title") }</label>
@@ -72,25 +70,20 @@ pub(crate) fn Post(props: &PartProps) -> Html {
                     if form.is_public_picture() && form.draft.fresh {
                         <p id="drawn-anew" class="note">{ texts.say("submit-drawn-anew") }</p>
                     }
-                    <p id="ledger-keeps" class="note">{ texts.say("submit-ledger-keeps") }</p>
-                    <label class="choice">
-                        <input id="understood" type="checkbox" checked={*is_understood} onchange={understand} />
-                        <span>{ texts.say("submit-who-understood") }</span>
-                    </label>
                 </div>
-                <div class="notice stack">
-                    <div class="tight">
-                        <p class="price">{ price_of(&texts, form) }</p>
-                        <Volunteers form={form.clone()} />
+                <div id="post" class="notice stack">
+                    <div>
+                        <label class="choice">
+                            <input id="understood" type="checkbox" checked={*is_understood} onchange={understand} />
+                            <span>{ texts.say("submit-who-understood") }</span>
+                        </label>
+                        <p id="ledger-keeps" class="note">{ texts.say("submit-ledger-keeps") }</p>
                     </div>
                     <button type="button" class="primary large" id="submit-job" disabled={!is_ready} onclick={submit} aria-describedby="submit-lacks">
-                        { if form.failure.is_some() { texts.say("submit-post-anyway") } else { texts.say("submit-post") } }
+                        { if form.trial.has_failed() { texts.say("submit-post-anyway") } else { texts.say("submit-post") } }
                     </button>
                     <p id="submit-lacks" class="note" role="status">{ lacks }</p>
                     // Below the button, which must not move when these arrive.
-                    { failure(&texts, form) }
-                    { verdict(&texts, form, "post-policy") }
-                    { local_time(&texts, form) }
                     if let Some((done, total)) = form.submitting {
                         <div>
                             <label for="uploading">{ texts.say_with("submit-uploading", [
@@ -103,35 +96,30 @@ pub(crate) fn Post(props: &PartProps) -> Html {
                     if let Some(error) = form.submit_error.clone() {
                         <ErrorBox {error} is_final=true />
                     }
+                    { verdict(&texts, form, "post-policy") }
+                    { trial_beside_post(&texts, form) }
+                    if form.is_being_checked() {
+                        <div class="tight">
+                            if let Some(time) = seconds(form) {
+                                <p id="job-time"><strong>{ texts.say_with("submit-time", [("time", time_range(&texts, Some(time)).into())]) }</strong></p>
+                            }
+                            <div><Volunteers form={form.clone()} /></div>
+                            { local_time(&texts, form) }
+                        </div>
+                    }
                 </div>
             </div>
-            // A function is tried beside its editor.
-            if form.draft.own_function().is_none() {
-                <TryButton form={form.clone()} />
-                <TryResult form={form.clone()} />
-            }
         </>
     }
 }
 
-/// What readers of the result will get, by the test in this browser.
-#[component]
-fn TriedOutputs(PartProps { form }: &PartProps) -> Html {
-    let texts = use_texts();
-    let submitter = use_submitter();
-    let beginning = form.tried.as_ref().map_or("", |(report, output)| {
-        report.function.mapped.as_deref().unwrap_or(output)
-    });
-    let onclick = submitter.on_click(ToSubmitter::TryFirst);
-    html! {
-        <div class="tight">
-            <div role="status">{ shared_outputs(&texts, beginning) }</div>
-            <p>
-                <button type="button" id="show-outputs" disabled={form.split.is_none() || form.is_trying} {onclick}>
-                    { texts.say("submit-face-show-outputs") }
-                </button>
-            </p>
-        </div>
+/// The beginning of what readers of the result will get. Empty until the trial has shown it.
+fn first_outputs(form: &Form) -> &str {
+    match &form.trial {
+        Trial::Ended(report, output) if !report.has_failed => {
+            report.function.mapped.as_deref().unwrap_or(output)
+        }
+        _ => "",
     }
 }
 
@@ -145,6 +133,8 @@ fn missing_step(texts: &Texts, form: &Form, is_understood: bool) -> String {
         texts.say("submit-lacks-consent")
     } else if form.may_post == Some(false) {
         texts.say("submit-lacks-approval")
+    } else if form.is_held {
+        texts.say("submit-after-test")
     } else {
         String::new()
     }

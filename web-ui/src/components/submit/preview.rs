@@ -45,16 +45,15 @@ pub(super) fn Preview(props: &PartProps) -> Html {
         } else {
             html! { <ErrorBox {error} /> }
         }
-    } else {
+    } else if form.is_being_checked() {
         html! { <p class="note" role="status">{ missing_input(&texts, form) }</p> }
+    } else {
+        html! { if !form.has_draft() { <p class="note">{ texts.say("submit-no-data") }</p> } }
     };
     html! {
         <div id="tasks" class="stack">
-            { body }
+            <div class="tight">{ body }</div>
             <Convert form={form.clone()} />
-            if form.program.as_ref().is_some_and(|program| program.draws) {
-                <PicturePreview form={form.clone()} />
-            }
         </div>
     }
 }
@@ -116,7 +115,6 @@ fn tasks(texts: &Texts, form: &Form, split: &SplitFacts) -> Html {
                     { " " }<code id="version">{ source }</code>
                 }
             </p>
-            <p class="note">{ texts.say("submit-preview-what") }</p>
             { sizing_note(texts, split) }
             { for split.notes.iter().map(|note| html! {
                 <p class={note_class(note)}>{ note_words(texts, note) }</p>
@@ -170,7 +168,7 @@ enum PictureState {
 /// A small picture of the draft, drawn in this browser. If the program fails to draw one, the test
 /// of the first task says why.
 #[component]
-fn PicturePreview(PartProps { form }: &PartProps) -> Html {
+pub(super) fn PicturePreview(PartProps { form }: &PartProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
     let picture = use_state(|| PictureState::Drawing);

@@ -1,8 +1,11 @@
 //! What is computed: a published program, the user's own module, or their own function.
 
 use super::PartProps;
+use super::args::Args;
 use super::function::{OwnFunction, write_function};
+use super::preview::PicturePreview;
 use super::select::Select;
+use super::task_files::TaskFiles;
 use super::upload::{self, OwnModule};
 use crate::browser;
 use crate::components::bytes::bytes;
@@ -17,18 +20,6 @@ use crate::texts::{Texts, lang_of_words, use_texts};
 use page_protocol::submit::{ProgramChoice, ProgramFacts, ProgramLine, ToSubmitter};
 use yew::prelude::*;
 
-/// Built-in programs with a card, in this order.
-const CARDS: [&str; 9] = [
-    "wordcount",
-    "grep",
-    "csv-stats",
-    "align",
-    "kmers",
-    "fractal",
-    "montecarlo",
-    "primes",
-    "nqueens",
-];
 /// Tabs: a published program or an uploaded one, and a function.
 const READY: &str = "ready";
 const OWN: &str = "own";
@@ -83,6 +74,16 @@ pub(crate) fn Program(props: &PartProps) -> Html {
             if let Some(program) = form.program.as_ref().filter(|_| !is_own) {
                 { facts(&texts, program) }
             }
+            <div class="wide-left">
+                <div class="stack">
+                    { example(props, &texts) }
+                    <div><Args form={form.clone()} /></div>
+                    <TaskFiles form={form.clone()} />
+                </div>
+                if form.program.as_ref().is_some_and(|program| program.draws) {
+                    <PicturePreview form={form.clone()} />
+                }
+            </div>
         </>
     }
 }
@@ -94,6 +95,42 @@ fn function_program(form: &Form) -> Option<String> {
     let mut languages = std::iter::once(language).chain(FunctionLanguage::ALL);
     let published = languages.find_map(|language| form.newest(language.program()))?;
     Some(published.name.clone())
+}
+
+/// A button that fills in the program's own example. Functions have examples of their own, and
+/// tools without a manifest have none.
+fn example(props: &PartProps, texts: &Texts) -> Html {
+    let form = &props.form;
+    let program = form.program.as_ref();
+    let program =
+        program.filter(|program| !program.is_plain_tool() && form.draft.own_function().is_none());
+    let Some(program) = program else {
+        return Html::default();
+    };
+    let (input, args) = (program.example_input.clone(), program.example_args.clone());
+    let onclick = props.edit(move |draft, _: MouseEvent| {
+        draft.input = input.clone();
+        draft.header_row.clear();
+        draft.args.clone_from(&args);
+    });
+    html! {
+        <button type="button" id="use-example" {onclick}>{ texts.say("submit-input-example") }</button>
+    }
+}
+
+/// Built-in programs with a card, in this order, and the line on each card.
+fn cards(texts: &Texts) -> [(&'static str, String); 9] {
+    [
+        ("wordcount", texts.say("submit-card-wordcount")),
+        ("grep", texts.say("submit-card-grep")),
+        ("csv-stats", texts.say("submit-card-csv-stats")),
+        ("align", texts.say("submit-card-align")),
+        ("kmers", texts.say("submit-card-kmers")),
+        ("fractal", texts.say("submit-card-fractal")),
+        ("montecarlo", texts.say("submit-card-montecarlo")),
+        ("primes", texts.say("submit-card-primes")),
+        ("nqueens", texts.say("submit-card-nqueens")),
+    ]
 }
 
 /// Cards of the built-in programs, and a list of all.
@@ -121,18 +158,19 @@ fn programs(texts: &Texts, form: &Form, choose: &Callback<String>) -> Html {
         let text = if title == line.name {
             line.name.clone()
         } else {
-            format!("{} · {title}", line.name)
+            format!("{}: {title}", line.name)
         };
         (line.name.clone().into(), text.into())
     }));
     if options.iter().all(|(name, _)| *name != chosen) {
         options.push((chosen.into(), chosen.into()));
     }
-    let cards = CARDS.iter().filter_map(|name| form.newest(name));
+    let cards = cards(texts).into_iter();
+    let cards = cards.filter_map(|(name, summary)| Some((form.newest(name)?, summary)));
     html! {
         <fieldset class="programs">
             <legend class="unseen">{ texts.say("submit-program") }</legend>
-            { for cards.map(|line| card(texts, line, chosen, choose)) }
+            { for cards.map(|(line, summary)| card(texts, line, &summary, chosen, choose)) }
             <div class="field">
                 <label for="program">{ texts.say("submit-program-all") }</label>
                 <Select id="program" value={chosen.to_owned()} {options} on_choose={choose.clone()} />
@@ -149,8 +187,14 @@ pub(crate) fn words<'a>(texts: &Texts, line: &'a ProgramLine) -> (&'a str, &'a s
     }
 }
 
-fn card(texts: &Texts, line: &ProgramLine, chosen: &str, choose: &Callback<String>) -> Html {
-    let (title, summary) = words(texts, line);
+fn card(
+    texts: &Texts,
+    line: &ProgramLine,
+    summary: &str,
+    chosen: &str,
+    choose: &Callback<String>,
+) -> Html {
+    let (title, _) = words(texts, line);
     let name = line.name.clone();
     let onclick = choose.reform(move |_: MouseEvent| name.clone());
     let id = line.name.split('@').next().unwrap_or_default();
@@ -160,7 +204,7 @@ fn card(texts: &Texts, line: &ProgramLine, chosen: &str, choose: &Callback<Strin
             if let Some(src) = browser::art(&line.name) {
                 <img {src} alt="" loading="lazy" />
             }
-            <span lang={lang_of_words(summary)}>
+            <span>
                 <strong lang={lang_of_words(title)}>
                     if is_chosen { <Icon name={IconName::Done} /> }
                     { title }

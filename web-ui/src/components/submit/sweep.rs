@@ -35,11 +35,8 @@ pub(super) fn Sweep(props: &PartProps) -> Html {
         ..FileButton::default()
     };
     let remove = workbooks.choose.reform(|_: MouseEvent| Vec::new());
-    let how = if draft.own_function().is_some() {
-        texts.say("submit-sweep-function")
-    } else {
-        texts.say_with("submit-sweep-tool", [("braces", "{rate}".into())])
-    };
+    let is_tool = props.form.program.is_some() && draft.own_function().is_none();
+    let how = is_tool.then(|| texts.say_with("submit-sweep-tool", [("braces", "{rate}".into())]));
     html! {
         <>
             <div class="field">

@@ -1,13 +1,13 @@
-//! What the trial runs in the background say: the size of tasks, and the time on this machine.
+//! What the trial runs in the background say: the size of tasks, and the job's time.
 
-use super::trust::seconds;
+use super::trust::runs;
 use crate::components::time_range::time_range;
 use crate::compute::cores;
 use crate::submitter::form::Form;
 use crate::texts::Texts;
-use page_protocol::submit::SplitFacts;
+use page_protocol::submit::{SplitFacts, TaskSizing};
 use shared::submitter::sizing::TaskSize;
-use shared::submitter::time_estimate::{is_faster, local_seconds};
+use shared::submitter::time_estimate::{VolunteerCapacity, is_faster, job_seconds, local_seconds};
 use yew::prelude::*;
 
 /// Shows nothing for light work.
@@ -21,21 +21,31 @@ pub(super) fn sizing_note(texts: &Texts, split: &SplitFacts) -> Html {
     html! { <p id="sized" class="note">{ said }</p> }
 }
 
+/// Estimated time of the job with the current volunteers. `None` if it is unknown.
+pub(super) fn seconds(form: &Form) -> Option<[u64; 2]> {
+    let (split, status, draft) = (form.split.as_ref()?, form.status.as_ref()?, &form.draft);
+    let tried = form.trial.report().and_then(|report| report.pace.task_ms);
+    let task_ms = tried.or(split.pace.task_ms)?;
+    let capacity = VolunteerCapacity::of(status, &draft.chosen_policy().ok()?, draft.trust)?;
+    job_seconds(task_ms, split.task_count, runs(form).into(), capacity)
+}
+
 /// How long `program run` would take here, and whether that is faster than the volunteers.
 pub(super) fn local_time(texts: &Texts, form: &Form) -> Html {
     let Some(split) = &form.split else {
         return Html::default();
     };
-    let Some(sizing) = split.pace.sizing else {
-        return html! { <p class="note">{ texts.say("submit-time-measuring") }</p> };
-    };
-    let Some(task) = sizing.fuel else {
+    let Some(
+        sizing @ TaskSizing {
+            fuel: Some(task), ..
+        },
+    ) = split.pace.sizing
+    else {
         return Html::default();
     };
     let here = local_seconds(task.fuel, sizing.speed, split.task_count, cores().into());
     let time = time_range(texts, Some(here));
-    let there = seconds(form, form.draft.trust);
-    let said = if there.is_some_and(|there| is_faster(here, there)) {
+    let said = if seconds(form).is_some_and(|there| is_faster(here, there)) {
         texts.say_with("submit-time-faster", [("time", time.into())])
     } else {
         texts.say_with("submit-time-here", [("time", time.into())])

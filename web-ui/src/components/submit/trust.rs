@@ -1,13 +1,10 @@
-//! The trust level: how many volunteers compute each task. Each level shows its time with the
-//! volunteers that are connected now, and the chosen one also its risk.
+//! The trust level: how many volunteers compute each task. The chosen level shows its risk.
 
 use super::PartProps;
 use super::select::Select;
-use crate::components::time_range::time_range;
 use crate::submitter::form::Form;
 use crate::texts::{Texts, use_texts};
 use shared::job::MAX_TRUST;
-use shared::submitter::time_estimate::{VolunteerCapacity, job_seconds};
 use shared::vote::tally::majority;
 use shared::vote::trust_odds;
 use web_sys::HtmlInputElement;
@@ -29,9 +26,8 @@ pub(super) fn Trust(props: &PartProps) -> Html {
     let card = |id, name: String, k| level(props, &texts, id, &name, k);
     let custom = props.form.draft.trust.max(FIRST_CUSTOM);
     html! {
-        <fieldset id="trust" class="tight" aria-describedby="trust-what">
+        <fieldset id="trust" class="tight" aria-describedby="trust-risk">
             <legend>{ texts.say("submit-trust") }</legend>
-            <p id="trust-what" class="note">{ texts.say("submit-trust-what") }</p>
             <div class="trust-levels">
                 { card("trust-standard", texts.say("submit-trust-standard"), 3) }
                 { card("trust-careful", texts.say("submit-trust-careful"), 5) }
@@ -44,8 +40,7 @@ pub(super) fn Trust(props: &PartProps) -> Html {
                 <div class="tight">
                     { slider(&texts, &percent) }
                     <p>{ texts.say("submit-trust-assumption") }</p>
-                    <p class="note">{ texts.say("submit-trust-least") }</p>
-                    <p class="note">{ texts.say("submit-trust-time-how") }</p>
+                    <p id="trust-runs">{ texts.say_with("submit-trust-price", [("runs", runs(&props.form).into())]) }</p>
                 </div>
             </details>
         </fieldset>
@@ -60,9 +55,6 @@ fn level(props: &PartProps, texts: &Texts, id: &'static str, name: &str, k: u8) 
     let facts = format!("{id}-facts");
     let m = majority(k);
     let volunteers = texts.say_with("submit-trust-level", [("k", k.into()), ("m", m.into())]);
-    let time = time_words(texts, form, k);
-    let runs = runs(form, k);
-    let work = texts.say_with("submit-trust-price", [("runs", runs.into())]);
     html! {
         <div {id} class={classes!("trust-level", is_chosen.then_some("chosen"))}>
             <label class="choice">
@@ -73,10 +65,7 @@ fn level(props: &PartProps, texts: &Texts, id: &'static str, name: &str, k: u8) 
             if is_chosen && k >= FIRST_CUSTOM {
                 { custom_field(props, texts) }
             }
-            <div id={facts} class="tight">
-                <p>{ volunteers }</p>
-                <p class="note"><span class="trust-time">{ time }</span><br />{ work }</p>
-            </div>
+            <p id={facts} class="note">{ volunteers }</p>
         </div>
     }
 }
@@ -122,10 +111,6 @@ fn slider(texts: &Texts, percent: &UseStateHandle<u8>) -> Html {
     }
 }
 
-fn share(percent: u8) -> f64 {
-    f64::from(percent) / 100.0
-}
-
 /// The odds of a level. They ignore who is connected, so that all levels rest on one assumption.
 fn risk_words(texts: &Texts, k: u8, percent: u8) -> String {
     if percent == 0 {
@@ -143,54 +128,18 @@ fn risk_words(texts: &Texts, k: u8, percent: u8) -> String {
 }
 
 fn one_wrong_in(k: u8, percent: u8) -> f64 {
-    (1.0 / trust_odds::wrong(k, share(percent)))
+    (1.0 / trust_odds::wrong(k, f64::from(percent) / 100.0))
         .round()
         .min(MAX_ODDS)
 }
 
 /// Runs of each task. A job counts as large until its tasks are known.
-fn runs(form: &Form, k: u8) -> u8 {
+pub(super) fn runs(form: &Form) -> u8 {
+    let k = form.draft.trust;
     match (&form.split, form.draft.chosen_policy()) {
         (Some(split), Ok(policy)) => trust_odds::usual_runs(k, &policy, split.task_count),
         _ => majority(k),
     }
-}
-
-/// How long the job would take at this level.
-fn time_words(texts: &Texts, form: &Form, k: u8) -> String {
-    if form
-        .able_volunteers
-        .is_some_and(|able| able < u32::from(majority(k)))
-    {
-        return texts.say("submit-trust-waits");
-    }
-    let time = time_range(texts, seconds(form, k));
-    texts.say_with("submit-trust-time", [("time", time.into())])
-}
-
-/// What the job costs its submitter: only time.
-pub(super) fn price_of(texts: &Texts, form: &Form) -> String {
-    match seconds(form, form.draft.trust) {
-        None => texts.say("submit-price"),
-        time => texts.say_with(
-            "submit-price-time",
-            [("time", time_range(texts, time).into())],
-        ),
-    }
-}
-
-/// Estimated time of the job at level `k` with the current volunteers. `None` if it is unknown.
-pub(super) fn seconds(form: &Form, k: u8) -> Option<[u64; 2]> {
-    let (split, status) = (form.split.as_ref()?, form.status.as_ref()?);
-    let tried = form.tried.as_ref();
-    let tried = tried.and_then(|(report, _)| report.pace.task_ms);
-    let capacity = VolunteerCapacity::of(status, &form.draft.chosen_policy().ok()?, k)?;
-    job_seconds(
-        tried.or(split.pace.task_ms)?,
-        split.task_count,
-        runs(form, k).into(),
-        capacity,
-    )
 }
 
 #[cfg(test)]

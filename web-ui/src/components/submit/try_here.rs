@@ -1,18 +1,16 @@
-//! Trial run in this browser before the job is posted, and what came of it.
+//! Shows the trial run, which the form makes in this browser before the job is posted.
 
-use super::PartProps;
 use super::crash::crash;
 use super::function::EDITOR;
 use super::function_trial::{has_reduce_failed, hints, mapped};
 use super::hints::with_hints;
 use crate::browser;
 use crate::components::error::ErrorBox;
-use crate::components::icon::{Icon, IconName, state_mark};
+use crate::components::icon::{IconName, state_mark};
 use crate::components::outcome::outcome_words;
-use crate::submitter::form::Form;
-use crate::submitter::use_submitter;
-use crate::texts::{Texts, lang_of_words, use_texts};
-use page_protocol::submit::{ErrorPlace, ToSubmitter, TrialFailure, TryReport};
+use crate::submitter::form::{Change, Form, Trial};
+use crate::texts::{Texts, lang_of_words};
+use page_protocol::submit::{ErrorPlace, TryReport};
 use shared::guest::files::LostFiles;
 use shared::submitter::lost_files::LostByStage;
 use shared::text::plain::plain;
@@ -21,129 +19,137 @@ use wasm_bindgen::JsCast as _;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
-/// Starts the run, and stops it.
-#[component]
-pub(super) fn TryButton(props: &PartProps) -> Html {
-    let texts = use_texts();
-    let submitter = use_submitter();
-    let form = &props.form;
-    let (name, note) = if form.draft.own_function().is_some() && !form.draft.has_sweep() {
-        let note = texts.say("submit-try-function-what");
-        (texts.say("submit-try-function"), note)
-    } else {
-        (texts.say("submit-try-first"), texts.say("submit-try-what"))
-    };
-    // A disabled button loses the focus, and Tab skips it. So a short wait does not disable it.
-    let is_blocked = form.split.is_none() && (form.error.is_some() || !form.is_being_checked());
-    let must_wait = form.split.is_none() || form.is_trying;
-    let onclick = (!must_wait).then(|| submitter.on_click(ToSubmitter::TryFirst));
-    html! {
-        <div class="tight">
-            <div class="row">
-                <button type="button" id="try-first" disabled={is_blocked} aria-disabled={must_wait.then_some("true")}
-                    {onclick} aria-describedby="try-note">
-                    <Icon name={IconName::Play} />{ name }
-                </button>
-                if form.is_trying {
-                    <button type="button" id="try-stop" onclick={submitter.on_click(ToSubmitter::StopRun)}>{ texts.say("submit-try-stop") }</button>
-                    <span role="status">{ texts.say("submit-try-runs") }</span>
+/// How the trial has ended, and all that it wrote.
+pub(super) fn trial_details(texts: &Texts, form: &UseReducerHandle<Form>) -> Html {
+    // The bytes of a tile say less than the preview of the picture.
+    let draws = form.program.as_ref().is_some_and(|program| program.draws);
+    let found = match &form.trial {
+        Trial::Ended(report, text) => html! {
+            <>
+                if report.has_failed {
+                    { crash(texts, text) }
+                    { error_line(texts, form) }
                 }
-            </div>
-            <p id="try-note" class="note">{ note }</p>
+                { messages(texts, report) }
+                { lost_files(texts, report) }
+                { hints(texts, form, report) }
+                { mapped(texts, report) }
+                if !draws && !report.has_failed && report.outcome.status != Status::OutOfFuel {
+                    { result(texts, report, text) }
+                }
+            </>
+        },
+        Trial::Broken(error) => html! { <ErrorBox error={error.clone()} is_final=true /> },
+        Trial::Due | Trial::Running { .. } | Trial::Stopped => Html::default(),
+    };
+    html! {
+        <div id="tried" class="tight">
+            <p role="status">{ outcome(texts, form) }</p>
+            { button(texts, form) }
+            { found }
         </div>
     }
 }
 
-/// How the run ended, and what it wrote.
-#[component]
-pub(super) fn TryResult(props: &PartProps) -> Html {
-    let texts = use_texts();
-    let form = &props.form;
-    if let Some(error) = form.try_error.clone() {
-        return html! { <ErrorBox {error} /> };
+/// The trial beside Post. That of a function has its details beside the editor.
+pub(super) fn trial_beside_post(texts: &Texts, form: &UseReducerHandle<Form>) -> Html {
+    if form.draft.own_function().is_none() {
+        return trial_details(texts, form);
     }
-    let Some((report, output)) = &form.tried else {
-        return Html::default();
-    };
-    let stderr = html! {
-        if !report.stderr.is_empty() {
-            <p class="note">{ texts.say("submit-try-stderr") }</p>
-            <pre tabindex="0" lang={lang_of_words(&report.stderr)}><code>{ with_hints(&texts, &report.stderr) }</code></pre>
-        }
-    };
-    if report.outcome.status != Status::Ok {
-        let failed = if has_reduce_failed(report) {
-            texts.say("submit-try-reduce-failed")
-        } else {
-            texts.say("submit-try-failed")
-        };
-        return html! {
-            <div id="tried" class="stack">
-                <p role="status">
-                    { state_mark(IconName::Failed, &failed) }{ " " }{ used(&texts, report) }
-                    // After an exit code, its messages say why.
-                    if report.outcome.status != Status::Exit {
-                        { " " }{ texts.say_with("submit-try-why", [("why", outcome_words(&texts, &report.outcome).into())]) }
-                    }
-                </p>
-                { crash(&texts, &form.crash) }
-                { error_line(&texts, form) }
-                { lost_files(&texts, report) }
-                { stderr }
-                { hints(&texts, form, report) }
-                { mapped(&texts, report) }
-            </div>
-        };
+    html! {
+        <div id="trial-outcome" class="tight">
+            <p>{ outcome(texts, form) }</p>
+            if let Some(report) = form.trial.report() {
+                { messages(texts, report) }
+                if report.has_failed || report.is_unfinished || is_doubtful(report) {
+                    <p><a href="#tried">{ texts.say("submit-try-details") }</a></p>
+                }
+            }
+        </div>
     }
+}
+
+fn outcome(texts: &Texts, form: &Form) -> Html {
+    let (icon, words) = match &form.trial {
+        Trial::Due if form.error.is_some() || !form.is_being_checked() => return Html::default(),
+        Trial::Due | Trial::Running { .. } => (IconName::Doing, texts.say("submit-try-runs")),
+        Trial::Stopped | Trial::Broken(_) => (IconName::Waiting, texts.say("submit-try-stopped")),
+        Trial::Ended(report, _) => verdict(texts, report),
+    };
+    html! {
+        <>
+            { state_mark(icon, &words) }
+            if let Some(report) = form.trial.report() {
+                // After an exit code, its messages say why.
+                if report.has_failed && (report.outcome.status != Status::Exit || report.stderr.is_empty()) {
+                    { " " }{ texts.say_with("submit-try-why", [("why", outcome_words(texts, &report.outcome).into())]) }
+                }
+                { " " }<span class="note">{ used(texts, report) }</span>
+            }
+        </>
+    }
+}
+
+fn verdict(texts: &Texts, report: &TryReport) -> (IconName, String) {
+    if has_reduce_failed(report) {
+        (IconName::Failed, texts.say("submit-try-reduce-failed"))
+    } else if report.has_failed {
+        (IconName::Failed, texts.say("submit-try-failed"))
+    } else if is_doubtful(report) {
+        (IconName::Disputed, texts.say("submit-try-doubtful"))
+    } else if report.is_unfinished {
+        (IconName::Waiting, texts.say("submit-try-unfinished"))
+    } else {
+        (IconName::Done, texts.say("submit-try-works"))
+    }
+}
+
+fn is_doubtful(report: &TryReport) -> bool {
     let function = &report.function;
     let has_faults = !function.map_faults.is_empty() || !function.reduce_faults.is_empty();
-    let ended = if !report.findings.has_warning && !has_faults && report.lost_files.is_empty() {
-        state_mark(IconName::Done, &texts.say("submit-try-works"))
-    } else {
-        state_mark(IconName::Disputed, &texts.say("submit-try-doubtful"))
+    has_faults || report.findings.has_warning || !report.lost_files.is_empty()
+}
+
+/// Repeats an unfinished trial without a bound, or stops that. One button, which keeps the focus.
+fn button(texts: &Texts, form: &UseReducerHandle<Form>) -> Html {
+    let (change, name) = match &form.trial {
+        Trial::Running { is_bounded, .. } if !is_bounded => {
+            (Change::StopTrial, texts.say("submit-try-stop"))
+        }
+        Trial::Ended(report, _) if !report.is_unfinished => return Html::default(),
+        Trial::Due | Trial::Running { .. } => return Html::default(),
+        _ => (Change::TryToEnd, texts.say("submit-try-to-end")),
     };
-    let begins = if function.mapped.is_some() {
+    let dispatcher = form.dispatcher();
+    let onclick = Callback::from(move |_: MouseEvent| dispatcher.dispatch(change.clone()));
+    html! { <button type="button" id="try-to-end" disabled={form.split.is_none()} {onclick}>{ name }</button> }
+}
+
+/// What the program has written to stderr.
+fn messages(texts: &Texts, TryReport { stderr, .. }: &TryReport) -> Html {
+    html! {
+        if !stderr.is_empty() {
+            <pre tabindex="0" lang={lang_of_words(stderr)}><code>{ with_hints(texts, stderr) }</code></pre>
+        }
+    }
+}
+
+fn result(texts: &Texts, report: &TryReport, output: &str) -> Html {
+    let begins = if report.function.mapped.is_some() {
         texts.say("submit-try-reduced")
     } else {
         texts.say("submit-try-output")
     };
     html! {
-        <div id="tried" class="stack">
-            <p role="status">{ ended }{ " " }{ used(&texts, report) }</p>
-            { mapped(&texts, report) }
-            <div id="tried-result" class="tight">
-                if output.is_empty() && report.files.is_empty() {
-                    <p class="note">{ texts.say("submit-try-no-output") }</p>
-                } else if !output.is_empty() {
-                    <p class="note">{ begins }</p>
-                    <pre tabindex="0"><code>{ output }</code></pre>
-                }
-            </div>
+        <div id="tried-result" class="tight">
+            if !output.is_empty() {
+                <p class="note">{ begins }</p>
+                <pre tabindex="0"><code>{ output }</code></pre>
+            }
             if !report.files.is_empty() {
                 <p id="tried-files" class="chosen-file">{ texts.say("submit-try-files") }{ " " }<code>{ report.files.join(", ") }</code></p>
-            }
-            { lost_files(&texts, report) }
-            { hints(&texts, form, report) }
-            { stderr }
-        </div>
-    }
-}
-
-/// Why the job would probably fail, if a trial has shown that.
-pub(super) fn failure(texts: &Texts, form: &Form) -> Html {
-    let Some(TrialFailure { outcome, stderr }) = &form.failure else {
-        return Html::default();
-    };
-    html! {
-        <div id="trial-failure" class="tight" role="alert">
-            <p>
-                { state_mark(IconName::Failed, &texts.say("submit-trial-failed")) }
-                if outcome.status != Status::Exit || stderr.is_empty() {
-                    { " " }{ texts.say_with("submit-try-why", [("why", outcome_words(texts, outcome).into())]) }
-                }
-            </p>
-            if !stderr.is_empty() {
-                <pre tabindex="0" class="job-text" lang={lang_of_words(stderr)}><code>{ with_hints(texts, stderr) }</code></pre>
+            } else if output.is_empty() {
+                <p class="note">{ texts.say("submit-try-no-output") }</p>
             }
         </div>
     }
@@ -185,10 +191,8 @@ fn used(texts: &Texts, report: &TryReport) -> String {
 
 /// Where the user's own function failed in the last run.
 pub(super) fn error_place(form: &Form) -> Option<ErrorPlace> {
-    let (report, _) = form.tried.as_ref()?;
-    if report.outcome.status == Status::Ok || form.draft.own_function().is_none() {
-        return None;
-    }
+    form.draft.own_function()?;
+    let report = form.trial.report().filter(|report| report.has_failed)?;
     report.findings.place
 }
 
@@ -202,7 +206,7 @@ fn error_line(texts: &Texts, form: &Form) -> Html {
     let offset = place.offset(function);
     let go = Callback::from(move |_: MouseEvent| put_cursor(offset));
     html! {
-        <div id="error-line" class="row" role="alert">
+        <div id="error-line" class="row">
             <strong>{ texts.say_with("submit-function-line", [("line", place.line.into())]) }</strong>
             <code>{ line.unwrap_or_default().trim() }</code>
             <button type="button" id="go-to-error" class="quiet" onclick={go}>{ texts.say("submit-function-go") }</button>

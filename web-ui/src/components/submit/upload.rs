@@ -52,31 +52,24 @@ pub(super) fn OwnModule(props: &PartProps) -> Html {
         ..FileButton::default()
     };
     html! {
-        <>
-            <details open={chosen.is_some()}>
-                <summary>{ texts.say("submit-upload") }</summary>
-                <div class="field">
-                    <div class="row">
-                        { choose.draw() }
-                        if let Some(name) = chosen {
-                            <p id="module-name">{ state_mark(IconName::Done, name) }</p>
-                        }
-                    </div>
-                    <span id="module-note" class="note">{ texts.say("submit-upload-what") }</span>
+        <details open={chosen.is_some()}>
+            <summary>{ texts.say("submit-upload") }</summary>
+            <div class="field">
+                <div class="row">
+                    { choose.draw() }
+                    if let Some(name) = chosen {
+                        <p id="module-name">{ state_mark(IconName::Done, name) }</p>
+                    }
                 </div>
-            </details>
-            <p class="note">{ guide_link("programs/existing-tools.md#in-the-browser", &texts.say("submit-upload-guide")) }</p>
-        </>
+                <span id="module-note" class="note">{ texts.say("submit-upload-what") }</span>
+                <p class="note">{ guide_link("programs/existing-tools.md#in-the-browser", &texts.say("submit-upload-guide")) }</p>
+            </div>
+        </details>
     }
 }
 
-/// Link to a page of the documentation for programmers.
-pub(super) fn writing_programs(texts: &Texts, page: &str) -> Html {
-    guide_link(page, &texts.say("submit-docs"))
-}
-
-/// It opens in a new tab, because leaving the page ends computing.
-fn guide_link(page: &str, words: &str) -> Html {
+/// Link to a guide. It opens in a new tab, because leaving the page ends computing.
+pub(super) fn guide_link(page: &str, words: &str) -> Html {
     let href = format!("/docs/{page}");
     html! { <a {href} target="_blank" rel="noopener" hreflang="en">{ words }</a> }
 }

@@ -268,3 +268,28 @@ fn the_check_of_a_policy_counts_only_for_the_script_that_was_checked() {
     assert_eq!(rewritten.policy_check(), None);
     assert_eq!(rewritten.reduce(checking()).policy_check(), None);
 }
+
+#[test]
+fn a_function_waits_for_its_own_trial_and_after_a_failure_for_a_second_click() {
+    let mut running = Rc::unwrap_or_clone(form([write(JAVASCRIPT)]));
+    running.start_trial(true);
+    let (number, mut titled) = (running.version, running.draft.clone());
+    titled.title.push('x');
+    let running = Rc::new(running).reduce(Change::Draft(Box::new(titled)));
+    let held = running.reduce(Change::Submit);
+    let ended = |form: &Rc<Form>, number, code| {
+        let report = Err(PageError::new(code, ""));
+        let message = Box::new(FromSubmitter::Tried { number, report });
+        Rc::clone(form).reduce(Change::Message(message, String::new()))
+    };
+    assert_eq!(ended(&held, number - 1, ErrorCode::Browser), held);
+    // Volunteers may run what this browser cannot.
+    assert_eq!(ended(&held, number, ErrorCode::Browser).submissions, 1);
+    let failed = ended(&held, number, ErrorCode::Guest);
+    assert!(failed.trial.has_failed() && failed.submissions == 0);
+    assert_eq!(failed.reduce(Change::Submit).submissions, 1);
+
+    let edited = Rc::clone(&held).reduce(typed(&held, "line => 1"));
+    assert!(edited.trial == Trial::Due && !edited.is_held);
+    assert_eq!(ended(&edited, number, ErrorCode::Browser), edited);
+}

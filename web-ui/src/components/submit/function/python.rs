@@ -43,7 +43,7 @@ pub(super) fn PythonPackages(props: &PartProps) -> Html {
             }
         };
     };
-    let findings = form.tried.as_ref().map(|(report, _)| &report.findings);
+    let findings = form.trial.report().map(|report| &report.findings);
     let missing = packages.missing(findings.and_then(|found| found.missing_module.as_deref()));
     html! {
         <div id="python-packages" class="tight">
