@@ -9,7 +9,7 @@ pub(crate) mod compute;
 pub(crate) mod copy;
 pub(crate) mod data;
 pub(crate) mod error;
-mod events;
+pub(crate) mod events;
 pub(crate) mod facts;
 pub(crate) mod file_button;
 pub(crate) mod focus;

@@ -26,7 +26,13 @@ const MAX_PIXELS: u64 = 50_000_000;
 /// The files from the one with the number `first` on, and a blob for each.
 pub(super) async fn list(all: &OutputFiles, first: usize) -> Result<(FilesPage, Array), PageError> {
     let (mut files, blobs) = (Vec::new(), Array::new());
-    for file in all.files.iter().skip(first).take(FILES_PER_PAGE) {
+    let has_others = all.files.iter().any(|file| !is_stdout(&file.path));
+    let listed = all
+        .files
+        .iter()
+        .filter(|file| !has_others || !is_stdout(&file.path));
+    let count = listed.clone().count();
+    for file in listed.skip(first).take(FILES_PER_PAGE) {
         let blob = joined(all.joining, &file.pieces)?;
         let size_bytes = chunks::len(&blob);
         let head = chunks::slice(&blob, 0, HEAD_BYTES).await?;
@@ -38,7 +44,19 @@ pub(super) async fn list(all: &OutputFiles, first: usize) -> Result<(FilesPage, 
         });
         blobs.push(&blob);
     }
-    Ok((FilesPage { first, files }, blobs))
+    Ok((
+        FilesPage {
+            first,
+            count,
+            files,
+        },
+        blobs,
+    ))
+}
+
+/// Whether `lay_out` names a task's standard output so, beside the files that it has written.
+fn is_stdout(path: &str) -> bool {
+    path.ends_with(".stdout.txt") || path.rsplit(['/', '.']).next() == Some("stdout")
 }
 
 /// The preview of a file that begins with `head`. Text comes first, because the mark of a BMP is
@@ -99,6 +117,16 @@ mod tests {
 
     fn of_whole(file: &[u8]) -> FilePreview {
         preview(file, file.len() as u64)
+    }
+
+    #[test]
+    fn standard_output_is_told_from_written_files() {
+        for path in ["stdout", "in/a/stdout", "a.jpg.stdout", "a.jpg.stdout.txt"] {
+            assert!(is_stdout(path), "{path}");
+        }
+        for path in ["stdout.txt", "stdout/a.png", "my-stdout"] {
+            assert!(!is_stdout(path), "{path}");
+        }
     }
 
     #[test]

@@ -12,7 +12,7 @@ use tests::cluster::Cluster;
 
 const LINES: &str = "whale one\nwhale two\nwhale three\n";
 const LIARS: [&str; 2] = ["eve", "mallory"];
-const VERIFIED: &str = "#result-ready .is-done";
+const VERIFIED: &str = "main:has(#result-ready) #verified";
 
 /// Starts two volunteers that tell the same lie on every task.
 fn add_liars(cluster: &mut Cluster, lie: &str) {

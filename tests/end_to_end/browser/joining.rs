@@ -39,7 +39,7 @@ fn over_plain_http_from_another_machine_the_page_says_what_to_do() {
     browser.open(&format!("http://other-machine.test:{port}/jobs/{job}"));
     browser.until_text("#nobody-can-join", "--tls self-signed");
     assert!(!browser.has("#invitation") && !browser.has("#help"));
-    browser.press("Show on a big screen");
+    browser.press("Big screen");
     browser.until_text(".join", "--tls self-signed");
     assert!(!browser.has("#qr"));
     browser.assert_axe_is_content();

@@ -28,6 +28,17 @@ fn a_job_is_posted_cancelled_in_thought_and_downloaded_by_keyboard_alone() {
     at(&browser, "#save-submitter-key", Key::Enter);
     let _ = browser.downloaded("manyhands-submitter.key");
 
+    at(&browser, "#open-share", Key::Enter);
+    browser.until_has("#close-share:focus");
+    at(&browser, "#share", Key::Enter);
+    browser.until_has("#link-sees");
+    browser.until_has("#share-dialog :focus");
+    at(&browser, "#unshare", Key::Enter);
+    browser.until_gone("#link-sees");
+    browser.key(Key::Escape);
+    browser.until_has("#open-share:focus");
+
+    at(&browser, "#job-actions > summary", Key::Enter);
     // The question takes the focus and gives it back.
     at(&browser, "#cancel", Key::Enter);
     browser.until_has("[role=alertdialog] :focus");

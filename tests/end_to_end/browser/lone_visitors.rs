@@ -16,6 +16,7 @@ fn two_visitors_who_never_overlap_complete_a_job() {
     cluster.until_connected(0);
     browser.open(&format!("{}/jobs/{job}", cluster.url()));
     browser.until_text("#unconfirmed", "8 results are waiting for confirmation");
+    browser.until_text("#waiting", "can confirm this work, now or later");
     browser.assert_state_is_in_order("job-unconfirmed-en");
 
     // At another port the browser has another key.

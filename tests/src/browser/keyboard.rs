@@ -17,6 +17,8 @@ pub enum Key {
     Space,
     /// Chooses the next option.
     Down,
+    /// Closes a dialog.
+    Escape,
 }
 
 impl Key {
@@ -25,6 +27,7 @@ impl Key {
             Self::Tab => "\u{e004}",
             Self::Enter => "\u{e007}",
             Self::Space => "\u{e00d}",
+            Self::Escape => "\u{e00c}",
             Self::Down => "\u{e015}",
         }
     }

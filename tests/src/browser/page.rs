@@ -106,6 +106,11 @@ impl Browser {
             .map(str::to_owned)
     }
 
+    /// Number of visible words in the element that a CSS selector finds.
+    pub fn words(&self, css: &str) -> usize {
+        self.until_any_text(css).split_whitespace().count()
+    }
+
     /// The number in the element that a CSS selector finds; 0 while there is none.
     pub fn number(&self, css: &str) -> u32 {
         let digits = self.text(css).unwrap_or_default().replace(',', "");

@@ -39,13 +39,13 @@ again-lack-fuel =
        *[other] { $count } tasks reached their limit of { $limit }, so this limit is now higher for the rerun.
     }
 again-excludes = Volunteers who offer less memory or time than this won’t get these tasks.
-again-highest = The tasks need more than the server allows. Use “Change and post again” below, with smaller tasks.
+again-highest = The tasks need more than the server allows. Use “Change and post again” under Actions, with smaller tasks.
 again-lack-other =
     { $count ->
         [one] { $count } task failed for another reason. Changing the limits won’t help.
        *[other] { $count } tasks failed for other reasons. Changing the limits won’t help.
     }
-again-useless = Changing the limits won’t help: the same program would fail in the same way. To change its arguments or data, use “Change and post again” below.
+again-useless = Changing the limits won’t help: the same program would fail in the same way. To change its arguments or data, use “Change and post again” under Actions.
 again-anyway = Run them again anyway
 again-post = Run the failed tasks again
 again-posting = Posting…
@@ -97,11 +97,7 @@ inputs-source = The shared data that this job reads keeps its own readers.
 inputs-kept = You can stop sharing later, but readers keep what they have downloaded.
 inputs-readers = Who else may read all this?
 inputs-nobody = Nobody else
-inputs-link = People with a new link. Links that you have already sent show no inputs
-inputs-everybody = Everybody who sees the public result
+inputs-link = People with a separate link
+inputs-everybody = Everybody
 inputs-needs-public = To share the inputs with everybody, first make the result public.
-inputs-apply = Apply this choice
-inputs-now-nobody = The inputs are not shared.
-inputs-now-link = The inputs are shared with everybody who has this link.
-inputs-now-everybody = The inputs are public.
-inputs-address = Link to this job with its inputs
+inputs-address = Link to the inputs

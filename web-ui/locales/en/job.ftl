@@ -1,6 +1,7 @@
 # The page of a job, and its full-screen view.
 
 job-heading = Job
+job-purpose = What it is for
 job-untitled = Untitled job
 job-loading = Loading the job…
 job-uploading = Uploading: { $done } of { $total }
@@ -62,8 +63,8 @@ job-took =
     }
 job-alone =
     { $cores ->
-        [one] This computer alone would take about { $time } in the sandbox, on { $cores } core.
-       *[other] This computer alone would take about { $time } in the sandbox, on { $cores } cores.
+        [one] This computer alone: about { $time } (sandbox, { $cores } core).
+       *[other] This computer alone: about { $time } (sandbox, { $cores } cores).
     }
 job-slower = The volunteers were slower.
 job-time-seconds = { $amount } s
@@ -124,12 +125,12 @@ job-helpers-ended =
        *[other] { $count } volunteers helped
     }
 job-helpers-more = { $count } more
-job-invite = Need more volunteers? Share this link:
-job-invite-nobody = Other phones and laptops can’t help at this address. They need an https address that they can reach. The operator{ $who } can start the server like this:
+job-invite = Invite volunteers:
+job-invite-nobody = Other devices need an https address to help. The operator{ $who } can run:
 
 ## Full screen
 
-job-screen = Show on a big screen
+job-screen = Big screen
 job-screen-back = Back to the job
 job-screen-join = Help with your phone or laptop:
 job-screen-code = QR code for { $address }
@@ -139,7 +140,7 @@ job-screen-new = { $name }, new
 ## Result
 
 job-result = Result
-job-result-verified = Verified
+job-result-ready = Ready
 job-result-so-far =
     { $count ->
         [one] { $done } of { $count } task put together so far
@@ -168,8 +169,8 @@ job-result-zip =
         [one] Download { $count } file (zip)
        *[other] Download { $count } files (zip)
     }
-job-result-download-original = Original text
-job-result-download-combined = Download the combined output
+job-result-download-original = Text
+job-result-download-combined = Combined output
 job-warnings =
     { $count ->
         [one] Messages from the program in { $count } task
@@ -197,13 +198,14 @@ job-files-previous = Previous files
 job-files-next = Next files
 job-files-save = Download { $name }
 job-files-input = from
+job-files-printed = The zip also contains what the program printed.
 job-files-no-preview = No preview
 
 ## Key
 
 job-key = Your key
 job-key-save-now = Save your key file.
-job-key-why = You need it to open this job in another browser, or at another address of this server.
+job-key-why = You need your key to open this job anywhere else.
 job-key-save = Save the key file
 job-key-saved = Saved. With this file you can open your jobs in any browser.
 job-key-safe = I’ve saved it
@@ -294,39 +296,45 @@ job-failures-words = Message from the program (not verified):
 ## Actions
 
 job-acts = Actions
-job-fold = Share or manage this job
 job-share = Share
-job-share-link = Link to this job
+job-share-close = Close
+job-share-link = Link to the result
 job-share-make = Create a link
 job-share-end = Revoke the link
-job-share-days = Days until the access ends (optional)
-job-share-limit = Set the time limit
-job-share-until = The access ends on { $time }.
-job-share-no-end = The access has no time limit.
-job-share-outputs = Readers also get the output of every single task, because their browser verifies the result. These outputs are not combined yet, so they can reveal much more than the result.
+job-share-days = Days valid (optional)
+job-share-limit = Set
+job-share-until = Until { $time }.
+job-share-no-end = No time limit.
+job-share-outputs = Readers of the result also get the output of every single task, which can reveal much more.
 job-share-outputs-begin = The outputs begin with:
-job-share-what = People with the link can see this job and its result. The server also gives them the job’s common file or function. They can’t change anything.
-job-notify = Notify me
-job-notify-what = Get a notification when this job ends or has waited for ten minutes.
+job-share-what = A link shows the result, your function and added files.
+job-audience = Who can see what
+job-audience-all = Everybody
+job-audience-ledger = The ledger shows its program, arguments and hashes.
+job-audience-project = It is listed in the project { $name }.
+job-audience-public-inputs = All inputs and added files are public too.
+job-audience-link = Anyone with the link
+job-audience-link-sees = Progress, result, your function and added files.
+job-audience-inputs = Anyone with the link to the inputs
+job-audience-inputs-sees = All inputs, progress, result, your function and added files.
+job-audience-volunteers = Its volunteers
+job-audience-volunteers-see = Their tasks’ inputs and outputs, your function and added files.
+job-audience-operator = Server operators
+job-audience-operator-sees = Everything. Storage nodes have the data too.
+job-audience-readers = Readers of a data set
+job-audience-readers-see = That data set, if this job reads or publishes one. A standing job also gives them its function.
+job-notify = Notify me when it ends
 job-notify-stop = Stop notifications
-job-notify-on = Notifications are on for as long as this page stays open.
+job-notify-on = While this page is open, you are notified when the job ends or waits for ten minutes.
 job-notify-refused = This browser does not allow notifications here. Check its settings for this site. They need https, and most phones cannot show them.
-job-copy = Duplicate
 job-duplicate = Change and post again
 job-next-stage = Use the result in a new job
-job-copy-what = Starts a new job with the same program, data and settings, including who may see it. If the server no longer has the data, or it is larger than 256 MiB, choose it again.
 job-priority = Priority
 job-priority-low = Low
 job-priority-normal = Normal
 job-priority-high = High
-job-priority-what = Among your own jobs, those with a higher priority get volunteers first. Other people’s jobs are not affected.
-job-priority-set = Change the priority
-job-priority-is-low = This job has low priority.
-job-priority-is-normal = This job has normal priority.
-job-priority-is-high = This job has high priority.
-job-end = Cancel
+job-priority-what = Only among your own jobs.
 job-cancel = Cancel the job…
-job-cancel-what = You keep the results so far.
 job-cancel-question = Cancel this job?
 job-cancel-kept = No new tasks will start. You keep the results so far.
 job-cancel-yes = Cancel the job
@@ -343,11 +351,12 @@ job-deleted = The job is deleted
 job-deleted-what = All servers have deleted its data.
 job-deleted-shared = Data that another job or data set also needs is kept until you delete that too.
 job-deleted-back = Go to the jobs
-job-shown = Who can see it
-job-shown-nothing = not public
-job-shown-progress = everybody can see the progress
-job-shown-picture = everybody can see the progress and the picture
-job-shown-result = everybody can see the progress and the result
+job-shown = Public page and project
+job-shown-nothing = The job has no public page.
+job-shown-progress = Title, purpose and progress.
+job-shown-picture = Title, purpose, progress and picture.
+job-shown-result = Title, purpose, progress, result, and your function or common file.
+job-saved = Saved.
 job-shown-title = Title
 job-shown-needs-title = A public job needs a title.
 job-shown-save = Save
@@ -369,7 +378,6 @@ job-all-tasks =
         [one] { $count } task
        *[other] All { $count } tasks
     }
-job-all-tasks-what = who computed what
 job-task = Task
 job-task-state = State
 job-task-seats = Results
@@ -422,7 +430,6 @@ job-dissent-more = { $listed } of { $count } are shown.
 ## Details
 
 job-details = Details
-job-details-what = program, settings, times
 job-program = Program
 job-program-withdrawn = This version of the program was withdrawn: { $reason }
 job-program-newer = The program has a newer version: { $version }
@@ -440,12 +447,11 @@ job-policy-pool = only members of { $name }
 job-posted-at = Posted
 job-ended-at = Ended
 job-kept-until = Results kept until
-job-line = Get the result on the command line
+job-line = Command line
 job-id = Job ID
-job-invite-alone = Working alone? The server can run its own volunteers:
-job-invite-save-key = Save your key file first: at a different address, this browser uses a different key.
+job-invite-alone = Or let the server compute:
 job-here = Compute it here
-job-here-what = Your browser runs the remaining tasks itself, one at a time. Nobody votes on them.
+job-here-what = In this browser, without anybody checking it.
 job-here-progress = Computing here: { $done } of { $count }
 job-here-done = Computed in this browser
 job-result-unvoted = Not voted on
@@ -454,8 +460,8 @@ job-result-unvoted-what =
         [one] { $count } task was computed only in this browser. Nobody checked it, and it is not in the ledger. Download the result: this page does not keep it. Computing here does not cancel the job.
        *[other] { $count } tasks were computed only in this browser. Nobody checked them, and they are not in the ledger. Download the result: this page does not keep it. Computing here does not cancel the job.
     }
-job-result-csv = Download as CSV
-job-result-xlsx = Download for Excel
+job-result-csv = CSV
+job-result-xlsx = Excel
 job-result-xlsx-making = Making the spreadsheet…
 job-function = Function
 job-chart-draw = Draw a chart
@@ -507,11 +513,12 @@ job-result-anyway = Show it anyway
 job-checked-doubt = Not verified: the signatures are valid, but some results may be wrong.
 job-checked-unknown = A storage node can’t tell whether a result is disputed, or whether its volunteers were later caught cheating.
 job-checked-page = This page itself comes from the server. If you don’t trust the server, get the result on the command line.
-job-sample = This browser recomputed { $done } of { $count } tasks, chosen at random, and found no difference. If { $wrong } or more were wrong, it would have noticed at least 19 times in 20; fewer can go unnoticed.
+job-sample = Recomputed { $done } of { $count } tasks, chosen at random, and found no difference.
+job-sample-odds = If { $wrong } or more tasks were wrong, the sample would show it at least 19 times in 20. Fewer can go unnoticed.
 job-sample-all =
     { $count ->
-        [one] This browser recomputed { $count } of { $count } task and found no difference, so you don’t have to trust the volunteers.
-       *[other] This browser recomputed all { $count } tasks and found no difference, so you don’t have to trust the volunteers.
+        [one] Recomputed { $count } of { $count } task and found no difference.
+       *[other] Recomputed all { $count } tasks and found no difference.
     }
 job-sample-none = This browser recomputed no random sample, so the result rests on the volunteers’ votes.
 job-sample-differs = Tasks recomputed at random: { $done } of { $count }. This browser has found a difference, so any other task may be wrong too.

@@ -54,3 +54,4 @@ waiting-policy-excludes =
         [one] Its selection policy excludes { $count } connected volunteer.
        *[other] Its selection policy excludes { $count } connected volunteers.
     }
+waiting-confirmation = Volunteers from other networks can confirm this work, now or later.

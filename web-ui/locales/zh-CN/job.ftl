@@ -1,6 +1,7 @@
 # 作业页面及其全屏视图。
 
 job-heading = 作业
+job-purpose = 用途
 job-untitled = 未命名作业
 job-loading = 正在读取作业…
 job-uploading = 正在上传：{ $done } / { $total }
@@ -84,12 +85,12 @@ job-helpers-ended =
        *[other] { $count } 名志愿者帮了忙
     }
 job-helpers-more = 另外 { $count } 名
-job-invite = 需要更多志愿者？请分享此链接：
-job-invite-nobody = 其他手机和电脑无法通过这个地址帮忙：它们需要一个能访问到的 https 地址。管理员{ $who }可以这样启动服务器：
+job-invite = 邀请志愿者：
+job-invite-nobody = 其他设备需要 https 地址才能帮忙。管理员{ $who }可以运行：
 
 ## 全屏
 
-job-screen = 在大屏幕上显示
+job-screen = 大屏幕
 job-screen-back = 返回作业
 job-screen-join = 用手机或电脑一起帮忙：
 job-screen-code = { $address } 的二维码
@@ -99,7 +100,7 @@ job-screen-new = { $name }，新加入
 ## 结果
 
 job-result = 结果
-job-result-verified = 已验证
+job-result-ready = 已就绪
 job-result-so-far = { $count } 个任务中已合并 { $done } 个
 job-result-reducing = 正在合并结果…
 job-result-stop = 停止
@@ -112,8 +113,8 @@ job-result-equal-runs = 仅“{ $name }”不同的各次运行都得到了相�
 job-result-repeated-points = 此作业有 { $count } 个参数组合是重复的。相同的组合总是得到相同的结果，使用随机数时也是如此。如需不同的运行，请添加一个参数，例如 run=0..10。
 job-result-download = 下载
 job-result-zip = 下载 { $count } 个文件（zip）
-job-result-download-original = 原始文本
-job-result-download-combined = 下载合并后的输出
+job-result-download-original = 文本
+job-result-download-combined = 合并后的输出
 job-warnings = 程序在 { $count } 个任务中给出的消息
 job-warnings-what = 这是程序运行时输出的消息。它们来自志愿者，未经任何人验证。
 job-preview-none = 此类结果无法在此显示。请下载。
@@ -133,13 +134,14 @@ job-files-previous = 前面的文件
 job-files-next = 后面的文件
 job-files-save = 下载 { $name }
 job-files-input = 来自
+job-files-printed = zip 中还包含程序打印的内容。
 job-files-no-preview = 无预览
 
 ## 密钥
 
 job-key = 您的密钥
 job-key-save-now = 请保存密钥文件。
-job-key-why = 在另一个浏览器或通过这台服务器的另一个地址打开此作业时，您需要它。
+job-key-why = 换浏览器或地址后，需要您的密钥才能打开此作业。
 job-key-save = 保存密钥文件
 job-key-saved = 已保存。有了此文件，就能在任何浏览器中打开您的作业。
 job-key-safe = 我已保存
@@ -186,39 +188,45 @@ job-failures-words = 程序的消息（未经任何人验证）：
 ## 操作
 
 job-acts = 操作
-job-fold = 分享或管理此作业
 job-share = 分享
-job-share-link = 此作业的链接
+job-share-close = 关闭
+job-share-link = 结果的链接
 job-share-make = 生成链接
 job-share-end = 收回链接
-job-share-days = 多少天后失效（可不填）
-job-share-limit = 设置期限
-job-share-until = 访问权限将于 { $time } 失效。
-job-share-no-end = 访问权限没有期限。
-job-share-outputs = 读者的浏览器要验证结果，因此也会得到每个任务的输出。这些输出尚未合并，透露的信息可能远多于结果本身。
+job-share-days = 有效天数（可不填）
+job-share-limit = 设置
+job-share-until = 有效期至 { $time }。
+job-share-no-end = 没有期限。
+job-share-outputs = 能看到结果的人也会得到每个任务的输出，其中的信息可能远多于结果本身。
 job-share-outputs-begin = 输出的开头：
-job-share-what = 有此链接的人可以查看此作业及其结果，也能从服务器获取其共用文件或函数，但不能更改任何内容。
-job-notify = 通知我
-job-notify-what = 作业结束或已等待十分钟时，您会收到通知。
+job-share-what = 链接会显示结果、您的函数和附加文件。
+job-audience = 谁能看到什么
+job-audience-all = 所有人
+job-audience-ledger = 账本会显示其程序、参数和哈希。
+job-audience-project = 它列在项目 { $name } 中。
+job-audience-public-inputs = 所有输入和附加文件也已公开。
+job-audience-link = 持有链接的人
+job-audience-link-sees = 进度、结果、您的函数和附加文件。
+job-audience-inputs = 持有输入链接的人
+job-audience-inputs-sees = 所有输入、进度、结果、您的函数和附加文件。
+job-audience-volunteers = 参与计算的志愿者
+job-audience-volunteers-see = 各自任务的输入和输出、您的函数和附加文件。
+job-audience-operator = 服务器的运营者
+job-audience-operator-sees = 全部内容。存储节点也保存这些数据。
+job-audience-readers = 数据集的读者
+job-audience-readers-see = 该数据集（如果此作业读取或发布了数据集）。常驻作业还会向他们提供其函数。
+job-notify = 结束时通知我
 job-notify-stop = 停止通知
-job-notify-on = 通知已开启，请保持本页打开。
+job-notify-on = 只要本页保持打开，作业结束或等待十分钟时您就会收到通知。
 job-notify-refused = 此浏览器不允许在这里显示通知。请检查它对本站的设置。通知需要 https，大多数手机无法显示。
-job-copy = 复制
 job-duplicate = 修改后重新发布
 job-next-stage = 把结果用于新作业
-job-copy-what = 从相同的程序、数据和设置开始，包括谁可以查看。如果服务器已不再保留数据，或数据超过 256 MiB，请重新选择。
 job-priority = 优先级
 job-priority-low = 低
 job-priority-normal = 普通
 job-priority-high = 高
-job-priority-what = 在您自己的作业中，优先级较高的会先得到志愿者。其他人的作业不受影响。
-job-priority-set = 更改优先级
-job-priority-is-low = 此作业的优先级为低。
-job-priority-is-normal = 此作业的优先级为普通。
-job-priority-is-high = 此作业的优先级为高。
-job-end = 取消
+job-priority-what = 只在您自己的作业之间起作用。
 job-cancel = 取消作业…
-job-cancel-what = 已有的结果会保留。
 job-cancel-question = 取消此作业？
 job-cancel-kept = 不会再开始新任务。已有的结果会保留。
 job-cancel-yes = 取消作业
@@ -235,11 +243,12 @@ job-deleted = 作业已删除
 job-deleted-what = 所有服务器都已删除它的数据。
 job-deleted-shared = 其他作业或数据集也需要的数据会保留，直到您把它们也删除。
 job-deleted-back = 前往作业列表
-job-shown = 谁可以查看
-job-shown-nothing = 不公开
-job-shown-progress = 所有人都能看到进度
-job-shown-picture = 所有人都能看到进度和图片
-job-shown-result = 所有人都能看到进度和结果
+job-shown = 公开页面和项目
+job-shown-nothing = 此作业没有公开页面。
+job-shown-progress = 标题、用途和进度。
+job-shown-picture = 标题、用途、进度和图片。
+job-shown-result = 标题、用途、进度、结果，以及您的函数或共用文件。
+job-saved = 已保存。
 job-shown-title = 标题
 job-shown-needs-title = 公开的作业需要标题。
 job-shown-save = 保存
@@ -257,7 +266,6 @@ job-link-ended-what = 发布者可能已收回链接，或者链接已过期。�
 ## 任务与志愿者的结果
 
 job-all-tasks = 全部 { $count } 个任务
-job-all-tasks-what = 谁计算了什么
 job-task = 任务
 job-task-state = 状态
 job-task-seats = 结果
@@ -302,7 +310,6 @@ job-dissent-more = 共 { $count } 个，显示 { $listed } 个。
 ## 详细信息
 
 job-details = 详细信息
-job-details-what = 程序、设置、时间
 job-program = 程序
 job-program-withdrawn = 程序的这个版本已撤回：{ $reason }
 job-program-newer = 程序有新版本：{ $version }
@@ -320,18 +327,17 @@ job-policy-pool = 只限 { $name } 的成员
 job-posted-at = 发布时间
 job-ended-at = 结束时间
 job-kept-until = 结果保留至
-job-line = 用命令行取回结果
+job-line = 命令行
 job-id = 作业 ID
-job-invite-alone = 只有您一个人？服务器可以自己运行志愿者：
-job-invite-save-key = 请先保存密钥文件：换一个地址后，这个浏览器会使用另一把密钥。
+job-invite-alone = 或者让服务器自己计算：
 job-here = 在这里计算
-job-here-what = 您的浏览器会自己逐个运行缺少的任务。没有人对它们投票。
+job-here-what = 在此浏览器中计算，没有人核对。
 job-here-progress = 正在这里计算：{ $done } / { $count }
 job-here-done = 已在这个浏览器中算完
 job-result-unvoted = 未经投票
 job-result-unvoted-what = 有 { $count } 个任务只在这个浏览器中计算过。没有人检验过它们，账本里也没有记录。请下载结果：本页面不会保留它。在这里计算不会取消作业。
-job-result-csv = 下载 CSV
-job-result-xlsx = 下载 Excel 表格
+job-result-csv = CSV
+job-result-xlsx = Excel
 job-result-xlsx-making = 正在生成表格……
 job-function = 函数
 job-chart-draw = 绘制图表
@@ -379,8 +385,9 @@ job-result-anyway = 仍然显示
 job-checked-doubt = 未通过验证：签名有效，但部分结果可能有误。
 job-checked-unknown = 存储节点无法告知某个结果是否有争议，或其志愿者后来是否被查出作弊。
 job-checked-page = 本页本身来自服务器。如果您不信任服务器，请用命令行获取结果。
-job-sample = 此浏览器从 { $count } 个任务中随机重算了 { $done } 个，没有发现差异。若有 { $wrong } 个或更多任务出错，20 次中至少有 19 次能发现；更少的错误则可能漏掉。
-job-sample-all = 此浏览器重算了全部 { $count } 个任务，没有发现差异，因此您无需信任志愿者。
+job-sample = 浏览器从 { $count } 个任务中随机重算了 { $done } 个，没有发现差异。
+job-sample-odds = 若有 { $wrong } 个或更多任务出错，抽样 20 次中至少有 19 次能发现；更少的错误则可能漏掉。
+job-sample-all = 此浏览器重算了全部 { $count } 个任务，没有发现差异。
 job-sample-none = 此浏览器没有随机重算任何任务，因此结果依赖于志愿者的投票。
 job-sample-differs = 已从 { $count } 个任务中随机重算 { $done } 个。此浏览器发现了差异，因此其他任务也可能有误。
 job-sample-problem = 样本中有一个任务无法在此运行。

@@ -34,3 +34,4 @@ waiting-lacking-project = 有些志愿者只帮助自己选择的项目。
 waiting-policy-starting = 服务器正在运行此作业的志愿者选择策略。
 waiting-policy-failed = 此作业的志愿者选择策略运行失败，服务器会重试。
 waiting-policy-excludes = 它的选择策略排除了 { $count } 位在线的志愿者。
+waiting-confirmation = 其他网络的志愿者可以现在或稍后确认这些结果。

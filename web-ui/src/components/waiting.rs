@@ -4,7 +4,24 @@ use crate::texts::Texts;
 use shared::api::jobs::{Hold, Lacking, PolicyWait, WaitingReason};
 
 pub(crate) fn waiting_sentence(texts: &Texts, reason: &WaitingReason) -> String {
-    let mut sentences = vec![reason_sentence(texts, reason)];
+    with_advice(texts, reason, reason_sentence(texts, reason))
+}
+
+/// For a job with lone votes. It needs no number of volunteers at the same time.
+pub(crate) fn confirmation_sentence(texts: &Texts, reason: &WaitingReason) -> String {
+    let lacks_anyone = matches!(
+        reason,
+        WaitingReason::TooFewVolunteers { .. } | WaitingReason::TooFewNetworks { .. }
+    );
+    if lacks_anyone && reason.missing_volunteers().is_some() {
+        with_advice(texts, reason, texts.say("waiting-confirmation"))
+    } else {
+        waiting_sentence(texts, reason)
+    }
+}
+
+fn with_advice(texts: &Texts, reason: &WaitingReason, first: String) -> String {
+    let mut sentences = vec![first];
     if let Some(PolicyWait::Excludes { volunteers }) = reason.policy() {
         sentences.push(texts.say_with("waiting-policy-excludes", [("count", volunteers.into())]));
     }

@@ -10,16 +10,14 @@ use crate::components::address::use_address;
 use crate::components::bytes::bytes;
 use crate::components::command::Command;
 use crate::components::error::ErrorBox;
-use crate::components::icon::{Icon, IconName};
 use crate::components::job::{
     actions::Actions,
     checked::{Broken, CheckedHere},
-    delete::{DeleteJob, Deleted, use_deletion},
+    delete::{Deleted, use_deletion},
     details::Details,
     dissent::Dissent,
     doubt::DoubtNotice,
     failures::Failures,
-    fold::ActionsFold,
     head::Head,
     help::Help,
     key_notice::KeyNotice,
@@ -53,6 +51,9 @@ use shared::text::shell::quoted;
 use std::rc::Rc;
 use yew::prelude::*;
 use yew_router::prelude::{Routable as _, use_navigator};
+
+/// A longer purpose would push a result off the first screen of a phone, so it is folded.
+const SHORT_PURPOSE_BYTES: usize = 80;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct JobPageProps {
@@ -100,7 +101,7 @@ pub(crate) fn JobPage(JobPageProps { id }: &JobPageProps) -> Html {
     }
     html! {
         <>
-            { head(&texts, *id, &state, title.clone()) }
+            { head(&texts, &state, title.clone()) }
             if !is_broken {
                 <Help job={state.job.clone()} />
             }
@@ -143,16 +144,19 @@ fn is_broken(job: &KnownJob) -> bool {
 }
 
 /// Title, purpose and who posted the job.
-fn head(texts: &Texts, id: JobId, state: &JobPageState, title: String) -> Html {
+fn head(texts: &Texts, state: &JobPageState, title: String) -> Html {
     let (by, purpose) = state.job.by_and_purpose();
     let tab = state.job.tab_title(&title);
+    let lead = html! { <p class="lead purpose" id="job-purpose">{ purpose }</p> };
     html! {
-        <header class="page-head ends">
-            <div class="tight">
-                <PageTitle text={title} title={AttrValue::from(tab)} />
-                if !purpose.is_empty() {
-                    <p class="lead purpose" id="job-purpose">{ purpose }</p>
-                }
+        <header class="page-head tight">
+            <PageTitle text={title} title={AttrValue::from(tab)} />
+            if state.job.is_finished() && purpose.len() > SHORT_PURPOSE_BYTES {
+                <details><summary>{ texts.say("job-purpose") }</summary>{ lead }</details>
+            } else if !purpose.is_empty() {
+                { lead }
+            }
+            <div class="row">
                 if !by.is_empty() {
                     <p id="job-by">{ by }</p>
                 }
@@ -160,9 +164,6 @@ fn head(texts: &Texts, id: JobId, state: &JobPageState, title: String) -> Html {
                     <p id="of-project"><PageLink to={Route::Project { name: name.to_owned() }}>{ texts.say_with("project-of-job", [("name", name.into())]) }</PageLink></p>
                 }
             </div>
-            if state.job.progress.is_some() {
-                <PageLink to={Route::Screen { id }} class="button"><Icon name={IconName::Full} />{ texts.say("job-screen") }</PageLink>
-            }
         </header>
     }
 }
@@ -219,6 +220,7 @@ fn job(
     };
     let (counts, task_count) = state.job.tasks().unwrap_or_default();
     let has_failed = counts.failed > 0 || update.checked.not_good > 0;
+    let has_checks = counts.stored > 0 || has_failed || state.job.has_ended() || is_at_storage_node;
     let failures = html! { <Failures update={update.clone()} /> };
     // A job that has ended without a result begins with the reason.
     let (above, below) = if has_failed && state.job.has_ended() && !is_ready {
@@ -228,7 +230,7 @@ fn job(
     };
     html! {
         <>
-            <Head job={state.job.clone()} />
+            <Head job={state.job.clone()} address={address.url.clone()} />
             <DoubtNotice update={update.clone()} />
             { above }
             { early_result }
@@ -241,7 +243,7 @@ fn job(
             if let Some(facts) = card.key.clone().filter(|_| is_own && !is_at_storage_node) {
                 <KeyNotice {facts} />
             }
-            if !is_finished {
+            if !is_finished && has_checks {
                 <CheckedHere update={update.clone()} />
             }
             { below }
@@ -249,19 +251,10 @@ fn job(
             if !is_at_storage_node {
                 <Reruns update={update.clone()} />
             }
-            if is_own && !is_at_storage_node {
-                <ActionsFold is_open={!is_finished || state.act_error.is_some()}>
-                    <Actions update={update.clone()} project={state.job.project().unwrap_or_default().to_owned()}
-                        has_ended={state.job.has_ended()} address={address.url.clone()} error={state.act_error.clone()} />
-                    // A rerun is deleted with its parent.
-                    if update.view.parent.is_none() && update.view.deleted_at_ms.is_none() {
-                        <DeleteJob />
-                    }
-                </ActionsFold>
-            }
             <Dissent update={update.clone()} />
             <section>
                 if is_own && !is_at_storage_node {
+                    <Actions update={update.clone()} has_ended={state.job.has_ended()} error={state.act_error.clone()} />
                     <Tasks {counts} output_files={update.output_files} {task_count} {has_failed} {selected} success={update.success.clone()} />
                 }
                 <Reuse update={update.clone()} />
@@ -292,7 +285,7 @@ fn visit(state: &JobPageState, card: &KeyCard, address: &SiteAddress) -> Html {
     }
     html! {
         <>
-            <Head job={state.job.clone()} />
+            <Head job={state.job.clone()} address={address.url.clone()} />
             <ProgressSoFar job={state.job.clone()} address={address.clone()} />
             <OwnKey card={card.clone()} />
         </>

@@ -341,6 +341,10 @@ impl JobPage {
     ) -> Result<(), PageError> {
         let (open, api) = (self.open_job()?, self.account.api().await?);
         let id = shared_id(&open);
+        if shared.is_none() {
+            // A finished job is not polled, and may have been published from elsewhere.
+            open.changed(None);
+        }
         let found = match shared {
             Some(shared) => {
                 let request = ShareJob {

@@ -10,6 +10,8 @@ pub const FILES_PER_PAGE: usize = 12;
 pub struct FilesPage {
     /// Number of files before these.
     pub first: usize,
+    /// Number of files on all pages. The zip may have more.
+    pub count: usize,
     pub files: Vec<ListedFile>,
 }
 

@@ -28,16 +28,23 @@ fn a_link_and_a_list_that_do_not_come_are_missed_only_where_the_user_asked() {
     browser.expect_on_console("ERR_EMPTY_RESPONSE");
     browser.open_job(&format!("{url}/jobs/{job}"), &cluster.user);
     assert!(!browser.result_of(&job).is_empty());
-    browser.until_has("#share:enabled");
+    browser.click("#open-share");
+    browser.until_has("#audience");
     is_away.store(true, Ordering::SeqCst);
     browser.click("#share");
     browser.until_text("#sharing [role=alert]", "not responding");
+    assert_eq!(browser.count("[role=alert]"), 1, "the job itself is well");
+    browser.click("#close-share");
+    browser.until_gone("#sharing");
     browser.click("#all-tasks > summary");
     browser.until_text("#all-tasks [role=alert]", "not responding");
-    assert_eq!(browser.count("[role=alert]"), 2, "the job itself is well");
+    assert_eq!(browser.count("[role=alert]"), 1, "the job itself is well");
     browser.until_text("#job-state", "Done");
     browser.assert_is_in_order_in_both_languages("job-link-missing");
 
+    browser.click("#open-share");
+    browser.until_text("#sharing [role=alert]", "not responding");
+    assert!(!browser.has("#audience"), "it would lack any link");
     is_away.store(false, Ordering::SeqCst);
     browser.click("#share");
     browser.until_has("#job-link");

@@ -47,7 +47,7 @@ fn a_class_sees_its_picture_grow_and_joins_by_the_code_on_the_big_screen() {
         let is_empty = pupil.drawn_pixels() == (0, 96 * 64);
         (is_empty && pupil.count(".tile-waiting") == 8).then_some(())
     });
-    assert!(!pupil.has("#cancel") && !pupil.has("#share"));
+    assert!(!pupil.has("#cancel") && !pupil.has("#open-share"));
     pupil.press("Help with this job");
     pupil.until_text("#public-job", "Our class draws a fractal");
     pupil.click("#start");
@@ -60,7 +60,7 @@ fn a_class_sees_its_picture_grow_and_joins_by_the_code_on_the_big_screen() {
     assert!(!pupil.has("#help"), "it helps already");
 
     let teacher = owner_of(&cluster, &job);
-    teacher.press("Show on a big screen");
+    teacher.press("Big screen");
     teacher.until_has("#qr path[d^=M]");
     assert_eq!(teacher.path(), format!("/jobs/{job}/screen"));
     teacher.until_text("#screen-address", &format!("{address}/?job="));
@@ -137,9 +137,12 @@ fn a_visitor_with_the_link_sees_the_result_until_it_is_taken_back() {
     let job = cluster.count_words("lines:16KiB", &["--title", "Words"]);
     let owner = owner_of(&cluster, &job);
     let result = owner.result_of(&job);
+    owner.click("#open-share");
+    owner.until_text("#public-sees", "no public page");
+    assert!(!owner.has("#link-sees"));
     owner.fill("#link-days", "7");
     owner.click("#share");
-    owner.until_text("#link-expiry", "The access ends on");
+    owner.until_text("#link-sees", "Until ");
     let link = owner.until("there is a link", |owner| {
         let value = "return document.querySelector('#job-link')?.value ?? null";
         let link = owner.script(value, &json!([]));
@@ -147,29 +150,37 @@ fn a_visitor_with_the_link_sees_the_result_until_it_is_taken_back() {
     });
     let page = format!("{}/jobs/{job}#mhl_", cluster.url());
     assert!(link.starts_with(&page), "{link}");
-    owner.assert_is_in_order_in_both_languages("job-shared");
+    for (language, name) in [("中文", "job-shared-zh-CN"), ("English", "job-shared-en")] {
+        owner.click("#close-share");
+        owner.press(language);
+        owner.click("#open-share");
+        owner.until_has("#link-sees");
+        owner.assert_state_is_in_order(name);
+    }
 
     let colleague = Browser::start_at(&link);
     assert!(colleague.result_of(&job) == result, "the same result");
     for css in [
         "#cancel",
         "#duplicate",
-        "#share",
+        "#open-share",
         "#all-tasks",
         "#delete-job",
         "#reuse",
     ] {
         assert!(!colleague.has(css), "{css} is the submitter's");
     }
-    colleague.press("Show on a big screen");
+    assert!(!colleague.has("a[href$='/screen']"), "nothing to watch");
+    colleague.open(&link.replace('#', "/screen#"));
     colleague.until_text("#screen-count", "tasks done");
+    colleague.press("Back to the job");
+    colleague.until_has("#job-state");
     // The link stays in the address, so the page can be loaded again.
     colleague.until("the address has the link", |colleague| {
         let hash = colleague.string("return location.hash");
         (!hash.is_empty() && link.ends_with(&hash)).then_some(())
     });
     colleague.reload();
-    colleague.press("Back to the job");
     assert!(colleague.result_of(&job) == result, "after a reload");
 
     owner.click("#unshare");
@@ -214,13 +225,15 @@ fn everybody_sees_the_progress_and_once_the_submitter_wants_it_the_result() {
 
     let owner = owner_of(&cluster, &job);
     owner.until_has("#result-ready");
+    owner.click("#open-share");
+    owner.until_text("#public-sees", "purpose and progress.");
     owner.opens_all_details();
     owner.fill("#face-title", "");
     owner.until_has("#publish-face:disabled");
     owner.fill("#face-title", "Words of a novel");
     owner.click("#shown-result");
     owner.click("#publish-face");
-    owner.until_text("#visibility summary", "the progress and the result");
+    owner.until_text("#public-sees", "progress, result");
     owner.until_text("h1", "Words of a novel");
     // Nothing more is asked about a job that has ended.
     visitor.reload();

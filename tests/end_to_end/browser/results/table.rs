@@ -5,9 +5,9 @@ use serde_json::{Value, json};
 use tests::browser::Browser;
 use tests::cluster::Cluster;
 
-/// The parts of a result that do not begin on the first screen.
-const BELOW_THE_SCREEN: &str = "return ['#download', '#verified', '#preview']
-    .filter(css => document.querySelector(css).getBoundingClientRect().top + scrollY > 700).join()";
+/// The parts of a result that do not begin well within a phone's first screen of 667 pixels.
+const BELOW_THE_SCREEN: &str = "return ['#download', '#verified', '#recomputed', '#preview']
+    .filter(css => document.querySelector(css).getBoundingClientRect().top + scrollY > 500).join()";
 
 /// The cells of the first row, once they are these.
 fn until_first_row(browser: &Browser, expected: [&str; 2]) {
@@ -42,11 +42,19 @@ fn a_table_begins_with_the_highest_values_and_can_be_sorted_and_searched() {
         [json!("the 1,200"), json!("ape 20"), json!("zoo 3")]
     );
     browser.until_text("#progress-line summary", "2 volunteers helped");
-    browser.until_text("#job-time", "This computer alone would take about");
+    browser.until_text("#job-time", "This computer alone: about");
     assert!(!browser.has("main details[open]"), "the rest is folded");
     assert_eq!(browser.count(".downloads .primary"), 1, "one main download");
     browser.assert_is_in_order_in_both_languages("job-table");
+    browser.set_width(375);
     assert_eq!(browser.string(BELOW_THE_SCREEN), "");
+    browser.set_width(1280);
+    let page = browser.until_any_text("main").to_lowercase();
+    assert_eq!(page.matches("verified").count(), 1, "{page}");
+    assert!(
+        browser.words("main") - browser.words("#preview") <= 70,
+        "{page}"
+    );
 
     browser.click("#next-rows");
     browser.until_text("#rows-shown", "Rows 101 to 153 of 153");

@@ -19,6 +19,10 @@ fn without_volunteers_the_job_says_that_it_waits_and_is_computed_here() {
     browser.until_text("#own-volunteers", "serve --volunteers 3");
     browser.reload();
     browser.until_has("#compute-here");
+    for css in ["#job-deadline", "#own-volunteers", "#key-notice"] {
+        browser.until_any_text(css);
+    }
+    assert!(browser.words("main") <= 130, "{:?}", browser.text("main"));
     browser.assert_is_in_order_in_both_languages("alone-waiting");
     let key = browser.key_file();
     browser.click("#submitter-key-is-safe");
@@ -26,7 +30,7 @@ fn without_volunteers_the_job_says_that_it_waits_and_is_computed_here() {
     browser.click("#compute-here");
     browser.until_text("#unvoted", "computed only in this browser");
     browser.until_text("#job-state", "Computed in this browser");
-    assert!(!browser.text("#result").unwrap().contains("Verified"));
+    assert!(!browser.has("#verified"));
     browser.assert_state_is_in_order("alone-computed-en");
     assert!(browser.result_of(&job) == cluster.local("wordcount", "input.txt"));
     assert_eq!(cluster.job_of(&job, &key).votes, 0);

@@ -83,10 +83,7 @@ fn an_operator_lets_a_stranger_post_and_then_bounds_bans_and_deletes() {
     admin.fill("#find-job", "tulips");
     admin.until_text("#jobs", "No jobs found");
     admin.fill("#find-job", "rose");
-    admin.until_text(
-        &format!("#jobs a[href='/jobs/{job}'][target=_blank]"),
-        "Roses",
-    );
+    learns_about_a_private_job(&admin, &job);
     admin.until_text("#jobs", "Ann, <b>poems</b>");
     admin.click("#jobs .pause");
     admin.until_text("#jobs", "Paused");
@@ -153,6 +150,30 @@ fn an_operator_trusts_only_the_volunteers_that_the_page_has_shown() {
     admin.assert_is_in_order_in_both_languages("admin-room");
     let proven = ["ann", "eve", "late"].map(|name| cluster.node(name).unwrap().proven);
     assert_eq!(proven, [true, false, false]);
+}
+
+/// The page tells the job's settings, and neither requests nor links to its data.
+fn learns_about_a_private_job(admin: &Browser, job: &str) {
+    admin.until_text("#jobs summary", "Roses");
+    let _ = admin.string("performance.clearResourceTimings(); return ''");
+    admin.click("#jobs summary");
+    admin.until_text("#jobs details", "Volunteers per task: 3");
+    admin.until_has(&format!(
+        "#jobs a[href='/ledger?find={job}'][target=_blank]"
+    ));
+    assert_eq!(admin.count("#jobs a"), 1);
+    assert!(!admin.until_any_text("main").contains("a rose"));
+    let asked =
+        admin.string("return performance.getEntriesByType('resource').map(one => one.name).join()");
+    assert!(
+        !asked.contains(job) && !asked.contains("/blobs/"),
+        "{asked}"
+    );
+    let site = admin.string("return location.origin");
+    let signed_in = admin.new_tab();
+    admin.open(&format!("{site}/jobs/{job}"));
+    admin.until_has("#not-yours");
+    admin.close_tab(&signed_in);
 }
 
 fn sets_a_quota(admin: &Browser) {

@@ -30,10 +30,12 @@ fn a_returning_submitter_checks_a_job_and_goes_on_with_it() {
     owner.until_has("#result-ready");
     runs_task(&owner, 3, "14 km");
 
+    owner.click("#open-share");
     owner.opens_until_text("#inputs-visible", "data/unit");
     owner.click("#inputs-link");
     owner.click("#apply-readers");
     let link = super::value(&owner, "#inputs-address");
+    owner.until_text("#inputs-link-sees", "All inputs");
     owner.assert_state_is_in_order("job-inputs-shared-en");
     let colleague = Browser::start_at(&link);
     runs_task(&colleague, 0, "10 km");
@@ -41,6 +43,7 @@ fn a_returning_submitter_checks_a_job_and_goes_on_with_it() {
     colleague.until_text("#task-count", "4 tasks");
     colleague.close();
 
+    owner.click("#close-share");
     owner.click("#duplicate");
     owner.until_text("#task-count", "4 tasks");
     assert_eq!(owner.value("#sweep"), "rate=10,7\nseed=1,2");

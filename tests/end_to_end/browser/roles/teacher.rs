@@ -48,7 +48,7 @@ fn a_rehearsal_does_not_take_the_lesson_away_and_the_projector_says_why_it_waits
     teacher.click("#duplicate");
     teacher.until_text("#supply", "1 volunteer is paused, on battery");
     let lesson = teacher.agrees_and_submits();
-    teacher.press("Show on a big screen");
+    teacher.press("Big screen");
     teacher.until_text("#screen-count", "9");
     teacher.reload();
     teacher.until_text("#waiting", "1 volunteer is paused, on battery");

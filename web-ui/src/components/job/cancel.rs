@@ -25,8 +25,7 @@ pub(crate) fn Cancel() -> Html {
         })
     };
     html! {
-        <li>
-            <h3>{ texts.say("job-end") }</h3>
+        <div>
             if *is_asking {
                 <div class="stack" role="alertdialog" aria-labelledby="cancel-question" aria-describedby="cancel-kept">
                     <p id="cancel-question"><strong>{ texts.say("job-cancel-question") }</strong></p>
@@ -38,9 +37,8 @@ pub(crate) fn Cancel() -> Html {
                 </div>
             } else {
                 <button type="button" id="cancel" class="danger" ref={open} onclick={ask(true)}>{ texts.say("job-cancel") }</button>
-                <p class="note">{ texts.say("job-cancel-what") }</p>
             }
-        </li>
+        </div>
     }
 }
 

@@ -51,10 +51,9 @@ pub(crate) fn CheckedHere(JobUpdateProps { update }: &JobUpdateProps) -> Html {
         IconName::Waiting
     };
     html! {
-        <section class={classes!("proof", is_doubted.then_some("doubted"))} aria-labelledby="checked">
+        <section class={classes!("proof", is_doubted.then_some("doubted"))} aria-label={texts.say("job-checked")}>
             <Icon name={icon} />
             <div>
-                <h2 id="checked" class="unseen">{ texts.say("job-checked") }</h2>
                 if is_doubted {
                     <p><strong>{ texts.say("job-checked-doubt") }</strong></p>
                 } else if is_verified {
@@ -85,7 +84,7 @@ pub(crate) fn CheckedHere(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     }
 }
 
-/// How many tasks this browser has recomputed, and what that shows.
+/// How many tasks this browser has recomputed.
 fn sample(texts: &Texts, update: &JobUpdate) -> Html {
     let Some(recomputed) = &update.recomputed else {
         return Html::default();
@@ -101,13 +100,9 @@ fn sample(texts: &Texts, update: &JobUpdate) -> Html {
             [("done", done.into()), ("count", count.into())],
         ),
         Some(_) if done == count => texts.say_with("job-sample-all", [("count", count.into())]),
-        Some(wrong) => texts.say_with(
+        Some(_) => texts.say_with(
             "job-sample",
-            [
-                ("done", done.into()),
-                ("count", count.into()),
-                ("wrong", wrong.into()),
-            ],
+            [("done", done.into()), ("count", count.into())],
         ),
     };
     html! {
@@ -124,8 +119,13 @@ fn sample(texts: &Texts, update: &JobUpdate) -> Html {
 fn findings(texts: &Texts, update: &JobUpdate) -> Html {
     let (checked, ledger) = (&update.checked, &update.ledger);
     let agree = checked.votes.saturating_sub(checked.outvoted);
+    let count = checked.good + checked.not_good;
+    let done = update.recomputed.as_ref().map_or(0, |sample| sample.tasks);
     html! {
         <ul class="tight">
+            if let Some(wrong) = detectable(count, done).filter(|_| done < count) {
+                <li>{ texts.say_with("job-sample-odds", [("wrong", wrong.into())]) }</li>
+            }
             if checked.good > 0 {
                 <li>{ texts.say_with("job-checked-votes", [("agree", agree.into()), ("least", checked.least_agree.into()), ("keys", checked.keys.into())]) }</li>
             }

@@ -1,6 +1,8 @@
 //! Program, settings and times of a job, for those who want to know.
 
 use super::known::JobUpdateProps;
+use super::result::is_zip_redundant;
+use super::zip::SaveFiles;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
@@ -22,7 +24,7 @@ pub(crate) fn Details(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     let args = chosen_args(&view.program, &view.args);
     html! {
         <details>
-            <summary>{ texts.say("job-details") }{ " " }<small>{ texts.say("job-details-what") }</small></summary>
+            <summary>{ texts.say("job-details") }</summary>
             <div class="stack">
                 <dl class="pairs" id="job-numbers">
                     { pair(texts.say("job-program"), html! { &view.program }) }
@@ -43,6 +45,9 @@ pub(crate) fn Details(JobUpdateProps { update }: &JobUpdateProps) -> Html {
                     if let Some(at) = view.kept_until_ms { { pair(texts.say("job-kept-until"), time(at)) } }
                     { pair(texts.say("job-id"), html! { <code id="job-id">{ view.job_id.to_string() }</code> }) }
                 </dl>
+                if is_zip_redundant(update) {
+                    <div><SaveFiles update={update.clone()} is_main=false /></div>
+                }
                 { program_notice(&texts, view) }
                 if let Some(function) = &update.function {
                     <h3>{ texts.say("job-function") }</h3>
@@ -90,7 +95,7 @@ fn chosen_args(program: &str, args: &[String]) -> Vec<String> {
 }
 
 /// The arguments of the program, quoted as for a shell, so that one with spaces is seen as one.
-fn arguments(args: &[String]) -> String {
+pub(crate) fn arguments(args: &[String]) -> String {
     let all: Vec<String> = args.iter().map(|arg| quoted(arg)).collect();
     let all = all.join(" ");
     if all.chars().nth(MAX_ARGS_CHARS).is_none() {

@@ -21,7 +21,7 @@ type Listed = (FilesPage, Vec<Blob>);
 
 #[derive(Properties, PartialEq)]
 pub(super) struct FileListProps {
-    /// Number of all files.
+    /// Number of files in the zip.
     pub(super) count: usize,
     /// The files of another result are asked for again.
     pub(super) result: ResultState,
@@ -45,8 +45,11 @@ pub(super) fn FileList(FileListProps { count, result }: &FileListProps) -> Html 
         <div id="result-files" class="stack" tabindex="-1" ref={place}>
             if let Some((page, blobs)) = &listed {
                 <ul class="result-files" role="list">{ for page.files.iter().zip(blobs).map(item) }</ul>
-                if page.files.len() < *count {
-                    { turning(&texts, page, *count, &turn) }
+                if page.files.len() < page.count {
+                    { turning(&texts, page, &turn) }
+                }
+                if page.count < *count {
+                    <p class="note">{ texts.say("job-files-printed") }</p>
                 }
             } else if error.is_none() {
                 <p class="note" role="status">{ texts.say("job-preview-loading") }</p>
@@ -59,8 +62,8 @@ pub(super) fn FileList(FileListProps { count, result }: &FileListProps) -> Html 
 }
 
 /// Which files these are, and buttons for others.
-fn turning(texts: &Texts, page: &FilesPage, count: usize, turn: &Callback<usize>) -> Html {
-    let (first, next) = (page.first, page.first + page.files.len());
+fn turning(texts: &Texts, page: &FilesPage, turn: &Callback<usize>) -> Html {
+    let (first, next, count) = (page.first, page.first + page.files.len(), page.count);
     let to = |first: usize| turn.reform(move |_: MouseEvent| first);
     html! {
         <div class="row">

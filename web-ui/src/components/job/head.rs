@@ -1,10 +1,13 @@
-//! State of a job in a line, and how old the report is.
+//! State of a job in a line, its buttons, and how old the report is.
 
-use super::known::{KnownJob, KnownJobProps, decided};
+use super::known::{KnownJob, decided};
+use super::share::Share;
 use crate::browser;
 use crate::components::error::error_sentence;
 use crate::components::headline::{doubt_mark, headline};
-use crate::components::icon::{IconName, state_mark};
+use crate::components::icon::{Icon, IconName, state_mark};
+use crate::route::Route;
+use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use page_protocol::submit::{ResultState, ToSubmitter};
@@ -14,8 +17,15 @@ use yew::prelude::*;
 /// Screen readers hear of progress this many times per job.
 const QUARTERS: u64 = 4;
 
+#[derive(Properties, PartialEq)]
+pub(crate) struct HeadProps {
+    pub(crate) job: KnownJob,
+    /// Address of this site, as others open it.
+    pub(crate) address: AttrValue,
+}
+
 #[component]
-pub(crate) fn Head(KnownJobProps { job }: &KnownJobProps) -> Html {
+pub(crate) fn Head(HeadProps { job, address }: &HeadProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
     let retry = submitter.on_click(ToSubmitter::RetryNow);
@@ -23,8 +33,14 @@ pub(crate) fn Head(KnownJobProps { job }: &KnownJobProps) -> Html {
         let (error, again_at) = update.stale.as_ref()?;
         Some((error.code, *again_at, update.at_ms))
     });
+    // A rerun is shared with its parent.
+    let shared = job
+        .update
+        .clone()
+        .filter(|update| update.view.parent.is_none() && update.view.deleted_at_ms.is_none());
+    let is_worth_watching = !job.has_ended() || job.picture.is_some();
     html! {
-        <div class="tight">
+        <div class="row job-head">
             if let Some((code, again_at, at)) = stale {
                 <div role="alert" class="notice ends">
                     <p>{ error_sentence(&texts, code) }{ " " }
@@ -39,6 +55,12 @@ pub(crate) fn Head(KnownJobProps { job }: &KnownJobProps) -> Html {
                     // Readers of the result get a notice with the details instead.
                     if let (None, Some(known)) = (&job.update, &job.progress) { { doubt_mark(&texts, known.job.doubts) } }
                 </p>
+            }
+            if let Some(known) = job.progress.as_ref().filter(|_| is_worth_watching) {
+                <PageLink to={Route::Screen { id: known.job.job_id }} class="button quiet"><Icon name={IconName::Full} />{ texts.say("job-screen") }</PageLink>
+            }
+            if let Some(update) = shared.filter(|_| job.is_own() && !browser::is_at_storage_node()) {
+                <Share {update} {address} project={job.project().unwrap_or_default().to_owned()} />
             }
             <p class="unseen" role="status">{ announced(&texts, job) }</p>
         </div>

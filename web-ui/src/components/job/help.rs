@@ -28,12 +28,17 @@ pub(crate) fn Help(KnownJobProps { job }: &KnownJobProps) -> Html {
     if !can_start || is_closed || !is_running || !job.is_of_somebody_else() {
         return Html::default();
     }
-    let number = job.public_number();
+    let to = job
+        .project()
+        .map_or(Route::Volunteer, |name| Route::Project {
+            name: name.to_owned(),
+        });
+    let number = job.public_number().filter(|_| job.project().is_none());
     let query = number.map(|number| (AttrValue::from("job"), number.to_string().into()));
     html! {
         <section class="notice ends" id="help" aria-label={texts.say("job-help")}>
             <p>{ texts.say("job-help-what") }</p>
-            <PageLink to={Route::Volunteer} {query} class="button primary">{ texts.say("job-help") }</PageLink>
+            <PageLink {to} {query} class="button primary">{ texts.say("job-help") }</PageLink>
         </section>
     }
 }

@@ -2,39 +2,30 @@
 
 use super::known::KnownJob;
 use crate::site::{SERVE_LINE, SiteAddress};
-use crate::texts::{Texts, use_texts};
+use crate::texts::Texts;
 use shared::api::jobs::WaitingReason;
 use yew::prelude::*;
 
-#[derive(Properties, PartialEq)]
-pub(crate) struct InvitationProps {
-    pub(crate) job: KnownJob,
-    /// Address of this site, as others open it.
-    pub(crate) address: SiteAddress,
-}
-
-/// Shows nothing unless more volunteers would help.
-#[component]
-pub(crate) fn Invitation(InvitationProps { job, address }: &InvitationProps) -> Html {
-    let texts = use_texts();
-    let waiting = job.waiting().filter(wants_volunteers);
-    match waiting.and_then(|_| address.lets_others_compute()) {
+/// The link stays until the job ends. Advice on the address appears only while volunteers are missing.
+pub(super) fn invitation(texts: &Texts, job: &KnownJob, address: &SiteAddress) -> Html {
+    // A storage node knows no progress, and has no volunteers.
+    let is_open = job.progress.is_some() && !job.has_ended();
+    match address.lets_others_compute().filter(|_| is_open) {
         Some(true) => {
             let url = job.invitation(&address.url);
             html! {
                 <p class="note" id="invitation">{ texts.say("job-invite") }{ " " }<a href={url.clone()} target="_blank" rel="noopener">{ url }</a></p>
             }
         }
-        Some(false) => html! {
+        Some(false) if job.waiting().as_ref().is_some_and(wants_volunteers) => html! {
             <>
-                { nobody_can_join(&texts) }
+                { nobody_can_join(texts) }
                 if job.is_own() {
                     <p class="note" id="own-volunteers">{ texts.say("job-invite-alone") }{ " " }<code>{ "manyhands serve --volunteers 3" }</code></p>
-                    <p class="note">{ texts.say("job-invite-save-key") }</p>
                 }
             </>
         },
-        None => Html::default(),
+        _ => Html::default(),
     }
 }
 

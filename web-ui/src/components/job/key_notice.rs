@@ -27,8 +27,10 @@ pub(crate) fn KeyNotice(KeyNoticeProps { facts, why }: &KeyNoticeProps) -> Html 
             <p role="status">
                 if facts.is_saved {
                     { texts.say("job-key-saved") }
+                } else if let Some(why) = why {
+                    <strong>{ texts.say("job-key-save-now") }</strong>{ " " }{ why }
                 } else {
-                    <strong>{ texts.say("job-key-save-now") }</strong>{ " " }{ why.clone().unwrap_or_else(|| texts.say("job-key-why")) }
+                    { texts.say("job-key-why") }
                 }
             </p>
             <div class="row">

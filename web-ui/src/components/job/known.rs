@@ -292,6 +292,19 @@ mod tests {
     }
 
     #[test]
+    fn the_invitation_stays_while_all_volunteers_are_busy() {
+        let texts = crate::texts::Texts::whole(crate::texts::Language::English);
+        let address = crate::site::SiteAddress {
+            url: "https://hands.example.org".into(),
+            is_pending: false,
+        };
+        for (state, is_shown) in [(JobState::Running, true), (JobState::Complete, false)] {
+            let shown = super::super::invitation::invitation(&texts, &job(state, 1, 0), &address);
+            assert_eq!(shown != Html::default(), is_shown, "{state:?}");
+        }
+    }
+
+    #[test]
     fn visitors_read_the_words_in_the_public_list() {
         let job = job(JobState::Running, 1, 0);
         assert_eq!(job.title(), Some("A fractal"));

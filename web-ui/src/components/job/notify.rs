@@ -41,7 +41,7 @@ pub(crate) fn Notify(props: &NotifyProps) -> Html {
         return Html::default();
     }
     let (label, note) = match *choice {
-        Choice::Off => (texts.say("job-notify"), texts.say("job-notify-what")),
+        Choice::Off => (texts.say("job-notify"), String::new()),
         Choice::On => (texts.say("job-notify-stop"), texts.say("job-notify-on")),
         Choice::Refused => (texts.say("job-notify"), texts.say("job-notify-refused")),
     };

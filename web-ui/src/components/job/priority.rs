@@ -14,43 +14,38 @@ pub(crate) struct PriorityFormProps {
     pub(crate) current: Priority,
 }
 
-/// Changes the priority of the open job.
+/// Changes the priority of the open job as soon as one is chosen.
 #[component]
 pub(crate) fn PriorityForm(props: &PriorityFormProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
-    // `None` until the submitter chooses.
+    // The choice that is on its way to the server.
     let chosen = use_state(|| None::<Priority>);
-    let error = use_state(|| None::<PageError>);
-    let set_error = error.setter();
+    let (error, is_edited) = (use_state(|| None::<PageError>), use_state(|| false));
+    let (set_error, reset) = (error.setter(), chosen.setter());
     use_failure(RequestKind::Priority, move |error| {
         set_error.set(Some(error));
+        reset.set(None);
     });
+    let reset = chosen.setter();
+    use_effect_with(props.current, move |_| reset.set(None));
     let priority = (*chosen).unwrap_or(props.current);
-    let set_chosen = chosen.setter();
-    let on_choose = Callback::from(move |priority: Priority| set_chosen.set(Some(priority)));
+    let is_saved = *is_edited && priority == props.current && error.is_none();
     let clear_error = error.setter();
-    let onsubmit = Callback::from(move |event: SubmitEvent| {
-        event.prevent_default();
+    let on_choose = Callback::from(move |priority: Priority| {
+        chosen.set(Some(priority));
+        is_edited.set(true);
         clear_error.set(None);
         submitter.send(&ToSubmitter::SetPriority(priority));
     });
-    let now = match props.current {
-        Priority::Low => texts.say("job-priority-is-low"),
-        Priority::Normal => texts.say("job-priority-is-normal"),
-        Priority::High => texts.say("job-priority-is-high"),
-    };
     html! {
-        <form class="stack" id="priority-form" {onsubmit}>
+        <div>
             { priority_field(&texts, priority, &on_choose) }
-            <div class="row">
-                <button type="submit" id="set-priority">{ texts.say("job-priority-set") }</button>
-                <span role="status" id="priority-now">{ now }</span>
-            </div>
+            <p role="status" id="priority-now">if is_saved { { texts.say("job-saved") } }</p>
             if let Some(error) = (*error).clone() {
                 <ErrorBox {error} is_final=true />
             }
-        </form>
+        </div>
     }
 }
 

@@ -1,7 +1,7 @@
 //! How far a job is: its picture or its tasks, in numbers too, and who helps.
 
 use super::helpers::{Helpers, helpers_sentence};
-use super::invitation::Invitation;
+use super::invitation::invitation;
 use super::known::{KnownJob, KnownJobProps};
 use super::reused::Reused;
 use super::time_line::time_line;
@@ -53,10 +53,10 @@ pub(crate) fn ProgressSoFar(ProgressSoFarProps { job, address }: &ProgressSoFarP
             if let Some(update) = job.update.clone() {
                 <Reused {update} />
             }
-            if let Some(progress) = &job.progress {
+            if let Some(progress) = job.progress.as_ref().filter(|known| known.job.helpers > 0) {
                 <Helpers count={progress.job.helpers} named={progress.helpers.clone()} has_ended={job.has_ended()} />
             }
-            <Invitation job={job.clone()} address={address.clone()} />
+            { invitation(&texts, job, address) }
             <ComputeHere job={job.clone()} />
         </div>
     };
@@ -86,9 +86,10 @@ fn folded(texts: &Texts, job: &KnownJob, content: Html) -> Html {
     html! {
         <details id="progress-line">
             <summary>
-                { texts.say_with("job-done-line", [("done", tasks.stored.into()), ("count", count.into())]) }{ " " }
-                if let Some(helpers) = helpers {
-                    <small>{ helpers_sentence(texts, helpers, true) }</small>
+                if let Some(helpers @ 1..) = helpers {
+                    { helpers_sentence(texts, helpers, true) }
+                } else {
+                    { texts.say_with("job-done-line", [("done", tasks.stored.into()), ("count", count.into())]) }
                 }
             </summary>
             { content }

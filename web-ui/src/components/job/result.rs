@@ -153,7 +153,7 @@ fn ShownResult(props: &ResultProps) -> Html {
     };
     html! {
         <section class="stack" aria-labelledby="result">
-            <h2 id="result">{ texts.say("job-result") }</h2>
+            <h2 id="result" class={classes!(props.is_finished.then_some("unseen"))}>{ texts.say("job-result") }</h2>
             { downloads(&texts, update, result) }
             if props.is_finished {
                 <CheckedHere update={update.clone()} />
@@ -172,16 +172,24 @@ fn is_in_files(update: &JobUpdate) -> bool {
     update.output_files > 0 && (update.has_written_files || update.media_type == BYTES)
 }
 
+/// Whether the zip has only what a function returned for each point of a sweep.
+pub(super) fn is_zip_redundant(update: &JobUpdate) -> bool {
+    let is_sweep = update.view.args.iter().any(|arg| arg == "input=sweep");
+    let has_result = matches!(update.result, ResultState::Ready { bytes: 1.., .. });
+    is_sweep && has_result && update.output_files > 0 && !is_in_files(update)
+}
+
 /// Whether the worker gives the result as rows.
 fn has_rows(update: &JobUpdate) -> bool {
     matches!(update.result, ResultState::Ready { bytes: len, is_table, .. }
         if (is_table || update.media_type == "text/plain") && len <= MAX_TABLE_BYTES)
 }
 
-/// The main download, whether it is verified, and the other formats.
+/// The main download, its state, and the other formats.
 fn downloads(texts: &Texts, update: &Rc<JobUpdate>, result: Option<&Blob>) -> Html {
     let result = result.filter(|_| matches!(update.result, ResultState::Ready { .. }));
     let has_zip = update.output_files > 0
+        && !is_zip_redundant(update)
         && !matches!(
             update.result,
             ResultState::Waiting | ResultState::Recomputing { .. }
@@ -220,7 +228,7 @@ fn downloads(texts: &Texts, update: &Rc<JobUpdate>, result: Option<&Blob>) -> Ht
     }
 }
 
-/// Whether the result is verified. Shows nothing until it is ready.
+/// The size of the result, and any reason not to rely on it. Shows nothing until it is ready.
 fn verdict(texts: &Texts, update: &JobUpdate, has_size: bool) -> Html {
     let ResultState::Ready {
         bytes: len,
@@ -242,7 +250,7 @@ fn verdict(texts: &Texts, update: &JobUpdate, has_size: bool) -> Html {
             } else if is_so_far {
                 { state_mark(IconName::Waiting, &texts.say("job-result-incomplete-so-far")) }
             } else {
-                { state_mark(IconName::Done, &texts.say("job-result-verified")) }
+                <span class="unseen">{ texts.say("job-result-ready") }</span>
             }
             { " " }
             if has_size { <span class="note">{ bytes(texts, len) }</span> }

@@ -1,142 +1,89 @@
-//! Link with which others see a job and its result, but change nothing.
+//! The Share dialog: who can see what of a job, and the forms that change it.
 
+mod audience;
 mod expiry;
-pub(super) mod inputs;
+mod inputs;
+mod link;
+mod visibility;
 
-use crate::components::copy::CopyField;
 use crate::components::error::ErrorBox;
-use crate::components::focus::use_focus_after_press;
+use crate::components::events::{call, on_toggle};
 use crate::components::shared_outputs::shared_outputs;
 use crate::route::Route;
-use crate::submitter::use_submitter;
+use crate::submitter::output_preview::preview_output;
 use crate::texts::use_texts;
-use expiry::{expiry_in_words, use_days};
-use page_protocol::submit::{FromSubmitter, PageError, RequestKind, ToSubmitter};
-use shared::ids::{JobId, UnixMs};
-use std::cell::RefCell;
+use inputs::{InputSharing, use_sharing};
+use link::{LinkForm, use_link};
+use page_protocol::submit::JobUpdate;
+use shared::job::Shown;
+use std::rc::Rc;
+use visibility::Visibility;
 use yew::prelude::*;
 use yew_router::prelude::Routable as _;
 
-#[derive(Properties, PartialEq)]
+#[derive(Clone, Properties, PartialEq)]
 pub(crate) struct ShareProps {
-    pub(crate) id: JobId,
+    pub(crate) update: Rc<JobUpdate>,
     /// Address of this site, as others open it.
     pub(crate) address: AttrValue,
-    /// The beginning of the outputs.
-    pub(crate) outputs: AttrValue,
+    /// Name of the job's project; empty if it has none.
+    pub(crate) project: String,
 }
 
-/// What is known of the link of the open job.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-struct JobLinkState {
-    link: Option<String>,
-    expires_at_ms: Option<UnixMs>,
-    /// Whether the server was asked for it.
-    is_known: bool,
-    /// Why the last request failed.
-    error: Option<PageError>,
-}
-
+/// A button and its dialog. Each opening asks the server again, because links expire.
 #[component]
-pub(crate) fn Share(
-    ShareProps {
-        id,
-        address,
-        outputs,
-    }: &ShareProps,
-) -> Html {
+pub(crate) fn Share(props: &ShareProps) -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
-    let state = use_link_state(*id);
-    let place = use_node_ref();
-    let pressed = use_focus_after_press(place.clone(), state.link.is_some());
-    let (days, days_field) = use_days("link-days");
-    let has_link = state.link.is_some();
-    let onsubmit = {
-        let (submitter, pressed) = (submitter.clone(), pressed.clone());
-        Callback::from(move |event: SubmitEvent| {
-            event.prevent_default();
-            // Only a new link replaces the button.
-            if !has_link {
-                pressed.emit(());
-            }
-            let shared = Some(true);
-            submitter.send(&ToSubmitter::Share { shared, days });
-        })
-    };
-    let revoke = Callback::from(move |_: MouseEvent| {
-        pressed.emit(());
-        let (shared, days) = (Some(false), None);
-        submitter.send(&ToSubmitter::Share { shared, days });
-    });
-    let body = if let Some(link) = &state.link {
-        let path = Route::Job { id: *id }.to_path();
-        let value = format!("{address}{path}#{link}");
-        html! {
-            <>
-                <CopyField id="job-link" label={texts.say("job-share-link")} {value} />
-                <p role="status" id="link-expiry">{ expiry_in_words(&texts, state.expires_at_ms) }</p>
-                <form class="stack" {onsubmit}>
-                    { days_field }
-                    <div class="row">
-                        <button type="submit" id="limit-link" disabled={days.is_none()}>{ texts.say("job-share-limit") }</button>
-                        <button type="button" id="unshare" onclick={revoke}>{ texts.say("job-share-end") }</button>
-                    </div>
-                </form>
-            </>
-        }
-    } else {
-        let disabled = !state.is_known;
-        html! {
-            <form class="stack" {onsubmit}>
-                { days_field }
-                <div><button type="submit" id="share" {disabled}>{ texts.say("job-share-make") }</button></div>
-            </form>
-        }
+    let (dialog, is_open) = (use_node_ref(), use_state_eq(|| false));
+    let (opened, closed, setter) = (dialog.clone(), dialog.clone(), is_open.setter());
+    let open = move |_: MouseEvent| {
+        call(&opened, "showModal");
+        setter.set(true);
     };
     html! {
-        <li id="sharing" tabindex="-1" ref={place}>
-            <h3>{ texts.say("job-share") }</h3>
-            { body }
-            if let Some(error) = state.error.clone() {
-                <ErrorBox {error} is_final=true />
-            }
-            <p class="note">{ texts.say("job-share-what") }</p>
-            { shared_outputs(&texts, outputs) }
-        </li>
+        <div>
+            <button type="button" id="open-share" aria-haspopup="dialog" onclick={open}>{ texts.say("job-share") }</button>
+            <dialog id="share-dialog" aria-labelledby="share-heading" ref={dialog} onclose={on_toggle(is_open.setter())}>
+                <div class="ends">
+                    <h2 id="share-heading">{ texts.say("job-share") }</h2>
+                    <button type="button" id="close-share" class="quiet" onclick={move |_| call(&closed, "close")}>{ texts.say("job-share-close") }</button>
+                </div>
+                if *is_open { <Content ..props.clone() /> }
+            </dialog>
+        </div>
     }
 }
 
-/// The link as the worker reports it. Asks for it first.
-#[hook]
-fn use_link_state(id: JobId) -> JobLinkState {
-    let submitter = use_submitter();
-    let state = use_state(JobLinkState::default);
-    let setter = state.setter();
-    use_effect_with(id, move |_| {
-        let latest = RefCell::new(JobLinkState::default());
-        let subscription = submitter.subscribe(move |message, _| {
-            let mut latest = latest.borrow_mut();
-            match message {
-                FromSubmitter::Link(found) => {
-                    latest.link.clone_from(&found.link);
-                    latest.expires_at_ms = found.expires_at_ms;
-                    latest.error = None;
-                }
-                FromSubmitter::Failed {
-                    what: RequestKind::Link,
-                    error,
-                } => latest.error = Some(error.clone()),
-                _ => return,
+#[component]
+fn Content(props: &ShareProps) -> Html {
+    let texts = use_texts();
+    let ((link, link_error), (inputs, inputs_error)) = (use_link(), use_sharing());
+    let (update, id) = (&props.update, props.update.view.job_id);
+    let page = format!("{}{}", props.address, Route::Job { id }.to_path());
+    let shown = update
+        .listing
+        .as_ref()
+        .map_or(Shown::Nothing, |listing| listing.shown);
+    html! {
+        <div class="stack">
+            <LinkForm page={page.clone()} link={link.clone()} error={link_error.clone()} />
+            { shared_outputs(&texts, &preview_output(&update.first_output)) }
+            <h3>{ texts.say("job-audience") }</h3>
+            // A list that lacks a working link would mislead.
+            if let (Some(link), Some((_, inputs))) = (&link, &inputs) {
+                { audience::list(&texts, shown, &props.project, link, inputs) }
+            } else if link_error.is_none() && inputs_error.is_none() {
+                <p role="status">{ texts.say("job-loading") }</p>
             }
-            latest.is_known = true;
-            setter.set(latest.clone());
-        });
-        submitter.send(&ToSubmitter::Share {
-            shared: None,
-            days: None,
-        });
-        move || drop(subscription)
-    });
-    (*state).clone()
+            <div>
+                <Visibility update={update.clone()} project={props.project.clone()} />
+                if let Some((list, shared)) = inputs {
+                    <InputSharing {page} {list} {shared} is_public={shown == Shown::Result} has_failed={inputs_error.is_some()} />
+                }
+                if let Some(error) = inputs_error {
+                    <ErrorBox {error} is_final=true />
+                }
+            </div>
+        </div>
+    }
 }

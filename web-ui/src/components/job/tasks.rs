@@ -64,7 +64,7 @@ pub(crate) fn Tasks(props: &TasksProps) -> Html {
     }
     html! {
         <details id="all-tasks" open={*is_open} ontoggle={on_toggle(is_open.setter())}>
-            <summary>{ texts.say_with("job-all-tasks", [("count", props.task_count.into())]) }{ " " }<small>{ texts.say("job-all-tasks-what") }</small></summary>
+            <summary>{ texts.say_with("job-all-tasks", [("count", props.task_count.into())]) }</summary>
             if *is_open {
                 <TaskList counts={props.counts} output_files={props.output_files} has_failed={props.has_failed} selected={props.selected} success={props.success.clone()} />
             }

@@ -2,7 +2,7 @@
 
 use super::known::KnownJob;
 use crate::components::time_range::time_range;
-use crate::components::waiting::waiting_sentence;
+use crate::components::waiting::{confirmation_sentence, waiting_sentence};
 use crate::texts::Texts;
 use shared::api::jobs::Activity;
 use shared::submitter::time_taken::TimeTaken;
@@ -30,7 +30,9 @@ pub(crate) fn time_line(texts: &Texts, job: &KnownJob) -> Html {
                 <span id="unconfirmed">{ texts.say_with("job-unconfirmed", [("count", unconfirmed.into())]) }</span>{ " " }
             }
             if let Some(reason) = reason {
-                <span role={reason.is_standstill().then_some("status")} id="waiting">{ waiting_sentence(texts, &reason) }</span>
+                <span role={reason.is_standstill().then_some("status")} id="waiting">
+                    if unconfirmed > 0 { { confirmation_sentence(texts, &reason) } } else { { waiting_sentence(texts, &reason) } }
+                </span>
             }
             if let Some(at) = deadline {
                 { " " }<span id="job-deadline">{ texts.say_with("job-deadline", [("time", texts.time(at).into())]) }</span>

@@ -1,9 +1,9 @@
 //! Changes that an admin makes. Those that destroy something, or need values, ask in a dialog.
 
 use super::client::{Client, Failure, parse};
-use crate::browser::{self, property};
+use crate::browser;
+use crate::components::events::call;
 use crate::texts::{Texts, use_texts};
-use js_sys::Function;
 use serde::de::DeserializeOwned;
 use shared::api::routes::Request;
 use std::rc::Rc;
@@ -261,16 +261,6 @@ pub(super) fn ActionProvider(props: &ActionProviderProps) -> Html {
                 }
             </dialog>
         </ContextProvider<Admin>>
-    }
-}
-
-/// Calls a method of an element, if it is there.
-fn call(element: &NodeRef, method: &str) {
-    if let Some(element) = element.get()
-        && let Ok(method) = property(&element, method).dyn_into::<Function>()
-    {
-        // Fails only for a dialog that is open already.
-        let _ = method.call0(&element);
     }
 }
 

@@ -5,6 +5,7 @@ use super::deletion::delete;
 use super::list::{section, two_lines, use_list, use_read};
 use crate::components::compute::helped::{program_name, title};
 use crate::components::headline::{doubt_mark, headline};
+use crate::components::job::details::arguments;
 use crate::components::short::short;
 use crate::components::tabs::Tabs;
 use crate::components::waiting::waiting_sentence;
@@ -57,7 +58,11 @@ pub(super) fn Jobs() -> Html {
         let owner = owners.name(&texts, job);
         let actions = actions(&texts, job, &owner);
         let cells = vec![
-            two_lines(link(&texts, job), program_name(&texts, &job.program)),
+            about(
+                &texts,
+                job,
+                owners.public.iter().any(|one| one.job_id == job.job_id),
+            ),
             two_lines(owner, texts.time(job.created_at_ms)),
             two_lines(
                 html! { <>{ headline(&texts, state) }{ doubt_mark(&texts, job.doubts) }</> },
@@ -78,16 +83,30 @@ pub(super) fn Jobs() -> Html {
             <Tabs name="state" label={texts.say("admin-state")} {tabs} chosen={(*chosen).clone()} on_choose={move |state| setter.set(state)} />
             <SearchField id="find-job" label={texts.say("admin-find-job")} value={(*wanted).clone()} {on_search} />
             { table }
-            <p class="note">{ texts.say("admin-job-links") }</p>
         </>
     };
     section("jobs-heading", texts.say("admin-jobs"), content)
 }
 
-/// Opens another tab, because leaving this page forgets the token.
-fn link(texts: &Texts, job: &JobView) -> Html {
-    let href = Route::Job { id: job.job_id }.to_path();
-    html! { <a {href} target="_blank" rel="noopener">{ title(texts, &job.title, &job.program, job.job_id) }</a> }
+/// The title, which unfolds what the list of jobs tells. The job's data is never requested. Links
+/// open another tab, because leaving this page forgets the token.
+fn about(texts: &Texts, job: &JobView, is_public: bool) -> Html {
+    let id = job.job_id;
+    let link = |href: String, words: String| html! { <p><a {href} target="_blank" rel="noopener">{ words }</a></p> };
+    html! {
+        <details>
+            <summary>{ title(texts, &job.title, &job.program, id) }{ " " }<small>{ program_name(texts, &job.program) }</small></summary>
+            <div class="tight note">
+                if !job.args.is_empty() { <p><code>{ arguments(&job.args) }</code></p> }
+                <p>{ texts.say_with("admin-job-settings", [("trust", job.trust.into()), ("seconds", job.limits.wall_ms.div_ceil(1000).into())]) }</p>
+                <p>{ texts.say_with("job-deadline", [("time", texts.time(job.deadline_ms).into())]) }</p>
+                { link(format!("{}?find={id}", Route::Ledger.to_path()), texts.say("job-other-key-ledger")) }
+                if is_public {
+                    { link(Route::Job { id }.to_path(), texts.say("admin-job-page")) }
+                }
+            </div>
+        </details>
+    }
 }
 
 /// What is known of the people behind keys. Empty until the server has answered.

@@ -54,7 +54,11 @@ impl JobPage {
         expires_in_days: Option<u32>,
     ) -> Result<(InputList, SharedInputs), PageError> {
         let api = self.account.api().await?;
-        let list = api.input_list(open.id).await?;
+        let list = match api.input_list(open.id).await {
+            // A link outlives the data.
+            Err(_) if api.job(open.id).await?.outputs_expired => InputList::default(),
+            list => list?,
+        };
         let shared = match readers {
             Some(readers) => {
                 let request = ShareInputs {

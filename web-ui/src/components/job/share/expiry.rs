@@ -17,7 +17,7 @@ pub(super) fn use_days(id: &'static str) -> (Option<u32>, Html) {
         !typed.trim().is_empty() && days.is_none_or(|days| days == 0 || days > MAX_ACCESS_DAYS);
     let oninput = store_input(&typed);
     let field = html! {
-        <div class="field">
+        <div class="row days">
             <label for={id}>{ texts.say("job-share-days") }</label>
             <input {id} type="text" inputmode="numeric" pattern=" *([1-9][0-9]{0,4})? *" value={(*typed).clone()} {oninput}
                 autocomplete="off" aria-invalid={is_wrong.then_some("true")} />

@@ -1,64 +1,38 @@
 //! Shares the inputs of a job. The choice comes below the list of what readers get.
 
-use super::expiry::{expiry_in_words, use_days};
+use super::expiry::use_days;
 use crate::components::bytes::bytes;
 use crate::components::copy::CopyField;
-use crate::components::error::ErrorBox;
-use crate::components::events::on_toggle;
-use crate::route::Route;
 use crate::submitter::{use_messages, use_submitter};
 use crate::texts::{Texts, use_texts};
 use page_protocol::submit::{
     FromSubmitter, InputList, PageError, ReuseAnswer, ReuseRequest, ToSubmitter,
 };
 use shared::api::public::{InputReaders, JobLink, SharedInputs};
-use shared::ids::JobId;
 use yew::prelude::*;
-use yew_router::prelude::Routable as _;
 
 #[derive(Properties, PartialEq)]
-pub(crate) struct InputSharingProps {
-    pub(crate) id: JobId,
-    /// Address of this site, as others open it.
-    pub(crate) address: AttrValue,
+pub(super) struct InputSharingProps {
+    /// Address of the job's page, as others open it.
+    pub(super) page: AttrValue,
+    pub(super) list: InputList,
+    pub(super) shared: SharedInputs,
     /// Whether everybody may see the result.
-    pub(crate) is_public: bool,
-}
-
-/// A closed section. The server is asked when the submitter opens it.
-#[component]
-pub(crate) fn InputSharing(props: &InputSharingProps) -> Html {
-    let texts = use_texts();
-    let is_open = use_state_eq(|| false);
-    html! {
-        <details id="share-inputs" ontoggle={on_toggle(is_open.setter())}>
-            <summary>{ texts.say("inputs-heading") }{ " " }<small>{ texts.say("inputs-heading-what") }</small></summary>
-            if *is_open {
-                <ReadersForm id={props.id} address={props.address.clone()} is_public={props.is_public} />
-            }
-        </details>
-    }
+    pub(super) is_public: bool,
+    /// Whether the last request has failed.
+    pub(super) has_failed: bool,
 }
 
 #[component]
-fn ReadersForm(props: &InputSharingProps) -> Html {
+pub(super) fn InputSharing(props: &InputSharingProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
-    let (known, error) = use_sharing();
+    let shared = &props.shared;
     let (days, days_field) = use_days("inputs-days");
     // `None` until the submitter chooses.
     let chosen = use_state(|| None::<InputReaders>);
-    {
-        let chosen = chosen.setter();
-        let now = known.as_ref().map(|(_, shared)| shared.readers);
-        use_effect_with(now, move |_| chosen.set(None));
-    }
-    let error = error.map_or_else(Html::default, |error| {
-        html! { <ErrorBox {error} is_final=true /> }
-    });
-    let Some((list, shared)) = known else {
-        return error;
-    };
+    let reset = chosen.setter();
+    use_effect_with(shared.readers, move |_| reset.set(None));
     let readers = (*chosen).unwrap_or(shared.readers);
     let option = |value: InputReaders, id: &'static str, name: String| {
         let setter = chosen.setter();
@@ -72,50 +46,43 @@ fn ReadersForm(props: &InputSharingProps) -> Html {
             </label>
         }
     };
+    let sent = use_state(|| None::<InputReaders>);
+    let is_saved = *sent == Some(readers) && readers == shared.readers && !props.has_failed;
     let onsubmit = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
+        sent.set(Some(readers));
         let request = ReuseRequest::ShareInputs {
             readers: Some(readers),
             days: days.filter(|_| readers != InputReaders::Nobody),
         };
         submitter.send(&ToSubmitter::Reuse(request));
     });
-    let now = match shared.readers {
-        InputReaders::Nobody => texts.say("inputs-now-nobody"),
-        InputReaders::Link => texts.say("inputs-now-link"),
-        InputReaders::Everybody => texts.say("inputs-now-everybody"),
-    };
-    let path = Route::Job { id: props.id }.to_path();
-    let link = shared
-        .link
-        .map(|link| format!("{}{path}#{link}", props.address));
     html! {
-        <form class="stack" {onsubmit}>
-            { visible(&texts, &list) }
-            <fieldset>
-                <legend>{ texts.say("inputs-readers") }</legend>
-                { option(InputReaders::Nobody, "inputs-nobody", texts.say("inputs-nobody")) }
-                { option(InputReaders::Link, "inputs-link", texts.say("inputs-link")) }
-                { option(InputReaders::Everybody, "inputs-everybody", texts.say("inputs-everybody")) }
-                if !props.is_public {
-                    <p class="note">{ texts.say("inputs-needs-public") }</p>
+        <details id="share-inputs">
+            <summary>{ texts.say("inputs-heading") }{ " " }<small>{ texts.say("inputs-heading-what") }</small></summary>
+            <form class="stack" {onsubmit}>
+                { visible(&texts, &props.list) }
+                <fieldset>
+                    <legend>{ texts.say("inputs-readers") }</legend>
+                    { option(InputReaders::Nobody, "inputs-nobody", texts.say("inputs-nobody")) }
+                    { option(InputReaders::Link, "inputs-link", texts.say("inputs-link")) }
+                    { option(InputReaders::Everybody, "inputs-everybody", texts.say("inputs-everybody")) }
+                    if !props.is_public {
+                        <p class="note">{ texts.say("inputs-needs-public") }</p>
+                    }
+                </fieldset>
+                if readers != InputReaders::Nobody {
+                    { days_field }
                 }
-            </fieldset>
-            if readers != InputReaders::Nobody {
-                { days_field }
-            }
-            <p><button type="submit" id="apply-readers">{ texts.say("inputs-apply") }</button></p>
-            <p role="status" id="inputs-now">
-                { now }
-                if shared.readers != InputReaders::Nobody {
-                    { " " }{ expiry_in_words(&texts, shared.expires_at_ms) }
+                <div class="row">
+                    <button type="submit" id="apply-readers">{ texts.say("job-shown-save") }</button>
+                    <span role="status">if is_saved { { texts.say("job-saved") } }</span>
+                </div>
+                if let Some(link) = &shared.link {
+                    <CopyField id="inputs-address" label={texts.say("inputs-address")} value={format!("{}#{link}", props.page)} />
                 }
-            </p>
-            if let Some(value) = link {
-                <CopyField id="inputs-address" label={texts.say("inputs-address")} {value} />
-            }
-            { error }
-        </form>
+            </form>
+        </details>
     }
 }
 
@@ -152,7 +119,7 @@ fn visible(texts: &Texts, list: &InputList) -> Html {
 type Sharing = (Option<(InputList, SharedInputs)>, Option<PageError>);
 
 #[hook]
-fn use_sharing() -> Sharing {
+pub(super) fn use_sharing() -> Sharing {
     let submitter = use_submitter();
     let known = use_state(|| None::<(InputList, SharedInputs)>);
     let error = use_state(|| None::<PageError>);

@@ -1,12 +1,10 @@
 //! What everybody may see of a job. Its submitter signs that.
 
 use crate::components::error::ErrorBox;
-use crate::components::shared_outputs::shared_outputs;
 use crate::components::submit::input_value;
 use crate::components::submit::listing::ListingFields;
-use crate::submitter::output_preview::preview_output;
 use crate::submitter::{use_messages, use_submitter};
-use crate::texts::{Texts, use_texts};
+use crate::texts::use_texts;
 use page_protocol::submit::{
     FromSubmitter, JobUpdate, ListingDraft, PageError, RequestKind, ToSubmitter,
 };
@@ -34,22 +32,13 @@ fn shown_now(update: &JobUpdate, project: &str) -> Typed {
     }
 }
 
-fn shown_words(texts: &Texts, shown: Shown) -> String {
-    match shown {
-        Shown::Nothing => texts.say("job-shown-nothing"),
-        Shown::Progress => texts.say("job-shown-progress"),
-        Shown::Picture => texts.say("job-shown-picture"),
-        Shown::Result => texts.say("job-shown-result"),
-    }
-}
-
 #[derive(Properties, PartialEq)]
 pub(crate) struct VisibilityProps {
     pub(crate) update: Rc<JobUpdate>,
     pub(crate) project: String,
 }
 
-/// A closed section that says what is shown, with the form to change it.
+/// A closed section with the form.
 #[component]
 pub(crate) fn Visibility(VisibilityProps { update, project }: &VisibilityProps) -> Html {
     let texts = use_texts();
@@ -62,8 +51,9 @@ pub(crate) fn Visibility(VisibilityProps { update, project }: &VisibilityProps) 
         // A new listing is what was typed, or what another page has published.
         use_effect_with(signed_at, move |_| typed.set(None));
     }
-    let now = shown_now(update, project);
-    let (title, listing) = (*typed).clone().unwrap_or_else(|| now.clone());
+    let (title, listing) = (*typed)
+        .clone()
+        .unwrap_or_else(|| shown_now(update, project));
     let needs_title = listing.shown != Shown::Nothing && title.trim().is_empty();
     let retitle = {
         let (typed, listing) = (typed.setter(), listing.clone());
@@ -84,7 +74,7 @@ pub(crate) fn Visibility(VisibilityProps { update, project }: &VisibilityProps) 
     };
     html! {
         <details id="visibility">
-            <summary>{ texts.say("job-shown") }{ " " }<small>{ shown_words(&texts, now.1.shown) }</small></summary>
+            <summary>{ texts.say("job-shown") }</summary>
             <form class="stack" onsubmit={publish}>
                 <div class="field">
                     <label for="face-title">{ texts.say("job-shown-title") }</label>
@@ -94,13 +84,16 @@ pub(crate) fn Visibility(VisibilityProps { update, project }: &VisibilityProps) 
                         <p id="face-title-needed" class="note">{ texts.say("job-shown-needs-title") }</p>
                     }
                 </div>
-                <ListingFields {listing} draws={update.picture.is_some()} {on_change}
-                    outputs={shared_outputs(&texts, &preview_output(&update.first_output))} />
+                <ListingFields {listing} draws={update.picture.is_some()} {on_change} outputs={Html::default()} />
                 <div class="row">
-                    <button type="submit" id="publish-face" disabled={posting.is_running || needs_title}>{ texts.say("job-shown-save") }</button>
-                    if posting.is_running {
-                        <span role="status">{ texts.say("job-shown-saving") }</span>
-                    }
+                    <button type="submit" id="publish-face" disabled={needs_title}>{ texts.say("job-shown-save") }</button>
+                    <span role="status" id="face-state">
+                        if posting.is_running == Some(true) {
+                            { texts.say("job-shown-saving") }
+                        } else if posting.is_running.is_some() && posting.error.is_none() && typed.is_none() {
+                            { texts.say("job-saved") }
+                        }
+                    </span>
                 </div>
                 if let Some(error) = posting.error {
                     <ErrorBox {error} is_final=true />
@@ -113,7 +106,8 @@ pub(crate) fn Visibility(VisibilityProps { update, project }: &VisibilityProps) 
 /// A listing on its way to the server.
 struct Posting {
     begin: Callback<Typed>,
-    is_running: bool,
+    /// `None` before the first one.
+    is_running: Option<bool>,
     /// Why the last one was not taken.
     error: Option<PageError>,
 }
@@ -122,24 +116,24 @@ struct Posting {
 #[hook]
 fn use_posting() -> Posting {
     let submitter = use_submitter();
-    let shown = use_state(|| (false, None::<PageError>));
+    let shown = use_state(|| (None, None::<PageError>));
     let setter = shown.setter();
     use_messages(move |message, _| match message {
-        FromSubmitter::ListingRecorded => setter.set((false, None)),
+        FromSubmitter::ListingRecorded => setter.set((Some(false), None)),
         FromSubmitter::Failed {
             what: RequestKind::Listing,
             error,
-        } => setter.set((false, Some(error.clone()))),
+        } => setter.set((Some(false), Some(error.clone()))),
         _ => {}
     });
-    let begin = {
-        let setter = shown.setter();
-        Callback::from(move |(title, listing): Typed| {
-            setter.set((true, None));
-            submitter.send(&ToSubmitter::Publish { title, listing });
-        })
-    };
     let (is_running, error) = (*shown).clone();
+    // The button is not disabled meanwhile, because it would lose the focus.
+    let begin = Callback::from(move |(title, listing): Typed| {
+        if is_running != Some(true) {
+            shown.set((Some(true), None));
+            submitter.send(&ToSubmitter::Publish { title, listing });
+        }
+    });
     Posting {
         begin,
         is_running,
