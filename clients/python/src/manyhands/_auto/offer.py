@@ -144,7 +144,10 @@ class Offer:
         needed, problem = int(trust) // 2 + 1, None
         try:
             if settings.server.count_volunteers(settings.flags) < needed:
-                problem = f"{url} has fewer than {needed} volunteers for your jobs. Anyone can join on its page."
+                problem = (
+                    f"{url} has fewer than {needed} volunteers for your jobs. "
+                    "Anyone can join on its page."
+                )
         except Error as error:
             option = "--url" if settings.outputs.has_flags else "url="
             problem = (
