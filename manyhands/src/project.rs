@@ -23,7 +23,7 @@ pub(super) enum ProjectCommand {
     #[command(mut_arg("title", |arg| arg.required(true)), mut_arg("purpose", |arg| arg.required(true)))]
     Create(TextArgs),
     /// Change the title, purpose or public name of your project
-    #[command(before_help = "Examples:\n  manyhands project edit owls --by \"Dr Ana Lima\"")]
+    #[command(before_help = "Examples:\n  manyhands project edit owls --by \"Forest Lab\"")]
     #[command(group(ArgGroup::new("texts").args(["title", "purpose", "by"]).multiple(true).required(true)))]
     Edit(TextArgs),
     /// Post an update on the page of your project, or remove one

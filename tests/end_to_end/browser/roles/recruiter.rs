@@ -171,7 +171,7 @@ fn creates_a_project_with_a_job(owner: &Browser, cluster: &Cluster) -> String {
     owner.click("#new-project summary");
     owner.fill("#project-title", "Owls");
     owner.fill("#project-purpose", &PURPOSE.repeat(3));
-    owner.fill("#project-by", "Dr Ana Lima");
+    owner.fill("#project-by", "Forest Lab");
     owner.fill("#project-name", "owls");
     owner.click("#save-project");
     owner.until_text("#risk", "Nobody takes this project");
