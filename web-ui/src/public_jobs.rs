@@ -5,6 +5,7 @@ mod feed;
 pub(crate) use feed::{PublicFeed, ShownJob, use_public_feed};
 
 use crate::api::{self, NotRead};
+use crate::components::object_url::revoke_soon;
 use shared::api::Page;
 use shared::api::public::PublicJob;
 use shared::ids::JobId;
@@ -47,6 +48,6 @@ impl PublicPicture {
 impl Drop for PublicPicture {
     fn drop(&mut self) {
         // Frees the memory. An image that shows the picture keeps it.
-        let _ = Url::revoke_object_url(&self.url);
+        revoke_soon(std::mem::take(&mut self.url));
     }
 }

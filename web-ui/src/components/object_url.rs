@@ -1,5 +1,6 @@
 //! Addresses of images that a program has made.
 
+use gloo_timers::callback::Timeout;
 use web_sys::{Blob, Url};
 use yew::prelude::*;
 
@@ -8,9 +9,16 @@ struct ObjectUrl(String);
 
 impl Drop for ObjectUrl {
     fn drop(&mut self) {
-        // Fails only for invalid URLs.
-        let _ = Url::revoke_object_url(&self.0);
+        revoke_soon(std::mem::take(&mut self.0));
     }
+}
+
+/// Frees an image. An `<img>` starts to load only after the script that has set its address (HTML,
+/// "update the image data"), even if it has left the page by then.
+pub(crate) fn revoke_soon(url: String) {
+    const DELAY_MS: u32 = 1_000;
+    // Fails only for invalid URLs.
+    Timeout::new(DELAY_MS, move || drop(Url::revoke_object_url(&url))).forget();
 }
 
 /// An address for `<img>`, which is valid while the component shows this blob.
