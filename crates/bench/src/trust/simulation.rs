@@ -1,24 +1,24 @@
 //! Simulation loop: sends events to the scheduler and carries out its effects.
 
+mod referee;
+mod visits;
+mod voting;
+
 use super::clock::Clock;
-use super::conspiracy::{Conspiracy, engines};
+use super::conspiracy::Conspiracy;
 use super::course::Course;
 use super::doubts::Doubts;
-use super::kind::{Answer, Kind, Knowledge, SharedAnswers};
+use super::kind::SharedAnswers;
 use super::ledger::{Fate, Ledger};
-use super::volunteer::{SLOTS, Volunteer, who, whose};
-use super::vote::{REFEREE, outcome, signature};
+use super::volunteer::{Volunteer, who};
 use crate::chance::Chance;
 use anyhow::{Context as _, Result, ensure};
 use coordinator::scheduler::{
-    CaseId, Checked, Decision, Effect, Event, JobPlan, Lie, NodeId, NodeInfo, Refereed, Scheduler,
-    SchedulerConfig,
+    CaseId, Checked, Decision, Effect, Event, JobPlan, NodeId, Refereed, Scheduler, SchedulerConfig,
 };
-use shared::ids::{DAY_MS, Digest, JobId, NodeKey, SeatNonce, UnixMs};
+use shared::ids::{DAY_MS, JobId, SeatNonce, UnixMs};
 use shared::job::Job;
 use shared::volunteer::protocol::Settlement;
-use shared::vote::tally::majority;
-use shared::vote::{REFEREE_SEAT, Vote};
 use std::collections::{HashMap, HashSet};
 
 /// Time at which the first day begins. Any time far from 0 is right.
@@ -29,15 +29,6 @@ const TICK_MS: u64 = 500;
 const COMMIT_MS: u64 = 20;
 /// Time without a decision, ruling or check after which a task counts as lost.
 const STALLED_MS: u64 = 3_600_000;
-/// Time between two heartbeats, ms.
-const ALIVE_MS: u64 = 15_000;
-/// Time for which a silent connection stays open, ms: two pings without an answer.
-const SILENCE_MS: u64 = 40_000;
-/// Average length of a visit (measured by another browser network), and of an absence.
-const VISIT_MS: f64 = 410_000.0;
-/// Spread of the visits: half of them end within 133 s, and one in a hundred lasts longer than an
-/// hour.
-const VISIT_SPREAD: f64 = 1.5;
 
 /// Parameters of a simulation.
 #[derive(Debug)]
@@ -436,91 +427,6 @@ impl Simulation {
     }
 }
 
-/// Volunteers connect, send heartbeats and leave, some of them without notice.
-impl Simulation {
-    fn on(&mut self, node: NodeId) -> Option<&mut Volunteer> {
-        let volunteer = self.volunteers.get_mut(whose(node) as usize)?;
-        volunteer.is_on(node).then_some(volunteer)
-    }
-
-    fn comes(&mut self, number: usize) -> Result<()> {
-        let fit = |volunteer: &&mut Volunteer| !volunteer.is_banned;
-        let Some(volunteer) = self.volunteers.get_mut(number).filter(fit) else {
-            return Ok(());
-        };
-        volunteer.comes();
-        let node = volunteer.connection();
-        if volunteer.kind.is_restless() || volunteer.habits.is_restless {
-            // The mean of a lognormal distribution is above its median.
-            let middle = VISIT_MS / (VISIT_SPREAD * VISIT_SPREAD / 2.0).exp();
-            let visit = whole(self.chance.around(middle, VISIT_SPREAD));
-            self.clock.after(visit, Happening::Parts(node));
-        }
-        self.clock.after(ALIVE_MS, Happening::SaysAlive(node));
-        let owners = self.conspiracy.map(|one| one.owners(volunteer));
-        let info = NodeInfo {
-            id: node,
-            key: volunteer.key(),
-            owners: owners.unwrap_or_default(),
-            network: volunteer.network,
-            slots: SLOTS,
-            memory_pages: 4096,
-            engines: engines(volunteer),
-            machine: 0,
-            pools: Vec::new(),
-            reputation: volunteer.reputation.clone(),
-        };
-        self.tell(Event::NodeJoined(info))?;
-        self.says_free(node)
-    }
-
-    fn parts(&mut self, node: NodeId) -> Result<()> {
-        let Some(volunteer) = self.on(node) else {
-            return Ok(());
-        };
-        let away = if volunteer.kind == Kind::Vanishing {
-            volunteer.falls_silent();
-            self.clock.after(SILENCE_MS, Happening::Closes(node));
-            SILENCE_MS
-        } else {
-            self.closes(node)?;
-            0
-        };
-        let away = away + whole(self.chance.wait(VISIT_MS));
-        let number = whose(node) as usize;
-        self.clock.after(away, Happening::Comes(number));
-        Ok(())
-    }
-
-    fn closes(&mut self, node: NodeId) -> Result<()> {
-        let Some(volunteer) = self.on(node) else {
-            return Ok(());
-        };
-        volunteer.goes();
-        self.tell(Event::NodeLeft { node })
-    }
-
-    fn says_alive(&mut self, node: NodeId) -> Result<()> {
-        let Some(volunteer) = self.on(node).filter(|volunteer| volunteer.is_awake()) else {
-            return Ok(());
-        };
-        let running = volunteer.holds();
-        self.clock.after(ALIVE_MS, Happening::SaysAlive(node));
-        if running.is_empty() {
-            return Ok(());
-        }
-        self.tell(Event::Alive { node, running })
-    }
-
-    fn says_free(&mut self, node: NodeId) -> Result<()> {
-        let Some(volunteer) = self.on(node).filter(|volunteer| volunteer.is_awake()) else {
-            return Ok(());
-        };
-        let free = volunteer.free();
-        self.tell(Event::Slots { node, free })
-    }
-}
-
 /// Rounds to whole milliseconds, at least 0.
 #[expect(
     clippy::cast_possible_truncation,
@@ -529,188 +435,6 @@ impl Simulation {
 )]
 fn whole(ms: f64) -> u64 {
     ms as u64
-}
-
-/// Volunteers run their assignments and vote, each as its kind does.
-impl Simulation {
-    /// Lets a volunteer begin tasks in its free slots.
-    fn begin(&mut self, node: NodeId) {
-        let Some(volunteer) = self.volunteers.get_mut(whose(node) as usize) else {
-            return;
-        };
-        while let Some(nonce) = volunteer.begins() {
-            let task_ms = self.task_ms * volunteer.pace;
-            let takes = whole(volunteer.kind.takes_ms(task_ms, &mut self.chance));
-            self.clock.after(takes, Happening::Computed(node, nonce));
-            self.course.runs += 1;
-        }
-    }
-
-    /// Handles a volunteer's finished answer.
-    fn computed(&mut self, node: NodeId, nonce: SeatNonce) -> Result<()> {
-        let Some(volunteer) = self.on(node).filter(|volunteer| volunteer.is_awake()) else {
-            return Ok(());
-        };
-        let Some(seat) = volunteer.lets_go(nonce) else {
-            return Ok(()); // called back while it ran
-        };
-        let (kind, number, good_answers) =
-            (volunteer.kind, volunteer.number, volunteer.good_answers);
-        let node_key = volunteer.key();
-        let changes_keys = volunteer.habits.changes_keys;
-        let known = if kind.is_honest() {
-            Knowledge::default()
-        } else {
-            self.knowledge(seat.job, seat.task)
-        };
-        let in_job = self.conspiracy.zip(self.ledger.job(seat.job));
-        let answer = if in_job.is_some_and(|(conspiracy, job)| conspiracy.tells_truth_in(job)) {
-            Answer::Truth
-        } else {
-            kind.answer(number, seat.task, good_answers, known)
-        };
-        if !kind.is_honest() {
-            self.shared_answers.add(seat.job, seat.task, answer);
-        }
-        let outcome = outcome(seat.task, answer);
-        let vote = Vote {
-            job_id: seat.job,
-            task: seat.task,
-            attempt: seat.attempt,
-            seat: seat.seat,
-            nonce,
-            input_sha256: Digest::NONE,
-            module_sha256: Digest::NONE,
-            outcome,
-            node_key,
-        };
-        let signature = signature(&self.ledger.vote(seat.job, vote)?);
-        self.begin(node);
-        self.tell(Event::Voted {
-            node,
-            nonce,
-            outcome,
-            signature,
-            has_output: true,
-        })?;
-        self.course.votes += 1;
-        // This includes a liar that this very vote got banned, so no ban keeps one away.
-        if changes_keys && answer != Answer::Truth {
-            return self.changes_key(node);
-        }
-        self.says_free(node)
-    }
-
-    fn knowledge(&self, job: JobId, task: u32) -> Knowledge {
-        let mut known = match self.doubts.outcome(job, task) {
-            Some(sealed) => {
-                self.knowledge_of_check(job, task, sealed == outcome(task, Answer::Truth))
-            }
-            None => self.knowledge_of_open_task(job, task),
-        };
-        known.is_watched |= self.doubts.is_disputed(job, task);
-        known
-    }
-
-    fn knowledge_of_check(&self, job: JobId, task: u32, is_right: bool) -> Knowledge {
-        let seats = self.check_seats.get(&(job, task)).into_iter().flatten();
-        let holders = seats.filter_map(|(node, nonce)| {
-            let holder = self.volunteers.get(whose(*node) as usize)?;
-            holder.holds().contains(nonce).then_some(holder.kind)
-        });
-        let kinds: Vec<Kind> = holders.collect();
-        let mut known = self.shared_answers.knowledge(job, task, &kinds, u8::MAX);
-        known.is_watched |= is_right;
-        known
-    }
-
-    fn knowledge_of_open_task(&self, job: JobId, task: u32) -> Knowledge {
-        let view = self.scheduler.task_view(job, task);
-        let seats = view.iter().flat_map(|view| &view.seats);
-        let has_votes = seats.clone().any(|seat| seat.voted);
-        let holders = seats.filter_map(|seat| self.volunteers.get(who(&seat.node_key) as usize));
-        let kinds: Vec<Kind> = holders.map(|holder| holder.kind).collect();
-        let needed = view.map_or(u8::MAX, |view| majority(view.chosen));
-        let mut known = self.shared_answers.knowledge(job, task, &kinds, needed);
-        // A vote that was struck needs no backing.
-        known.heard = known.heard.filter(|_| has_votes);
-        known
-    }
-
-    fn changes_key(&mut self, node: NodeId) -> Result<()> {
-        let number = self.volunteers.len();
-        let before = self.on(node).context("the liar has left")?;
-        let after = before.with_new_key(u32::try_from(number)?);
-        self.volunteers.push(after);
-        self.closes(node)?;
-        self.comes(number)
-    }
-}
-
-/// Simulated referee: it knows the right answer, and gives it after the time that a run takes.
-impl Simulation {
-    fn ask_referee(&mut self, question: Question) {
-        let takes = whole(self.chance.around(self.task_ms, 0.3));
-        self.clock.after(takes, Happening::Refereed(question));
-    }
-
-    fn refereed(&mut self, question: &Question) -> Result<()> {
-        let Question {
-            job,
-            task,
-            attempt,
-            case,
-        } = *question;
-        self.course.refereed += 1;
-        self.progress_ms = self.clock.now_ms();
-        self.shared_answers.refereed(job, task);
-        let mut nonce = [0; SeatNonce::LEN];
-        if let Some(front) = nonce.first_chunk_mut() {
-            *front = case.0.to_be_bytes();
-        }
-        let nonce = SeatNonce(nonce);
-        let outcome = outcome(task, Answer::Truth);
-        let vote = Vote {
-            job_id: job,
-            task,
-            attempt,
-            seat: REFEREE_SEAT,
-            nonce,
-            input_sha256: Digest::NONE,
-            module_sha256: Digest::NONE,
-            outcome,
-            node_key: REFEREE,
-        };
-        let signature = signature(&self.ledger.vote(job, vote)?);
-        let result = Some(Refereed {
-            nonce,
-            outcome,
-            signature,
-        });
-        self.tell(Event::Refereed {
-            job,
-            task,
-            case,
-            result,
-        })
-    }
-
-    /// Disconnects the node of a refuted lie.
-    fn ban(&mut self, key: &NodeKey, lie: &Lie) -> Result<()> {
-        let volunteer = self.volunteers.get_mut(who(key) as usize);
-        let volunteer = volunteer.context("nobody has this key")?;
-        let is_refuted = lie.outcome != lie.truth.outcome
-            && lie.truth.outcome == outcome(lie.seat.task, Answer::Truth);
-        ensure!(is_refuted, "a node is banned for the truth");
-        if !volunteer.is_banned {
-            volunteer.is_banned = true;
-            let decisions = self.course.decisions.len();
-            self.course.banned.push((decisions, volunteer.kind));
-        }
-        let node = volunteer.connection();
-        self.clock.after(0, Happening::Closes(node));
-        Ok(())
-    }
 }
 
 fn place(decision: &Decision) -> (JobId, u32) {
