@@ -7,7 +7,7 @@ mod clock;
 mod damage;
 mod data_user;
 mod ended_standing_jobs;
-mod expired;
+pub(crate) mod expired;
 mod full_disk;
 mod health;
 mod older_storage;

@@ -1,5 +1,7 @@
 //! A submitter gives away only what they know of and have chosen.
 
+use super::results::owner_of;
+use crate::ledger::expired::expire_outputs;
 use tests::browser::Browser;
 use tests::cluster::Cluster;
 
@@ -60,4 +62,26 @@ fn the_job_after_a_public_one_is_private_and_a_copy_has_no_files_of_another_job(
     });
     browser.opens_until_text(".facts-card strong", "wordcount");
     assert!(browser.has("#shown-result:checked") && !shows("diary.txt"));
+}
+
+#[test]
+fn share_says_that_links_show_no_data_once_the_result_has_expired() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_interpreting_volunteers(&["ann", "bob"]);
+    cluster.user.file("input.txt", "a rose\n");
+    let job = cluster.count_words("lines:1KiB", &[]);
+    let _ = cluster.result(&job);
+    expire_outputs(&mut cluster, &job);
+
+    let owner = owner_of(&cluster, &job);
+    owner.expect_on_console("Failed to load resource");
+    owner.click("#open-share");
+    owner.until_text("#share-expired", "no longer show");
+    owner.click("#share");
+    owner.until_has("#link-sees");
+    owner.assert_state_is_in_order("share-expired-en");
+    let colleague = Browser::start_at(&owner.value("#job-link"));
+    colleague.expect_on_console("Failed to load resource");
+    colleague.until_text("main", "have been deleted");
+    assert!(!colleague.has("#result-ready") && !colleague.has("#make-copy"));
 }

@@ -9,8 +9,8 @@ use tests::between::{Deed, between};
 use tests::cluster::Cluster;
 use tests::command_line::CommandLine;
 
-/// Makes the coordinator's database say that the job ended long ago.
-fn is_old(cluster: &mut Cluster) {
+/// Makes the coordinator's database say that its only job ended long ago.
+pub(crate) fn expire_outputs(cluster: &mut Cluster, job: &str) {
     cluster.kill_server();
     let file = cluster.user.home().join("coordinator/manyhands.sqlite");
     let runtime = tokio::runtime::Runtime::new().expect("a runtime starts");
@@ -23,6 +23,9 @@ fn is_old(cluster: &mut Cluster) {
         database.close().await.expect("it closes");
     });
     cluster.start_server();
+    cluster.until("its outputs are deleted", |cluster| {
+        cluster.job(job).outputs_expired.then_some(())
+    });
 }
 
 /// Address of a server that answers like the coordinator in 40 days.
@@ -45,10 +48,7 @@ fn deleted_results_are_called_expired_and_the_ledger_still_verifies() {
     let _ = cluster.result(&job);
     let export = ["job", "export", &job, "--output", "exported"];
     let _ = cluster.run(&export).ended(0);
-    is_old(&mut cluster);
-    cluster.until("its outputs are deleted", |cluster| {
-        cluster.job(&job).outputs_expired.then_some(())
-    });
+    expire_outputs(&mut cluster, &job);
     for args in [
         &["job", "results", &job, "--output", "late"][..],
         &["job", "export", &job, "--output", "later"],

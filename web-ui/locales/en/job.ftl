@@ -309,6 +309,7 @@ job-share-outputs = Readers of the result also get the output of every single ta
 job-share-outputs-begin = The outputs begin with:
 job-share-what = A link shows the result, your function and added files.
 job-audience = Who can see what
+job-audience-expired = The job’s inputs, files and result have expired, so its page and links no longer show them.
 job-audience-all = Everybody
 job-audience-ledger = The ledger shows its program, arguments and hashes.
 job-audience-project = It is listed in the project { $name }.

@@ -201,6 +201,7 @@ job-share-outputs = 能看到结果的人也会得到每个任务的输出，其
 job-share-outputs-begin = 输出的开头：
 job-share-what = 链接会显示结果、您的函数和附加文件。
 job-audience = 谁能看到什么
+job-audience-expired = 这个作业的输入、文件和结果已过期，其页面和链接不再显示这些内容。
 job-audience-all = 所有人
 job-audience-ledger = 账本会显示其程序、参数和哈希。
 job-audience-project = 它列在项目 { $name } 中。

@@ -69,6 +69,9 @@ fn Content(props: &ShareProps) -> Html {
             <LinkForm page={page.clone()} link={link.clone()} error={link_error.clone()} />
             { shared_outputs(&texts, &preview_output(&update.first_output)) }
             <h3>{ texts.say("job-audience") }</h3>
+            if update.view.outputs_expired {
+                <p class="notice" id="share-expired">{ texts.say("job-audience-expired") }</p>
+            }
             // A list that lacks a working link would mislead.
             if let (Some(link), Some((_, inputs))) = (&link, &inputs) {
                 { audience::list(&texts, shown, &props.project, link, inputs) }
@@ -78,7 +81,7 @@ fn Content(props: &ShareProps) -> Html {
             <div>
                 <Visibility update={update.clone()} project={props.project.clone()} />
                 if let Some((list, shared)) = inputs {
-                    <InputSharing {page} {list} {shared} is_public={shown == Shown::Result} has_failed={inputs_error.is_some()} />
+                    <InputSharing {page} list={(!update.view.outputs_expired).then_some(list)} {shared} is_public={shown == Shown::Result} has_failed={inputs_error.is_some()} />
                 }
                 if let Some(error) = inputs_error {
                     <ErrorBox {error} is_final=true />

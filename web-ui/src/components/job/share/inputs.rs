@@ -15,7 +15,8 @@ use yew::prelude::*;
 pub(super) struct InputSharingProps {
     /// Address of the job's page, as others open it.
     pub(super) page: AttrValue,
-    pub(super) list: InputList,
+    /// `None` if the inputs have expired.
+    pub(super) list: Option<InputList>,
     pub(super) shared: SharedInputs,
     /// Whether everybody may see the result.
     pub(super) is_public: bool,
@@ -61,7 +62,7 @@ pub(super) fn InputSharing(props: &InputSharingProps) -> Html {
         <details id="share-inputs">
             <summary>{ texts.say("inputs-heading") }{ " " }<small>{ texts.say("inputs-heading-what") }</small></summary>
             <form class="stack" {onsubmit}>
-                { visible(&texts, &props.list) }
+                if let Some(list) = &props.list { { visible(&texts, list) } }
                 <fieldset>
                     <legend>{ texts.say("inputs-readers") }</legend>
                     { option(InputReaders::Nobody, "inputs-nobody", texts.say("inputs-nobody")) }
