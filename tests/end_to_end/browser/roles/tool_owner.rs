@@ -71,4 +71,8 @@ fn a_c_program_runs_over_a_folder_of_pictures_and_the_page_gives_a_zip() {
         assert_eq!(stamped, [bytes, b"by Ann & me".as_slice()].concat());
     }
     browser.opens_until_text("#task-table", "photos/my cat.jpg");
+
+    browser.click("header a[href='/jobs/new']");
+    browser.until_text("#input-from", "Uploaded tool");
+    assert!(!browser.text("#input-from").unwrap().contains("@0.0.0"));
 }
