@@ -48,6 +48,7 @@ mod tests {
                 lacking: None,
                 timed_out: false,
                 policy: None,
+                has_lone_votes: false,
             },
             WaitingReason::OneMoreIfDisagree {
                 eligible: 2,
@@ -56,6 +57,7 @@ mod tests {
             WaitingReason::TooFewNetworks {
                 networks: 1,
                 needed,
+                has_lone_votes: false,
             },
             WaitingReason::TooFewProven { proven: 1, needed },
             WaitingReason::ProvenOnly {

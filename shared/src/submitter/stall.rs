@@ -31,6 +31,7 @@ mod tests {
         let too_few = WaitingReason::TooFewNetworks {
             networks: 1,
             needed: 2,
+            has_lone_votes: false,
         };
         for (reason, running, expected) in [
             (too_few, 0, true),

@@ -35,6 +35,12 @@ fn lone_votes_for_a_project_outlast_a_crash_and_are_confirmed_by_a_later_volunte
     cluster.restart_server();
     until_all_wait(&cluster);
     cluster.until_connected(0);
+    for (id, words) in [(&job, "now or later"), (&private, "2 are needed")] {
+        cluster.until(words, |cluster| {
+            let reason = cluster.job(id).waiting?;
+            reason.to_string().contains(words).then_some(())
+        });
+    }
 
     cluster.volunteer_at("bob", "127.0.2.1", &only);
     assert!(!cluster.result(&job).is_empty());

@@ -12,6 +12,7 @@ const ONE_OF_TWO: WaitingReason = WaitingReason::TooFewVolunteers {
     lacking: None,
     timed_out: false,
     policy: None,
+    has_lone_votes: false,
 };
 
 #[test]

@@ -4,24 +4,7 @@ use crate::texts::Texts;
 use shared::api::jobs::{Hold, Lacking, PolicyWait, WaitingReason};
 
 pub(crate) fn waiting_sentence(texts: &Texts, reason: &WaitingReason) -> String {
-    with_advice(texts, reason, reason_sentence(texts, reason))
-}
-
-/// For a job with lone votes. It needs no number of volunteers at the same time.
-pub(crate) fn confirmation_sentence(texts: &Texts, reason: &WaitingReason) -> String {
-    let lacks_anyone = matches!(
-        reason,
-        WaitingReason::TooFewVolunteers { .. } | WaitingReason::TooFewNetworks { .. }
-    );
-    if lacks_anyone && reason.missing_volunteers().is_some() {
-        with_advice(texts, reason, texts.say("waiting-confirmation"))
-    } else {
-        waiting_sentence(texts, reason)
-    }
-}
-
-fn with_advice(texts: &Texts, reason: &WaitingReason, first: String) -> String {
-    let mut sentences = vec![first];
+    let mut sentences = vec![reason_sentence(texts, reason)];
     if let Some(PolicyWait::Excludes { volunteers }) = reason.policy() {
         sentences.push(texts.say_with("waiting-policy-excludes", [("count", volunteers.into())]));
     }
@@ -99,6 +82,14 @@ fn reason_sentence(texts: &Texts, reason: &WaitingReason) -> String {
             ..
         } => texts.say("waiting-policy-failed"),
         WaitingReason::TooFewVolunteers {
+            has_lone_votes: true,
+            ..
+        }
+        | WaitingReason::TooFewNetworks {
+            has_lone_votes: true,
+            ..
+        } => texts.say("waiting-confirmation"),
+        WaitingReason::TooFewVolunteers {
             eligible, needed, ..
         } => texts.say_with(
             "waiting-volunteers",
@@ -108,7 +99,9 @@ fn reason_sentence(texts: &Texts, reason: &WaitingReason) -> String {
             "waiting-one-more",
             [("eligible", eligible.into()), ("trust", trust.into())],
         ),
-        WaitingReason::TooFewNetworks { networks, needed } => texts.say_with(
+        WaitingReason::TooFewNetworks {
+            networks, needed, ..
+        } => texts.say_with(
             "waiting-networks",
             [("networks", networks.into()), ("needed", needed.into())],
         ),
@@ -185,6 +178,7 @@ mod tests {
                 lacking: None,
                 timed_out: false,
                 policy: Some(wait),
+                has_lone_votes: false,
             };
             let sentence = waiting_sentence(&texts, &reason);
             assert!(sentence.contains(words), "{sentence}");

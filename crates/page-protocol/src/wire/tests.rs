@@ -149,6 +149,7 @@ fn a_job_is_read_back_with_the_reason_for_which_it_waits() {
         lacking: None,
         timed_out: false,
         policy: None,
+        has_lone_votes: false,
     };
     assert_eq!(job.waiting, Some(reason));
     assert_read_back(&FromSubmitter::Jobs {

@@ -86,6 +86,7 @@ pub(super) fn waiting_reason(
             lacking: None,
             timed_out: true,
             policy: None,
+            has_lone_votes: false,
         });
     }
     if eligible < usize::from(needed) {
@@ -107,6 +108,7 @@ pub(super) fn waiting_reason(
                 lacking: job.census.lacking,
                 timed_out: false,
                 policy: job.policy_wait(),
+                has_lone_votes: !job.lone.tasks.is_empty(),
             },
         });
     }
@@ -114,6 +116,7 @@ pub(super) fn waiting_reason(
         return Some(WaitingReason::TooFewNetworks {
             networks: count(networks),
             needed: u32::from(needed),
+            has_lone_votes: !job.lone.tasks.is_empty(),
         });
     }
     if !may_start {
@@ -170,6 +173,7 @@ fn stuck_reason(job: &Job, task: &Task, diversity: Diversity) -> WaitingReason {
         return WaitingReason::TooFewNetworks {
             networks: count(networks),
             needed: count(seats),
+            has_lone_votes: !job.lone.tasks.is_empty(),
         };
     }
     WaitingReason::TooFewVolunteers {
@@ -178,6 +182,7 @@ fn stuck_reason(job: &Job, task: &Task, diversity: Diversity) -> WaitingReason {
         lacking: job.census.lacking,
         timed_out: false,
         policy: job.policy_wait(),
+        has_lone_votes: !job.lone.tasks.is_empty(),
     }
 }
 

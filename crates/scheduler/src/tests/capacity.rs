@@ -112,6 +112,7 @@ fn a_job_that_nobody_can_take_says_why_and_holds_up_no_other() {
         lacking,
         timed_out: false,
         policy: None,
+        has_lone_votes: false,
     };
     assert_eq!(world.scheduler.waiting_reason(JOB), Some(reason));
     assert!(world.scheduler.jobs.are_idle(), "no search visits it");
@@ -268,6 +269,7 @@ fn paused_nodes_are_not_enough_and_the_job_says_how_many_are_on_battery() {
         lacking,
         timed_out: false,
         policy: None,
+        has_lone_votes: false,
     };
     assert_eq!(world.scheduler.waiting_reason(JOB), Some(reason));
     world.capacity(NodeId(3), PHONE, &[]);

@@ -40,6 +40,7 @@ fn assert_waits(world: &World, eligible: u32, policy: PolicyWait) {
         lacking: None,
         timed_out: false,
         policy: Some(policy),
+        has_lone_votes: false,
     };
     assert_eq!(world.scheduler.waiting_reason(JOB), Some(reason));
 }

@@ -36,6 +36,7 @@ fn a_job_says_how_many_volunteers_it_waits_for_and_starts_with_a_majority() {
             lacking: None,
             timed_out: false,
             policy: None,
+            has_lone_votes: false,
         })
     };
     assert_eq!(said(&mut world), [too_few(0)]);
@@ -74,6 +75,7 @@ fn only_nodes_that_may_vote_on_the_job_are_counted() {
         lacking: None,
         timed_out: false,
         policy: None,
+        has_lone_votes: false,
     };
     assert_eq!(world.scheduler.waiting_reason(JOB), Some(reason));
     assert!(world.running.is_empty());
@@ -114,6 +116,7 @@ fn a_job_waits_again_when_volunteers_leave() {
         lacking: None,
         timed_out: false,
         policy: None,
+        has_lone_votes: false,
     };
     assert_eq!(world.scheduler.waiting_reason(JOB), Some(reason));
 }
@@ -137,6 +140,7 @@ fn under_strict_a_job_says_that_it_waits_for_networks_or_proven_nodes() {
     let reason = WaitingReason::TooFewNetworks {
         networks: 1,
         needed: 2,
+        has_lone_votes: false,
     };
     assert_eq!(world.scheduler.waiting_reason(JOB), Some(reason));
 
@@ -192,6 +196,7 @@ fn a_job_whose_votes_differ_says_when_no_volunteer_is_left_to_settle_it() {
         lacking: None,
         timed_out: false,
         policy: None,
+        has_lone_votes: false,
     };
     assert_eq!(world.scheduler.waiting_reason(JOB), Some(reason));
     world.join([node(3)], 1);

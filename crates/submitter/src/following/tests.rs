@@ -76,6 +76,7 @@ fn the_last_results_of_a_job_that_stands_still_are_fetched() {
         lacking: None,
         timed_out: false,
         policy: None,
+        has_lone_votes: false,
     };
     assert_eq!(fetched(alone), [collection.job().id()]);
 }

@@ -233,6 +233,7 @@ mod tests {
                 }),
                 timed_out: false,
                 policy: None,
+                has_lone_votes: false,
             };
             assert_eq!(
                 reruns.is_stuck(Some(waiting), start + PATIENCE * step),

@@ -99,6 +99,7 @@ mod tests {
             lacking,
             timed_out: false,
             policy: None,
+            has_lone_votes: false,
         }
     }
 

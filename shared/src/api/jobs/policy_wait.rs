@@ -48,6 +48,7 @@ mod tests {
             lacking: None,
             timed_out: false,
             policy: Some(wait),
+            has_lone_votes: false,
         };
         let json = serde_json::to_string(&reason).unwrap();
         serde_json::from_str(&json).unwrap()

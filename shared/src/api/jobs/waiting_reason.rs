@@ -31,6 +31,9 @@ pub enum WaitingReason {
         /// not read a reason of its own.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         policy: Option<PolicyWait>,
+        /// Whether some tasks have votes that volunteers can confirm later, one at a time.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        has_lone_votes: bool,
     },
     /// Tasks run, but one more volunteer is needed if the first votes differ.
     OneMoreIfDisagree {
@@ -45,6 +48,9 @@ pub enum WaitingReason {
         networks: u32,
         /// Networks needed to start a task.
         needed: u32,
+        /// Whether some tasks have votes that volunteers can confirm later, one at a time.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        has_lone_votes: bool,
     },
     /// Too few proven volunteers are connected (`--diversity strict`).
     TooFewProven {
@@ -186,6 +192,7 @@ impl WaitingReason {
             | Self::TooFewNetworks {
                 networks: there,
                 needed,
+                ..
             }
             | Self::TooFewProven {
                 proven: there,
@@ -243,6 +250,10 @@ impl std::fmt::Display for WaitingReason {
                 policy: Some(wait @ (PolicyWait::Starting | PolicyWait::Failed)),
                 ..
             } => return write!(f, "{wait}"),
+            Self::TooFewVolunteers { has_lone_votes: true, .. }
+            | Self::TooFewNetworks { has_lone_votes: true, .. } => f.write_str(
+                "waiting for volunteers from other networks, who can confirm its results now or later",
+            ),
             Self::TooFewVolunteers {
                 eligible, needed, ..
             } => write!(
@@ -253,7 +264,7 @@ impl std::fmt::Display for WaitingReason {
                 f,
                 "{eligible} of {trust} volunteers are there: one more is needed if the first ones disagree"
             ),
-            Self::TooFewNetworks { networks, needed } => write!(
+            Self::TooFewNetworks { networks, needed, .. } => write!(
                 f,
                 "waiting for volunteers on other networks: {networks} connected, {needed} are needed (--diversity strict)"
             ),

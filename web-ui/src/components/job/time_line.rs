@@ -2,7 +2,7 @@
 
 use super::known::KnownJob;
 use crate::components::time_range::time_range;
-use crate::components::waiting::{confirmation_sentence, waiting_sentence};
+use crate::components::waiting::waiting_sentence;
 use crate::texts::Texts;
 use shared::api::jobs::Activity;
 use shared::submitter::time_taken::TimeTaken;
@@ -31,7 +31,7 @@ pub(crate) fn time_line(texts: &Texts, job: &KnownJob) -> Html {
             }
             if let Some(reason) = reason {
                 <span role={reason.is_standstill().then_some("status")} id="waiting">
-                    if unconfirmed > 0 { { confirmation_sentence(texts, &reason) } } else { { waiting_sentence(texts, &reason) } }
+                    { waiting_sentence(texts, &reason) }
                 </span>
             }
             if let Some(at) = deadline {
