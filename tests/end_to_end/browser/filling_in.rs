@@ -47,6 +47,8 @@ fn the_range_follows_the_arguments_and_one_that_cannot_be_computed_is_refused_be
     assert_eq!(browser.value("#range-end"), "720");
     browser.fill("#range-end", "721");
     browser.until_text("main [role=alert]", "0..720");
+    browser.fill("#range-end", "1,000");
+    browser.until_text("main [role=alert]", "without commas");
     browser.fill("#range-end", "720");
     browser.until_text("#task-count", "45 tasks");
     // The first rows are the cheapest, so they are no measure for the others.

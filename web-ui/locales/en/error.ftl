@@ -46,7 +46,7 @@ error-many-tasks = That would be too many tasks. Make the parts bigger.
 error-unknown-split = This way of splitting data is unknown, or the program doesn’t support it.
 error-other-split = The data is split as { $found }, but this job needs a split such as { $needed }. Enter that as the split. For published data, its owner must publish it again with that split.
 error-old-program = This version of the program is too old for tables, seeds, numbers or parameters. Ask the operator of this server{ $who } for its newest version.
-error-range = Enter whole numbers. The last one must be higher than the first.
+error-range = Enter whole numbers without commas. The last must be higher than the first.
 error-long-range = With these settings, the range must lie within 0..{ $end }.
 error-large-file = Its size is { $size }. The limit is { $most }.
 error-sweep-form = Write a name and its values on each line, such as rate=0.1,0.2 or seed=1..100.

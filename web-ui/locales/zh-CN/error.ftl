@@ -46,7 +46,7 @@ error-many-tasks = 这样任务过多。请分得大一些。
 error-unknown-split = 没有这种拆分方式，或程序不接受它。
 error-other-split = 数据按 { $found } 拆分，但这里需要 { $needed } 这样的拆分方式，请改填这种方式。若是已发布的数据，须由其所有者按这种方式重新发布。
 error-old-program = 此程序的版本太旧，不支持表格、随机数种子、数字范围或参数。请联系管理员{ $who }发布最新版本。
-error-range = 请输入整数，且后一个数须大于前一个。
+error-range = 请输入不带逗号的整数，后一个数须大于前一个。
 error-long-range = 按这些设置，范围必须在 0..{ $end } 之内。
 error-large-file = 它有 { $size }，最多允许 { $most }。
 error-sweep-form = 请在每行写一个名称及其取值，例如 rate=0.1,0.2 或 seed=1..100。

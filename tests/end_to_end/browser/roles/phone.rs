@@ -106,6 +106,7 @@ fn a_phone_computes_on_battery_and_finds_its_work_again() {
         ),
         (1, 8)
     );
+    browser.until_text("main", "verified after joining");
     browser.assert_is_in_order_in_both_languages("team");
     browser.click("#join-team");
     browser.click("#start");
