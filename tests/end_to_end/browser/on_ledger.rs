@@ -35,6 +35,7 @@ fn a_result_is_found_on_the_ledger_and_its_saved_proof_holds_without_any_server(
     let line = browser.text("#proof-line").expect("the line is shown");
     let of_result = Digest::of(&result).to_string();
     browser.until_text("#result-line", &of_result);
+    browser.until_text("#result-line-note", "Use the file from “Text”");
     browser.assert_is_in_order_in_both_languages("job-proof");
     browser.assert_keyboard_reaches_every_control();
 

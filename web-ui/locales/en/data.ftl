@@ -153,6 +153,7 @@ data-chart = { $column }, the newest { $rows } rows
 data-chart-range = { $column }: from { $lowest } to { $highest }
 data-content = First rows
 data-content-bytes = This data is not text, so there is nothing to show here.
+data-rows-label = Rows of the data
 data-download = Download ({ $size })
 data-download-stop = Stop the download
 data-decline = Decline

@@ -276,6 +276,7 @@ job-proof-saved = Checked and saved. Drop it on the Ledger page, or check it on 
 job-proof-save-policy = Save the list of signers
 job-proof-policy = People who have never seen this ledger also need this file to check the proof. It lists whose signatures count.
 job-proof-lines = To check the proof, put both files in one folder and run:
+job-proof-original = Use the file from “Text” or “Combined output”. The CSV and Excel files are converted, so they don’t match.
 job-proof-result = To check that a file matches the result shown here, run:
 
 ## Failed tasks

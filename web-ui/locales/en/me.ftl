@@ -76,6 +76,7 @@ me-certificate-code = QR code of the address at which to check this certificate
 me-certificate-key = Volunteer’s key
 me-certificate-check = Check it at
 me-certificate-limits = Counted from the first { $count } entries of the ledger. The ledger proves the figures for this key. The name is the volunteer’s own choice, and nobody has checked it. The titles of jobs come from the server. Results that came too late to be needed earn credit, but are not on the ledger.
+me-certificate-banned = The ledger also records a ban of this volunteer.
 me-certificate-revoked =
     { $count ->
         [one] { $count } more result counted at the time, but was later found to be wrong.

@@ -133,6 +133,7 @@ data-chart = { $column }，最新的 { $rows } 行
 data-chart-range = { $column }：从 { $lowest } 到 { $highest }
 data-content = 开头几行
 data-content-bytes = 这些数据不是文本，因此这里无法显示。
+data-rows-label = 数据的各行
 data-download = 下载（{ $size }）
 data-download-stop = 停止下载
 data-decline = 拒绝

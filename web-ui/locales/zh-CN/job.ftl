@@ -176,6 +176,7 @@ job-proof-saved = 已检查并保存。可拖到账本页面上，或用命令�
 job-proof-save-policy = 保存签署者名单
 job-proof-policy = 从未访问过此账本的人还需要此文件，其中说明谁的签名有效。
 job-proof-lines = 检查证明（两个文件放在同一文件夹中）：
+job-proof-original = 请使用通过“文本”或“合并后的输出”保存的文件。CSV 和 Excel 文件经过转换，因此不会匹配。
 job-proof-result = 检查某个文件是否为在此合并的结果：
 
 ## 失败的任务

@@ -142,6 +142,9 @@ fn certificate(
             if counted.revoked_since > 0 {
                 <p class="notice">{ texts.say_with("me-certificate-revoked", [("count", counted.revoked_since.into())]) }</p>
             }
+            if counted.was_banned {
+                <p class="notice">{ texts.say("me-certificate-banned") }</p>
+            }
             <OneMachine />
         </article>
     }

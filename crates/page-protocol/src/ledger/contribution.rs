@@ -30,6 +30,8 @@ pub struct Contribution {
     pub fuel: u64,
     /// Number of further votes that counted then, but are void now.
     pub revoked_since: u64,
+    /// Whether the volunteer has a ban that was not lifted, in any entry. It may have expired.
+    pub was_banned: bool,
     /// Times of the first and the last block with such a vote.
     pub period: Option<[UnixMs; 2]>,
 }
@@ -45,6 +47,7 @@ pub struct ContributionCounter {
     /// Time of each block with such a Cert, by the index of its header.
     times: BTreeMap<u64, UnixMs>,
     revoked_since: u64,
+    was_banned: bool,
 }
 
 impl ContributionCounter {
@@ -55,6 +58,7 @@ impl ContributionCounter {
             certs: BTreeMap::new(),
             times: BTreeMap::new(),
             revoked_since: 0,
+            was_banned: false,
         }
     }
 
@@ -76,6 +80,9 @@ impl ContributionCounter {
             Some(Statement::Void(void)) => {
                 let is_own = self.certs.remove(&void.cert_index).is_some();
                 self.revoked_since += u64::from(is_own && index >= self.of.entries);
+            }
+            Some(Statement::Ban(ban)) if ban.node_key == self.of.node_key => {
+                self.was_banned = ban.banned;
             }
             // A header ends its block.
             Some(Statement::Header(header))
@@ -112,6 +119,7 @@ impl ContributionCounter {
                 .values()
                 .fold(0, |sum, (_, fuel)| sum.saturating_add(*fuel)),
             revoked_since: self.revoked_since,
+            was_banned: self.was_banned,
             period: time_of(self.certs.keys().next())
                 .zip(time_of(self.certs.keys().next_back()))
                 .map(Into::into),
@@ -123,6 +131,7 @@ impl ContributionCounter {
 mod tests {
     use super::*;
     use shared::ids::{Digest, SeatNonce, Signature};
+    use shared::ledger::entry::ban::Ban;
     use shared::ledger::entry::void::{Void, VoidReason};
     use shared::vote::cert::SeatVote;
     use shared::vote::cert::{Cert, Relaxed};
@@ -164,6 +173,24 @@ mod tests {
         let expected = [(6, 2), (1, 1), (2, 1), (3, 1), (4, 1)];
         let expected = expected.map(|(job, results)| (JobId([job; 32]), results));
         assert_eq!((found.jobs, found.top_jobs), (6, expected.to_vec()));
+    }
+
+    #[test]
+    fn a_later_ban_of_the_volunteer_is_shown_until_it_is_lifted() {
+        let mut counter = ContributionCounter::new(Contributor {
+            node_key: NodeKey([1; 32]),
+            entries: 1,
+        });
+        for (key, banned, expected) in [(2, true, false), (1, true, true), (1, false, false)] {
+            counter.push(Some(&Statement::Ban(Ban {
+                node_key: NodeKey([key; 32]),
+                banned,
+                until_ms: None,
+                evidence_index: None,
+                reason: String::new(),
+            })));
+            assert_eq!(counter.contribution().was_banned, expected);
+        }
     }
 
     #[test]

@@ -38,6 +38,7 @@ fn a_reader_who_is_let_in_sees_the_first_rows_and_downloads_all() {
     let _ = cluster.run(&["source", "allow", "air", &key]).ended(0);
     reader.until_text("#first-rows thead", "dust");
     reader.until_text("#first-rows tbody", "<b>7</b>");
+    assert!(reader.has("#first-rows[aria-label='Rows of the data']"));
     reader.assert_is_in_order_in_both_languages("source-read");
     reader.click("#download-source");
     assert!(

@@ -110,7 +110,7 @@ fn first_rows(texts: &Texts, beginning: &Beginning) -> Html {
             };
             let row = |cells: &Vec<String>| html! { <tr>{ for cells.iter().map(|cell| html! { <td>{ cell }</td> }) }</tr> };
             html! {
-                <div class="result-table" id="first-rows" tabindex="0" role="region" aria-label={texts.say("job-rows-label")}>
+                <div class="result-table" id="first-rows" tabindex="0" role="region" aria-label={texts.say("data-rows-label")}>
                     <table class="dense stay">
                         <thead><tr>{ for rows.iter().take(1).flatten().zip(1..).map(name) }</tr></thead>
                         <tbody>{ for rows.iter().skip(1).map(row) }</tbody>

@@ -87,9 +87,12 @@ pub(crate) fn SaveProof(JobUpdateProps { update }: &JobUpdateProps) -> Html {
                 },
                 SaveState::Failed(error) => html! { <ErrorBox error={error.clone()} /> },
             } }
-            if let ResultState::Ready { sha256, .. } = &update.result {
+            if let ResultState::Ready { sha256, is_table, .. } = &update.result {
                 <p class="note">{ texts.say("job-proof-result") }</p>
                 <Command id="result-line" line={format!("echo '{sha256}  {}' | sha256sum --check", file_name(update))} />
+                if *is_table {
+                    <p class="note" id="result-line-note">{ texts.say("job-proof-original") }</p>
+                }
             }
         </div>
     }
