@@ -40,10 +40,15 @@ fn a_table_is_downloaded_as_csv_and_reaches_the_next_function_whole_also_after_a
     browser.click("#download-csv.primary");
     let csv = b"flag,text\n'-O2,\" a\nb\"\nx,\" a\nb\"\n";
     assert_eq!(browser.downloaded_result(&first, "csv"), csv);
+    assert!(
+        !browser.has("#result-ready .note"),
+        "the size is that of the text"
+    );
     browser.assert_is_in_order_in_both_languages("table-downloads");
 
     browser.click("#next-stage a");
     browser.until_text("#files-note", "result-");
+    browser.until_text("#input-from", "Your own JavaScript · ");
     browser.press("Your own function");
     browser.fill("#function", "const mapRow = (row) => row;");
     browser.until_text("#tried", r#"{"flag":"-O2""#);

@@ -30,6 +30,14 @@ enum DraftStage {
     Begun,
 }
 
+/// Whether the user has chosen input files. A workbook is not among the files until it is read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+enum FileChoice {
+    #[default]
+    Untouched,
+    Made,
+}
+
 /// State of the check of a policy program.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum PolicyCheck {
@@ -57,6 +65,7 @@ pub(crate) struct Form {
     /// What [`Self::is_public_picture`] said after the last change.
     was_public_picture: bool,
     pub(crate) files: Vec<FileFacts>,
+    file_choice: FileChoice,
     /// Name of the folder that the files are from. Unknown once the page was loaded again.
     pub(crate) folder: Option<String>,
     /// The job whose result will be the input file, until that result is here.
@@ -171,6 +180,7 @@ impl Reducible for Form {
                     form.draft.header_row.clear();
                 }
                 form.files = files;
+                form.file_choice = FileChoice::Made;
                 form.folder = folder;
                 form.input_from = None;
                 form.draft.encoding.clear();
@@ -303,7 +313,7 @@ impl Form {
 
     /// Whether the user has chosen input files, or a job whose result becomes one.
     fn has_files(&self) -> bool {
-        !self.files.is_empty() || self.input_from.is_some()
+        self.file_choice == FileChoice::Made || !self.files.is_empty() || self.input_from.is_some()
     }
 
     /// The result replaces the input at once, so that the old one is not posted by mistake.
@@ -322,6 +332,7 @@ impl Form {
             Example::fit_to_input(&mut self.draft, true);
         }
         self.files.clear();
+        self.file_choice = FileChoice::Untouched;
         self.folder = None;
         self.draft.sheet.clear();
         self.draft.header_row.clear();

@@ -211,7 +211,8 @@ fn downloads(texts: &Texts, update: &Rc<JobUpdate>, result: Option<&Blob>) -> Ht
             if has_zip {
                 <SaveFiles update={Rc::clone(update)} is_main={is_zip_main} />
             }
-            { verdict(texts, update, !is_zip_main) }
+            // The size of a table's CSV file is unknown until it is written.
+            { verdict(texts, update, !is_zip_main && !is_table) }
             if let Some(blob) = result {
                 if is_zip_main {
                     { download(update, blob, false, texts.say("job-result-download-combined")) }

@@ -199,7 +199,12 @@ fn Advice(props: &PartProps) -> Html {
     let texts = use_texts();
     let form = &props.form;
     let tried = form.trial.report().map(|report| &report.pace);
-    let pace = tried.or(form.split.as_ref().map(|split| &split.pace));
+    // The known speed of an interpreter comes from other functions.
+    let untried = form
+        .split
+        .as_ref()
+        .filter(|_| form.draft.own_function().is_none());
+    let pace = tried.or(untried.map(|split| &split.pace));
     let Some(advice) = pace.and_then(|pace| pace.advice.clone()) else {
         return Html::default();
     };

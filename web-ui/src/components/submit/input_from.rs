@@ -4,7 +4,7 @@
 
 use super::key::use_key;
 use super::select::Select;
-use super::{PartProps, file_facts};
+use super::{PartProps, file_facts, program};
 use crate::components::compute::helped::program_name;
 use crate::components::error::ErrorBox;
 use crate::components::job::result::file_name;
@@ -17,11 +17,12 @@ use crate::submitter::{Submitter, use_messages, use_submitter};
 use crate::texts::{Texts, use_texts};
 use js_sys::Array;
 use page_protocol::submit::{
-    ErrorCode, FromSubmitter, JobUpdate, PageError, RequestKind, ResultState, TableExport,
-    ToSubmitter,
+    ErrorCode, FromSubmitter, JobUpdate, PageError, ProgramLine, RequestKind, ResultState,
+    TableExport, ToSubmitter,
 };
 use shared::api::jobs::{JobState, JobView, WaitingReason};
 use shared::ids::JobId;
+use shared::text::plain::plain;
 use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen::{JsCast as _, JsValue};
@@ -54,12 +55,13 @@ pub(super) fn InputFrom(props: &PartProps) -> Html {
     }
     let mut options = vec![option(String::new(), texts.say("submit-from-choose"))];
     for job in &*jobs {
-        let name = if job.title.is_empty() {
-            &program_name(&texts, &job.program)
-        } else {
-            &job.title
-        };
-        let text = format!("{name} · {}", short_id(job.job_id));
+        let name = job_name(
+            &texts,
+            job,
+            props.form.programs.as_deref().unwrap_or_default(),
+        );
+        let posted = texts.time(job.created_at_ms);
+        let text = format!("{name} · {posted} · {}", short_id(job.job_id));
         options.push(option(job.job_id.to_string(), text));
     }
     // The page's address may name a job that is not among the newest ones.
@@ -83,6 +85,20 @@ pub(super) fn InputFrom(props: &PartProps) -> Html {
             }
         </div>
     }
+}
+
+/// A job without a title is named after its program.
+fn job_name(texts: &Texts, job: &JobView, programs: &[ProgramLine]) -> String {
+    if !job.title.is_empty() {
+        return job.title.clone();
+    }
+    let line = programs
+        .iter()
+        .find(|line| line.name == job.program && !line.titles.is_empty());
+    line.map_or_else(
+        || program_name(texts, &job.program),
+        |line| plain(program::words(texts, line).0),
+    )
 }
 
 fn option(value: String, text: String) -> (AttrValue, AttrValue) {

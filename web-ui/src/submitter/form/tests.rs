@@ -41,6 +41,16 @@ fn an_example_can_run_at_once_and_its_data_goes_with_it() {
 }
 
 #[test]
+fn an_example_does_not_replace_a_workbook_that_is_being_read() {
+    let reading = Change::Files {
+        files: Vec::new(),
+        folder: None,
+    };
+    let chosen = form([reading, write(PYTHON)]);
+    assert_eq!(chosen.draft.input, InputDraft::default());
+}
+
+#[test]
 fn examples_follow_the_kind_of_input_and_other_packages_keep_it() {
     let to_sweep = |form: Rc<Form>| {
         let mut draft = form.draft.clone();
