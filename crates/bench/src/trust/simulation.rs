@@ -14,7 +14,7 @@ use super::volunteer::{Volunteer, who};
 use crate::chance::Chance;
 use anyhow::{Context as _, Result, ensure};
 use coordinator::scheduler::{
-    CaseId, Checked, Decision, Effect, Event, JobPlan, NodeId, Refereed, Scheduler, SchedulerConfig,
+    CaseId, Checked, Decision, Effect, Event, JobPlan, NodeId, Scheduler, SchedulerConfig,
 };
 use shared::ids::{DAY_MS, JobId, SeatNonce, UnixMs};
 use shared::job::Job;
