@@ -197,7 +197,11 @@ impl Cut<'_> {
     /// none.
     pub fn advice(&self, task_ms: [u64; 2], tasks: u32, slots: u64) -> Option<SplitAdvice> {
         let (size, most) = match self {
-            Self::Data { split, most, .. } => (split.count().or(split.size())?, *most),
+            Self::Data { split, bytes, most } => {
+                // Halving a size that exceeds the whole input would change nothing.
+                let size = split.size().map(|size| size.min(*bytes));
+                (split.count().or(size)?, *most)
+            }
             Self::Range(_) => (self.parts(tasks), u64::MAX),
         };
         let better = better_size(size, most, task_ms, tasks, slots)?;
@@ -392,6 +396,13 @@ mod tests {
         assert_eq!(short, advice(200, true, "records:;:1MiB"));
         let long = range(65_536, 64).advice([50_000, 90_000], 1024, 4);
         assert_eq!(long, advice(50_000, false, "16"));
+        let small = Cut::Data {
+            split: &split,
+            bytes: 8 << 10,
+            most: 16 << 20,
+        };
+        let single = small.advice([50_000, 90_000], 1, 4);
+        assert_eq!(single, advice(50_000, false, "records:;:2KiB"));
         let files = Cut::Data {
             split: &SplitSpec::Files,
             bytes: 1,
