@@ -11,6 +11,7 @@ job-other-ledger = Review this on the Ledger page
 ## Helping
 
 job-help = Help with this job
+job-help-project = Your browser can compute parts of this job and of others in its project.
 job-help-what = Your browser can compute a part of it. It may get parts of other jobs, too.
 
 ## State

@@ -11,6 +11,7 @@ job-other-ledger = 到账本页面决定
 ## 帮忙
 
 job-help = 帮忙计算此作业
+job-help-project = 您的浏览器可以参与计算这个作业及同一项目中的其他作业。
 job-help-what = 您的浏览器可以计算其中一部分，也可能分到其他作业的任务。
 
 ## 状态

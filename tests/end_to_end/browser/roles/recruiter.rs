@@ -39,7 +39,8 @@ fn a_recruiter_gets_a_page_whose_start_helps_that_project() {
     assert!(visitor.workers().is_empty() && !visitor.has("#owner"));
     visitor.fill("#node-name", "Theo");
     visitor.click("#start");
-    visitor.until_text("#project-progress", "1 waiting for confirmation");
+    let waiting = "1 waiting for confirmation from another network";
+    visitor.until_text("#project-progress", waiting);
     owner.until_text("#risk", "Volunteers now: 1.");
     cluster.add_volunteers(&["ann"]);
     visitor.until_text("#project-progress", "1 of 1 part done");

@@ -37,7 +37,7 @@ pub(crate) fn Help(KnownJobProps { job }: &KnownJobProps) -> Html {
     let query = number.map(|number| (AttrValue::from("job"), number.to_string().into()));
     html! {
         <section class="notice ends" id="help" aria-label={texts.say("job-help")}>
-            <p>{ texts.say("job-help-what") }</p>
+            <p>{ if job.project().is_some() { texts.say("job-help-project") } else { texts.say("job-help-what") } }</p>
             <PageLink {to} {query} class="button primary">{ texts.say("job-help") }</PageLink>
         </section>
     }
