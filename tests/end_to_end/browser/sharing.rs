@@ -65,7 +65,7 @@ fn the_job_after_a_public_one_is_private_and_a_copy_has_no_files_of_another_job(
 }
 
 #[test]
-fn share_says_that_links_show_no_data_once_the_result_has_expired() {
+fn share_says_that_the_data_has_expired_and_its_link_shows_no_result() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);
     cluster.user.file("input.txt", "a rose\n");
@@ -76,7 +76,7 @@ fn share_says_that_links_show_no_data_once_the_result_has_expired() {
     let owner = owner_of(&cluster, &job);
     owner.expect_on_console("Failed to load resource");
     owner.click("#open-share");
-    owner.until_text("#share-expired", "no longer show");
+    owner.until_text("#share-expired", "only while a copy remains");
     owner.click("#share");
     owner.until_has("#link-sees");
     owner.assert_state_is_in_order("share-expired-en");
