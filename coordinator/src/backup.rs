@@ -14,7 +14,7 @@ mod rotation;
 mod snapshot;
 mod writing;
 
-pub use restoring::{Next, NotEmpty, Restored, restore};
+pub use restoring::{ALSO_REVERTED, Next, NotEmpty, Restored, restore};
 pub use rotation::{Rotated, write_rotating};
 use std::path::{Path, PathBuf};
 pub use writing::{Written, write};

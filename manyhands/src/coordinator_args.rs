@@ -15,6 +15,8 @@ use std::time::Duration;
 use submitter::connection::{ApiClient, Settings};
 use submitter::key_store;
 use submitter::ledger::known::KnownLedgers;
+use submitter::ledger::pinning::check_history;
+use submitter::ledger::source::LogSource;
 
 /// File with the admin token in a coordinator's data directory.
 pub(super) const ADMIN_TOKEN: &str = "admin.token";
@@ -68,6 +70,12 @@ pub(super) struct Session {
 }
 
 impl Session {
+    /// Fails if the server has lost or changed entries of the ledger that this user has seen.
+    pub(super) async fn check_ledger(&self) -> Result<()> {
+        let source = LogSource::of_client_briefly(&self.client)?;
+        Ok(check_history(&source, &self.known, self.client.chain()).await?)
+    }
+
     /// Makes calls retry for `retry_time`, so that they survive a restart of the coordinator. Has
     /// no effect once the client is shared.
     pub(super) fn retry_for(&mut self, retry_time: Duration) {
@@ -172,9 +180,18 @@ impl CoordinatorArgs {
         Ok(self.data.directory()?.join("spool"))
     }
 
-    /// Connects without the submitter key.
+    /// Connects without the submitter key. Admins must be able to repair a server that has lost
+    /// entries of its ledger, so this does not compare the ledger.
     pub(super) async fn connect(&self, console: &Console) -> Result<Session> {
-        self.connect_with(None, SHORT_RETRY_TIME, console).await
+        let settings = self.settings(None, SHORT_RETRY_TIME, console)?;
+        self.open_unchecked(settings, console).await
+    }
+
+    /// Connects to stop, delete or unshare something, with the submitter key or else with a token.
+    /// That must work on a ledger which the user no longer trusts, so it is not compared.
+    pub(super) async fn connect_to_withdraw(&self, console: &Console) -> Result<Session> {
+        let settings = self.settings(self.key_to_read()?, SHORT_RETRY_TIME, console)?;
+        self.open_unchecked(settings, console).await
     }
 
     /// Connects to read what may be public: with the submitter key only if there is one.
@@ -236,6 +253,16 @@ impl CoordinatorArgs {
         retry_time: Duration,
         console: &Console,
     ) -> Result<Session> {
+        let settings = self.settings(key, retry_time, console)?;
+        self.open(settings, console).await
+    }
+
+    fn settings(
+        &self,
+        key: Option<SecretKey>,
+        retry_time: Duration,
+        console: &Console,
+    ) -> Result<Settings> {
         let token_file = match &self.token_file {
             Some(path) => Some(path.clone()),
             None => self.admin_token()?,
@@ -248,7 +275,7 @@ impl CoordinatorArgs {
             }
             None => None,
         };
-        let settings = Settings {
+        Ok(Settings {
             address: self.url.clone(),
             ca: self.ca(&self.url),
             key,
@@ -257,11 +284,17 @@ impl CoordinatorArgs {
             token_looked_in: self.data.directory()?.join(ADMIN_TOKEN),
             retry_time,
             notice: console.notice(),
-        };
-        self.open(settings, console).await
+        })
     }
 
+    /// Connects, and fails if the server has lost entries of the ledger that this user has seen.
     async fn open(&self, settings: Settings, console: &Console) -> Result<Session> {
+        let session = self.open_unchecked(settings, console).await?;
+        session.check_ledger().await?;
+        Ok(session)
+    }
+
+    async fn open_unchecked(&self, settings: Settings, console: &Console) -> Result<Session> {
         let known = KnownLedgers::new(self.data.directory()?);
         let known = known.accepting(self.accept_restored.clone());
         let client = ApiClient::connect(settings, &known, self.accept_new_ledger).await?;

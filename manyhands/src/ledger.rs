@@ -1,5 +1,6 @@
 //! `ledger` commands: read and verify the ledger without trusting the servers that keep it.
 
+mod check;
 mod export;
 mod place;
 mod policy;
@@ -10,6 +11,7 @@ mod storage_nodes;
 mod verify;
 
 use super::console::Console;
+use super::coordinator_args::CoordinatorArgs;
 use anyhow::Result;
 use clap::Subcommand;
 
@@ -18,6 +20,9 @@ pub(super) enum LedgerCommand {
     /// Verify the whole ledger, or a proof, on this machine
     #[command(before_help = verify::EXAMPLES)]
     Verify(verify::VerifyArgs),
+    /// Check quickly that the ledger still has everything that you have seen
+    #[command(before_help = "Examples:\n  manyhands ledger check")]
+    Check(CoordinatorArgs),
     /// Show a block, an entry, or the entries that contain a hash
     #[command(before_help = show::EXAMPLES)]
     Show(show::ShowArgs),
@@ -37,6 +42,7 @@ impl LedgerCommand {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         match self {
             Self::Verify(args) => args.run(console).await,
+            Self::Check(args) => check::run(args, console).await,
             Self::Show(args) => args.run(console).await,
             Self::Export(args) => args.run(console).await,
             Self::Policy(args) => args.run(console).await,

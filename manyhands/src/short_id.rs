@@ -125,11 +125,17 @@ impl<T: ListedId> IdArg<T> {
             Self::Whole(id) => Ok(*id),
             Self::Beginning(_) => {
                 let session = if T::IS_OWN {
-                    coordinator.connect_as_submitter(console).await?
+                    // The command itself decides whether it needs an intact ledger.
+                    coordinator.connect_to_withdraw(console).await?
                 } else {
                     coordinator.connect(console).await?
                 };
-                self.find(T::all(&session.client).await?)
+                let found = self.find(T::all(&session.client).await?);
+                if found.is_err() && T::IS_OWN {
+                    // The server may have lost it.
+                    session.check_ledger().await?;
+                }
+                found
             }
         }
     }

@@ -1,6 +1,7 @@
 //! Tests of the ledger with real processes: a coordinator, volunteers, storage nodes.
 
 mod access;
+mod after_restore;
 mod bundles;
 mod certificates;
 mod clock;

@@ -4,6 +4,7 @@
 
 use super::recovering::embedded_names;
 use super::storage_nodes::{FOLDER, Opening};
+use crate::backup::ALSO_REVERTED;
 use crate::backup::mark::{ContinuationPoint, CopyMark};
 use anyhow::{Context as _, Result};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
@@ -78,6 +79,7 @@ impl Opening<'_> {
         for one in self.store.permissions(self.clock.now()).await? {
             tracing::warn!(name = ?one.name, "valid: {} {}", one.kind.words(), one.id);
         }
+        tracing::warn!("{ALSO_REVERTED}");
         Ok(())
     }
 

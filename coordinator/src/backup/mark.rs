@@ -49,6 +49,10 @@ impl CopyMark {
         }
     }
 
+    pub fn exists(data: &Path) -> bool {
+        data.join(MARK).exists()
+    }
+
     /// Writes the mark into a data directory. Replaces an earlier one.
     pub fn save(&self, data: &Path) -> Result<()> {
         let text = serde_json::to_vec_pretty(self).context("a mark of plain fields serialises")?;

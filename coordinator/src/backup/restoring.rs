@@ -39,6 +39,11 @@ const STORAGE: &str = "storage";
 /// How much longer than expected the first and the last file may be, bytes.
 const MAX_TEXT_BYTES: u64 = 16 << 20;
 
+/// What an older database undoes, besides the permissions that can be listed.
+pub const ALSO_REVERTED: &str = "Keys that were revoked as stolen after the backup work again, and names that were hidden or \
+    erased are back. Projects that were created since are gone, and any key that may post can take their names, and with \
+    them their addresses. Ask their owners to create them again first.";
+
 /// Result of a restore.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Restored {

@@ -208,6 +208,13 @@ fn quorum(storage: Option<&StorageView>) -> Vec<Judged> {
 
 fn ledger(health: &Health) -> Judged {
     let Some(seconds) = health.ledger_stalled_seconds else {
+        if health.restore_undeclared {
+            return (
+                Verdict::Warning,
+                "it continues from a backup or a copy, and that is not declared".to_owned(),
+                "Clients that saw later entries refuse this ledger. Start the coordinator once with --declare-restored REASON. That does not affect clients that have lost nothing.",
+            );
+        }
         return ok("it is not stalled");
     };
     (
@@ -396,6 +403,7 @@ mod tests {
             damaged_blobs: 0,
             lost: Vec::new(),
             ledger_stalled_seconds: None,
+            restore_undeclared: false,
             jobs_behind_referee: 0,
             clock_ms: NOW,
             trusted_time_ms: NOW,

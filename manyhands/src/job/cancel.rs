@@ -18,7 +18,7 @@ use submitter::error::ClientError;
 impl JobArgs {
     pub(super) async fn cancel(&self, console: &Console) -> Result<()> {
         let job_id = self.job.resolve(&self.coordinator, console).await?;
-        let session = self.coordinator.connect_as_submitter(console).await?;
+        let session = self.coordinator.connect_to_withdraw(console).await?;
         let job = cancel_with_reruns(&session.client, job_id, &self.coordinator).await?;
         session.print.show(&job, || {
             let done = job.tasks.accepted.saturating_add(job.tasks.stored);

@@ -10,7 +10,7 @@ use shared::api::deletions::Target;
 impl JobArgs {
     pub(super) async fn delete(&self, console: &Console) -> Result<()> {
         let job = self.job.resolve(&self.coordinator, console).await?;
-        let session = self.coordinator.connect_as_submitter(console).await?;
+        let session = self.coordinator.connect_to_withdraw(console).await?;
         let client = &session.client;
         // The ledger is to say that the submitter has ended the job, and not the operator.
         if client.key().is_some() && !self.coordinator.has_token_file() {

@@ -7,7 +7,7 @@ use anyhow::Result;
 impl JobArgs {
     pub(super) async fn pause(&self, paused: bool, console: &Console) -> Result<()> {
         let id = self.job.resolve(&self.coordinator, console).await?;
-        let session = self.coordinator.connect_as_submitter(console).await?;
+        let session = self.coordinator.connect_to_withdraw(console).await?;
         let job = session.client.pause(id, paused).await?;
         session.print.show(&job, || {
             if paused {

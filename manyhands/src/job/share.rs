@@ -40,7 +40,11 @@ pub(crate) struct ShareArgs {
 impl ShareArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         let job = self.job.resolve(&self.coordinator, console).await?;
-        let session = self.coordinator.connect_as_submitter(console).await?;
+        let session = if self.take_back || matches!(self.inputs, Some(ReadersArg::Nobody)) {
+            self.coordinator.connect_to_withdraw(console).await?
+        } else {
+            self.coordinator.connect_as_submitter(console).await?
+        };
         if let Some(readers) = self.inputs {
             return share_inputs(&session, job, readers, self.days, self.yes).await;
         }

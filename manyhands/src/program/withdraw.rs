@@ -33,7 +33,7 @@ fn version(text: &str) -> Result<(String, String), String> {
 
 impl WithdrawArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
-        let session = self.coordinator.connect_as_submitter(console).await?;
+        let session = self.coordinator.connect_to_withdraw(console).await?;
         let client = &session.client;
         let (name, version) = self.program.clone();
         let reason = self.reason.clone();

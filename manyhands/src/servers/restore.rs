@@ -7,7 +7,7 @@ use crate::print::{Printer, plain, table, time};
 use crate::signals::stop_on_signal;
 use anyhow::Result;
 use clap::Args;
-use coordinator::backup::{Next, NotEmpty, Restored, restore};
+use coordinator::backup::{ALSO_REVERTED, Next, NotEmpty, Restored, restore};
 use serde_json::json;
 use std::path::{Path, PathBuf};
 
@@ -51,6 +51,7 @@ impl RestoreArgs {
             "next": next,
             "advice": advice,
             "permissions": restored.permissions,
+            "warning": (restored.next != Next::StorageNode).then_some(ALSO_REVERTED),
         });
         Printer::new(self.json).show(&value, || text(&restored, &data, &advice))
     }
@@ -87,7 +88,7 @@ fn warning(restored: &Restored) -> String {
     };
     format!(
         "WARNING: access that was revoked after the backup is valid again. Revoke it again before others can reach the \
-         coordinator.{readers}\n\n{}\n\n",
+         coordinator.{readers}\n\n{}\n\n{ALSO_REVERTED}\n\n",
         list.trim_end()
     )
 }

@@ -21,7 +21,7 @@ pub(crate) struct DeleteArgs {
 
 impl DeleteArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
-        let mut session = self.coordinator.connect_as_submitter(console).await?;
+        let mut session = self.coordinator.connect_to_withdraw(console).await?;
         let owner = session.client.source(&self.name).await?.owner_key;
         if session.client.submitter_key() != Some(owner) && self.coordinator.has_token()? {
             session = self.coordinator.connect(console).await?;

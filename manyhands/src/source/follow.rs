@@ -3,7 +3,7 @@
 
 use super::behind::warn_if_behind;
 use super::chunk_numbers::lacking;
-use super::history::{check_newest, check_next};
+use super::history::{check_newest, check_next, drop_lost_versions};
 use super::name;
 use super::on_ledger::chunks_of;
 use crate::console::Console;
@@ -15,7 +15,7 @@ use clap::Args;
 use serde_json::json;
 use shared::api::behind::Behind;
 use shared::api::problem::ProblemCode;
-use shared::api::sources::{CopyView, SourceEvent, VersionView};
+use shared::api::sources::{CopyView, SourceEvent, SourceView, VersionView};
 use shared::ids::SourceId;
 use shared::submitter::job_request;
 use std::io::stderr;
@@ -89,6 +89,8 @@ impl FollowArgs {
             told: 0,
             has_command_failed: false,
         };
+        // First, so that the user's command never runs on a lost version.
+        mirror.check_history().await?;
         mirror.tell_new().await?;
         // The room may be smaller than the last time.
         let on_event = |event| self.tell_room(console, event, None);
@@ -188,11 +190,10 @@ impl SourceMirror<'_> {
     /// Puts the versions into the folder that have come since the last look. A new folder gets only
     /// the newest one.
     async fn look(&mut self, is_start: bool) -> Result<()> {
-        // Read first: a version that appears in between is no contradiction.
-        let on_ledger = self.newest_on_ledger()?;
+        let (view, version) = self.check_history().await?;
+        // After a loss, the newest version that is left is told again.
+        self.tell_new().await?;
         let (client, name) = (&self.session.client, &self.args.name);
-        let (view, version) = client.find_version(name).await?;
-        check_newest(&version, on_ledger)?;
         if self.behind != view.behind {
             warn_if_behind(&self.session.console, &view);
             self.behind = view.behind;
@@ -214,6 +215,20 @@ impl SourceMirror<'_> {
             self.take(version).await?;
         }
         Ok(())
+    }
+
+    /// Finds the newest version, and checks that the ledger and the folder lead to it. Versions
+    /// that a restored ledger has lost are set aside.
+    async fn check_history(&mut self) -> Result<(SourceView, VerifiedSource)> {
+        // Read first: a version that appears in between is no contradiction.
+        let on_ledger = self.newest_on_ledger()?;
+        let (view, newest) = self.session.client.find_version(&self.args.name).await?;
+        check_newest(&newest, on_ledger)?;
+        if Box::pin(drop_lost_versions(self.session, &mut self.folder, &newest)).await? {
+            // The numbers of the lost versions are used again.
+            self.told = 0;
+        }
+        Ok((view, newest))
     }
 
     /// Fetches a version again if the user has deleted it.

@@ -1,11 +1,76 @@
-//! History checks of `source follow`: versions must be consecutive, and the coordinator must not
-//! withhold one that is known to be on the ledger.
+//! History checks of `source follow`: versions must be consecutive, the coordinator must not
+//! withhold one that is known to be on the ledger, and the folder must not keep one that a restored
+//! ledger has lost.
 
+use crate::coordinator_args::Session;
 use crate::failure::{Exit, with_exit};
 use anyhow::Result;
 use shared::ids::SourceId;
+use std::collections::BTreeSet;
+use submitter::ledger::pinning::pinned;
+use submitter::ledger::source::LogSource;
 use submitter::source_data::SourceFolder;
 use submitter::sources::VerifiedSource;
+
+/// Compares the folder with the versions that lead to `newest`. If the coordinator no longer has the
+/// folder's last version, and the operator has declared a restore, the lost versions are set aside.
+/// Returns whether that has happened. Without such a declaration, a missing version is an error.
+pub(super) async fn drop_lost_versions(
+    session: &Session,
+    folder: &mut SourceFolder,
+    newest: &VerifiedSource,
+) -> Result<bool> {
+    let Some((number, id)) = folder.newest() else {
+        return Ok(false);
+    };
+    // Numbers alone prove nothing: a restored ledger gives them to other versions.
+    if newest.id == id || newest.source.before == Some(id) {
+        return Ok(false);
+    }
+    let name = &newest.source.name;
+    if ids_from(session, name, number).await?.contains(&id) {
+        return Ok(false);
+    }
+    let restored = accepted_restore(session).await?;
+    if restored <= folder.restored() {
+        return Err(refused(format!(
+            "the coordinator no longer has the {name}@{number} that was fetched into this folder. If it was restored from a \
+             backup, ask its operator to declare that with --declare-restored; then run this command again"
+        )));
+    }
+    let surviving = ids_from(session, name, folder.oldest().unwrap_or(number)).await?;
+    for (number, place) in folder.set_lost_aside(&surviving, restored)? {
+        session.console.say(&format!(
+            "Warning: {name}@{number} was lost when the ledger was restored from a backup. Your copy was moved to {}",
+            place.display()
+        ));
+    }
+    Ok(true)
+}
+
+/// Ids of the coordinator's versions, from this number on.
+async fn ids_from(session: &Session, name: &str, first: u64) -> Result<BTreeSet<SourceId>> {
+    let client = &session.client;
+    let mut ids = BTreeSet::new();
+    for view in client
+        .source_versions_after(name, first.saturating_sub(1))
+        .await?
+    {
+        let version = client.verified_source(&view.source)?;
+        ids.insert(version.id);
+        ids.extend(version.source.before);
+    }
+    Ok(ids)
+}
+
+/// Epoch of the operator's newest notice of a restore, or 0. Fails if the ledger has lost entries
+/// that this user has seen, until the user accepts that.
+async fn accepted_restore(session: &Session) -> Result<u64> {
+    let (known, chain) = (&session.known, session.client.chain());
+    let source = LogSource::of_client(&session.client)?;
+    let pinned = pinned(&source, known, chain).await?;
+    Ok(pinned.newest_restore(&source).await?)
+}
 
 /// Fails if a version is not by the owner of those in the folder, or is not the next one.
 pub(super) fn check_next(folder: &SourceFolder, version: &VerifiedSource) -> Result<()> {

@@ -25,7 +25,7 @@ pub(crate) struct RemoveArgs {
 
 impl RemoveArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
-        let mut session = self.coordinator.connect_as_submitter(console).await?;
+        let mut session = self.coordinator.connect_to_withdraw(console).await?;
         session.retry_for(RETRY_TIME);
         let client = &session.client;
         let (view, newest) = client.find_version(&self.name).await?;

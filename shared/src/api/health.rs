@@ -29,6 +29,9 @@ pub struct Health {
     /// progress.
     #[serde(default)]
     pub ledger_stalled_seconds: Option<u64>,
+    /// Whether the ledger continues from a copy, and its operator has not declared that yet.
+    #[serde(default)]
+    pub restore_undeclared: bool,
     /// The machine's clock.
     pub clock_ms: UnixMs,
     /// The time by which jobs expire. It does not follow a clock that jumps ahead.

@@ -12,7 +12,7 @@ use tests::command_line::Ran;
 use tests::postgres;
 use tests::storage_nodes::StorageNodes;
 
-const BACKUP: [&str; 4] = ["backup", "copy.tar", "--data", "coordinator"];
+pub(super) const BACKUP: [&str; 4] = ["backup", "copy.tar", "--data", "coordinator"];
 const RESTORE: [&str; 4] = ["restore", "copy.tar", "--data", "coordinator"];
 
 fn with_volunteers(cluster: &mut Cluster) {
@@ -21,7 +21,7 @@ fn with_volunteers(cluster: &mut Cluster) {
 }
 
 /// The coordinator's machine is lost: its directory is put back from the copy.
-fn lose_and_restore(cluster: &mut Cluster) -> Ran {
+pub(super) fn lose_and_restore(cluster: &mut Cluster) -> Ran {
     cluster.kill_server();
     let directory = cluster.coordinator.directory();
     std::fs::remove_dir_all(directory).expect("it can be deleted");
@@ -58,6 +58,21 @@ fn results_are_right(cluster: &Cluster, jobs: &[&String]) {
     for job in jobs {
         assert_eq!(cluster.result(job), expected, "{job}");
     }
+}
+
+/// Runs a job with the user's key, from a new data directory that has not seen the ledger.
+fn run_as_newcomer(cluster: &Cluster, split: &str) -> String {
+    let (data, key) = (
+        tests::temp_dir::temp_dir(),
+        cluster.user.data().join("submitter.key"),
+    );
+    let [data, key] = [data.path(), &key].map(|path| path.to_str().expect("our own path"));
+    cluster.count_words(
+        split,
+        &[
+            "--data", data, "--key", key, "--wait", "--output", "new.txt",
+        ],
+    )
 }
 
 /// The value of `--accept-restored` that the error message names.
@@ -154,10 +169,7 @@ fn what_an_older_copy_has_lost_is_refused_until_it_is_declared_and_accepted_once
     assert!(refused.stderr.contains("rule rollback"), "{refused:?}");
     assert!(!refused.stderr.contains("--accept-restored"), "{refused:?}");
     // The ledger grows past the size that the client has seen. That is a fork.
-    let next = cluster.count_words("lines:8KiB", &[]);
-    cluster.until("the job has ended", |cluster| {
-        (cluster.job(&next).state == JobState::Complete).then_some(())
-    });
+    let next = run_as_newcomer(&cluster, "lines:8KiB");
     assert_signed_once(&histories, &signed(&cluster));
     let refused = cluster.run(&["job", "results", &next]).ended(7);
     assert!(!refused.stderr.contains("--accept-restored"), "{refused:?}");
@@ -189,10 +201,7 @@ fn what_an_older_copy_has_lost_is_refused_until_it_is_declared_and_accepted_once
     cluster.set_serve_args(&[]);
     let _ = lose_and_restore(&mut cluster);
     cluster.start_server();
-    let again = cluster.count_words("lines:24KiB", &[]);
-    cluster.until("the job has ended", |cluster| {
-        (cluster.job(&again).state == JobState::Complete).then_some(())
-    });
+    run_as_newcomer(&cluster, "lines:24KiB");
     assert_signed_once(&histories, &signed(&cluster));
     let accepted_before = ["ledger", "verify", "--accept-restored", &name];
     for args in [&verify[..], &accepted_before[..]] {
@@ -237,7 +246,7 @@ fn a_copied_directory_is_noticed_by_server_and_submitter_and_signs_nothing_twice
         cluster.log()
     );
     // This client has only fetched results, and has never run `ledger verify`.
-    let next = cluster.count_words("lines:4KiB", &[]);
+    let next = run_as_newcomer(&cluster, "lines:4KiB");
     let results = ["job", "results", &next, "--wait", "--output", "next.txt"];
     let refused = cluster.run(&results).ended(7);
     assert!(refused.stderr.contains("rule fork"), "{refused:?}");

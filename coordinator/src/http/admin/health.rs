@@ -6,6 +6,7 @@ use super::super::{Api, ApiError};
 use crate::background::blob_health::check_store;
 use crate::background::history::sample;
 use crate::backup::last;
+use crate::backup::mark::CopyMark;
 use axum::Json;
 use axum::extract::State;
 use axum::http::Extensions;
@@ -60,6 +61,7 @@ pub(in super::super) async fn health(
         damaged_blobs,
         lost,
         ledger_stalled_seconds: stalled_for.map(|time| time.as_secs()),
+        restore_undeclared: CopyMark::exists(&api.config.data),
         clock_ms: api.clock.now(),
         trusted_time_ms: api.hub.time().now(),
         clocks,

@@ -49,9 +49,9 @@ pub enum LedgerError {
     #[cfg(not(target_family = "wasm"))]
     #[error(
         "{contradiction}. Its operator declares that it was restored from a copy on {} UTC: {:?}. {lost} of the entries that you saw are \
-         lost, as are all later entries; results that depend on them are no longer on this ledger. If you believe the operator, \
-         accept the loss once with --accept-restored {}. Both checkpoints, signed by the log, are kept in {evidence} as evidence",
-        in_words(.restoration.notice.time_ms), .restoration.notice.reason, .restoration.name
+         lost, as are all later entries; results that depend on them are no longer on this ledger. Both checkpoints, signed by the log, are \
+         kept in {evidence} as evidence. If you believe the operator, accept the loss once: {accept_command}",
+        in_words(.restoration.notice.time_ms), .restoration.notice.reason
     )]
     Restored {
         contradiction: Box<Contradiction>,
@@ -61,6 +61,8 @@ pub enum LedgerError {
         lost: u64,
         /// Directory with both checkpoints.
         evidence: PathBuf,
+        /// The command line with which the user accepts the loss.
+        accept_command: String,
     },
     /// The server lacks entries that were seen before. Another server has them, so the ledger
     /// itself is fine.

@@ -17,7 +17,7 @@ use shared::ledger::log::restore_notice::Restoration;
 const MAX_LIST_BYTES: u64 = 1 << 20;
 
 /// Epoch of the newest notice, 0 if there is none.
-pub(super) async fn newest_epoch<S: LogPaths>(source: &S, log: &VKey) -> Result<u64, LedgerError> {
+pub(crate) async fn newest_epoch<S: LogPaths>(source: &S, log: &VKey) -> Result<u64, LedgerError> {
     let newest = Restoration::since(log, 0, &notices(source).await?);
     Ok(newest.map_or(0, |restoration| restoration.notice.epoch))
 }

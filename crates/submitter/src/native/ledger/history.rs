@@ -15,6 +15,7 @@ use shared::ledger::log::note::Note;
 use shared::ledger::log::pinned::PinnedLedger;
 use shared::ledger::log::policy_text::QuorumPolicy;
 use shared::ledger::verify::{Contradiction, ContradictionKind};
+use shared::text::shell;
 use std::path::PathBuf;
 
 /// Checks that the log extends the kept checkpoint. `policy` names the log's key. If the user
@@ -61,10 +62,18 @@ pub(super) async fn check(
     }
     Err(LedgerError::Restored {
         contradiction,
+        accept_command: accept_command(source, known, &restoration.name),
         restoration: Box::new(restoration),
         lost,
         evidence,
     })
+}
+
+/// A whole command, because the user may have come through Python or a script that has no such flag.
+fn accept_command(source: &LogSource, known: &KnownLedgers, restoration: &str) -> String {
+    let check = source.checking_command();
+    let data = shell::quoted(&known.data().to_string_lossy());
+    format!("{check} --data {data} --accept-restored {restoration}")
 }
 
 /// Saves both checkpoints of a contradiction, and returns the error that reports it.

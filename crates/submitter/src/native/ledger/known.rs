@@ -48,6 +48,10 @@ impl KnownLedgers {
         self
     }
 
+    pub(super) fn data(&self) -> &Path {
+        self.file.data()
+    }
+
     /// Whether the user accepts this restoration.
     pub(super) fn accepts(&self, restoration: &Restoration) -> bool {
         self.accepts.as_ref() == Some(&restoration.name)

@@ -8,7 +8,7 @@ use crate::job_proof::PinnedLog;
 use crate::log::LogPaths as _;
 use crate::log::error::{HeadError, LedgerError};
 use crate::log::growth::{check_same_log, size_of};
-use crate::log::head;
+use crate::log::{head, restored};
 use platform::clock::Clock;
 use shared::ids::ChainId;
 use shared::ledger::bundle::MAX_BUNDLE_BYTES;
@@ -119,6 +119,11 @@ impl Pinned {
         Ok(())
     }
 
+    /// Epoch of the operator's newest notice that the ledger was restored, or 0.
+    pub async fn newest_restore(&self, source: &LogSource) -> Result<u64, LedgerError> {
+        restored::newest_epoch(source, self.policy.log()).await
+    }
+
     /// Checks that the kept checkpoint extends `found`.
     async fn check_older(
         &self,
@@ -141,6 +146,25 @@ impl Pinned {
 
     fn chain(&self) -> ChainId {
         ChainId::of_origin(self.policy.origin())
+    }
+}
+
+/// Fails if the user knows this ledger, and the server has lost or changed entries of it. Commands
+/// call this before they send or ask for anything.
+///
+/// A ledger that cannot be read now is no error. The command may not need it, and results are
+/// compared with the ledger in any case.
+pub async fn check_history(
+    source: &LogSource,
+    known: &KnownLedgers,
+    chain: ChainId,
+) -> Result<(), LedgerError> {
+    if known.ledger(chain)?.is_none() {
+        return Ok(());
+    }
+    match Box::pin(pinned(source, known, chain)).await {
+        Ok(_) | Err(LedgerError::Client(_) | LedgerError::Missing { .. }) => Ok(()),
+        Err(error) => Err(error),
     }
 }
 

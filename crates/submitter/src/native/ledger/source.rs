@@ -10,6 +10,7 @@ use bytes::Bytes;
 use platform::remote::address::Address;
 use shared::api::status::Status;
 use shared::ids::{DAY_MS, UnixMs};
+use shared::text::shell;
 use std::io::{ErrorKind, Read as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -65,6 +66,13 @@ impl LogSource {
         Ok(Self::Server(Box::new(ServerLog(transport))))
     }
 
+    /// The same, but requests are repeated only for a moment.
+    pub fn of_client_briefly(client: &ApiClient) -> Result<Self, ClientError> {
+        let settings = &client.transport().settings;
+        let (address, ca) = (settings.address.clone(), settings.ca.clone());
+        Self::server(address, ca, settings.notice.clone())
+    }
+
     /// The ledger of another server, with the same settings but without messages to the user.
     /// `None` if this source is a folder, or the address is invalid.
     pub fn at(&self, address: &str) -> Option<Self> {
@@ -73,6 +81,23 @@ impl LogSource {
         };
         let notice: Notice = Arc::new(|_| {});
         Self::server(address.parse().ok()?, server.0.settings.ca.clone(), notice).ok()
+    }
+
+    /// A command line that compares this source with what the user has kept.
+    pub(super) fn checking_command(&self) -> String {
+        let quoted = |path: &Path| shell::quoted(&path.to_string_lossy());
+        match self {
+            Self::Server(server) => {
+                let Settings { address, ca, .. } = &server.0.settings;
+                let url = shell::quoted(&address.text());
+                let ca = ca.as_deref().map(|ca| format!(" --ca {}", quoted(ca)));
+                format!(
+                    "manyhands ledger check --url {url}{}",
+                    ca.unwrap_or_default()
+                )
+            }
+            Self::Folder(folder) => format!("manyhands ledger verify --folder {}", quoted(folder)),
+        }
     }
 
     /// Shows a message to the user.

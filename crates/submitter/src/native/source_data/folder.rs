@@ -56,6 +56,9 @@ struct State {
     unfinished: Option<KeptVersion>,
     /// Versions that are being deleted. The unfinished version gets the chunks that it needs.
     leaving: Vec<KeptVersion>,
+    /// Epoch of the last notice of a restored ledger after which versions were set aside.
+    #[serde(default)]
+    restored: u64,
 }
 
 /// A version in the folder.
@@ -127,6 +130,7 @@ impl SourceFolder {
                 versions: Vec::new(),
                 unfinished: None,
                 leaving: Vec::new(),
+                restored: 0,
             },
             Err(error) => return Err(ClientError::file(path, error)),
         };
@@ -192,6 +196,54 @@ impl SourceFolder {
     pub fn skip(&mut self, version: &VerifiedSource) -> Result<(), ClientError> {
         self.state.newest = Some((version.source.version, version.id));
         self.save()
+    }
+
+    /// Number of the oldest version here.
+    pub fn oldest(&self) -> Option<u64> {
+        self.state.versions.first().map(|kept| kept.version)
+    }
+
+    /// Epoch of the last restore that [`set_lost_aside`](Self::set_lost_aside) has dealt with.
+    pub const fn restored(&self) -> u64 {
+        self.state.restored
+    }
+
+    /// Goes back to the newest version here that a restored ledger still has. `surviving` has the
+    /// ledger's versions. Later versions are moved, not deleted, because these may be the only
+    /// copies. Returns their numbers and new places. Can be repeated after an interruption.
+    pub fn set_lost_aside(
+        &mut self,
+        surviving: &BTreeSet<SourceId>,
+        restored: u64,
+    ) -> Result<Vec<(u64, PathBuf)>, ClientError> {
+        self.discard_unfinished(&|_| {})?;
+        let (kept, lost): (Vec<_>, Vec<_>) = (self.state.versions.iter().cloned())
+            .partition(|version| surviving.contains(&version.source_id));
+        let mut moved = Vec::new();
+        for version in lost {
+            let place = self.path(&version);
+            let id = version.source_id.to_string();
+            let name = format!("lost-{}-{id:.8}", version.version);
+            let aside = self.directory.join(name);
+            let failed = |error| ClientError::file(&place, error);
+            if place.exists() {
+                fs::rename(&place, &aside).map_err(failed)?;
+            }
+            remove_file(&self.list(&version)).map_err(failed)?;
+            if aside.exists() {
+                moved.push((version.version, aside));
+            }
+        }
+        self.state.versions = kept;
+        self.state.restored = restored;
+        self.state.newest = None;
+        if let Some(newest) = self.state.versions.last_mut() {
+            self.state.newest = Some((newest.version, newest.source_id));
+            // The user's command has last seen a lost version, so it must get this one again.
+            newest.is_told = false;
+        }
+        self.save()?;
+        Ok(moved)
     }
 
     /// The folder of a version.
