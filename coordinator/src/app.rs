@@ -108,8 +108,8 @@ impl Leader {
         listening: &mut Option<oneshot::Sender<Listening>>,
     ) -> Result<()> {
         let Self { store, clock, .. } = self;
-        identity::create_admin_token(&self.data, store, clock.now()).await?;
         let lease = self.leadership.lease();
+        identity::create_admin_token(&self.data, &lease.owner, store, clock.now()).await?;
         let keys = LedgerKeys::open(&self.data, self.identity.leader.clone())?;
         let signatures = Arc::new(SignatureMemory::default());
         let opening = self.opening(&keys, &signatures);

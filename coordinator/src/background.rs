@@ -5,6 +5,7 @@ pub(crate) mod blob_health;
 pub(crate) mod deletions;
 pub(crate) mod history;
 mod holds;
+pub(crate) mod stolen_keys;
 pub(crate) mod stopping;
 pub(crate) mod sums;
 
@@ -16,7 +17,7 @@ use deletions::{Deleting, TakeDown};
 use platform::clock::Clock;
 use shared::api::quotas::Quota;
 use shared::ids::ChainId;
-use tokio::sync::Notify;
+use tokio::sync::{Mutex, Notify};
 
 /// The parts of the coordinator that the loops use.
 pub(crate) struct Context<'a> {
@@ -35,6 +36,8 @@ pub(crate) struct Context<'a> {
     pub(crate) deleting: &'a Deleting,
     /// Notified when a question of a private sum has work to do.
     pub(crate) sums_due: &'a Notify,
+    /// Locked while the list of stolen keys is sent, so that an older list cannot overtake it.
+    pub(crate) telling_stolen_keys: &'a Mutex<()>,
 }
 
 /// Runs all loops. Never returns.
@@ -43,6 +46,7 @@ pub(crate) async fn run(cx: &Context<'_>, sources: &impl TakeDown) {
         holds::watch(cx),
         Box::pin(blob_health::watch(cx)),
         deletions::work(cx, sources),
+        stolen_keys::work(cx),
         sums::work(cx),
         history::record(cx),
     );

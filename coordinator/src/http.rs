@@ -209,6 +209,7 @@ pub struct Api {
     /// Locked while a node's groups are read and passed to the hub, so that a stale list cannot
     /// undo a removal.
     regrouping: tokio::sync::Mutex<()>,
+    telling_stolen_keys: tokio::sync::Mutex<()>,
 }
 
 impl Api {
@@ -258,6 +259,7 @@ impl Api {
             sums: sums::SumsState::default(),
             job_control: tokio::sync::Mutex::default(),
             regrouping: tokio::sync::Mutex::default(),
+            telling_stolen_keys: tokio::sync::Mutex::default(),
         })
     }
 
@@ -276,6 +278,7 @@ impl Api {
             ballast: self.config.ballast.as_ref(),
             deleting: &self.deleting,
             sums_due: &self.sums.due,
+            telling_stolen_keys: &self.telling_stolen_keys,
         }
     }
 
@@ -286,6 +289,7 @@ impl Api {
         }
     }
 
+    /// The audit log is permanent, so `detail` must not have names or notes about people.
     async fn audit(
         &self,
         actor: &str,
@@ -465,9 +469,11 @@ fn admin_routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new()
         .routes(routes!(admin::tokens::list, admin::tokens::create))
         .routes(routes!(admin::tokens::revoke))
+        .routes(routes!(admin::tokens::revoke_and_list))
         .routes(routes!(admin::keys::list, admin::keys::approve))
         .routes(routes!(admin::keys::revoke))
         .routes(routes!(admin::keys::cancel_jobs))
+        .routes(routes!(admin::stolen_keys::set))
         .routes(routes!(quotas::set))
         .routes(routes!(admin::health::health))
         .routes(routes!(admin::health::history))

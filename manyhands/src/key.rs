@@ -2,6 +2,7 @@
 
 mod delete;
 mod requests;
+mod stolen;
 pub(super) mod usage;
 
 use super::console::Console;
@@ -15,6 +16,7 @@ use platform::private_file;
 use serde_json::json;
 use shared::api::keys::ApproveKey;
 use shared::api::problem::ProblemCode;
+use shared::api::quotas::CancelledJobs;
 use shared::crypto::key_file::{self, KeyRole};
 use shared::ids::SubmitterKey;
 use shared::text::plural::counted;
@@ -50,9 +52,9 @@ pub(super) enum KeyCommand {
         before_help = "Examples:\n  manyhands key approve 1f2e…64 hex digits --note \"Ann, lab 3\"\n  manyhands key approve 1f2e…64 hex digits --days 90"
     )]
     Approve(ApproveArgs),
-    /// Revoke the approval of a key
+    /// Revoke the approval of a key, or all rights of a stolen key
     #[command(
-        before_help = "Examples:\n  manyhands key list\n  manyhands key revoke 1f2e3d4c --cancel-jobs"
+        before_help = "Examples:\n  manyhands key list\n  manyhands key revoke 1f2e3d4c --cancel-jobs\n  manyhands key revoke 1f2e3d4c --stolen"
     )]
     Revoke(RevokeArgs),
     /// List approved keys and their usage
@@ -66,7 +68,10 @@ pub(super) enum KeyCommand {
         before_help = "Examples:\n  manyhands key quota 1f2e3d4c --bytes 50GiB --fuel 5e14\n  manyhands key quota 1f2e3d4c --tasks none"
     )]
     Quota(usage::QuotaArgs),
-    /// Stop and delete the jobs, sources, projects, uploads and private sums of a key, on all servers
+    /// Delete all data of a submitter's key on all servers, or erase a volunteer's name
+    ///
+    /// Stops and deletes the key's jobs, sources, projects, uploads and private sums. With an admin
+    /// token, also erases the notes about the key, and a volunteer's name, team and device links.
     #[command(before_help = "Examples:\n  manyhands key delete 1f2e3d4c --yes")]
     Delete(delete::DeleteArgs),
 }
@@ -109,6 +114,13 @@ pub(super) struct RevokeArgs {
     /// Also stop its jobs, standing jobs and private sums, which would otherwise continue
     #[arg(long)]
     cancel_jobs: bool,
+    /// The key was stolen: end its links, stop all its work, and refuse everything that it signs,
+    /// also on storage nodes. Its owner can no longer read results with it
+    #[arg(long)]
+    stolen: bool,
+    /// Undo --stolen. The key's approval, links and stopped work do not return
+    #[arg(long, requires = "stolen", conflicts_with = "cancel_jobs")]
+    undo: bool,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
@@ -200,6 +212,9 @@ async fn approve(args: &ApproveArgs, console: &Console) -> Result<()> {
 }
 
 async fn revoke(args: &RevokeArgs, console: &Console) -> Result<()> {
+    if args.stolen {
+        return stolen::revoke(args, console).await;
+    }
     if args.cancel_jobs {
         return revoke_and_cancel(args, console).await;
     }
@@ -223,11 +238,15 @@ async fn revoke_and_cancel(args: &RevokeArgs, console: &Console) -> Result<()> {
     let cancelled = session.client.cancel_jobs_of(key).await?;
     let answer = json!({ "key": key, "approved": false, "cancelled": cancelled });
     session.print.show(&answer, || {
-        let jobs = counted(cancelled.jobs, "job");
-        let standing_jobs = counted(cancelled.standing_jobs, "standing job");
-        let questions = counted(cancelled.questions, "question");
-        format!("key {key} is not approved; stopped: {jobs}, {standing_jobs} and {questions}")
+        format!("key {key} is not approved; stopped: {}", work(cancelled))
     })
+}
+
+fn work(cancelled: CancelledJobs) -> String {
+    let jobs = counted(cancelled.jobs, "job");
+    let standing_jobs = counted(cancelled.standing_jobs, "standing job");
+    let questions = counted(cancelled.questions, "question");
+    format!("{jobs}, {standing_jobs} and {questions}")
 }
 
 /// Finds a key by its first digits among all that an admin sees.

@@ -7,7 +7,8 @@ use super::print::{plain, table, time};
 use anyhow::{Context as _, Result};
 use clap::{Args, Subcommand};
 use platform::private_file;
-use shared::api::tokens::{ADMIN_TOKEN_NAME, CreateToken, Scope, TokenView};
+use shared::api::problem::ProblemCode;
+use shared::api::tokens::{ADMIN_TOKEN_NAME, CreateToken, RevokeToken, Scope, TokenView};
 use std::io::{IsTerminal as _, stderr, stdin};
 use std::path::PathBuf;
 
@@ -24,9 +25,9 @@ pub(super) enum TokenCommand {
     /// List tokens, without their secrets
     #[command(before_help = "Examples:\n  manyhands token list\n  manyhands token list --json")]
     List(CoordinatorArgs),
-    /// Revoke a token
+    /// Revoke a token, and list the tokens that it has created
     #[command(
-        before_help = "Examples:\n  manyhands token revoke mh_1a2b3c4d\n  manyhands token revoke 1a2b"
+        before_help = "Examples:\n  manyhands token revoke mh_1a2b3c4d\n  manyhands token revoke 1a2b --recursive"
     )]
     Revoke(RevokeArgs),
 }
@@ -54,6 +55,10 @@ pub(super) struct CreateArgs {
 pub(super) struct RevokeArgs {
     /// ID of the token, or its first digits, as listed by `token list`
     id: String,
+    /// Also revoke the tokens that it has created, directly or through others. This works even if
+    /// the token itself is revoked already
+    #[arg(long)]
+    recursive: bool,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
@@ -112,21 +117,21 @@ async fn create(args: &CreateArgs, console: &Console) -> Result<()> {
 async fn list(coordinator: &CoordinatorArgs, console: &Console) -> Result<()> {
     let session = coordinator.connect(console).await?;
     let tokens = session.client.tokens().await?;
-    session.print.show(&tokens, || {
-        let rows = tokens.iter().map(row);
-        table(
-            &[
-                "ID",
-                "NAME",
-                "SCOPES",
-                "CREATED",
-                "EXPIRES",
-                "LAST USED",
-                "REVOKED",
-            ],
-            rows,
-        )
-    })
+    session.print.show(&tokens, || token_table(&tokens))
+}
+
+fn token_table(tokens: &[TokenView]) -> String {
+    let head = [
+        "ID",
+        "NAME",
+        "SCOPES",
+        "CREATED",
+        "EXPIRES",
+        "LAST USED",
+        "REVOKED",
+        "CREATED BY",
+    ];
+    table(&head, tokens.iter().map(row))
 }
 
 fn row(token: &TokenView) -> Vec<String> {
@@ -140,6 +145,7 @@ fn row(token: &TokenView) -> Vec<String> {
         token.expires_at_ms.map_or_else(|| "never".to_owned(), time),
         or_dash(token.last_used_at_ms),
         or_dash(token.revoked_at_ms),
+        plain(token.created_by.as_deref().unwrap_or("-")),
     ]
 }
 
@@ -153,28 +159,71 @@ async fn revoke(args: &RevokeArgs, console: &Console) -> Result<()> {
         )));
     }
     let session = args.coordinator.connect(console).await?;
+    let mut candidates = session.client.tokens().await?;
+    candidates.retain(|token| args.recursive || token.revoked_at_ms.is_none());
     let id = match args.id.strip_prefix("mh_") {
         Some(digits) if digits.len() >= ID_DIGITS => args.id.clone(),
-        digits => find(&session, digits.unwrap_or(&args.id)).await?,
+        digits => find(&candidates, digits.unwrap_or(&args.id))?,
     };
-    let tokens = session.client.tokens().await?;
-    let is_admins = |token: &TokenView| token.id == id && token.name.starts_with(ADMIN_TOKEN_NAME);
-    if tokens.iter().any(is_admins) && !revokes_own(&id, console)? {
+    let is_admins = |token: &TokenView| {
+        token.id == id && token.name.starts_with(ADMIN_TOKEN_NAME) && token.revoked_at_ms.is_none()
+    };
+    if candidates.iter().any(is_admins) && !revokes_own(&id, console)? {
         return Ok(());
     }
-    session.client.revoke_token(&id).await?;
-    let answer = serde_json::json!({ "id": id, "revoked": true });
-    session
-        .print
-        .show(&answer, || format!("token {id} is revoked"))
+    let created = revoke_and_list(&session, &id, args.recursive).await?;
+    let answer = serde_json::json!({ "id": id, "revoked": true, "created": created });
+    session.print.show(&answer, || match created.as_deref() {
+        None => format!(
+            "token {id} is revoked. This coordinator is too old to list the tokens that it has created; see: manyhands audit"
+        ),
+        Some([]) => format!("token {id} is revoked"),
+        Some(created) if args.recursive => format!(
+            "token {id} is revoked, and so are the tokens that it has created:\n{}",
+            token_table(created)
+        ),
+        Some(created) => format!(
+            "token {id} is revoked. The tokens that it has created still work:\n{}\nTo revoke them too: manyhands token revoke {id} --recursive",
+            token_table(created).trim_end()
+        ),
+    })
 }
 
-/// Finds a valid token by the first digits of its id.
-async fn find(session: &Session, digits: &str) -> Result<String> {
-    let tokens = session.client.tokens().await?.into_iter();
-    let open = tokens.filter(|token| token.revoked_at_ms.is_none());
+/// Returns the tokens that this one has created. `None` if the coordinator does not know them.
+async fn revoke_and_list(
+    session: &Session,
+    id: &str,
+    recursive: bool,
+) -> Result<Option<Vec<TokenView>>> {
+    let client = &session.client;
+    match client
+        .revoke_token_and_list(id, &RevokeToken { recursive })
+        .await
+    {
+        Ok(revocation) => Ok(Some(revocation.created)),
+        Err(error) if error.code() != Some(ProblemCode::NotFound) => Err(error.into()),
+        Err(_) if recursive => Err(with_exit(
+            Exit::NotFound,
+            format!(
+                "nothing was revoked: there is no token {id}, or the coordinator is older than version 0.6.0 and lacks --recursive"
+            ),
+        )),
+        // Coordinators up to 0.5.0 have only this route. It also reports an unknown token.
+        Err(_) => {
+            client.revoke_token(id).await?;
+            Ok(None)
+        }
+    }
+}
+
+/// Finds a token by the first digits of its id.
+fn find(tokens: &[TokenView], digits: &str) -> Result<String> {
     let fits = |id: &String| id.trim_start_matches("mh_").starts_with(digits);
-    let found: Vec<String> = open.map(|token| token.id).filter(fits).collect();
+    let found: Vec<String> = tokens
+        .iter()
+        .map(|token| token.id.clone())
+        .filter(fits)
+        .collect();
     match found.as_slice() {
         [only] => Ok(only.clone()),
         [] => {

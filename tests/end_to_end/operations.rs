@@ -11,6 +11,7 @@ mod nginx;
 mod quotas;
 mod running;
 mod s3;
+mod stolen;
 
 use shared::ids::Digest;
 use tests::cluster::{Cluster, get_with};

@@ -190,9 +190,9 @@ impl TestServer {
             scopes: scopes.to_vec(),
             expires_in_days: None,
         };
-        let minted = http::mint_token(&self.store, &request, self.clock.now()).await;
-        let secret = minted.expect("the store works").secret;
-        self.bearer(&secret)
+        let minted = http::mint_token(&self.store, &request, None, self.clock.now()).await;
+        let minted = minted.expect("the store works");
+        self.bearer(&minted.expect("it has no creator").secret)
     }
 
     /// A client that can read the server's data directory, and proves that it has the token without
@@ -471,8 +471,9 @@ async fn admin_token(store: &Store, clock: &Clock) -> String {
         scopes: vec![Scope::Admin],
         expires_in_days: None,
     };
-    let minted = http::mint_token(store, &request, clock.now()).await;
-    minted.expect("the store works").secret
+    let minted = http::mint_token(store, &request, None, clock.now()).await;
+    let minted = minted.expect("the store works");
+    minted.expect("it has no creator").secret
 }
 
 impl Drop for TestServer {

@@ -7,7 +7,7 @@ use super::files::{Files, Progress, read_chunks};
 use super::listing;
 use super::policy;
 use super::prepare::{Prepared, PreparedInput};
-use page_protocol::submit::{ListingDraft, PageError};
+use page_protocol::submit::{ErrorCode, ListingDraft, PageError};
 use shared::api::jobs::JobSubmitted;
 use shared::api::public::SetListing;
 use shared::crypto::http_auth::MAX_SKEW_MS;
@@ -37,7 +37,11 @@ impl Posting {
         let key = api.submitter_key().ok_or(SubmitError::NoKey)?;
         if !prepared.listing.project.is_empty() {
             // A saved draft may name a project that is gone, or that of an earlier key.
-            api.project_risk(&prepared.listing.project).await?;
+            let name = &prepared.listing.project;
+            if api.project(name).await?.project.owner_key != key {
+                let detail = format!("the project {name} belongs to another key");
+                return Err(PageError::new(ErrorCode::Refused, detail));
+            }
         }
         let nonce = JobNonce(api.transport().random_bytes()?);
         let mut job = prepared.job(key, nonce);

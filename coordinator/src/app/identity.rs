@@ -123,8 +123,14 @@ pub(super) fn own_token(data: &DataDir) -> Result<Option<OwnToken>> {
     Ok(secret.map(|secret| OwnToken::new(&secret)))
 }
 
-/// Creates and records the admin token, unless the data directory has a valid one.
-pub(super) async fn create_admin_token(data: &DataDir, store: &Store, now: UnixMs) -> Result<()> {
+/// Creates and records the admin token, unless the data directory has a valid one. Revokes the
+/// tokens that the directory had before. `directory_id` tells it from those of other coordinators.
+pub(super) async fn create_admin_token(
+    data: &DataDir,
+    directory_id: &str,
+    store: &Store,
+    now: UnixMs,
+) -> Result<()> {
     let make = || format!("mh_{}", to_hex(&random_bytes::<36>()));
     let mut secret = data.secret(ADMIN_TOKEN, make)?;
     let known = store.token_by_hash(Digest::of(secret.as_bytes())).await?;
@@ -140,21 +146,34 @@ pub(super) async fn create_admin_token(data: &DataDir, store: &Store, now: UnixM
         );
     }
     let hash = Digest::of(secret.as_bytes());
+    // Several coordinators can share the database.
+    let machine = rustix::system::uname();
+    let machine = machine.nodename().to_string_lossy();
+    let directory = std::path::absolute(data.path())?;
+    let name = format!("{ADMIN_TOKEN_NAME} {machine}:{}", directory.display());
     if known.is_none() || is_revoked {
-        // Several coordinators can share the database.
-        let machine = rustix::system::uname();
-        let machine = machine.nodename().to_string_lossy();
-        let directory = std::path::absolute(data.path())?;
         let token = NewToken {
             // `mh_` and the first eight digits, as for every token.
             id: secret.chars().take(11).collect(),
             secret_sha256: hash,
-            name: format!("{ADMIN_TOKEN_NAME} {machine}:{}", directory.display()),
+            name: name.clone(),
             scopes: vec![Scope::Admin],
             created_at_ms: now,
             expires_at_ms: None,
+            created_by: None,
         };
         store.token_create(&token).await?;
+    }
+    for id in store
+        .token_supersede(hash, directory_id, &name, now)
+        .await?
+    {
+        store.audit("coordinator", "token.revoke", &id, now).await?;
+        tracing::warn!(
+            "the earlier admin token {id} is revoked, because {} has another one now. To revoke the tokens that it has \
+             created, run: manyhands token revoke {id} --recursive",
+            data.join(ADMIN_TOKEN).display()
+        );
     }
     Ok(())
 }

@@ -29,7 +29,8 @@ pub(super) async fn one(
 
 /// Links a device to an account, or unlinks it.
 ///
-/// The device signs this itself. The first one creates the account, and must have connected before.
+/// The device signs this itself, and its latest request counts. The first device creates the
+/// account, and must have connected before.
 #[utoipa::path(post, path = "/api/v1/nodes/{key}/account", tag = "nodes", params(("key" = NodeKey, Path)),
     request_body = LinkDevice,
     responses((status = 204, description = "It is in this account"), (status = 400, body = Problem)))]
@@ -42,23 +43,22 @@ pub(super) async fn link(
     let device = Device::decode_signed(api.chain, &request.statement);
     let device = device.map_err(|error| refused(format!("the signed device: {error}")))?;
     check_signed(&api, "device", key, device.node_key, device.time_ms)?;
-    let account = device.secret.map(account_id);
     if api.clock.now().since(device.time_ms) > MAX_SKEW_MS {
         return Err(refused("it is not signed now; check this machine's clock"));
     }
     let _turn = api.shares.turn(network).await?;
     // A caller who hangs up must not leave a link that the scheduler does not know.
-    let linking = tokio::spawn(record(Arc::clone(&api), key, account));
+    let linking = tokio::spawn(record(Arc::clone(&api), device));
     linking.await.expect("linking does not panic")
 }
 
-async fn record(
-    api: Arc<Api>,
-    key: NodeKey,
-    account: Option<Digest>,
-) -> Result<StatusCode, ApiError> {
+async fn record(api: Arc<Api>, device: Device) -> Result<StatusCode, ApiError> {
+    let (key, account) = (device.node_key, device.secret.map(account_id));
     let _order = api.hub.lock_devices().await;
-    let detail = match api.store.device_link(key, account, api.clock.now()).await? {
+    let linking = api
+        .store
+        .device_link(key, account, device.time_ms, api.clock.now());
+    let detail = match linking.await? {
         DeviceLinked::Done(keys) => {
             let group = if account.is_some() { keys } else { vec![key] };
             api.hub.devices_joined(group).await?;
@@ -69,6 +69,9 @@ async fn record(
                 .to_owned()
         }
         DeviceLinked::Full => format!("at most {MAX_DEVICES} devices can be linked"),
+        DeviceLinked::Outdated => {
+            "the device has been linked or unlinked since; sign this request again".to_owned()
+        }
     };
     Err(refused(detail))
 }

@@ -6,5 +6,6 @@ pub(super) mod hiding;
 pub(super) mod keys;
 pub(super) mod nodes;
 pub(super) mod room;
+pub(super) mod stolen_keys;
 pub(super) mod storage;
 pub(super) mod tokens;

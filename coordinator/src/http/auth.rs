@@ -63,8 +63,31 @@ pub(super) fn no_credentials() -> ApiError {
     ApiError::new(ProblemCode::Unauthenticated, detail)
 }
 
-/// Verifies the signature over a request whose body has this hash.
-pub(super) fn verify(
+/// Verifies a submitter's signature over a request whose body has this hash, and refuses a stolen
+/// key. Every signed request of a submitter passes through here.
+pub(super) async fn verify(
+    api: &Api,
+    credentials: &Credentials,
+    parts: &Parts,
+    body: Digest,
+) -> Result<Signer, ApiError> {
+    let signer = verify_signature(api, credentials, parts, body)?;
+    check_not_stolen(api, signer.key).await?;
+    Ok(signer)
+}
+
+/// Fails if an admin has revoked the key as stolen.
+///
+/// A token or another key can hand in what this key has signed. So a handler calls this for the
+/// signer of such a body too.
+pub(super) async fn check_not_stolen(api: &Api, key: SubmitterKey) -> Result<(), ApiError> {
+    if api.store.key_is_stolen(key).await? {
+        return Err(ApiError::stolen_key(key));
+    }
+    Ok(())
+}
+
+fn verify_signature(
     api: &Api,
     credentials: &Credentials,
     parts: &Parts,
@@ -152,7 +175,7 @@ impl Bearer {
             let detail = "a request that is signed for a token states the hash of its body in Content-Digest";
             ApiError::new(ProblemCode::BadCredentials, detail)
         })?;
-        let signer = verify(api, credentials, parts, body)?;
+        let signer = verify_signature(api, credentials, parts, body)?;
         api.make_room();
         signer.change_once(api).await?;
         Self::find(api, sha256).await.map(Some)
@@ -207,7 +230,7 @@ impl Bearer {
     }
 }
 
-fn bad_token() -> ApiError {
+pub(super) fn bad_token() -> ApiError {
     let detail = "the token is unknown, has expired or was revoked; an admin makes one with `manyhands token create`";
     ApiError::new(ProblemCode::BadToken, detail)
 }
@@ -266,11 +289,12 @@ impl Caller {
         }
     }
 
-    /// Whether the caller's token was revoked or has expired since the request began. Streams ask
-    /// this before they send more.
+    /// Whether the caller's key or token was revoked, or has expired, since the request began.
+    /// Streams ask this before they send more.
     pub(super) async fn has_ended(&self, api: &Api) -> Result<bool, ApiError> {
-        let Self::Token(token) = self else {
-            return Ok(false);
+        let token = match self {
+            Self::Key(signer) => return Ok(api.store.key_is_stolen(signer.key).await?),
+            Self::Token(token) => token,
         };
         let found = api.store.token_by_hash(token.secret_sha256).await?;
         Ok(found.is_none_or(|found| !found.is_valid(api.clock.now())))
@@ -304,7 +328,7 @@ impl FromRequestParts<Arc<Api>> for Reader {
         let token = match AuthHeader::of(&parts.headers)? {
             AuthHeader::Signed(credentials) => {
                 let Some(token) = Bearer::proven(api, &credentials, parts).await? else {
-                    let signer = verify(api, &credentials, parts, Digest::of(&[]))?;
+                    let signer = verify(api, &credentials, parts, Digest::of(&[])).await?;
                     return Ok(Self(Caller::Key(signer)));
                 };
                 token

@@ -25,7 +25,8 @@ impl PostedBody for Target {
 /// Deletes the data of a job, a source or a key, on the coordinator and all storage nodes.
 ///
 /// For its owner, and for admins. Jobs and standing jobs that use the data are stopped. The ledger
-/// keeps its entries, with hashes and arguments. Asking again gives the same deletion.
+/// keeps its entries, with hashes and arguments. Asking again gives the same deletion. An admin who
+/// deletes a key also erases the notes about it, and a volunteer's name, team and device links.
 #[utoipa::path(post, path = "/api/v1/deletions", tag = "jobs", request_body = Target,
     security(("signature" = []), ("token" = ["admin"])),
     responses((status = 200, body = Deletion), (status = 403, body = Problem), (status = 404, body = Problem)))]
@@ -37,7 +38,11 @@ pub(super) async fn ask(
     }: Posted<Target>,
 ) -> Result<Json<Deletion>, ApiError> {
     let earlier = api.store.deletion_of(&target).await?;
-    let has_work = !api.store.deletion_scope(&target).await?.is_empty();
+    let mut has_work = !api.store.deletion_scope(&target).await?.is_empty();
+    if let (Caller::Token(_), Target::Key(key)) = (&caller, &target) {
+        // The deletion that follows removes the traces from the database's files.
+        has_work |= erase_person(&api, *key).await?;
+    }
     let owner = owner_of(&api, &target).await?;
     let owner = owner.or(earlier.as_ref().map(|earlier| earlier.owner));
     let owner = owner.filter(|owner| {
@@ -70,6 +75,16 @@ pub(super) async fn ask(
     let record = api.store.deletion_get(num).await?;
     let record = record.ok_or_else(|| ApiError::not_found("deletion"))?;
     view(&api, &caller, record).await.map(Json)
+}
+
+/// Returns whether there was anything to erase.
+async fn erase_person(api: &Api, key: SubmitterKey) -> Result<bool, ApiError> {
+    let _order = api.hub.lock_devices().await;
+    let erased = api.store.person_erase(key, api.clock.now()).await?;
+    for device in erased.unlinked {
+        api.hub.devices_joined(vec![device]).await?;
+    }
+    Ok(erased.was_known)
 }
 
 async fn owner_of(api: &Api, target: &Target) -> Result<Option<SubmitterKey>, ApiError> {

@@ -1,6 +1,6 @@
 //! Changing requests of submitters: signed over their body, or with a token. Checks who may post.
 
-use super::auth::{AuthHeader, Bearer, Caller, verify};
+use super::auth::{AuthHeader, Bearer, Caller, check_not_stolen, verify};
 use super::extract::{decode_json, require_type};
 use super::{Api, ApiError, origin};
 use axum::body::Body;
@@ -124,7 +124,7 @@ impl Claim {
         // If the request states the body's hash, the signature can be checked before the body is
         // read.
         let proven = match (stated, self) {
-            (Some(sha256), _) => Some(self.prove(parts, api, sha256)?),
+            (Some(sha256), _) => Some(self.prove(parts, api, sha256).await?),
             (None, Self::Token(token)) => Some(Caller::Token(token.clone())),
             (None, Self::Key(_)) => None,
         };
@@ -132,17 +132,26 @@ impl Claim {
         let body = api.bodies.read(body, max_bytes, sender).await?;
         let (body, sha256) = body.aside(Digest::of).await?;
         check_digest(stated, sha256)?;
-        match proven {
-            Some(caller) => Ok((caller, body)),
-            None => Ok((self.prove(parts, api, sha256)?, body)),
+        let Some(caller) = proven else {
+            return Ok((self.prove(parts, api, sha256).await?, body));
+        };
+        // A thief could begin a request in advance, and send its body after the revocation.
+        if let Caller::Key(signer) = &caller {
+            check_not_stolen(api, signer.key).await?;
         }
+        Ok((caller, body))
     }
 
     /// Verifies the signature over the request, whose body has this hash.
-    pub(super) fn prove(&self, parts: &Parts, api: &Api, body: Digest) -> Result<Caller, ApiError> {
+    pub(super) async fn prove(
+        &self,
+        parts: &Parts,
+        api: &Api,
+        body: Digest,
+    ) -> Result<Caller, ApiError> {
         match self {
             Self::Token(token) => Ok(Caller::Token(token.clone())),
-            Self::Key(credentials) => verify(api, credentials, parts, body).map(Caller::Key),
+            Self::Key(credentials) => verify(api, credentials, parts, body).await.map(Caller::Key),
         }
     }
 }
@@ -176,6 +185,8 @@ pub(super) async fn posting_refusal(
         Some(approval) if approval.is_valid(api.clock.now()) => return Ok(None),
         approval => approval.and_then(|approval| approval.expires_at_ms),
     };
+    // An approval would not help.
+    check_not_stolen(api, key).await?;
     Ok(Some(match elsewhere {
         Some(elsewhere) => ApiError::new(
             ProblemCode::ForeignOrigin,

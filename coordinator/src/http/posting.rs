@@ -65,7 +65,7 @@ pub(super) async fn right(
     }
     let claim = Claim::of(&parts, &api, &[Scope::JobsWrite]).await?;
     // The nonce is not used up: anybody can make keys to ask with, and asking changes nothing.
-    let caller = claim.prove(&parts, &api, Digest::of(&[]))?;
+    let caller = claim.prove(&parts, &api, Digest::of(&[])).await?;
     let may_post = claim.posting_refusal(&parts, &api).await?.is_none();
     let asked_at_ms = match caller {
         Caller::Key(signer) if !may_post => api.store.posting_asked_at(signer.key).await?,
@@ -157,7 +157,7 @@ pub(super) async fn approve(
         api.is_code_used.store(false, Ordering::Relaxed);
         return Err(error.into());
     }
-    let detail = format!("{key} {NOTE}");
-    api.audit(&caller.name(), "key.approve", &detail).await?;
+    api.audit(&caller.name(), "key.approve", &key.to_string())
+        .await?;
     Ok(right)
 }

@@ -2,7 +2,7 @@
 
 pub(super) mod change;
 
-use super::auth::{Admin, Reader};
+use super::auth::Admin;
 use super::extract::{Path, Query};
 use super::nodes::without_banned;
 use super::shares::{JSON, Network};
@@ -141,21 +141,15 @@ async fn view(api: &Api, name: &str) -> Result<ProjectView, ApiError> {
 }
 
 /// The volunteers who take a project now, from which its risk follows.
-///
-/// For its owner and for readers of all jobs, because it would tell liars when to join.
 #[utoipa::path(get, path = "/api/v1/projects/{name}/risk", tag = "projects", params(("name" = String, Path)),
-    security(("signature" = []), ("token" = ["jobs:read"])),
     responses((status = 200, body = ProjectRisk), (status = 404, body = Problem)))]
 pub(super) async fn risk(
     State(api): State<Arc<Api>>,
-    Reader(caller): Reader,
+    network: Network,
     Path(name): Path<String>,
 ) -> Result<Json<ProjectRisk>, ApiError> {
+    let _turn = api.shares.turn(network).await?;
     let owner = find_public(&api, &name).await?.owner_key;
-    if !caller.may_see(owner) {
-        return Err(not_owner(&name));
-    }
-    caller.read_once(&api)?;
     Ok(Json(api.hub.project_risk(name, owner).await?))
 }
 

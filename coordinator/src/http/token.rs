@@ -1,7 +1,7 @@
 //! API tokens: `mh_`, 8 hex digits that name the token, and 64 secret ones. Only the hash of the
 //! whole text is stored.
 
-use crate::store::{NewToken, Store, StoreError, TokenRecord};
+use crate::store::{NewToken, Store, StoreError, TokenAdded, TokenRecord};
 use platform::entropy::random_bytes;
 use shared::api::tokens::{CreateToken, TokenCreated, TokenView};
 use shared::crypto::http_auth::token_key;
@@ -28,12 +28,13 @@ impl OwnToken {
     }
 }
 
-/// Creates a token and stores its hash.
+/// Creates a token and stores its hash. `None` if the token `creator` has been revoked.
 pub async fn mint(
     store: &Store,
     request: &CreateToken,
+    creator: Option<&str>,
     now: UnixMs,
-) -> Result<TokenCreated, StoreError> {
+) -> Result<Option<TokenCreated>, StoreError> {
     loop {
         let id = format!("{PREFIX}{}", to_hex(&random_bytes::<4>()));
         let secret = format!("{id}{}", to_hex(&random_bytes::<32>()));
@@ -45,15 +46,20 @@ pub async fn mint(
             scopes: request.scopes.clone(),
             created_at_ms: now,
             expires_at_ms: expires.map(|days| now.plus(days.saturating_mul(DAY_MS))),
+            created_by: creator.map(str::to_owned),
         };
-        // Another token may already have these eight digits: then try again.
-        if store.token_create(&token).await? {
-            let token = view(TokenRecord {
-                token,
-                last_used_at_ms: None,
-                revoked_at_ms: None,
-            });
-            return Ok(TokenCreated { token, secret });
+        match store.token_create(&token).await? {
+            TokenAdded::Added => {
+                let token = view(TokenRecord {
+                    token,
+                    last_used_at_ms: None,
+                    revoked_at_ms: None,
+                });
+                return Ok(Some(TokenCreated { token, secret }));
+            }
+            TokenAdded::CreatorRevoked => return Ok(None),
+            // Another token has these eight digits.
+            TokenAdded::Taken => {}
         }
     }
 }
@@ -69,5 +75,6 @@ pub(super) fn view(record: TokenRecord) -> TokenView {
         expires_at_ms: token.expires_at_ms,
         last_used_at_ms: record.last_used_at_ms,
         revoked_at_ms: record.revoked_at_ms,
+        created_by: token.created_by,
     }
 }

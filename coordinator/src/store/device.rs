@@ -5,6 +5,7 @@ use super::team::keep_contribution;
 use super::{Result, Store, Tx};
 use server::query::{Columns as _, sql};
 use shared::api::accounts::{AccountView, DeviceView};
+use shared::crypto::http_auth::MAX_SKEW_MS;
 use shared::ids::{Digest, NodeKey, UnixMs};
 use shared::volunteer::account::MAX_DEVICES;
 use shared::volunteer::team::TeamChoice;
@@ -18,6 +19,8 @@ pub enum DeviceLinked {
     /// The account does not exist, and only a node that has connected may create one.
     NoAccount,
     Full,
+    /// The device has signed a later request.
+    Outdated,
 }
 
 /// For lists that are grouped by `g.who`, which is an account or the key of an unlinked node: the
@@ -60,6 +63,13 @@ const TEAM: &str = "SELECT s.node_key, s.team, s.name, s.ranked FROM devices d J
 const DEVICES: &str = "SELECT d.node_key, COALESCE(n.accepted, 0) AS results, COALESCE(n.credit, 0) AS credit \
      FROM devices d LEFT JOIN nodes n ON n.node_key = d.node_key WHERE d.account = $1 ORDER BY d.linked_at_ms, d.node_key";
 const ALL: &str = "SELECT node_key, account FROM devices";
+/// The latest request counts, as with names.
+const NOTE_REQUEST: &str = "INSERT INTO device_requests (node_key, signed_at_ms) VALUES ($1, $2) \
+     ON CONFLICT (node_key) DO UPDATE SET signed_at_ms = excluded.signed_at_ms \
+     WHERE device_requests.signed_at_ms <= excluded.signed_at_ms";
+const FORGET_REQUESTS: &str = "DELETE FROM device_requests WHERE signed_at_ms < $1";
+/// Requests older than [`MAX_SKEW_MS`] are refused. The margin is for those that wait their turn.
+const REQUESTS_KEPT_MS: u64 = 10 * MAX_SKEW_MS;
 const LINK: &str = "INSERT INTO devices (node_key, account, linked_at_ms) VALUES ($1, $2, $3) \
      ON CONFLICT (node_key) DO UPDATE SET account = excluded.account";
 const UNLINK: &str = "DELETE FROM devices WHERE node_key = $1 RETURNING account";
@@ -75,9 +85,21 @@ impl Store {
         &self,
         node: NodeKey,
         account: Option<Digest>,
+        signed_at: UnixMs,
         now: UnixMs,
     ) -> Result<DeviceLinked> {
         let mut tx = self.tx("device_link").await?;
+        let forget = sql!(
+            FORGET_REQUESTS,
+            UnixMs(now.0.saturating_sub(REQUESTS_KEPT_MS))
+        );
+        forget.execute(tx.conn()).await?;
+        let noted = sql!(NOTE_REQUEST, node, signed_at)
+            .execute(tx.conn())
+            .await?;
+        if noted.rows_affected() == 0 {
+            return Ok(DeviceLinked::Outdated);
+        }
         let former = sql!(UNLINK, node).fetch_optional(tx.conn()).await?;
         let mut keys = Vec::new();
         if let Some(account) = account {

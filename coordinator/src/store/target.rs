@@ -50,6 +50,7 @@ macro_rules! migrations_in {
                 "0023_doubts.sql",
                 "0024_projects.sql",
                 "0025_devices.sql",
+                "0026_revocations.sql",
             ]
         })
     };

@@ -57,7 +57,8 @@ const RUNNING: &str = "SELECT DISTINCT submitter_key FROM jobs WHERE state IN ('
      AND ($1 = 1 OR submitter_key IN (SELECT submitter_key FROM quotas))";
 const KNOWN: &str = "SELECT submitter_key FROM (SELECT submitter_key FROM approved_keys \
      UNION SELECT submitter_key FROM jobs UNION SELECT owner_key FROM sources UNION SELECT submitter_key FROM quotas \
-     UNION SELECT owner_key FROM studies UNION SELECT collector_key FROM questions) k \
+     UNION SELECT owner_key FROM studies UNION SELECT collector_key FROM questions \
+     UNION SELECT submitter_key FROM stolen_keys WHERE is_stolen = 1) k \
      WHERE submitter_key > $1 ORDER BY submitter_key LIMIT $2";
 /// Digests in one statement.
 const AT_ONCE: usize = 4096;
@@ -180,7 +181,7 @@ impl Store {
         keys.collect()
     }
 
-    /// Keys that are approved, or have a job, a source or a quota, in byte order.
+    /// Keys that are approved or stolen, or have a job, a source or a quota, in byte order.
     pub async fn known_keys(
         &self,
         after: Option<SubmitterKey>,

@@ -9,6 +9,7 @@ use axum::extract::rejection::{PathRejection, QueryRejection};
 use axum::response::{IntoResponse, Response};
 use shared::api::problem::{FieldError, ProblemCode};
 use shared::crypto::http_auth::HttpAuthError;
+use shared::ids::SubmitterKey;
 use std::sync::Arc;
 
 /// When to try again during an outage, seconds.
@@ -90,6 +91,15 @@ impl ApiError {
     pub fn not_found(what: &str) -> Self {
         let detail = format!("there is no such {what}, or it is not yours to see");
         Self::new(ProblemCode::NotFound, detail)
+    }
+
+    /// The answer of coordinators and storage nodes to a key that was revoked as stolen. It has no
+    /// code of its own, because released clients cannot read a problem with an unknown code.
+    pub fn stolen_key(key: SubmitterKey) -> Self {
+        let detail = format!(
+            "an admin has revoked the key {key} as stolen; use a new key, and ask the operator for any results that you still need"
+        );
+        Self::new(ProblemCode::Forbidden, detail)
     }
 
     /// A failure of the server. An outage becomes a temporary refusal that names it.

@@ -18,6 +18,7 @@ mod record;
 mod repair;
 mod sources;
 mod standing_jobs;
+mod stolen_keys;
 mod sums;
 mod tile;
 mod upload;

@@ -101,6 +101,7 @@ pub fn router(node: Arc<StorageNode>, pages: Router, settings: ServerSettings) -
         .route("/api/v1/storage/handover", post(verbs::handover))
         .route("/api/v1/storage/blocks", post(verbs::blocks))
         .route("/api/v1/storage/restored", post(verbs::restored))
+        .route("/api/v1/storage/stolen", post(verbs::stolen))
         .route("/api/v1/storage/sums/offered", post(sums::offered))
         .route("/api/v1/storage/sums/open", post(sums::open))
         .route("/api/v1/storage/sums/verify", post(sums::verify))

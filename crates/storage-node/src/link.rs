@@ -14,7 +14,7 @@ use futures_util::future::BoxFuture;
 use serde::Deserialize;
 use shared::api::problem::Problem;
 use shared::api::status::Status;
-use shared::ids::{AckKey, Digest, UnixMs};
+use shared::ids::{AckKey, Digest, SubmitterKey, UnixMs};
 use shared::ledger::feature;
 use std::sync::Arc;
 
@@ -299,6 +299,17 @@ impl Link {
                 Self::Embedded(node) => inside(node, node.notices.keep(signed).await),
                 Self::Remote(node) => node.ask("restored", &signed).await,
             }
+        })
+    }
+
+    /// Tells the node for each of these keys whether it is stolen. Embedded nodes serve no
+    /// submitters, and nodes up to release 0.5.0 do not know this request.
+    pub fn note_stolen_keys<'a>(&'a self, marks: &'a [(SubmitterKey, bool)]) -> Answer<'a, ()> {
+        Box::pin(async move {
+            let Self::Remote(node) = self else {
+                return Ok(());
+            };
+            node.ask("stolen", &marks).await
         })
     }
 

@@ -7,7 +7,7 @@ use crate::transport::Transport;
 use shared::api::deletions::{Deletion, Target};
 use shared::api::health::Health;
 use shared::api::jobs::{JobView, PauseJob, Priority, SetPriority};
-use shared::api::keys::ApprovedKey;
+use shared::api::keys::{ApprovedKey, KeyRevocation, SetStolen};
 use shared::api::quotas::{CancelledJobs, KeyUsage, SetQuota};
 use shared::api::routes;
 use shared::ids::{JobId, SubmitterKey};
@@ -63,6 +63,22 @@ impl<T: Transport> Client<T> {
     pub async fn cancel_jobs_of(&self, key: SubmitterKey) -> Result<CancelledJobs, ClientError> {
         self.request(Caller::Admin, routes::cancel_jobs_of(key))
             .await
+    }
+
+    /// Revokes a key as stolen, or undoes that.
+    pub async fn set_stolen(
+        &self,
+        key: SubmitterKey,
+        stolen: bool,
+    ) -> Result<KeyRevocation, ClientError> {
+        let call = Call {
+            work_time: CHECK_TIME,
+            ..Call::of(
+                Caller::Admin,
+                routes::set_stolen(key, &SetStolen { stolen }),
+            )
+        };
+        self.json(&call).await
     }
 
     /// The keys that are approved, or have a job, a source or a quota.

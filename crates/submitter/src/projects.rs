@@ -19,7 +19,7 @@ impl<T: Transport> Client<T> {
         self.json(&Call::get(Caller::Anyone, &path(name))).await
     }
 
-    /// Fails unless this client's key owns the project.
+    /// Coordinators of version 0.5.0 answer only the project's owner, so the request is signed.
     pub async fn project_risk(&self, name: &str) -> Result<ProjectRisk, ClientError> {
         let path = format!("{}/risk", path(name));
         self.json(&Call::get(Caller::Key, &path)).await

@@ -28,7 +28,7 @@ use shared::api::programs::{
 };
 use shared::api::routes::{self, Request};
 use shared::api::storage::{AddStorageNode, StorageView};
-use shared::api::tokens::{CreateToken, TokenCreated, TokenView};
+use shared::api::tokens::{CreateToken, RevokeToken, TokenCreated, TokenRevocation, TokenView};
 use shared::ids::{Digest, InvitationId, JobId, NodeKey, SubmitterKey};
 use shared::job::leaf::Leaf;
 use shared::job::split::MAX_CHUNK_LIMIT;
@@ -459,6 +459,17 @@ impl<T: Transport> Client<T> {
     pub async fn revoke_token(&self, id: &str) -> Result<(), ClientError> {
         let call = Call::of(Caller::Admin, routes::revoke_token(id));
         self.bytes(&call, MAX_IGNORED_BYTES).await.map(drop)
+    }
+
+    /// Revokes a token, and lists the tokens that it has created. Coordinators up to 0.5.0 answer
+    /// with `NotFound`.
+    pub async fn revoke_token_and_list(
+        &self,
+        id: &str,
+        request: &RevokeToken,
+    ) -> Result<TokenRevocation, ClientError> {
+        self.request(Caller::Admin, routes::revoke_token_and_list(id, request))
+            .await
     }
 
     /// The storage nodes, and the proposed change.

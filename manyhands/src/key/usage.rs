@@ -36,7 +36,7 @@ pub(crate) struct QuotaArgs {
 #[derive(Debug, Args)]
 pub(crate) struct ListArgs {
     /// Also list keys that are not approved but have a job, a source, a quota or an expired
-    /// approval
+    /// approval, and stolen keys
     #[arg(long)]
     all: bool,
     #[command(flatten)]
@@ -89,6 +89,7 @@ impl ListArgs {
 
 fn row(key: &ApprovedKey, ids: IdColumn) -> Vec<String> {
     let approved = match key.approved_at_ms {
+        _ if key.stolen => "stolen".to_owned(),
         UnixMs(0) => "no".to_owned(),
         at => time(at),
     };

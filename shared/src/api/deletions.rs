@@ -12,7 +12,8 @@ pub enum Target {
     Job(JobId),
     /// All versions of the source with this name.
     Source(String),
-    /// All jobs, standing jobs, sources, projects, uploads and private sums of a key.
+    /// All jobs, standing jobs, sources, projects, uploads and private sums of a key. If an admin
+    /// asks, also the notes about the key, and a volunteer's name, team and links between devices.
     Key(SubmitterKey),
 }
 

@@ -1,7 +1,7 @@
 //! Who may post: `posting`, and the approved submitter keys in `admin/keys`, for coordinators that
 //! run with `--submitters approved`.
 
-use super::quotas::KeyUsage;
+use super::quotas::{CancelledJobs, KeyUsage};
 use super::whole_number;
 use crate::ids::{SubmitterKey, UnixMs};
 use serde::{Deserialize, Serialize};
@@ -44,6 +44,56 @@ pub struct ApprovedKey {
     /// What it uses, and its quota. Only in lists with `usage=true`.
     #[serde(default)]
     pub usage: Option<KeyUsage>,
+    /// Whether an admin has revoked it as stolen. Only `all=true` lists such keys.
+    #[serde(default)]
+    pub stolen: bool,
+}
+
+/// Request to revoke a key as stolen, or to undo that.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct SetStolen {
+    /// `false` undoes the revocation.
+    pub stolen: bool,
+}
+
+/// What the revocation of a stolen key has done, and what is left for the admin.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct KeyRevocation {
+    /// The key.
+    pub key: SubmitterKey,
+    /// `false` if the revocation was undone.
+    pub stolen: bool,
+    /// The work that this request has stopped.
+    pub cancelled: CancelledJobs,
+    /// Storage nodes that have not confirmed the change. The coordinator keeps telling them.
+    pub pending_nodes: Vec<PendingNode>,
+    /// What the key has published, which a thief may have changed; at most 100 of each kind.
+    pub published: Vec<Publication>,
+}
+
+/// A storage node that has not confirmed a change.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct PendingNode {
+    /// Its name in the ledger's policy.
+    pub name: String,
+    /// Its address.
+    pub url: String,
+    /// Why it has not confirmed, in words.
+    pub reason: String,
+}
+
+/// Something that a key has published.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct Publication {
+    /// `public job`, `project`, `source` or `program`.
+    pub kind: String,
+    /// Its id or name.
+    pub name: String,
 }
 
 /// Whether the caller may post jobs and programs.

@@ -9,7 +9,7 @@ use super::doubts::{Appeal, Doubts};
 use super::health::{Health, History};
 use super::invitations::{AcceptInvitation, CreateInvitation, InvitationCreated, InvitationView};
 use super::jobs::{CancelJob, JobView, PauseJob, SetPriority};
-use super::keys::{ApproveKey, ApprovedKey, PostingRequest};
+use super::keys::{ApproveKey, ApprovedKey, KeyRevocation, PostingRequest, SetStolen};
 use super::nodes::{
     BanNode, ChangePool, ConnectedNodes, NodePairs, NodePools, NodeView, PoolMember, RoomTrusted,
     TrustNode, TrustRoom,
@@ -21,7 +21,7 @@ use super::quotas::{CancelledJobs, KeyUsage, SetQuota};
 use super::sources::SourceView;
 use super::status::Status;
 use super::storage::{AddStorageNode, StorageView};
-use super::tokens::{CreateToken, TokenCreated, TokenView};
+use super::tokens::{CreateToken, RevokeToken, TokenCreated, TokenRevocation, TokenView};
 use crate::ids::{InvitationId, JobId, NodeKey, SubmitterKey};
 use serde::Serialize;
 use std::fmt::{Display, Write as _};
@@ -86,6 +86,7 @@ routes! {
     keys(all: bool, usage: bool) = GET "admin/keys?all={all}&usage={usage}" => Page<ApprovedKey>;
     approve_key() = POST "admin/keys" with ApproveKey => ApprovedKey;
     revoke_key(key: SubmitterKey) = DELETE "admin/keys/{key}" => ();
+    set_stolen(key: SubmitterKey) = PUT "admin/keys/{key}/stolen" with SetStolen => KeyRevocation;
     set_quota(key: SubmitterKey) = POST "admin/keys/{key}/quota" with SetQuota => KeyUsage;
     cancel_jobs_of(key: SubmitterKey) = POST "admin/keys/{key}/cancel-jobs" => CancelledJobs;
 
@@ -129,6 +130,7 @@ routes! {
     tokens() = GET "admin/tokens" => Page<TokenView>;
     create_token() = POST "admin/tokens" with CreateToken => TokenCreated;
     revoke_token(id: &str) = DELETE "admin/tokens/{id}" => ();
+    revoke_token_and_list(id: &str) = POST "admin/tokens/{id}/revoke" with RevokeToken => TokenRevocation;
 
     sources(search: &str) = GET "sources?search={search}" => Page<SourceView>;
     delete() = POST "deletions" with Target => Deletion;

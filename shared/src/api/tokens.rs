@@ -104,6 +104,29 @@ pub struct TokenView {
     pub last_used_at_ms: Option<UnixMs>,
     /// When it was revoked.
     pub revoked_at_ms: Option<UnixMs>,
+    /// Id of the token that has created it. Absent for the admin token of a data directory.
+    #[serde(default)]
+    pub created_by: Option<String>,
+}
+
+/// Request to revoke a token.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct RevokeToken {
+    /// Whether to revoke the tokens that it has created too, and those that they have created. The
+    /// token itself may then be revoked already.
+    #[serde(default)]
+    pub recursive: bool,
+}
+
+/// The answer to [`RevokeToken`].
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct TokenRevocation {
+    /// The tokens that it has created, directly or through others, and that were valid until this
+    /// request. They still are, unless the request was recursive.
+    pub created: Vec<TokenView>,
 }
 
 /// A new token. Its secret is shown only here.

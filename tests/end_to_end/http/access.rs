@@ -6,7 +6,8 @@ mod world;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use serde_json::Value;
+use reqwest::Method;
+use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use table::Row;
 use tests::user::TestUser;
@@ -105,4 +106,59 @@ async fn every_route_answers_only_those_whom_its_row_names() {
             "the mark is not found in {route}"
         );
     }
+}
+
+#[tokio::test]
+async fn a_stolen_key_and_its_links_get_no_more_than_a_visitor_on_any_route() {
+    let world = Box::pin(World::new()).await;
+    let rows = table::rows(&world);
+    let user = |caller| &world.callers[&caller];
+    let stolen = [Caller::Owner, Caller::Reader];
+    for caller in stolen {
+        let path = format!("admin/keys/{}/stolen", user(caller).key());
+        let revoke = user(Caller::Admin).ask(Method::PUT, &path);
+        revoke
+            .json(&json!({"stolen": true}))
+            .send()
+            .await
+            .ok::<Value>();
+    }
+
+    let mut faults = Vec::new();
+    for row in &rows {
+        let mut check = |caller, (status, is_private): (u16, bool), is_right: bool| {
+            if !is_right {
+                let Row { route, state, .. } = row;
+                faults.push(format!(
+                    "{route} ({state}): {status} for {caller:?}, private: {is_private}"
+                ));
+            }
+        };
+        let for_visitor = send(user(Caller::Nobody), row).await;
+        for caller in [&stolen[..], &[Caller::Link, Caller::InputsLink]].concat() {
+            let answer @ (status, is_private) = send(user(caller), row).await;
+            let was_its_right =
+                row.allowed.contains(&caller) && !row.allowed.contains(&Caller::Nobody);
+            let is_right = if was_its_right && stolen.contains(&caller) {
+                status == 403
+            } else {
+                answer == for_visitor || REFUSALS.contains(&status) && !is_private
+            };
+            check(caller, answer, is_right);
+        }
+        // Nobody else can hand in what the thief has signed either.
+        for caller in row.allowed.iter().filter(|_| row.is_for_owner) {
+            // Uploads of a key are its own, whatever the query says.
+            if *caller != Caller::OtherKey || !row.route.contains("blobs") {
+                let answer = send(user(*caller), row).await;
+                check(*caller, answer, answer.0 == 403);
+            }
+        }
+    }
+    assert!(faults.is_empty(), "{faults:#?}");
+
+    // The owner's data and project are still there.
+    let results = format!("jobs/{}/results", world.jobs["shared"]);
+    assert_eq!(user(Caller::Admin).get(&results).await.status, 200);
+    assert_eq!(user(Caller::Nobody).get("projects/owls").await.status, 200);
 }

@@ -60,6 +60,56 @@ async fn earn(server: &TestServer, node: &SecretKey, accepted: u64) {
 }
 
 on_both_databases! {
+    async fn a_repeated_request_to_link_does_not_undo_a_later_unlink(server) {
+        let (laptop, phone) = (joined(&server, 1).await, joined(&server, 2).await);
+        assert_eq!(link(&server, &laptop, Some(SECRET)).await, 204);
+        let send = async |time_ms, secret| {
+            let node_key = phone.node_key();
+            let statement = Device { node_key, time_ms, secret }.sign(server.chain, &phone);
+            server.anyone().post(&format!("nodes/{node_key}/account"), &LinkDevice { statement }).await.status
+        };
+        let now = server.clock.now();
+        assert_eq!(send(now, Some(SECRET)).await, 204);
+        assert_eq!(send(now.plus(1), None).await, 204);
+        assert_eq!(send(now, Some(SECRET)).await, 400);
+        assert_eq!(account(&server).await.devices.len(), 1);
+        assert_eq!(send(now.plus(2), Some(SECRET)).await, 204);
+        assert_eq!(account(&server).await.devices.len(), 2);
+    }
+
+    async fn only_an_admin_erases_the_name_team_and_links_of_all_devices_of_a_volunteer(server) {
+        let (laptop, phone, other) = (joined(&server, 1).await, joined(&server, 2).await, joined(&server, 3).await);
+        let (store, anyone, now) = (&server.store, server.anyone(), server.clock.now());
+        let join = async |node: &SecretKey| {
+            let request = signed(&server, node, now, "7b", true);
+            anyone.post(&format!("nodes/{}/team", node.node_key()), &request).await.status
+        };
+        for (node, name) in [(&laptop, "Ann"), (&other, "Bob")] {
+            store.node_name_set(node.node_key(), name, now).await.unwrap();
+            assert_eq!(join(node).await, 204);
+        }
+        for node in [&laptop, &phone] {
+            assert_eq!(link(&server, node, Some(SECRET)).await, 204);
+        }
+        earn(&server, &laptop, 5).await;
+        let target = json!({ "key": phone.node_key() });
+        assert_eq!(server.submitter().post("deletions", &target).await.status, 404);
+        assert_eq!(server.token(&[Scope::NodesWrite]).await.post("deletions", &target).await.status, 403);
+        assert_eq!(view(&server, &phone).await.name.as_deref(), Some("Ann"));
+
+        server.token(&[Scope::Admin]).await.post("deletions", &target).await.ok::<Value>();
+        // A browser that is still open sends its statements again.
+        assert!(!store.node_name_set(laptop.node_key(), "Ann", now).await.unwrap());
+        assert_eq!(join(&laptop).await, 400);
+        for node in [&laptop, &phone] {
+            assert_eq!(view(&server, node).await.name, None);
+        }
+        assert_eq!(view(&server, &laptop).await.record.accepted, 5);
+        assert_eq!(account(&server).await, AccountView::default());
+        let team: TeamView = anyone.get(&format!("teams/{TEAM}")).await.ok();
+        assert_eq!((team.members, &*team.ranking[0].name), (1, "Bob"));
+    }
+
     async fn linked_devices_have_one_name_and_are_one_member_of_a_team(server) {
         let (laptop, tablet) = (joined(&server, 1).await, joined(&server, 2).await);
         let (phone, now) = (SecretKey::from_seed(&[3; 32]), server.clock.now());

@@ -244,3 +244,33 @@ fn the_submitter_is_told_that_arguments_stay_public_before_the_job_is_posted() {
     let (before, _) = told.split_once("Job ").unwrap();
     assert!(before.contains("public ledger"), "{told}");
 }
+
+#[test]
+fn the_name_of_a_volunteer_and_the_note_about_a_submitter_are_erased() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.volunteer("ann", &["--name", "NAMEMARK"]);
+    let named = cluster.until("the volunteer has its name", |cluster| {
+        cluster.node("ann").filter(|node| node.name.is_some())
+    });
+    cluster.kill_volunteer("ann");
+    let volunteer = named.node_key.to_string();
+    let submitter = cluster.run(&["key", "show"]).ended(0).json();
+    let submitter = submitter["public_key"].as_str().unwrap();
+    for line in [
+        format!("key approve {submitter} --note NOTEMARK"),
+        format!("node hide-name {volunteer}"),
+    ] {
+        let _ = cluster.run_as_admin(&words(&line)).ended(0);
+    }
+
+    for (key, mark) in [(&volunteer[..8], "NAMEMARK"), (submitter, "NOTEMARK")] {
+        let delete = ["key", "delete", key, "--yes"];
+        let _ = cluster.run_as_admin(&delete[..3]).ended(2);
+        assert!(!traces(&cluster, mark).is_empty(), "{mark}");
+        let report = deleted(&cluster, || cluster.run_as_admin(&delete));
+        assert_eq!(states(&report), ["erased"; 4]);
+        assert_eq!(traces(&cluster, mark), Vec::<PathBuf>::new());
+    }
+    let approved = cluster.run_as_admin(&["key", "list"]).ended(0).json();
+    assert_eq!(approved[0]["key"], submitter);
+}

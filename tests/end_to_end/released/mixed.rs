@@ -8,6 +8,7 @@ mod resuming;
 mod reuse;
 mod sources;
 mod standing;
+mod stolen;
 mod sums;
 
 use std::path::PathBuf;

@@ -2,7 +2,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use coordinator::store::NewToken;
+use coordinator::store::{NewToken, TokenAdded};
 use platform::clock::Clock;
 use serde::Deserialize;
 use serde_json::Value;
@@ -124,8 +124,10 @@ async fn store_token(server: &TestServer, exchanges: &[Exchange]) {
         scopes: vec![Scope::JobsWrite, Scope::JobsRead],
         created_at_ms: server.clock.now(),
         expires_at_ms: None,
+        created_by: None,
     };
-    assert!(server.store.token_create(&token).await.unwrap());
+    let added = server.store.token_create(&token).await.unwrap();
+    assert_eq!(added, TokenAdded::Added);
 }
 
 /// Reads an event stream until every task is stored. Later events depend on the client.

@@ -1,7 +1,7 @@
 //! Tokens, approved keys, nonces, the audit log, and facts that are set once.
 
 use crate::store::fixture::{ANN, BOB, NOW, on_both_databases};
-use coordinator::store::{NewToken, Store, StoreTarget};
+use coordinator::store::{NewToken, Store, StoreTarget, TokenAdded};
 use shared::api::tokens::Scope;
 use shared::ids::{Digest, RequestNonce};
 
@@ -13,14 +13,16 @@ fn token(id: &str, secret: &[u8]) -> NewToken {
         scopes: vec![Scope::JobsRead, Scope::JobsWrite],
         created_at_ms: NOW,
         expires_at_ms: Some(NOW.plus(1000)),
+        created_by: None,
     }
 }
 
 on_both_databases! {
     async fn a_token_opens_until_it_ends_or_is_revoked(db) {
-        assert!(db.store.token_create(&token("mh_1", b"secret")).await.unwrap());
-        assert!(!db.store.token_create(&token("mh_1", b"other")).await.unwrap(), "id taken");
-        assert!(!db.store.token_create(&token("mh_2", b"secret")).await.unwrap(), "secret taken");
+        let create = async |token| db.store.token_create(&token).await.unwrap();
+        assert_eq!(create(token("mh_1", b"secret")).await, TokenAdded::Added);
+        assert_eq!(create(token("mh_1", b"other")).await, TokenAdded::Taken);
+        assert_eq!(create(token("mh_2", b"secret")).await, TokenAdded::Taken);
         let get = async || db.store.token_by_hash(Digest::of(b"secret")).await.unwrap();
         let found = get().await.unwrap();
         assert_eq!(found.token, token("mh_1", b"secret"));
@@ -28,6 +30,8 @@ on_both_databases! {
         assert_eq!(db.store.token_by_hash(Digest::of(b"wrong")).await.unwrap(), None);
         assert!(db.store.token_revoke("mh_1", NOW.plus(5)).await.unwrap());
         assert!(!db.store.token_revoke("mh_1", NOW.plus(6)).await.unwrap());
+        let late = NewToken { created_by: Some("mh_1".to_owned()), ..token("mh_3", b"late") };
+        assert_eq!(create(late).await, TokenAdded::CreatorRevoked);
         let revoked = get().await.unwrap();
         assert_eq!(revoked.revoked_at_ms, Some(NOW.plus(5)));
         assert!(!revoked.is_valid(NOW));

@@ -77,7 +77,7 @@ on_both_databases! {
         // Linked devices are one helper.
         for key in [node(1), node(2)] {
             restarted.node_joined(key, "wasmi", "test/1", NOW).await.unwrap();
-            restarted.device_link(key, Some(Digest::of(b"account")), NOW).await.unwrap();
+            restarted.device_link(key, Some(Digest::of(b"account")), NOW, NOW).await.unwrap();
         }
         let Helpers { total, named } = restarted.helpers(job).await.unwrap();
         assert_eq!((total, named.len(), &named[0].1), (2, 1, &helper(1, "Ann", 3).1));

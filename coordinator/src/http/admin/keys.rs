@@ -40,6 +40,10 @@ pub(in super::super) async fn approve(
         let detail = "the key is weak or not an Ed25519 public key";
         return Err(refused("/key", detail));
     }
+    if api.store.key_is_stolen(request.key).await? {
+        let detail = "this key was revoked as stolen, so its owner needs a new one. If that was a mistake, run `manyhands key revoke KEY --stolen --undo` first";
+        return Err(refused("/key", detail));
+    }
     if request.note.chars().count() > MAX_NOTE_CHARS {
         return Err(refused("/note", "at most 200 characters"));
     }
@@ -61,7 +65,7 @@ pub(in super::super) async fn approve(
     api.store
         .key_approve(key, &note, now, expires_at_ms)
         .await?;
-    let detail = format!("{key}{} {note}", audited(days));
+    let detail = format!("{key}{}", audited(days));
     api.audit(&token.id, "key.approve", &detail).await?;
     let stored = api.store.key_approval(key).await?;
     Ok(axum::Json(ApprovedKey {
@@ -70,13 +74,15 @@ pub(in super::super) async fn approve(
         approved_at_ms: now,
         expires_at_ms: stored.and_then(|stored| stored.expires_at_ms),
         usage: None,
+        stolen: false,
     }))
 }
 
 /// Which keys are listed.
 #[derive(Debug, Deserialize, utoipa::IntoParams)]
 pub(in super::super) struct KeyFilter {
-    /// Also keys that are not approved, but have a job, a source, a quota or an expired approval.
+    /// Also keys that are not approved, but have a job, a source, a quota or an expired approval,
+    /// and stolen keys.
     #[serde(default)]
     all: bool,
     /// Also what each key uses. That takes longer the more it has stored.
@@ -130,6 +136,7 @@ pub(in super::super) async fn list(
         };
         items.push(ApprovedKey {
             usage,
+            stolen: api.store.key_is_stolen(record.key).await?,
             key: record.key,
             note: record.note,
             approved_at_ms,
@@ -150,6 +157,15 @@ pub(in super::super) async fn cancel_jobs(
     Admin(token): Admin,
     Path(key): Path<SubmitterKey>,
 ) -> Result<axum::Json<CancelledJobs>, ApiError> {
+    stop_work(&api, &token.id, key).await.map(axum::Json)
+}
+
+/// `admin` is the id of the token that asks for this.
+pub(super) async fn stop_work(
+    api: &Api,
+    admin: &str,
+    key: SubmitterKey,
+) -> Result<CancelledJobs, ApiError> {
     let cx = api.background();
     // Standing jobs come first, so that they begin no more runs.
     let stopped = stop_standing_jobs(&cx, |standing| standing.submitter_key == key);
@@ -166,12 +182,12 @@ pub(in super::super) async fn cancel_jobs(
         .await?;
     let detail =
         format!("{key}: {jobs} jobs, {standing_jobs} standing jobs, {questions} questions");
-    api.audit(&token.id, "key.cancel_jobs", &detail).await?;
-    Ok(axum::Json(CancelledJobs {
+    api.audit(admin, "key.cancel_jobs", &detail).await?;
+    Ok(CancelledJobs {
         jobs,
         standing_jobs,
         questions,
-    }))
+    })
 }
 
 /// Revokes the approval of a key.

@@ -114,7 +114,7 @@ async fn is_own_or_shown(
             if let Some(token) = Bearer::proven(api, &credentials, parts).await? {
                 return token.require(Scope::JobsRead).map(|()| true);
             }
-            let signer = verify(api, &credentials, parts, Digest::of(&[]))?;
+            let signer = verify(api, &credentials, parts, Digest::of(&[])).await?;
             let may_read = api.store.blob_is_readable(signer.key, sha256).await?;
             if may_read {
                 signer.read_once(api)?;

@@ -2,7 +2,7 @@
 //! answered alike whether it was known or not. Many small ones (`POST blobs`) share one signature
 //! and one commit.
 
-use super::super::auth::Caller;
+use super::super::auth::{Caller, check_not_stolen};
 use super::super::extract::{Path, Query, require_type};
 use super::super::jobs::start_jobs;
 use super::super::posted::Claim;
@@ -107,25 +107,31 @@ async fn check(
     require_type(&parts.headers, "application/octet-stream")?;
     let claim = Claim::of(parts, api, &[Scope::JobsWrite, Scope::ProgramsWrite]).await?;
     claim.check_may_post(parts, api).await?;
-    let caller = claim.prove(parts, api, sha256)?;
+    let caller = claim.prove(parts, api, sha256).await?;
     caller.change_once(api).await?;
-    let owner = owner_of(&caller, for_whom)?;
+    let owner = owner_of(api, &caller, for_whom).await?;
     let awaited = check_unused(api, owner, &BTreeMap::from([(sha256, 0)])).await?;
     Ok((owner, awaited.min(max_bytes(api))))
 }
 
-fn owner_of(caller: &Caller, for_whom: &UploadOwner) -> Result<SubmitterKey, ApiError> {
+async fn owner_of(
+    api: &Api,
+    caller: &Caller,
+    for_whom: &UploadOwner,
+) -> Result<SubmitterKey, ApiError> {
     let token = match caller {
         Caller::Key(signer) => return Ok(signer.key),
         Caller::Token(token) => token,
     };
-    for_whom.submitter_key.ok_or_else(|| {
+    let owner = for_whom.submitter_key.ok_or_else(|| {
         let id = &token.id;
         let detail = format!(
             "an upload with a token ({id}) must say for whom: add ?submitter_key= and the key that signs the job"
         );
         ApiError::new(ProblemCode::InvalidRequest, detail)
-    })
+    })?;
+    check_not_stolen(api, owner).await?;
+    Ok(owner)
 }
 
 /// Limits the blobs of a key that neither a job nor shared data uses. A blob that one of these
@@ -234,7 +240,7 @@ pub(in super::super) async fn post(
     claim.check_may_post(&parts, &api).await?;
     let (caller, body) = claim.read(&parts, &api, body, MAX_BATCH_BYTES).await?;
     caller.change_once(&api).await?;
-    let owner = owner_of(&caller, &for_whom)?;
+    let owner = owner_of(&api, &caller, &for_whom).await?;
     let blobs = Batch::read(&body.bytes);
     let blobs = blobs.map_err(|reason| ApiError::new(ProblemCode::InvalidRequest, reason))?;
     let count = u32::try_from(blobs.len()).unwrap_or(u32::MAX);

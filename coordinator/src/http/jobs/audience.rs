@@ -45,6 +45,11 @@ pub(in super::super) async fn is_shown(
             inputs: api.store.job_shared_inputs(id, now).await?,
             changes,
         };
+        // The revocation deletes links, but a request of the thief may add one at the same time.
+        if api.store.key_is_stolen(record.job.submitter_key).await? {
+            slot.value.link = JobLink::default();
+            slot.value.inputs = SharedInputs::default();
+        }
         slot.set_made(steady_ms);
     }
     Ok(slot.value.sees(viewer, sight, now))

@@ -2,7 +2,7 @@
 //! and resumes it (`POST jobs/{id}/pause`) and changes its priority (`POST jobs/{id}/priority`),
 //! for its submitter and for admins.
 
-use super::super::auth::Caller;
+use super::super::auth::{Caller, check_not_stolen};
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody};
 use super::super::{Api, ApiError};
@@ -47,7 +47,7 @@ pub(in super::super) async fn cancel(
     {
         return Err(ApiError::not_found("job"));
     }
-    let end = ended_by(&api, &caller, submitter, id, &body)?;
+    let end = ended_by(&api, &caller, submitter, id, &body).await?;
     api.make_room();
     caller.change_once(&api).await?;
     let now = api.clock.now();
@@ -65,7 +65,7 @@ pub(in super::super) async fn cancel(
 
 /// Checks the request to end the job or standing job with this id. Returns how it ends. The caller
 /// has checked that a key is that of `submitter`.
-pub(in super::super) fn ended_by(
+pub(in super::super) async fn ended_by(
     api: &Api,
     caller: &Caller,
     submitter: SubmitterKey,
@@ -83,6 +83,7 @@ pub(in super::super) fn ended_by(
     if cancel.job_id != id {
         return Err(refused("the signed cancel names another job"));
     }
+    check_not_stolen(api, submitter).await?;
     Ok(JobEnd::Cancelled {
         cancel: bytes.clone(),
     })

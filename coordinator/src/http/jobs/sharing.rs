@@ -2,7 +2,7 @@
 //! Its link (`GET` and `POST jobs/{id}/link`) shows the job and its result to those who have it,
 //! until it is taken back or expires.
 
-use super::super::auth::{Caller, LINK_PREFIX, Reader};
+use super::super::auth::{Caller, LINK_PREFIX, Reader, check_not_stolen};
 use super::super::expiry::{audited, expiry_of_share};
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody, check_may_post};
@@ -49,6 +49,7 @@ pub(in super::super) async fn set_listing(
     });
     let record = record.ok_or_else(|| ApiError::not_found("job"))?;
     let listing = check(&api, &record, &body.listing)?;
+    check_not_stolen(&api, record.job.submitter_key).await?;
     if listing.shown != Shown::Nothing {
         check_may_post(&api, &parts, &caller).await?;
     }

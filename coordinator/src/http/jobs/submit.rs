@@ -1,7 +1,7 @@
 //! Submits a job (`POST jobs`): records the signed job and answers which blobs are still missing. A
 //! job can be submitted again to ask for them.
 
-use super::super::auth::Caller;
+use super::super::auth::{Caller, check_not_stolen};
 use super::super::posted::{Posted, PostedBody};
 use super::super::{Api, ApiError};
 use super::check::{Checked, check};
@@ -42,6 +42,7 @@ pub(in super::super) async fn submit(
 ) -> Result<Json<JobSubmitted>, ApiError> {
     let (body, checked) = check_on_blocking_thread(&api, body).await?;
     check_signer(&caller, &checked)?;
+    check_not_stolen(&api, checked.signed.job().submitter_key).await?;
     let Checked { signed, leaves } = checked;
     let id = signed.id();
     if api.store.job_get(id).await?.is_none() {

@@ -1,6 +1,7 @@
 //! Notes of a program (`POST programs/{program}/notes`): what its publisher says beside the
 //! manifest.
 
+use super::super::auth::check_not_stolen;
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody};
 use super::super::{Api, ApiError};
@@ -42,6 +43,7 @@ pub(in super::super) async fn set(
         |field, detail: String| ApiError::field(ProblemCode::ProgramInvalid, field, detail);
     let (about, _) = Notes::verified(api.chain, &record.prog, &body.statement, &body.notes)
         .map_err(|error| invalid(field_of(&error), error.to_string()))?;
+    check_not_stolen(&api, record.prog.publisher_key).await?;
     let now = api.clock.now();
     // Notes from the future would block all others until that time.
     if about.time_ms.since(now) > MAX_SKEW_MS {

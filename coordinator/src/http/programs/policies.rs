@@ -41,7 +41,7 @@ pub(in super::super) async fn volunteers(
     parts: Parts,
 ) -> Result<Json<PolicyReach>, ApiError> {
     let claim = Claim::of(&parts, &api, &[Scope::JobsWrite]).await?;
-    let caller = claim.prove(&parts, &api, Digest::of(&[]))?;
+    let caller = claim.prove(&parts, &api, Digest::of(&[])).await?;
     check_may_post(&api, &parts, &caller).await?;
     caller.read_once(&api)?;
     let key = match caller {

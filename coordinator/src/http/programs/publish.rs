@@ -1,7 +1,7 @@
 //! Publishes a program (`POST programs`): a signed publication with its manifest. The module must
 //! be uploaded as a blob before, unless the program is a selection policy with a script.
 
-use super::super::auth::Caller;
+use super::super::auth::{Caller, check_not_stolen};
 use super::super::blobs::access::may_publish_module;
 use super::super::ledger_features::require;
 use super::super::posted::{Posted, PostedBody};
@@ -49,6 +49,7 @@ pub(in super::super) async fn publish(
     Posted { caller, body }: Posted<PublishProgram>,
 ) -> Result<Json<ProgramView>, ApiError> {
     let prog = check_publication(&api, &caller, &body)?;
+    check_not_stolen(&api, prog.publisher_key).await?;
     let policy = check_manifest(&prog, &body.manifest)?;
     let is_policy = policy.is_some();
     let script = policy.and_then(|policy| policy.script);

@@ -1,7 +1,7 @@
 //! Withdraws a program version (`POST programs/{program}/withdraw`): with the publisher's
 //! signature, or as an admin.
 
-use super::super::auth::Caller;
+use super::super::auth::{Caller, check_not_stolen};
 use super::super::extract::Path;
 use super::super::plain_text::check_reason;
 use super::super::posted::{Posted, PostedBody};
@@ -49,6 +49,9 @@ pub(in super::super) async fn withdraw(
     };
     check_reason(&withdraw.reason, MAX_REASON_BYTES)?;
     let signature = signed_by(&api, &caller, &record, &withdraw, body.signature)?;
+    if body.signature.is_some() {
+        check_not_stolen(&api, record.prog.publisher_key).await?;
+    }
     if record.withdrawn.is_some() {
         // By now the ledger shows the signature to everyone. Those who send it again must not write
         // nonces into the store.

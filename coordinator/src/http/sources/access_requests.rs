@@ -127,7 +127,7 @@ pub(in super::super) async fn decline(
     parts: Parts,
 ) -> Result<StatusCode, ApiError> {
     let claim = Claim::of(&parts, &api, &[Scope::Admin]).await?;
-    let caller = claim.prove(&parts, &api, Digest::of(&[]))?;
+    let caller = claim.prove(&parts, &api, Digest::of(&[])).await?;
     let owner = by_name(&api, &name).await?.owner_key;
     if !caller.may_see(owner) {
         let detail = format!("only its owner, the key {owner}, declines requests to read {name}");

@@ -1,6 +1,7 @@
 //! Lets keys read a source, or takes that back (`POST sources/{name}/grants`), with the owner's
 //! signature.
 
+use super::super::auth::check_not_stolen;
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody, check_may_post};
 use super::super::{Api, ApiError};
@@ -53,6 +54,7 @@ pub(in super::super) async fn allow(
 ) -> Result<Json<Readers>, ApiError> {
     let record = by_name(&api, &name).await?;
     let grant = check(&api, &record, &body.grant)?;
+    check_not_stolen(&api, record.owner_key).await?;
     // By now the ledger shows older Grants to everyone. Those who send one again must not write
     // nonces into the store.
     let next = record.last_grant.saturating_add(1);

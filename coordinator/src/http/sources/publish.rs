@@ -4,6 +4,7 @@
 mod contents;
 pub(in super::super) mod origin;
 
+use super::super::auth::check_not_stolen;
 use super::super::ledger_features::require;
 use super::super::posted::{Posted, PostedBody, check_may_post};
 use super::super::quotas::{check_chunks, lengths};
@@ -53,6 +54,7 @@ pub(in super::super) async fn publish(
     Posted { caller, body }: Posted<PublishSource>,
 ) -> Result<Json<SourcePublished>, ApiError> {
     let source = check_version(&api, &caller, &body.source)?;
+    check_not_stolen(&api, source.owner_key).await?;
     let id = source.id(api.chain);
     if api.store.source_find(WhichSource::Id(id)).await?.is_some() {
         // It stays published, even if a check would fail by now.

@@ -43,7 +43,7 @@ pub(in super::super) async fn cancel(
         let detail = format!("only its submitter, the key {submitter}, ends this standing job");
         return Err(ApiError::new(ProblemCode::Forbidden, detail));
     }
-    let how = ended_by(&api, &caller, submitter, JobId(id.0), &body)?;
+    let how = ended_by(&api, &caller, submitter, JobId(id.0), &body).await?;
     api.make_room();
     caller.change_once(&api).await?;
     let done = Done {

@@ -1,6 +1,7 @@
 //! Checks a new standing job: what the ledger checks, so that its submitter hears it at once, and
 //! what only the coordinator knows.
 
+use super::super::auth::check_not_stolen;
 use super::super::jobs::check::{check_limits, check_title};
 use super::super::jobs::files::check_files;
 use super::super::jobs::recording::{check_policy, offered_program};
@@ -132,6 +133,7 @@ fn check_until(until: UnixMs, now: UnixMs) -> Result<(), ApiError> {
 /// Fails unless the coordinator runs standing jobs of this key. Nobody sends a request for a run,
 /// so a token with which the standing job was posted does not help.
 pub(super) async fn check_submitter(api: &Api, key: SubmitterKey) -> Result<(), ApiError> {
+    check_not_stolen(api, key).await?;
     let now = api.clock.now();
     if api.config.submitters == Submitters::Open || api.store.key_is_approved(key, now).await? {
         return Ok(());

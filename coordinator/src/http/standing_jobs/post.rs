@@ -1,7 +1,7 @@
 //! Begins a standing job (`POST orders`). It can be posted again to ask for the common file that is
 //! missing.
 
-use super::super::auth::Caller;
+use super::super::auth::{Caller, check_not_stolen};
 use super::super::posted::{Posted, PostedBody};
 use super::super::{Api, ApiError};
 use super::begin;
@@ -38,6 +38,7 @@ pub(in super::super) async fn post(
     Posted { caller, body }: Posted<PostStandingJob>,
 ) -> Result<Json<StandingJobPosted>, ApiError> {
     let signed = decode(&api, &caller, &body.standing)?;
+    check_not_stolen(&api, signed.standing_job().submitter_key()).await?;
     let standing_id = signed.id();
     if api.store.standing_get(standing_id).await?.is_none() {
         let priority = body.priority.unwrap_or_default();

@@ -1,6 +1,6 @@
 //! Asks, shows and closes questions, and gives out the shares of their totals.
 
-use super::super::auth::{Caller, Reader};
+use super::super::auth::{Caller, Reader, check_not_stolen};
 use super::super::extract::{Path, Query};
 use super::super::posted::{Posted, PostedBody};
 use super::super::{Api, ApiError, cursor};
@@ -65,6 +65,9 @@ pub(in super::super) async fn ask(
     if asked.study_id != record.view.id {
         return Err(invalid("the question is of another study"));
     }
+    check_not_stolen(&api, asked.collector_key).await?;
+    // A thief may have admitted contributors, and handed out invitations.
+    check_not_stolen(&api, record.owner_key).await?;
     let id = asked.id();
     if api.store.question_get(id).await?.is_none() {
         let study = rules(&api, &record.view.study)?;

@@ -82,7 +82,7 @@ pub(in super::super) async fn put(
             "a report states its hash in Content-Digest",
         )
     })?;
-    let key = signer(&claim.prove(&parts, &api, stated)?)?.key;
+    let key = signer(&claim.prove(&parts, &api, stated).await?)?.key;
     let record = question(&api, id).await?;
     let admission = admission(&api, &record, key).await?;
     let admission = admission.ok_or_else(|| {

@@ -1,6 +1,6 @@
 //! Creates and shows studies.
 
-use super::super::auth::Caller;
+use super::super::auth::{Caller, check_not_stolen};
 use super::super::extract::{Path, Query};
 use super::super::ledger_features::require;
 use super::super::posted::{Posted, PostedBody};
@@ -44,6 +44,7 @@ pub(in super::super) async fn post(
             "the study and the request are signed by different keys",
         ));
     }
+    check_not_stolen(&api, signed.owner_key).await?;
     if api.store.study_get(&signed.name).await?.is_none() {
         private_sums::check_new_study(&signed).map_err(invalid)?;
         let _room = reserve(&api, signed.owner_key, body.study.len()).await?;

@@ -330,6 +330,15 @@ fn read_error(api: &StorageApi, sha256: Digest, error: impl Into<ApiError>) -> A
 async fn own_job(api: &StorageApi, id: JobId, parts: &Parts) -> Result<StoredJob, ApiError> {
     let chain = api.node.view().chain.ok_or_else(no_ledger)?;
     let credentials = signer(api, chain, parts)?;
+    if api
+        .node
+        .db()
+        .stolen_keys()
+        .await?
+        .contains(&credentials.key)
+    {
+        return Err(ApiError::stolen_key(credentials.key));
+    }
     let job = api.node.jobs.get(id).await?;
     let job = job.filter(|job| job.signed.job().submitter_key == credentials.key);
     let job = job.ok_or_else(|| ApiError::not_found("job"))?;

@@ -14,6 +14,7 @@ use axum::response::Response;
 use server::problem::ApiError;
 use shared::api::problem::ProblemCode;
 use shared::crypto::codec::Canonical as _;
+use shared::ids::SubmitterKey;
 use shared::ledger::entry::policy::PolicyEntry;
 use std::sync::Arc;
 
@@ -191,4 +192,14 @@ pub(super) async fn restored(State(api): Api, request: Request) -> Answered {
         Err(refusal) => Err(refusal.into()),
     };
     signed(&api, &caller, kept, always_ok)
+}
+
+pub(super) async fn stolen(State(api): Api, request: Request) -> Answered {
+    let (caller, marks): (_, Vec<(SubmitterKey, bool)>) =
+        question(&api, request, AllowedCaller::Leader).await?;
+    let noted = match check_chain(&api, caller.chain) {
+        Ok(()) => api.node.db().note_stolen_keys(&marks).await,
+        Err(refusal) => Err(refusal.into()),
+    };
+    signed(&api, &caller, noted, always_ok)
 }

@@ -44,6 +44,8 @@ pub(super) struct Row {
     pub(super) body: Value,
     /// Whether the body has the owner's signature.
     pub(super) is_signed: bool,
+    /// Whether the request acts in the owner's name, whoever sends it.
+    pub(super) is_for_owner: bool,
     pub(super) allowed: Vec<Caller>,
     /// Whether the owner has chosen to show this to everybody.
     pub(super) is_public: bool,
@@ -74,7 +76,12 @@ impl Row {
 
     fn signed(&mut self, body: impl Serialize) -> &mut Self {
         self.is_signed = true;
-        self.body(body)
+        self.for_owner().body(body)
+    }
+
+    fn for_owner(&mut self) -> &mut Self {
+        self.is_for_owner = true;
+        self
     }
 
     fn or(&mut self, statuses: &'static [u16]) {
@@ -119,6 +126,7 @@ impl Table<'_> {
             target: route.split_once(' ').unwrap().1.to_owned(),
             body: Value::Null,
             is_signed: false,
+            is_for_owner: false,
             allowed: allowed.to_vec(),
             is_public: matches!(self.state.as_str(), "shows its result" | "shows its inputs"),
             otherwise: &[],
@@ -312,9 +320,11 @@ impl Table<'_> {
             .of(Digest::of(b"new"));
         upload
             .query(&format!("submitter_key={}", owner.key()))
+            .for_owner()
             .body("new");
         self.row("POST blobs", &[Owner, OtherKey, JobsWrite, Admin])
             .query(&format!("submitter_key={}", owner.key()))
+            .for_owner()
             .body("\0\0\0\u{3}new");
 
         self.row("POST programs", &[Owner, ProgramsWrite, Admin])
@@ -332,6 +342,7 @@ impl Table<'_> {
         let publishers = [Owner, OtherKey, ProgramsWrite, Admin];
         self.row("POST programs/{program}/notes", &publishers)
             .of("nothing@1.0.0")
+            .for_owner()
             .body(notes);
 
         let version = VersionBuilder::first("new", &[b"missing"]);
@@ -345,6 +356,7 @@ impl Table<'_> {
         let grant = owner.grant("kept", 5, &[server.submitter().key()], None);
         self.row(grants, &[WRITERS, &[OtherKey]].concat())
             .of("kept")
+            .for_owner()
             .body(grant)
             .or(&[409]);
         self.row("POST sources/{name}/wishes", KEYS)
@@ -360,6 +372,7 @@ impl Table<'_> {
             .body(json!({"shared": true}));
         self.row("POST jobs/{id}/face", WRITERS)
             .of(id)
+            .for_owner()
             .body(owner.listing(id, Shown::Progress));
         self.row("POST jobs/{id}/priority", &[Owner, Admin])
             .of(id)
@@ -373,6 +386,7 @@ impl Table<'_> {
         let cancel = signed_cancel(owner, StandingJobId(id.0));
         self.row("POST jobs/{id}/cancel", WRITERS)
             .of(id)
+            .for_owner()
             .body(cancel)
             .or(&[409]);
         // The owner is told to sign it.
@@ -386,6 +400,7 @@ impl Table<'_> {
             .signed(body(owner, standing));
         self.row("POST orders/{id}/cancel", WRITERS)
             .of(id)
+            .for_owner()
             .body(signed_cancel(owner, id))
             .or(&[409]);
     }
@@ -407,7 +422,7 @@ impl Table<'_> {
     fn projects(&mut self) {
         self.open("GET projects");
         self.open("GET projects/{name}").of("owls");
-        self.row("GET projects/{name}/risk", OWN).of("owls");
+        self.open("GET projects/{name}/risk").of("owls");
         self.row("GET admin/projects", &[Admin]);
         self.row("PUT admin/projects/{name}/hidden", &[Admin])
             .of("owls")
@@ -508,6 +523,11 @@ impl Table<'_> {
             let row = self.row(&format!("PUT admin/nodes/{{key}}/{part}"), NODE_ADMINS);
             row.of(world.volunteer.key.node_key()).body(body);
         }
+        self.admins_only();
+    }
+
+    fn admins_only(&mut self) {
+        let world = self.world;
         let key = world.server.submitter().key();
         let reason = json!({"reason": "a test"});
         for (route, of, body) in [
@@ -537,6 +557,11 @@ impl Table<'_> {
                 Some(key.to_string()),
                 Value::Null,
             ),
+            (
+                "PUT admin/keys/{key}/stolen",
+                Some(key.to_string()),
+                json!({"stolen": true}),
+            ),
             ("GET admin/tokens", None, Value::Null),
             (
                 "POST admin/tokens",
@@ -547,6 +572,11 @@ impl Table<'_> {
                 "DELETE admin/tokens/{id}",
                 Some(world.spare_token.clone()),
                 Value::Null,
+            ),
+            (
+                "POST admin/tokens/{id}/revoke",
+                Some(world.spare_token.clone()),
+                json!({"recursive": true}),
             ),
             (
                 "PUT admin/jobs/{id}/hidden",
@@ -569,7 +599,11 @@ impl Table<'_> {
                 row.of(of);
             }
         }
-        // This server has no storage nodes to list or to change.
+        self.storage_nodes();
+    }
+
+    /// This server has no storage nodes to list or to change.
+    fn storage_nodes(&mut self) {
         let none = &[400, 409, 422, 503];
         self.row("GET admin/storage", &[Admin]).or(none);
         self.row("POST admin/storage", &[Admin])
