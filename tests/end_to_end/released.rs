@@ -8,6 +8,7 @@ pub(crate) mod data;
 mod format_2;
 mod format_3;
 mod format_4;
+mod format_5;
 mod frames;
 mod json_fields;
 mod mixed;

@@ -17,7 +17,7 @@ struct Release {
     other_tests: &'static [&'static str],
 }
 
-const RELEASES: [Release; 4] = [
+const RELEASES: [Release; 5] = [
     Release {
         format: 1,
         commit: "72f6ddcb4a40aafb95344a11dcb5aed105be6c39",
@@ -36,6 +36,17 @@ const RELEASES: [Release; 4] = [
     Release {
         format: 4,
         commit: "6f7fd517c17d03f9e3d9840e7f21a10c068ab7c3",
+        other_tests: &[
+            "capacity::",
+            "files::",
+            "policies::",
+            "sources::",
+            "standing::an_empty",
+        ],
+    },
+    Release {
+        format: 5,
+        commit: "2883652b0859024e38cc4bf69c8c5d584048289a",
         other_tests: &[
             "capacity::",
             "files::",

@@ -238,7 +238,7 @@ async fn what_programmers_need_is_served_with_links_that_lead_on() {
 #[tokio::test]
 async fn released_addresses_of_pages_and_their_sections_still_work() {
     let server = TestServer::builder().routes(guides::router()).start().await;
-    // Each line has a page, then every id that it has in releases 0.2.0 to 0.4.0.
+    // Each line has a page, then every id that it has in releases 0.2.0 to 0.5.0.
     for line in include_str!("released_docs.txt").lines() {
         let (path, ids) = line.split_once(' ').unwrap();
         let (html, _) = page(&server, path).await;

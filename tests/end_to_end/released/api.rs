@@ -8,6 +8,7 @@ const FIRST: &str = include_str!("../../released/openapi.json");
 const SECOND: &str = include_str!("../../released/openapi-2.json");
 const THIRD: &str = include_str!("../../released/openapi-3.json");
 const FOURTH: &str = include_str!("../../released/openapi-4.json");
+const FIFTH: &str = include_str!("../../released/openapi-5.json");
 
 /// The side that sends a value. It decides which changes of required fields are compatible.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -181,6 +182,7 @@ fn nothing_of_the_released_api_is_gone() {
     assert_nothing_is_gone(SECOND, &[]);
     assert_nothing_is_gone(THIRD, &[]);
     assert_nothing_is_gone(FOURTH, &[]);
+    assert_nothing_is_gone(FIFTH, &[]);
 }
 
 fn assert_nothing_is_gone(released: &str, wrong_then: &'static [&'static str]) {

@@ -20,7 +20,7 @@ use tests::command_line::{CommandLine, words};
 /// their fourth storage node.
 static FOURTH_NODE: Mutex<()> = Mutex::new(());
 
-fn has_policies_and_priorities(cluster: &Cluster) {
+pub(super) fn has_policies_and_priorities(cluster: &Cluster) {
     for (title, policy, priority) in [
         ("a published policy", "native-only@1.0.0", Priority::High),
         ("a policy as a module", "equal@1.0.0", Priority::Low),
@@ -41,7 +41,7 @@ fn has_policies_and_priorities(cluster: &Cluster) {
     let _ = cluster.user.run(&proof).ended(0);
 }
 
-fn has_rights_only_until_they_expire(cluster: &Cluster) {
+pub(super) fn has_rights_only_until_they_expire(cluster: &Cluster) {
     for (link, result) in [
         ("link-inputs.txt", "cities.csv"),
         ("link-expiring.txt", "stage-2.txt"),
@@ -58,7 +58,7 @@ fn has_rights_only_until_they_expire(cluster: &Cluster) {
     let _ = run(cluster, &format!("{submit} guest")).ended(0);
 }
 
-fn has_invitations(cluster: &Cluster) {
+pub(super) fn has_invitations(cluster: &Cluster) {
     let join = |data: &str, invitation: &str| {
         run(
             cluster,
@@ -74,7 +74,7 @@ fn has_invitations(cluster: &Cluster) {
 }
 
 /// Only one volunteer is connected, so the majority needs the saved vote of the other.
-fn finishes_long_task(cluster: &mut Cluster) {
+pub(super) fn finishes_long_task(cluster: &mut Cluster) {
     cluster.add_volunteers(&["volunteer-2"]);
     let job = job_titled(cluster, "a long task").job_id;
     assert_writes(cluster, &format!("job results {job} --wait"), "long.json");

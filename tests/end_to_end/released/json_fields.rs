@@ -9,11 +9,12 @@ use tests::guests::Guest;
 use tests::storage_nodes::StorageNodes;
 
 /// What each format has added. A line for each field: the command, the field's path and its type.
-const RELEASED: [&str; 4] = [
+const RELEASED: [&str; 5] = [
     include_str!("../../released/json-fields.txt"),
     include_str!("../../released/json-fields-2.txt"),
     include_str!("../../released/json-fields-3.txt"),
     include_str!("../../released/json-fields-4.txt"),
+    include_str!("../../released/json-fields-5.txt"),
 ];
 
 /// A coordinator, and the fields that commands have printed so far.
@@ -296,6 +297,23 @@ fn priorities_and_invitations(recorder: &mut Recorder) {
     }
 }
 
+/// Commands that format 5 has added.
+fn projects_and_rooms(recorder: &mut Recorder) {
+    recorder.run("project create owls", &["--title=Owls", "--purpose=Why"]);
+    recorder.run("project edit owls", &["--by=Ana"]);
+    recorder.run("project post owls", &["--text=News"]);
+    let job = recorder
+        .cluster
+        .count_words("lines:1KiB", &["--project=owls"]);
+    let _ = recorder.cluster.result(&job);
+    recorder.run("project show owls", &[]);
+    recorder.run("project list", &[]);
+    recorder.run_as_admin("project hide owls", &[]);
+    recorder.run("project delete owls", &[]);
+    recorder.run_as_admin("program preload primes", &[]);
+    recorder.run_as_admin("node trust-room", &["--hours=1", "--yes"]);
+}
+
 /// The fields of the commands that format 3 has added. They need a server of another kind.
 fn fields_of_format_3(user: CommandLine) -> BTreeSet<String> {
     let approved = ["--submitters", "approved"];
@@ -328,6 +346,9 @@ pub(super) fn missing_fields(user: fn() -> CommandLine, format: usize) -> Vec<&'
     }
     if format >= 4 {
         priorities_and_invitations(&mut recorder);
+    }
+    if format >= 5 {
+        projects_and_rooms(&mut recorder);
     }
     for commands in [programs, ledger, storage, keys_and_tokens, volunteers] {
         commands(&mut recorder);
