@@ -6,5 +6,6 @@ mod command_line;
 mod engines;
 mod functions;
 mod packages;
+mod private_data;
 mod program;
 mod sets;

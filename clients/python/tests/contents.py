@@ -145,7 +145,7 @@ def unused_imports_get_stand_ins_and_fallbacks_work(pool):
     kinds, here = pool.submit(model.kinds), pool.submit(report, "unused_here")
     undrawn, drawn = (pool.submit(report, "maybe_draw", one) for one in (False, True))
     missing, grid = pool.submit(absent), pool.submit(lambda: len(filled.GRID))
-    assert "plots" not in _job_files.used_packages(pool._batches[-1])
+    assert "plots" not in _job_files.Code(pool._batches[-1]).used
     yield
     assert kinds.result() == ("pure", "slow", "wrapper", None, None)
     assert here.result() == "fine" and undrawn.result() is True

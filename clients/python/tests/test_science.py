@@ -393,7 +393,9 @@ def test_a_refused_package_is_named_with_its_import(study, monkeypatch):
         raise manyhands.Error("Pillow has no wheel for volunteers.")
 
     process = types.SimpleNamespace(returncode=2)
-    command = types.SimpleNamespace(answer=refuse, messages=[], process=process)
+    command = types.SimpleNamespace(
+        answer=refuse, messages=[], process=process, interrupt=id
+    )
     monkeypatch.setattr(manyhands._job.Server, "command", lambda *_: command)
     with pytest.raises(
         manyhands.Error, match=r'use pillow \(File ".*study.py", line 15\)'

@@ -66,6 +66,7 @@ const PAGES: &[(&str, &str)] = pages![
     "python-auto.md",
     "python-client.md",
     "python-differences.md",
+    "python-privacy.md",
     "sharing-data.md",
     "spec/DESIGN.md",
     "spec/GUEST.md",

@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 use std::process::Command;
 use tests::browser::Browser;
 use tests::cluster::Cluster;
-use tests::python_program::{client_folder, python_program, with_client};
+use tests::python_program::{
+    ENVIRONMENT, client_folder, python_program, with_client, with_client_in,
+};
 
 pub(crate) fn succeeds(command: &mut Command) -> String {
     let ran = command.output().expect("it starts");
@@ -14,7 +16,7 @@ pub(crate) fn succeeds(command: &mut Command) -> String {
     printed
 }
 
-fn cluster(volunteers: &[&str]) -> Cluster {
+pub(super) fn cluster(volunteers: &[&str]) -> Cluster {
     with_python(Cluster::start(&[]), volunteers)
 }
 
@@ -49,7 +51,12 @@ fn cluster_of_liars(misbehaviour: &str) -> Cluster {
 
 /// `file` may end with `::` and the name of a test.
 fn pytest(file: &str, cluster: &Cluster) {
-    let mut pytest = pytest_with_marks(with_client(), "server");
+    pytest_in(ENVIRONMENT, file, cluster);
+}
+
+/// `variable` names the virtual environment.
+pub(super) fn pytest_in(variable: &str, file: &str, cluster: &Cluster) {
+    let mut pytest = pytest_with_marks(with_client_in(variable), "server");
     pytest.env("MANYHANDS_URL", cluster.url());
     pytest.env("MANYHANDS_DATA", cluster.user.data());
     pytest.env("COORDINATOR_DATA", cluster.user.home().join("coordinator"));
@@ -87,6 +94,12 @@ fn pools_and_unedited_scripts_run_on_volunteers() {
 #[test]
 fn pools_share_their_calls_between_home_and_volunteers() {
     pytest("test_auto.py", &cluster(&["ann", "bob"]));
+}
+
+#[test]
+fn calls_that_miss_a_module_on_volunteers_run_at_home() {
+    let cluster = cluster(&["ann", "bob"]);
+    pytest("test_privacy.py::test_missed_modules", &cluster);
 }
 
 #[test]

@@ -77,6 +77,7 @@ const FOLDERS: &[Folder] = &[
     ("python", Suite::Python, &[Browsers, Numpy, PythonEnvironment]),
     ("python::client_alone", Suite::Python, &[OtherPythons]),
     ("python::functions", Suite::Python, &[Javascript]),
+    ("python::private_data", Suite::Python, &[OtherPythons]),
     ("python::sets::scientific", Suite::Python, &[ScientificWheels]),
 
     ("programs::javascript", Suite::Tools, &[Javascript]),

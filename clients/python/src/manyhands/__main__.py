@@ -17,6 +17,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from . import _dry_run
 from ._auto.executor import HomeExecutor
 from ._auto.pool import Mixin, subclass_of
 from ._executor import DEFAULT_URL, Executor
@@ -59,9 +60,21 @@ def make_parser() -> argparse.ArgumentParser:
         ("--files", "files", "PATH", "file or folder that functions can read"),
         ("--outputs", "outputs", "FOLDER", "folder whose new files come back"),
         ("--with", "packages", "PACKAGE", "package that functions need"),
+        (
+            "--env",
+            "environment",
+            "NAME",
+            "environment variable that functions can read",
+        ),
     ]:
         text += "; can be repeated"
         add(flag, dest=name, action="append", metavar=metavar, help=text)
+    add(
+        "--dry-run",
+        action="store_true",
+        help="print all that the script's pools would send, and run their calls on this "
+        "machine instead",
+    )
     add("--requirements", metavar="FILE", help="file that lists more packages")
     add("--python", metavar="VERSION", help="the volunteers' Python: 3.14 or 3.12")
     add("--wheels", metavar="DIR|URL", help="where the wheels of native packages are")
@@ -241,6 +254,8 @@ def main() -> None:
     if sys.argv[-count - 1] == "--":
         args.insert(0, "--")
     options["limits"] = dict(options.get("limits", []))
+    if options.get("dry_run"):
+        os.environ[_dry_run.VARIABLE] = "1"
     try:
         source = None if is_module else Path(script).read_bytes()
         base = Executor(**options)
@@ -248,10 +263,10 @@ def main() -> None:
         base._settings.outputs.has_flags = True
     except (OSError, ValueError) as error:
         parser.error(str(error))
-    if not base._is_mixed:
+    if not (base._is_mixed or base._settings.is_dry_run):
         say(
             f"the server {base.url} and its volunteers will see the code and the data that "
-            f"{script} gives to its process pools."
+            f"{script} gives to its process pools. To list them first, pass --dry-run."
         )
     report.enable(even_if_idle=True)
     AutoPool._flags, AutoPool._default = options, base

@@ -15,12 +15,13 @@ from pathlib import Path
 from typing import Any, TypeVar, cast
 
 from . import _job_files, _progress
-from ._capture import imports, package_plan, seeds
+from ._capture import credentials, imports, package_plan, seeds
 from ._capture.changes import Changes
 from ._capture.pickling import PROTOCOL, Outdated, SentGenerator, Store
-from ._capture.snapshot import Snapshot
+from ._capture.snapshot import Rules, Snapshot
 from ._check.comparison import Check
-from ._command import Command
+from ._dry_run import running
+from ._dry_run.listing import Listing
 from ._errors import Error, VerificationFailed
 from ._guest import wire
 from ._guest.loading import call_all
@@ -46,6 +47,10 @@ LOST_WRITES = (
     "calls write to it is lost: return the values instead. If calls only read the array, make "
     "it read-only"
 )
+CREDENTIAL = (
+    "{} in {} looks like a credential, and the server and its volunteers will see it: keep it "
+    "out of the data and the modules that the function uses"
+)
 
 
 @dataclass(frozen=True)
@@ -69,6 +74,11 @@ class Settings:
     most_calls: int | None = None
     # Whether one call runs on this machine too. With None, only if it can be confined.
     check: bool | None = False
+    # The names of the environment variables that all tasks get.
+    environment: tuple[str, ...] = ()
+    # False if calls that miss a module can run at home.
+    sends_whole_packages: bool = True
+    is_dry_run: bool = False
     budget: Budget = field(default_factory=Budget)
     estimates: Estimates = field(default_factory=dict)
 
@@ -131,7 +141,14 @@ class Batch:
         self.settings, self.mapped, self.chunksize = settings, mapped, chunksize
         self.history, self.store = history, Store()
         self.analyses: dict[object, Changes] = {}
-        self.snapshots = [Snapshot(self.store, self.analyses)]
+        self.rules = Rules(
+            settings.environment,
+            settings.sends_whole_packages,
+            settings.outputs.has_flags,
+        )
+        self.snapshots = [Snapshot(self.store, self.analyses, self.rules)]
+        # It stays empty unless this is a dry run.
+        self.listing = Listing()
         self.first_snapshot_bytes = 0
         # The index of each call's snapshot by the call's key, unless it is 0.
         self.snapshot_of: dict[str, int] = {}
@@ -153,7 +170,8 @@ class Batch:
         # The user's calls that have their answers. A batch of joblib has several.
         self.delivered = 0
         self.is_closed = False
-        self.posting: Command | None = None
+        # Ends the command that posts the job, or the process of a dry run.
+        self.interrupt: Callable[[], object] | None = None
         self.sizing: Sizing | None = None
         self.check = Check()
         # False for a job that runs without this process.
@@ -181,12 +199,15 @@ class Batch:
         except Outdated:
             if len(self.snapshots) == 1:
                 self.first_snapshot_bytes = self.store.size_bytes
-            snapshot = Snapshot(self.store, self.analyses)
+            snapshot = Snapshot(self.store, self.analyses, self.rules)
             pickled = self.pickle(call, snapshot)
             if self.store.size_bytes - self.first_snapshot_bytes > MOST_CHANGED_BYTES:
                 raise
             self.snapshots.append(snapshot)
         self.warn(snapshot)
+        if self.settings.is_dry_run:
+            self.listing.add_call(call, self.mapped, snapshot)
+            self.listing.add_variables(snapshot)
         repeats = self.history.repeats.setdefault(
             wire.key_of(pickled), itertools.count()
         )
@@ -209,6 +230,9 @@ class Batch:
         if self.mapped is None:
             snapshot.check(settings.initializer)
         pickled = snapshot.pickles.dumps(parts, "an argument", is_call=True)
+        for one in call.separated(self.mapped):
+            given = credentials.parameters(one.function, one.args)
+            snapshot.pickles.note_credentials(given, "an argument")
         # Only joblib's workers share the arrays among their arguments.
         if call.function is call_all and snapshot.pickles.has_shared_argument:
             snapshot.pickles.may_lose_writes = True
@@ -219,7 +243,11 @@ class Batch:
     def warn(self, snapshot: Snapshot) -> None:
         if snapshot.pickles.may_lose_writes:
             snapshot.warnings[LOST_WRITES] = None
-        for warning in snapshot.warnings:
+        found = snapshot.pickles.credentials.items()
+        for warning in [
+            *itertools.starmap(CREDENTIAL.format, found),
+            *snapshot.warnings,
+        ]:
             if warning not in self.warned:
                 self.warned.add(warning)
                 warnings.warn(warning, stacklevel=4)
@@ -244,6 +272,8 @@ class Batch:
         if self.mapped is not None:
             snapshot = self.complete()
             self.warn(snapshot)
+            if self.settings.is_dry_run:
+                self.listing.add_variables(snapshot)
             for line, _, _ in self.calls[:2]:
                 self.count_uses(snapshot.pickles.generators, wire.key_of(line))
         snapshots = [snapshot.parts() for snapshot in self.snapshots]
@@ -279,13 +309,13 @@ class Batch:
         """Counts a cancelled future. The job ends when no future waits for it."""
         with self.lock:
             self.settled += 1
-            job, posting = self.job, self.posting
+            job, interrupt = self.job, self.interrupt
             if not self.is_unwanted():
                 return
         if job:
             cancel_quietly(job)
-        elif posting:
-            posting.interrupt()
+        elif interrupt:
+            interrupt()
 
     def run(self) -> None:
         """Posts the job, and resolves the futures of each task as it arrives."""
@@ -293,14 +323,11 @@ class Batch:
         try:
             if not self.is_closed:
                 self.close()
-            self.check.start(self)
-            with _progress.bar(is_shown=self.settings.server.shows_progress) as bar:
-                job = self.post(bar)
-                last = job and self.follow(job, bar)
-            if job and last:
-                self.deliver(job, last)
-            if job and self.pending and not self.is_unwanted():
-                problem = Error(job._why_unfinished())
+            if self.settings.is_dry_run:
+                self.listing.show(self)
+                running.run(self)
+            else:
+                self.run_on_volunteers()
         except Exception as error:  # noqa: BLE001
             problem = error.with_traceback(None)
         except BaseException as error:  # noqa: BLE001
@@ -324,6 +351,16 @@ class Batch:
                 future.resolve(None, problem)
         self.calls, self.pending, self.finished, self.task_of = [], {}, [], {}
         self.ended.set()
+
+    def run_on_volunteers(self) -> None:
+        self.check.start(self)
+        with _progress.bar(is_shown=self.settings.server.shows_progress) as bar:
+            job = self.post(bar)
+            last = job and self.follow(job, bar)
+        if job and last:
+            self.deliver(job, last)
+        if job and self.pending and not self.is_unwanted():
+            raise Error(job._why_unfinished())
 
     def withdraw(self, error: VerificationFailed) -> None:
         """Tells the error which of the delivered calls it affects."""
@@ -420,9 +457,12 @@ class Batch:
             report.count("untimed", -self.delivered)
             report.count("sandbox_saved_s", (time["alone_ms"] - time["took_ms"]) / 1000)
         for future, finished in arrived:
-            if future.resolve(finished.value, finished.error):
-                with self.lock:
-                    self.settled += 1
+            self.settle(future, finished)
+
+    def settle(self, future: Future[Any], finished: FinishedCall) -> None:
+        if future.resolve(finished.value, finished.error):
+            with self.lock:
+                self.settled += 1
 
     def post(self, bar: Any) -> Job | None:
         """Returns None if all futures were cancelled meanwhile."""
@@ -439,7 +479,8 @@ class Batch:
             with self.lock:
                 if self.is_unwanted():
                     return None
-                self.posting = posting = server.command(args, Path(folder), bar)
+                posting = server.command(args, Path(folder), bar)
+                self.interrupt = posting.interrupt
             try:
                 posted = posting.answer()
                 sizing.close(posted.get("call_fuel"))
@@ -451,7 +492,7 @@ class Batch:
                 if found := JOB_ID.search("\n".join(posting.messages)):
                     cancel_quietly(Job(server, found[1]))
                 elif type(error) is Error and posting.process.returncode == REFUSED:
-                    places = _job_files.used_packages(self)
+                    places = _job_files.Code(self).used
                     error.args = (package_plan.explain_refusal(str(error), places),)
                 raise
         with self.lock:

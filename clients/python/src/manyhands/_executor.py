@@ -17,7 +17,7 @@ from pathlib import Path
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
 
-from . import _progress, _windows
+from . import _dry_run, _progress, _windows
 from ._auto.dispatcher import check_where
 from ._batch import Batch, History, Settings
 from ._capture.pickling import Outdated
@@ -114,6 +114,17 @@ def several(items: "Iterable[T] | str | os.PathLike[str]") -> list[Any]:
     return [items] if isinstance(items, (str, os.PathLike)) else list(items)
 
 
+def variable_names(given: Iterable[str]) -> tuple[str, ...]:
+    """A mapping is refused, because `environment=os.environ` would name all variables."""
+    names = several(given)
+    is_valid = all(isinstance(one, str) and one and "=" not in one for one in names)
+    if isinstance(given, Mapping) or not is_valid:
+        raise ValueError(
+            "name environment variables without their values, and set these in os.environ"
+        )
+    return tuple(names)
+
+
 def check_count(name: str, count: int | None) -> None:
     if count is not None and count < 1:
         raise ValueError(f"{name} must be greater than 0")
@@ -159,6 +170,10 @@ class Executor(concurrent.futures.Executor):
             default that of `MANYHANDS_WHEELS`.
         files: Files and folders that functions can read under the same paths.
         outputs: Folders. What functions write there appears on this machine.
+        environment: Names of environment variables that functions can read. The server
+            and the volunteers see their values.
+        dry_run: Whether to print all that jobs would send, and to run their calls on this
+            machine instead. No server is contacted. `MANYHANDS_DRY_RUN=1` turns it on too.
         trust: Volunteers for each task: odd, 3 to 15.
         policy: How volunteers are chosen: a name such as `"proven"` or `"careful"`, or
             the path of your own `.js` or `.wasm` file, which becomes public.
@@ -196,6 +211,8 @@ class Executor(concurrent.futures.Executor):
         wheels: PathLike | None = None,
         files: Iterable[PathLike] = (),
         outputs: Iterable[PathLike] = (),
+        environment: Iterable[str] = (),
+        dry_run: bool = False,
         trust: int = 3,
         policy: PathLike | None = None,
         priority: Priority | None = None,
@@ -249,6 +266,8 @@ class Executor(concurrent.futures.Executor):
             tuple(flags_of(python=python, wheels=wheels_of(wheels))),
             max_workers or 1,
             check=bool(check),
+            environment=variable_names(environment),
+            is_dry_run=dry_run or _dry_run.is_demanded(),
         )
         self._check, self._where, self._progress = check, where, progress
         check_where("volunteers" if where is None else where, self)
@@ -325,6 +344,9 @@ class Executor(concurrent.futures.Executor):
         if self._is_mixed:
             raise ValueError('start() needs where="volunteers"')
         batch = self._batch_of(fn, zip(*iterables), chunksize)
+        if batch.settings.is_dry_run:
+            batch.listing.show(batch)
+            raise Error("this is a dry run, so start() has no job to return")
         batch.is_followed = False
         with _progress.bar(is_shown=self._settings.server.shows_progress) as bar:
             job = batch.post(bar)
@@ -375,6 +397,8 @@ class Executor(concurrent.futures.Executor):
         """
         if self._settings.outputs.folders:
             raise ValueError("outputs= works only for functions, not for run()")
+        if self._settings.environment:
+            raise ValueError("environment= works only for functions, not for run()")
         if range is not None and range.step != 1:
             raise ValueError("the step of a job's range must be 1")
         flags = flags_of(
@@ -479,6 +503,8 @@ class Executor(concurrent.futures.Executor):
     def _server(self) -> Server:
         if self._where == "home":
             raise ValueError('this needs a server, and where="home" uses none')
+        if self._settings.is_dry_run:
+            raise ValueError("this needs a server, and a dry run uses none")
         return self._settings.server
 
     def _at_home(self) -> "HomeExecutor":

@@ -5,12 +5,14 @@ import re
 import shlex
 
 RERUN = re.compile(r"run them again with other limits: manyhands job submit .*")
+# The flags that differ from the names of their arguments.
+FLAGS = {"packages": "with", "environment": "env"}
 
 
 def option(name: str, item: str, *, has_flags: bool) -> str:
     """An option that takes a list."""
     if has_flags:
-        return f"--{'with' if name == 'packages' else name} {shlex.quote(item)}"
+        return f"--{FLAGS.get(name, name)} {shlex.quote(item)}"
     return f"{name}=[{json.dumps(item, ensure_ascii=False)}]"
 
 

@@ -39,22 +39,58 @@ state.own_modules += {own!a}
 clock.uses_now = {uses_now!a}
 state.may_climb = {may_climb!a}
 state.may_tell = {may_tell!a}
-task.start({layout!a}, {places!a})
+task.start({layout!a}, {places!a}, {has_all_modules!a})
 map = task.run
 """
 # Folder of the packages that are copied from this machine.
 COPIED = "manyhands-packages"
+# The command takes a folder for a package only if it has a Python file at its top.
+PLACEHOLDER = "__manyhands__.py"
 
 
-def modules_of(batch: "Batch") -> set[str]:
-    return {name for one in batch.snapshots for name in one.pickles.modules}
+class Code:
+    """The modules and packages of a closed batch."""
+
+    def __init__(self, batch: "Batch") -> None:
+        given, needed = batch.settings.packages, needed_modules(batch)
+        self.modules = {name for one in batch.snapshots for name in one.pickles.modules}
+        packages, self.own = imports.sort(self.modules, given, needed)
+        self.is_whole = needed is None
+        # The user's Python files, by their names in the job.
+        self.files = {
+            file.relative_to(place.parent).as_posix(): file
+            for place in self.own.values()
+            for file in imports.sources_in(place, needed)
+        }
+        self.sources = [
+            one.read_text("utf-8", "replace") for one in self.files.values()
+        ]
+        self.usages = [Usage(one.pickles, self.own) for one in batch.snapshots]
+        # See `Usage.packages`.
+        self.used = {
+            name: place for one in self.usages for name, place in one.packages().items()
+        }
+        self.plan = package_plan.Plan(packages, given, self.used)
+
+    def links(self) -> dict[str, Path]:
+        whole = {place.name: place for place in self.own.values()}
+        return whole if self.is_whole else self.files
+
+    def places(self) -> dict[str, str]:
+        """See `_guest.module_paths`. Other jobs need not tell volunteers where modules are."""
+        moved = self.own if any("__file__" in one for one in self.sources) else {}
+        return {
+            name: in_task(place.parent.resolve() / place.name)
+            for name, place in sorted(moved.items())
+        }
 
 
-def used_packages(batch: "Batch") -> dict[str, str | None]:
-    """See `Usage.packages`."""
-    own = imports.sort(modules_of(batch), [])[1]
-    usages = (Usage(one.pickles, own) for one in batch.snapshots)
-    return {name: place for one in usages for name, place in one.packages().items()}
+def needed_modules(batch: "Batch") -> dict[str, Path] | None:
+    """See `own_modules.needed`. None if whole packages are sent."""
+    if batch.settings.sends_whole_packages:
+        return None
+    tables = (one.changes.needed or {} for one in batch.snapshots if one.changes)
+    return {name: path for table in tables for name, path in table.items()}
 
 
 def may_climb(sources: list[str]) -> bool:
@@ -76,12 +112,9 @@ def layout_of(batch: "Batch") -> large_arguments.Layout:
 def write(batch: "Batch", folder: Path) -> list[str]:
     """Writes the job's files, and returns the flags that name them."""
     settings, package = batch.settings, folder / "manyhands"
-    modules = modules_of(batch)
-    packages, own = imports.sort(modules, settings.packages)
+    code = Code(batch)
+    own, plan = code.own, code.plan
     settings.outputs.check(own.values())
-    usages = [Usage(one.pickles, own) for one in batch.snapshots]
-    used = {name for one in usages for name in one.packages()}
-    plan = package_plan.Plan(packages, settings.packages, used)
     (folder / CALLS).mkdir(parents=True)
     (package / "__init__.py").write_text(PACKAGE, newline="\n")
     (package / "multiprocessing.py").write_text(MULTIPROCESSING, newline="\n")
@@ -98,7 +131,7 @@ def write(batch: "Batch", folder: Path) -> list[str]:
     copied = [COPIED] if plan.copied else []
     arguments = layout_of(batch)
     shared = arguments.write_shared(folder)
-    links = {**{place.name: place for place in own.values()}, **settings.files}
+    links = {**code.links(), **settings.files}
     copies: dict[Path, Path] = {}
     for name, place in sorted(links.items()):
         link = folder / name
@@ -120,34 +153,33 @@ def write(batch: "Batch", folder: Path) -> list[str]:
             copies[link] = place
         else:
             link.symlink_to(place)
+    for top in (folder / name for name, place in own.items() if place.is_dir()):
+        if top.name not in links and not any(top.glob("*.py")):
+            top.mkdir(exist_ok=True)
+            (top / PLACEHOLDER).touch()
     # The command sends the user's modules that the script imports. It takes its snapshot of
     # the memory after importing those of packages.
     installed = set(map(imports.normalized, plan.requirements))
     imported = {
         name
-        for one in usages
+        for one in code.usages
         for name in one.importable()
         if installed.intersection(imports.packages_of(name.partition(".")[0]))
     }
     header = "".join(f"if False: import {name}\n" for name in sorted({*own, *imported}))
-    files = (file for place in own.values() for file in imports.sources_in(place))
-    sources = [file.read_text("utf-8", "replace") for file in files]
-    # Other jobs need not tell volunteers where the modules are.
-    moved = own if any("__file__" in source for source in sources) else {}
+    sources = list(code.sources)
     for snapshot in batch.snapshots:
         sources += [one["source"] for one in snapshot.pickles.definitions]
     script = SCRIPT.format(
         own=sorted(own),
-        places={
-            name: in_task(place.parent.resolve() / place.name)
-            for name, place in sorted(moved.items())
-        },
+        places=code.places(),
+        has_all_modules=code.is_whole,
         uses_now=any(".now(" in one or ".utcnow(" in one for one in sources),
         may_climb=may_climb(sources),
         may_tell=any(".tell()" in one or "fstat(" in one for one in sources),
         folders=copied,
-        absent=imports.absent(modules),
-        public=imports.public_names(own.values()),
+        absent=imports.absent(code.modules),
+        public=imports.public_names(code.files.values()),
         layout=settings.outputs.layout(own.values()),
         logging=console.logging_settings(),
     )

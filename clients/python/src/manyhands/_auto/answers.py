@@ -8,8 +8,9 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from .. import _hints
+from .. import _hints, _job_files
 from .._batch import Batch, Settings
+from .._capture import own_modules
 from .._errors import Error, VerificationFailed
 from .._job import Job
 from .._paths import Outputs
@@ -22,6 +23,10 @@ from .placing import Piece
 
 SHARED_FILE = (
     'they would replace {}, which other calls write too: open it with the mode "a"'
+)
+CREDENTIALS = (
+    "it would send what looks like a credential: {}. Keep credentials out of the data and the "
+    "modules that it uses. If nothing of this is secret, rename it or pass {}."
 )
 
 
@@ -111,11 +116,18 @@ class PieceBatch(Batch):
         self.notify, self.pieces = notify, list[Piece]()
         self.on_post: Callable[[Job], object] = id
         self.is_finishing = False
+        # The result of `own_modules.first_unsent` for each list that tasks have reported.
+        self.unsent: dict[str, str | None] = {}
         # The workers at home have shown it.
         self.snapshots[0].pickles.has_shown_initializer = True
 
     def warn(self, snapshot: Any) -> None:
         """Each warning names a variable that would differ on volunteers."""
+        if found := snapshot.pickles.credentials.items():
+            names = ", ".join(f"{name} in {place}" for name, place in found)
+            has_flags = self.settings.outputs.has_flags
+            option = "--where volunteers" if has_flags else 'where="volunteers"'
+            raise Unusable(CREDENTIALS.format(names, option))
         for warning in snapshot.warnings:
             raise Unusable(warning)
 
@@ -188,6 +200,7 @@ class PieceBatch(Batch):
         outputs, text = self.settings.outputs, task.answers.get(key, b"")
         pickles, has_flags = self.snapshots[0].pickles, outputs.has_flags
         values, error, output = answers.read(text, None, pickles, has_flags=has_flags)
+        self.check_modules(text)
         records = {key: task.records[key]} if key in task.records else {}
         task = Task(task.number, {}, [], records=records)
         (delivery := StrictDelivery(outputs)).receive(task)
@@ -209,6 +222,19 @@ class PieceBatch(Batch):
         ):
             raise Unusable("they print more than a task can return")
         return Answer(job, task, text, values, output)
+
+    def check_modules(self, answer: bytes) -> None:
+        if b',"missed":' not in answer:
+            return
+        if (missed := json.loads(answer).get("missed", "")) not in self.unsent:
+            sent = _job_files.needed_modules(self) or {}
+            self.unsent[missed] = own_modules.first_unsent(missed, sent)
+        if module := self.unsent[missed]:
+            raise Unusable(
+                f"they look for your module {module}, which was not sent: to send it, "
+                "import it with an import statement in the function or its module",
+                "module",
+            )
 
 
 def cancel(job: Job) -> None:

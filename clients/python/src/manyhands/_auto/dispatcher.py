@@ -13,6 +13,7 @@ from concurrent.futures import BrokenExecutor
 from multiprocessing import util
 from typing import TYPE_CHECKING, Any
 
+from .. import _dry_run
 from .._errors import Error
 from .._forking import NO_FORK
 from .._report import report
@@ -23,6 +24,7 @@ from .variables import Witness
 if TYPE_CHECKING:
     from .._executor import Executor
     from .._job import Job
+    from .preview import Preview
 
 # Takes whether a worker has returned, and its value or the pool's exception.
 Done = Callable[[bool, Any], object]
@@ -97,6 +99,13 @@ class Dispatcher:
         self.witness = Witness(context, initargs) if where == "auto" else None
         if self.witness:
             report.enable()
+        self.preview: Preview | None = None
+        if self.witness and (
+            base._settings.is_dry_run if base else _dry_run.is_demanded()
+        ):
+            from . import preview
+
+            self.preview = preview.Preview(self)
 
     def attach(
         self,
@@ -122,6 +131,9 @@ class Dispatcher:
     def add(self, pieces: list[Piece], function: Any) -> None:
         with self.lock:
             profile = self.backlog.profile_of(function)
+        if self.preview:
+            self.preview.add(pieces, profile)
+        with self.lock:
             self.backlog.add(pieces, profile)
             if not self.unfinished:
                 self.busy_since = time.time()
@@ -267,6 +279,8 @@ class Dispatcher:
             self.threads[share] = thread
 
     def may_have_volunteers(self) -> bool:
+        if self.preview:
+            return False
         return self.has_volunteers or time.monotonic() >= self.ask_at
 
     def run_job(self, share: Share, events: "queue.SimpleQueue[Any]") -> None:
@@ -304,6 +318,8 @@ class Dispatcher:
             self.backlog.queue.clear()
             self.changed.notify_all()
         self.cancel_jobs()
+        if self.preview:
+            self.preview.show()
         if self.witness:
             self.witness.stop()
         if self.bar is not None:

@@ -4,20 +4,17 @@ One thread handles all events of a job, each in the method `on_` with the event'
 """
 
 import contextlib
-import dataclasses
 import functools
 import os
 import queue
 import secrets
 import time
-from pathlib import Path
 from typing import Any
 
 from .._errors import Error, RemoteTraceback, VerificationFailed
-from .._executor import DEFAULT_URL, Executor
+from .._executor import DEFAULT_URL
 from .._guest import replay
 from .._job import Job
-from .._processes import ProcessExecutor
 from .._report import report, say
 from .._results.answers import Call
 from .._results.console import printable
@@ -83,7 +80,7 @@ class Offer:
             return not self.next_event(0 if self.profile.has_agreed else SETTLE_S)
         if not (pool.witness and self.profile.would_gain(backlog.workers)):
             return False
-        self.executor = self.make_executor()
+        self.executor = packing.executor_of(pool)
         url = self.executor.url or os.environ.get("MANYHANDS_URL") or DEFAULT_URL
         if not self.finds_volunteers(url):
             return False
@@ -109,32 +106,15 @@ class Offer:
             zip(batch.pieces, batch.calls), key=lambda one: not one[0].is_probe
         )
         batch.pieces, batch.calls = [one for one, _ in calls], [one for _, one in calls]
+        has_flags = self.executor._settings.outputs.has_flags
         report.say_once(
             url,
             f"the server {url} and its volunteers will see the code and the data of "
-            f"{self.profile.name}, and of other functions that take long enough.",
+            f"{self.profile.name}, and of other functions that take long enough. To list "
+            f"them without sending, pass {'--dry-run' if has_flags else 'dry_run=True'}.",
         )
         self.launch(batch)
         return True
-
-    def make_executor(self) -> Executor:
-        pool = self.pool
-        pool.base = pool.base or Executor()
-        executor = ProcessExecutor(pool.base, max_tasks_per_child=pool.most_pieces)
-        settings = executor._start()
-        settings.outputs.working = Path(pool.folder)
-        # As at home, each run of a script without a seed gets new random numbers.
-        seed = f"--seed={secrets.randbits(63)}"
-        executor._is_daemon = True
-        executor._settings = dataclasses.replace(
-            settings,
-            server=dataclasses.replace(settings.server, shows_progress=False),
-            flags=tuple(seed if one == "--seed=0" else one for one in settings.flags),
-            initializer=pool.initializer,
-            initargs=tuple(pool.initargs),
-            check=False,
-        )
-        return executor
 
     def finds_volunteers(self, url: str) -> bool:
         pool, settings = self.pool, self.executor._settings

@@ -1,18 +1,24 @@
 """Turns pieces into the calls of a job, unless volunteers would see other data than workers."""
 
+import dataclasses
 import dis
 import functools
+import secrets
 import types
 from collections.abc import Callable, Iterator
+from pathlib import Path
 from typing import Any
 
 from .._batch import Settings
 from .._capture.sharing import is_shared_array
 from .._capture.snapshot import Snapshot
+from .._executor import Executor
 from .._guest import pieces as guest
+from .._processes import ProcessExecutor
 from .._results.answers import Call
 from . import placing
 from .answers import PieceBatch, Unusable
+from .dispatcher import Dispatcher
 from .placing import Piece
 from .variables import INITARGS, Place, Witness, find
 
@@ -24,6 +30,26 @@ BYTES_PER_S = 5 << 20
 LONGEST_TASK_S, TASKS = 4.0, 512
 
 
+def executor_of(pool: Dispatcher) -> Executor:
+    pool.base = pool.base or Executor()
+    executor = ProcessExecutor(pool.base, max_tasks_per_child=pool.most_pieces)
+    settings = executor._start()
+    settings.outputs.working = Path(pool.folder)
+    # As at home, each run of a script without a seed gets new random numbers.
+    seed = f"--seed={secrets.randbits(63)}"
+    executor._is_daemon = True
+    executor._settings = dataclasses.replace(
+        settings,
+        server=dataclasses.replace(settings.server, shows_progress=False),
+        flags=tuple(seed if one == "--seed=0" else one for one in settings.flags),
+        initializer=pool.initializer,
+        initargs=tuple(pool.initargs),
+        check=False,
+        sends_whole_packages=False,
+    )
+    return executor
+
+
 def arguments(piece: Piece) -> tuple[Any, Any, Any]:
     rows = piece.rows
     if piece.function is guest.call:
@@ -33,10 +59,10 @@ def arguments(piece: Piece) -> tuple[Any, Any, Any]:
     return piece.function, rows, piece.kwargs
 
 
-def pack(
+def fill(
     pieces: list[Piece], settings: Settings, notify: Callable[..., object]
-) -> PieceBatch:
-    """The job has the first of the pieces, in reverse order."""
+) -> tuple[PieceBatch, int]:
+    """An open batch with the first of the pieces, and the bytes of its calls."""
     function = pieces[0].function
     common = [function] if all(one.function is function for one in pieces) else []
     batch = PieceBatch(settings, functools.partial(guest.run, *common), notify)
@@ -49,6 +75,14 @@ def pack(
         size += len(batch.calls[-1][0]) + sum(len(part) for _, part in new)
         if size > JOB_BYTES:
             break
+    return batch, size
+
+
+def pack(
+    pieces: list[Piece], settings: Settings, notify: Callable[..., object]
+) -> PieceBatch:
+    """The job has the first of the pieces, in reverse order."""
+    batch, size = fill(pieces, settings, notify)
     batch.calls.reverse()
     batch.pieces.reverse()
     batch.close()

@@ -5,15 +5,9 @@ import json
 from typing import Any
 
 from .._check.differences import Difference, brief, first_difference, shown
-from .._guest import pieces, values
+from .._guest import values
 from .._results.answers import Call
 from .placing import Piece
-
-
-def call_of(function: Any, row: Any, kwargs: Any) -> Call:
-    if function is pieces.call:
-        return Call(*row)
-    return Call(function, (row,) if kwargs is None else tuple(row), kwargs or {})
 
 
 class Probe:
@@ -50,7 +44,7 @@ class Probe:
 
     def describe(self, index: int, found: Difference) -> str:
         piece, name = self.piece, "a call"
-        call = call_of(piece.function, piece.rows[index], piece.kwargs)
+        call = Call.of_row(piece.function, piece.rows[index], piece.kwargs)
         # An integer may have too many digits to print.
         with contextlib.suppress(ValueError):
             name = call.spelled(None)

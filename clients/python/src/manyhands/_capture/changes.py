@@ -13,10 +13,10 @@ import sys
 import types
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
-from .. import _FIRST_ENVIRONMENT
-from . import identifiers, imports, source_code
+from . import credentials, environment, identifiers, imports, source_code
 
 # With these, code can reach any attribute.
 REFLECTION = frozenset({"getattr", "globals", "vars", "__dict__"})
@@ -119,6 +119,15 @@ def loaded_sources(own: set[str]) -> Iterator[tuple[types.ModuleType, ast.Module
                 yield module, tree_of(file)
 
 
+def user_code() -> Iterator[ast.Module]:
+    """The script or the notebook's cells, and the loaded modules that no installer has placed."""
+    yield from map(tree_of, source_code.main_files())
+    names = {name.partition(".")[0] for name in sys.modules.copy()}
+    yield from (
+        tree for _, tree in loaded_sources(set(filter(imports.own_place, names)))
+    )
+
+
 class Changes:
     """What can differ from its source, for calls that need certain code."""
 
@@ -126,14 +135,19 @@ class Changes:
         self,
         names: Iterable[str],
         definitions: list[tuple[type | None, ast.AST]],
-        own: Iterable[str],
+        own: dict[str, Path],
         packages: Iterable[str],
+        needed: dict[str, Path] | None,
     ) -> None:
-        """The calls mention `names`, and need definitions, `own` modules and `packages`."""
-        self.own, self.names = set(own), set(names)
+        """The calls mention `names`, and need definitions, `own` modules and `packages`.
+
+        `needed` is the result of `own_modules.needed`, unless whole packages are sent.
+        """
+        self.own, self.names, self.needed = set(own), set(names), needed
         self.has_numpy = "numpy" in packages
         sources = list(loaded_sources(self.own))
         modules = [one for one in sources if self.is_own(one[0].__name__)]
+        modules = [one for one in modules if not self.is_unsent(one[0])]
         code = [node for _, node in definitions]
         code += self.follow([tree for _, tree in modules])
         classes = [(kind, node) for kind, node in definitions if kind]
@@ -147,12 +161,23 @@ class Changes:
         # The script can change a list or an object under any name, once it has it.
         self.used_here = identifiers.used_outside(scripts, set(code))
         self.settings = list(source_code.settings())
-        self.read_variables, set_in_tasks = identifiers.environment_keys(code)
-        self.read_variables -= set_in_tasks
-        self.set_variables = identifiers.environment_keys(scripts)[1] - set_in_tasks
+        self.environment = environment.Variables(code, scripts)
+        # As in `Pickles`, for the source of the modules that are sent.
+        self.credentials = {
+            name: f"{file.relative_to(place.parent).as_posix()}, line {line}"
+            for place in own.values()
+            for file in imports.sources_in(place, needed)
+            for name, line in credentials.in_code(imports.tree_of(file))
+        }
 
     def is_own(self, module: str) -> bool:
         return module == "__main__" or module.partition(".")[0] in self.own
+
+    def is_unsent(self, thing: object) -> bool:
+        """Whether it is a module that stays at home, while others of its package travel."""
+        if self.needed is None or not isinstance(thing, types.ModuleType):
+            return False
+        return self.is_own(thing.__name__) and thing.__name__ not in self.needed
 
     def follow(self, modules: list[ast.Module]) -> list[ast.AST]:
         """Returns the statements that the known names lead to, and adds their names."""
@@ -255,19 +280,3 @@ class Changes:
         opened, script = self.writes.opened, vars(sys.modules["__main__"])
         is_named = scope.name.rpartition(".")[2] in opened
         return is_named or any(script.get(name) is scope.owner for name in opened)
-
-    def environment(self) -> tuple[dict[str, str], list[str]]:
-        """The variables that travel, and the names of others that the calls would read.
-
-        Variables often hold secrets. So only those travel that the user's script sets.
-        """
-        read = self.read_variables
-        present = sorted(name for name in read if name in os.environ)
-        sent = {
-            name: os.environ[name] for name in present if name in self.set_variables
-        }
-        if identifiers.ANY_VARIABLE in read:
-            for name, value in os.environ.items():
-                if name in self.set_variables or _FIRST_ENVIRONMENT.get(name) != value:
-                    present.append(name)
-        return sent, sorted(set(present) - set(sent))

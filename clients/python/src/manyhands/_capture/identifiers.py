@@ -2,7 +2,7 @@
 
 import ast
 import functools
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 
 from .source_code import DEFS, FUNCTIONS
@@ -14,8 +14,6 @@ MUTATORS = frozenset(
 )
 # Stands for the value of an expression that is not a literal.
 COMPUTED = object()
-# Stands for a name of an environment variable that is not a literal.
-ANY_VARIABLE = "*"
 
 
 @dataclass
@@ -134,38 +132,3 @@ def literal_of(statement: ast.stmt) -> object:
             except (ValueError, TypeError):
                 pass
     return COMPUTED
-
-
-def environment_keys(trees: Iterable[ast.AST]) -> tuple[set[str], set[str]]:
-    """The environment variables that this code reads, and those that it sets."""
-    read, written = set[str](), set[str]()
-    for tree in trees:
-        if mentioned(tree) & {"environ", "getenv"}:
-            for key, is_written in environment_uses(tree):
-                name = key.value if isinstance(key, ast.Constant) else ANY_VARIABLE
-                (written if is_written else read).add(str(name))
-    return read, written
-
-
-def environment_uses(tree: ast.AST) -> Iterator[tuple[object, bool]]:
-    """Each expression that names a variable, with whether that is set."""
-    for node in ast.walk(tree):
-        if isinstance(node, ast.Subscript) and path_of(node)[:1] == ["environ"]:
-            if not isinstance(node.value, ast.Subscript):
-                yield node.slice, not isinstance(node.ctx, ast.Load)
-        elif isinstance(node, ast.Compare):
-            if isinstance(node.comparators[0], (ast.Name, ast.Attribute)):
-                if path_of(node.comparators[0])[:1] == ["environ"]:
-                    yield node.left, False
-        elif isinstance(node, ast.Call):
-            path = path_of(node.func)
-            if path[:2] == ["update", "environ"]:
-                keys = [key for one in node.args for key in getattr(one, "keys", [])]
-                keys += [ast.Constant(one.arg) for one in node.keywords]
-                yield from ((key, True) for key in keys)
-            elif path[:1] == ["getenv"] or path[:2] == ["get", "environ"]:
-                yield next(iter(node.args), None), False
-            elif path[:2] == ["setdefault", "environ"]:
-                yield from ((key, True) for key in node.args[:1])
-            elif path[:2] in (["items", "environ"], ["copy", "environ"]):
-                yield None, False

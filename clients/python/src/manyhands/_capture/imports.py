@@ -85,31 +85,48 @@ def place_of(module: str) -> Path | None:
 
 
 def sort(
-    modules: Iterable[str], given: Iterable[str]
+    modules: Iterable[str],
+    given: Iterable[str],
+    needed: Mapping[str, Path] | None = None,
 ) -> tuple[list[str], dict[str, Path]]:
-    """The requirements, with those that are `given`, and the user's own modules."""
+    """The requirements, with those that are `given`, and the user's own modules.
+
+    With the result of `own_modules.needed`, the other files of the user's do not count.
+    """
     packages = {normalized(one) or one: pinned(one) for one in given}
     own: dict[str, Path] = {}
     # Each with whether it is certain to be imported.
-    waiting, seen = [(module, True) for module in sorted(modules)], set()
+    waiting = [(module, True) for module in sorted({*modules, *(needed or ())})]
+    seen = set()
     for module, is_certain in waiting:
         name = module.partition(".")[0]
         if name in PRESENT or name in own or (name, is_certain) in seen:
             continue
         seen.add((name, is_certain))
         place = place_of(name)
-        is_installed = place and {"site-packages", "dist-packages"} & set(place.parts)
-        if is_installed and (found := distributions_of(name)):
+        if place and (found := distributions_at(place, name)):
             for one in found if is_certain else []:
                 packages.setdefault(normalized(one), pinned(one))
-        elif place and is_own(place):
+        elif place and is_own(place) and (needed is None or name in needed):
             own[name] = place
-            for file in sources_in(place):
+            for file in sources_in(place, needed):
                 at_top, anywhere = imports_in(file.read_bytes())
                 is_loaded = file == place or module_of(file, place) in sys.modules
                 waiting += [(one, is_loaded) for one in at_top]
                 waiting += [(one, False) for one in anywhere]
     return sorted(packages.values()), own
+
+
+def distributions_at(place: Path, module: str) -> list[str]:
+    is_installed = {"site-packages", "dist-packages"} & set(place.parts)
+    return distributions_of(module) if is_installed else []
+
+
+def own_place(module: str) -> Path | None:
+    """The `place_of` a module that is the user's own."""
+    place = None if module in PRESENT else place_of(module)
+    is_found = place and not distributions_at(place, module) and is_own(place)
+    return place if is_found else None
 
 
 def is_own(place: Path) -> bool:
@@ -140,7 +157,10 @@ def file_below(place: Path, names: list[str]) -> Path | None:
     return found or (path if path.is_dir() else None)
 
 
-def sources_in(place: Path) -> list[Path]:
+def sources_in(place: Path, needed: Mapping[str, Path] | None = None) -> list[Path]:
+    if needed is not None:
+        files = (path for path in needed.values() if path.is_relative_to(place))
+        return sorted(filter(Path.is_file, files))
     return sorted(place.rglob("*.py")) if place.is_dir() else [place]
 
 
@@ -154,10 +174,10 @@ def absent(modules: Iterable[str]) -> list[str]:
     return sorted(name for name in names - sys.modules.keys() if not place_of(name))
 
 
-def public_names(own: Iterable[Path]) -> dict[str, list[str]]:
+def public_names(files: Iterable[Path]) -> dict[str, list[str]]:
     """What each `from module import *` in the user's own modules has given, by module."""
     found = {}
-    for file in (file for place in own for file in sources_in(place)):
+    for file in files:
         for node in tree_of(file).body:
             if isinstance(node, ast.ImportFrom) and node.names[0].name == "*":
                 if not node.level and (module := sys.modules.get(node.module or "")):

@@ -11,26 +11,40 @@ import contextlib
 import dis
 import functools
 import io
+import os
 import pathlib
 import pickle
 import re
 import sys
 import types
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from .. import _windows
+from .. import _FIRST_ENVIRONMENT, _windows
 from .._errors import CannotTravel
 from .._guest import loading, randomness, wire
 from .._guest.values import text
-from . import identifiers, large_arguments, reducers, seeds, sharing, source_code
+from . import (
+    changes,
+    credentials,
+    environment,
+    identifiers,
+    large_arguments,
+    reducers,
+    seeds,
+    sharing,
+    source_code,
+)
 
 # The newest that volunteers know.
 PROTOCOL = 5
 CACHE_WRAPPER = type(functools.cache(len))
 # The pickle of such a value stays the same. Modules are pickled by name.
 IMMUTABLE = (int, float, str, bytes, types.ModuleType)
+NO_ENVIRONMENT = (
+    'which may have secrets: read each variable by its name, as in os.environ["NAME"]'
+)
 
 # The name of a variable, the index of a definition, or None for the calls themselves.
 Owner = str | int | None
@@ -116,8 +130,16 @@ class Pickler(pickle.Pickler):
 class Pickles:
     """Pickles that refer to one list of functions and classes, and to their variables."""
 
-    def __init__(self, store: Store | None = None) -> None:
+    def __init__(self, store: Store | None = None, listed: Iterable[str] = ()) -> None:
+        """`listed` are the environment variables that the user has allowed to travel."""
         self.kept = (store or Store()).keep
+        # Those, and the variables that the user's code has turned out to name.
+        self.named_variables = set(listed)
+        # Where each name that looks like a credential was first found, and the values.
+        self.credentials: dict[str, str] = {}
+        self.secrets: set[str] = set()
+        # The hashes of the pickles that have been searched for both.
+        self.inspected: dict[int, None] = {}
         self.definitions: list[dict[str, Any]] = []
         self.sources: list[source_code.Source] = []
         # The package of each definition that has a relative import, by its index.
@@ -153,8 +175,13 @@ class Pickles:
         # By file, the warnings of calls that Python's filters have seen.
         self.warning_registries: dict[str, dict[Any, Any]] = {}
 
-    def dumps(self, thing: object, name: str, *, is_call: bool = False) -> bytes:
-        """`name` says in an error what the thing is. An error leaves nothing behind."""
+    def dumps(
+        self, thing: object, name: str, *, is_call: bool = False, place: str = ""
+    ) -> bytes:
+        """An error leaves nothing behind.
+
+        `name` says in an error what the thing is, and `place` does so after the word "in".
+        """
         tables: list[Any] = [
             self.definitions,
             self.sources,
@@ -166,11 +193,14 @@ class Pickles:
             self.values,
             self.code,
             self.generators,
+            self.credentials,
+            self.inspected,
         ]
         lengths = [len(table) for table in tables]
         try:
             generator_count = len(self.generators)
-            (pickled,) = self.dump_each([thing], is_call)
+            objects: list[object] = []
+            (pickled,) = pickles = self.dump_each([thing], is_call, objects)
             if is_call and len(pickled) >= large_arguments.LARGE_CALL_BYTES:
                 parts = large_arguments.large_parts(thing, self.size_of)
                 # Only the generators of the last pass count. Those of variables are met once.
@@ -180,6 +210,7 @@ class Pickles:
                 ]
                 pickles = self.dump_each([*parts, thing], is_call)
                 pickled = large_arguments.store_parts(pickles, self.arguments)
+            self.inspect(pickles, objects, place or name)
         except Exception as error:
             for table, length in zip(tables, lengths):
                 while len(table) > length:
@@ -191,10 +222,52 @@ class Pickles:
             raise CannotTravel(f"{name} cannot travel: {error}") from error
         return pickled
 
-    def dump_each(self, things: list[object], is_call: bool) -> list[bytes]:
-        """Later pickles refer to the objects of earlier ones, so one unpickler must load all."""
+    def inspect(self, pickles: list[bytes], objects: list[object], place: str) -> None:
+        """Refuses copies of environment variables, and notes credentials."""
+        new = [one for one in pickles if hash(one) not in self.inspected]
+        if not new:
+            return
+        copied = {name for one in new for name in environment.copied_in(one)}
+        if doubtful := copied - self.named_variables:
+            if unnamed := environment.unnamed(doubtful, changes.user_code()):
+                more = f" and {len(unnamed) - 1} more" if unnamed[1:] else ""
+                raise ValueError(
+                    f"it has a copy of the environment variable {unnamed[0]}{more}, "
+                    f"{NO_ENVIRONMENT}, or list it in environment= or with --env"
+                )
+            self.named_variables |= doubtful
+        self.note_credentials(credentials.entries_in(objects), place)
+        if copied:
+            self.note_variables({one: _FIRST_ENVIRONMENT[one] for one in copied}, place)
+        for one in new:
+            self.inspected[hash(one)] = None
+
+    def note_credentials(
+        self, entries: Iterable[credentials.Entry], place: str
+    ) -> None:
+        for name, secret in credentials.among(entries):
+            self.credentials.setdefault(name, place)
+            self.secrets.add(secret)
+
+    def note_variables(self, variables: dict[str, str], place: str) -> None:
+        """Like `note_credentials`, for environment variables."""
+        for name, value in sorted(variables.items()):
+            if value and credentials.is_secret_variable(name, value):
+                self.credentials.setdefault(name, place)
+                self.secrets.add(value)
+
+    def dump_each(
+        self, things: list[object], is_call: bool, objects: list[object] | None = None
+    ) -> list[bytes]:
+        """Later pickles refer to the objects of earlier ones, so one unpickler must load all.
+
+        `objects` gets everything that is pickled.
+        """
         file, pickles = io.BytesIO(), []
         pickler = Pickler(file, self, is_call)
+        if objects is not None:
+            # `reducer_override` never sees a `dict`. This is called for all, and returns None.
+            setattr(pickler, "persistent_id", objects.append)  # noqa: B010
         for thing in things:
             pickler.dump(thing)
             pickles.append(file.getvalue())
@@ -238,6 +311,8 @@ class Pickles:
         """See `Pickler.reducer_override` in Python's documentation."""
         if isinstance(thing, types.ModuleType):
             return self.reduce_module(thing.__name__)
+        if isinstance(thing, os._Environ):
+            raise TypeError(f"it has the whole environment, {NO_ENVIRONMENT}")
         if isinstance(thing, CACHE_WRAPPER) and not is_importable(thing):
             return loading.cached, (thing.__wrapped__, thing.cache_parameters())
         if isinstance(thing, types.FunctionType) and not is_importable(thing):
@@ -268,12 +343,14 @@ class Pickles:
         return reduced or NotImplemented
 
     def reduce_module(self, name: str) -> Any:
-        """After `import a.b` a function has only `a`, and reads its attribute `b`."""
         self.use(name)
+        return loading.import_module, (name, self.read_below(name))
+
+    def read_below(self, name: str) -> list[str]:
+        """After `import a.b` a function has only `a`, and reads its attribute `b`."""
         below = [one for one in sorted(sys.modules) if one.startswith(name + ".")]
         is_read = self.attributes.issuperset
-        used = [one for one in below if is_read(one[len(name) + 1 :].split("."))]
-        return loading.import_module, (name, used)
+        return [one for one in below if is_read(one[len(name) + 1 :].split("."))]
 
     def add(self, thing: Any, name: str, source: source_code.Source) -> None:
         """Adds a definition. The arguments of `_guest.loading.build_*` say what it needs."""
@@ -287,6 +364,8 @@ class Pickles:
             one.attr for one in nodes if isinstance(one, ast.Attribute)
         )
         self.definitions.append({"name": name, "source": source.text})
+        for found, _ in credentials.in_code(source.node):
+            self.credentials.setdefault(found, f"the code of {name}")
 
     def add_package(self, index: int, scope: dict[str, Any]) -> set[str]:
         """Returns the variables that a definition's relative imports need."""
@@ -304,11 +383,16 @@ class Pickles:
         for name in found:
             key, value = (scope.get("__name__", "__main__"), name), scope[name]
             description = f"{user} uses {name}, which"
+            # Under any other name, `environment.uses` would not see which variables are read.
+            if name == "environ" and value is os.environ:
+                value = environment.TASK_ENVIRONMENT
             if key not in self.variables:
                 self.compared.add(key)
                 self.variables[key], self.values[key] = b"", value
+                self.note_credentials([(name, value)], f"the variables of {user}")
                 with self.owned_by(name):
-                    self.variables[key] = self.kept(self.dumps(value, description))
+                    pickled = self.dumps(value, description, place=name)
+                self.variables[key] = self.kept(pickled)
             elif value is self.values[key] and isinstance(value, IMMUTABLE):
                 # A module comes with the submodules that the definitions so far read.
                 if is_new and isinstance(value, types.ModuleType):
@@ -340,7 +424,9 @@ class Pickles:
             free = {variable: cell.cell_contents for variable, cell in cells}
             for variable, value in free.items() if is_new else []:
                 with self.owned_by(index):
-                    self.dumps(value, f"{name} uses {variable}, which")
+                    self.dumps(value, f"{name} uses {variable}, which", place=variable)
+            own = [*free.items(), *credentials.defaults(function)]
+            self.note_credentials(own, f"the variables of {name}")
             kept = ("__name__", "__defaults__", "__kwdefaults__", "__dict__")
             attributes = {attribute: getattr(function, attribute) for attribute in kept}
             names = global_names(code) | self.add_package(index, scope)

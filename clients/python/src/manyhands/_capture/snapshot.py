@@ -3,28 +3,45 @@
 import copy
 import sys
 import types
+from dataclasses import dataclass
 from typing import Any
 
+from .. import _hints
 from .._errors import CannotTravel
-from . import imports, sharing
+from . import credentials, imports, own_modules, sharing
 from .changes import Change, Changes
+from .environment import ANY_VARIABLE
 from .pickling import Outdated, Pickles, SentGenerator, Store
 from .seeds import module_seeds
 from .usage import Usage
 
-ADVICE = "pass it as an argument, or set it in initializer="
+
+@dataclass(frozen=True)
+class Rules:
+    """What the user's options allow to travel."""
+
+    # The names of `environment=`.
+    environment: tuple[str, ...]
+    sends_whole_packages: bool
+    # Whether advice names the flags of `python -m manyhands`.
+    has_flags: bool
 
 
 class Snapshot:
-    def __init__(self, store: Store, analyses: dict[object, Changes]) -> None:
-        """The snapshots of a job share both arguments."""
-        self.pickles, self.analyses = Pickles(store), analyses
+    def __init__(
+        self, store: Store, analyses: dict[object, Changes], rules: Rules
+    ) -> None:
+        """The snapshots of a job share all arguments."""
+        self.pickles, self.analyses = Pickles(store, rules.environment), analyses
+        self.rules = rules
         # The pickled initializer, its arguments and the function of `map`.
         self.start = b""
         self.start_generators: list[SentGenerator] = []
         self.changes: Changes | None = None
         # The pickled changes of attributes, environment variables, and seeds by module.
         self.state: tuple[list[bytes], dict[str, str], dict[str, str]] = [], {}, {}
+        # The values of those attributes, by their full names.
+        self.attributes: dict[str, object] = {}
         self.warnings: dict[str, None] = {}
         # The number of loaded modules at the last analysis. A copy does not count again.
         self.module_count, self.is_copy = 0, False
@@ -48,12 +65,16 @@ class Snapshot:
             if self.state_by(self.changes) != self.state:
                 raise Outdated
 
-    def complete(self, initializer: object, initargs: object, mapped: object) -> None:
+    def complete(
+        self, initializer: object, initargs: tuple[Any, ...], mapped: object
+    ) -> None:
         """Adds what the calls that are pickled so far need."""
         pickles = self.pickles
         if not self.start:
             if sharing.only_sets_lock(initializer):
                 initializer, initargs = None, ()
+            given = credentials.parameters(initializer, initargs)
+            pickles.note_credentials(given, "initargs")
             first = len(pickles.generators)
             name = "the function or initargs" if initializer else "the function"
             # Modules in it come with the submodules that the first pass has found.
@@ -66,6 +87,8 @@ class Snapshot:
             attributes, environment, seeds = self.state_by(changes)
             self.state = list(map(pickles.kept, attributes)), environment, seeds
             self.changes = changes
+            for name, place in changes.credentials.items():
+                pickles.credentials.setdefault(name, place)
 
     def parts(self) -> tuple[Any, ...]:
         """The arguments of `_guest.state.enter`."""
@@ -78,37 +101,54 @@ class Snapshot:
             self.module_count = len(sys.modules)
         key = *map(frozenset, needs), self.module_count
         if key not in self.analyses:
-            packages, own = imports.sort(pickles.modules, [])
+            is_whole = self.rules.sends_whole_packages
+            needed = None if is_whole else own_modules.needed(pickles)
+            packages, own = imports.sort(pickles.modules, [], needed)
             # scipy, pandas and the like draw numpy's random numbers.
             if not imports.STACK.isdisjoint(Usage(pickles, own).packages()):
                 packages.append("numpy")
             self.analyses[key] = Changes(
-                pickles.names, list(pickles.code), own, packages
+                pickles.names, list(pickles.code), own, packages, needed
             )
         return self.analyses[key]
 
     def state_by(
         self, changes: Changes
     ) -> tuple[list[bytes], dict[str, str], dict[str, str]]:
-        attributes = []
+        attributes, self.attributes = [], {}
         for change in [*changes.attributes(), *self.settings(changes)]:
             root = change.root
             place = root if isinstance(root, type) else root.__name__
             name = ".".join([root.__name__, *change.path])
             try:
-                value = self.pickles.dumps(change.value, "it")
+                value = self.pickles.dumps(change.value, "it", place=name)
                 parts = place, change.path, value, change.is_in_place
                 attributes.append(self.pickles.dumps(parts, "it"))
+                self.attributes[name] = change.value
+                entry = change.path[-1], change.value
+                self.pickles.note_credentials([entry], name.rpartition(".")[0])
             except CannotTravel as error:
                 warning = (
                     f"volunteers see {name} as its source sets it, because {error}"
                 )
                 self.warnings[warning] = None
-        environment, missing = changes.environment()
-        for name in missing:
-            warning = f"volunteers do not see the environment variable {name}: {ADVICE}"
-            self.warnings[warning] = None
+        environment, missing = changes.environment.sort(self.rules.environment)
+        self.pickles.note_variables(environment, "the environment")
+        self.warnings |= dict.fromkeys(map(self.warning_about, missing))
         return attributes, environment, module_seeds(with_numpy=changes.has_numpy)
+
+    def warning_about(self, variable: str) -> str:
+        name = "NAME" if variable == ANY_VARIABLE else variable
+        option = _hints.option("environment", name, has_flags=self.rules.has_flags)
+        if variable == ANY_VARIABLE:
+            return (
+                "volunteers do not see your environment variables, and the code does not "
+                f"show which ones it reads: to send one that is no secret, pass {option}"
+            )
+        return (
+            f"volunteers do not see the environment variable {name}: if it is no secret, "
+            f"pass {option}"
+        )
 
     def settings(self, changes: Changes) -> list[Change]:
         """What the user's top level has set in modules that travel, as it is now."""
@@ -118,7 +158,8 @@ class Snapshot:
             if isinstance(module, types.ModuleType) and self.is_used(module):
                 value: object = module
                 for name in path:
-                    value = getattr(value, name, None)
+                    is_unsent = changes.is_unsent(value)
+                    value = None if is_unsent else getattr(value, name, None)
                 if isinstance(value, (int, float, str)):
                     found[".".join([first, *path])] = Change(module, (*path,), value)
         return list(found.values())

@@ -51,6 +51,8 @@ own_modules: list[str] = []
 setup_error: Exception | None = None
 # Modules that the user's machine lacks too. They get no stand-ins.
 absent_modules: list[str] = []
+# The record of `missed_modules`. It lasts, because a variable can carry what an import has found.
+missed_modules: set[str] = set()
 # What `from module import *` gives on the user's machine, by module.
 public_names: dict[str, list[str]] = {}
 # Projects use these names too. If a call works in "/", only the client can tell them apart.

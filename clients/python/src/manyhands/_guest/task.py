@@ -84,7 +84,9 @@ def watch_function(module: Any, name: str) -> None:
             able.add(function)
 
 
-def start(layout: tuple[Any, ...] | None, places: dict[str, str]) -> None:
+def start(
+    layout: tuple[Any, ...] | None, places: dict[str, str], has_all_modules: bool
+) -> None:
     global setup_trace
     with open(SETUP, "rb") as file:
         snapshots[:], indexes, shared = loads(file.read())
@@ -98,6 +100,10 @@ def start(layout: tuple[Any, ...] | None, places: dict[str, str]) -> None:
         from . import files
 
         files.arrange(*layout)
+    if not has_all_modules:
+        from . import missed_modules
+
+        missed_modules.watch(places)
     sys.addaudithook(watch)
     # Pickles find these functions in `posix`. The pathlib of Python 3.10 keeps its own.
     accessor = getattr(sys.modules.get("pathlib"), "_normal_accessor", None)
@@ -193,6 +199,8 @@ def run(line: str) -> str:
         record = lookups.end_call(missing)
     is_watching = True
     answer += timing + recording.end_call()
+    if state.missed_modules:
+        answer += f',"missed":{to_json(" ".join(sorted(state.missed_modules)))}'
     for name in VERSIONED:
         if version := getattr(sys.modules.get(name), "__version__", None):
             answer += f',"{name}":{to_json(str(version))}'

@@ -7,7 +7,7 @@ import functools
 import json
 import reprlib
 import warnings
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
@@ -15,6 +15,7 @@ from .. import _hints
 from .._capture import package_plan, source_code
 from .._capture.pickling import Pickles
 from .._errors import Error, RemoteError, RemoteTraceback, UnknownClass
+from .._guest import pieces
 from .._guest.errors import slots_of
 from .._guest.loading import call_all
 from .._guest.stand_ins import IN_SCRIPT
@@ -64,6 +65,29 @@ class Call:
             args, kwargs = (*function.args, *args), {**function.keywords, **kwargs}
             function = function.func
         return Call(function, args, kwargs)
+
+    def separated(self, mapped: object) -> "Iterator[Call]":
+        """The user's calls, of which a batch of joblib and a piece of `_auto` have several."""
+        function = mapped if self.function is None else self.function
+        is_partial = isinstance(function, functools.partial)
+        inner = self.unwrapped(mapped) if is_partial else self
+        if function is call_all:
+            yield from (Call(*row) for row in self.args[0])
+        elif inner.function is pieces.run:
+            yield from (
+                Call.of_row(inner.args[0], row, inner.args[2]) for row in inner.args[1]
+            )
+        else:
+            yield Call(function, self.args, self.kwargs)
+
+    @staticmethod
+    def of_row(function: Any, row: Any, kwargs: Any) -> "Call":
+        """One call of an `_auto.placing.Piece`."""
+        if function is pieces.call:
+            return Call(*row)
+        # Reading an iterator would leave the call without its arguments.
+        is_whole = kwargs is None or isinstance(row, Iterator)
+        return Call(function, (row,) if is_whole else tuple(row), kwargs or {})
 
     def spelled(self, mapped: object) -> str:
         call = self.unwrapped(mapped)
