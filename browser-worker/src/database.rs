@@ -73,6 +73,20 @@ impl Database {
         result_of(&request).await
     }
 
+    /// Returns the values that these names have at one moment.
+    pub async fn get_many(&self, names: &[String]) -> Result<Vec<JsValue>, DatabaseError> {
+        let store = self.store(IdbTransactionMode::Readonly)?;
+        let requests = names.iter().map(|name| store.get(&name.into()));
+        let requests = requests.collect::<Result<Vec<_>, _>>()?;
+        // The requests of a transaction run in order (Indexed Database API 3.0, "Transaction
+        // lifecycle").
+        if let Some(last) = requests.last() {
+            result_of(last).await?;
+        }
+        let values = requests.iter().map(IdbRequest::result);
+        Ok(values.collect::<Result<_, _>>()?)
+    }
+
     /// All names that have a value, sorted.
     pub async fn names(&self) -> Result<Vec<String>, DatabaseError> {
         let store = self.store(IdbTransactionMode::Readonly)?;
@@ -107,10 +121,28 @@ impl Database {
         self.write(|store| store.delete(&name.into())).await
     }
 
-    /// Runs one change in its own transaction and waits until it is on the disk.
-    async fn write(
+    /// Stores the values and removes the names that have `None`. Makes all of these changes or
+    /// none, and waits until they are on the disk.
+    pub async fn change_many(
         &self,
-        change: impl FnOnce(&IdbObjectStore) -> Result<IdbRequest, JsValue>,
+        changes: &[(String, Option<JsValue>)],
+    ) -> Result<(), DatabaseError> {
+        self.write(|store| {
+            for (name, value) in changes {
+                match value {
+                    Some(value) => store.put_with_key(value, &name.into())?,
+                    None => store.delete(&name.into())?,
+                };
+            }
+            Ok(())
+        })
+        .await
+    }
+
+    /// Runs a change in its own transaction and waits until it is on the disk.
+    async fn write<T>(
+        &self,
+        change: impl FnOnce(&IdbObjectStore) -> Result<T, JsValue>,
     ) -> Result<(), DatabaseError> {
         let options = Object::new();
         Reflect::set(&options, &"durability".into(), &"strict".into())?;
@@ -120,7 +152,11 @@ impl Database {
         let transaction: IdbTransaction = begin
             .call3(&self.0, &STORE.into(), &"readwrite".into(), &options)?
             .dyn_into()?;
-        change(&transaction.object_store(STORE)?)?;
+        if let Err(error) = change(&transaction.object_store(STORE)?) {
+            // Otherwise the browser would commit the requests before the one that has failed.
+            transaction.abort()?;
+            return Err(error.into());
+        }
         let ended = Promise::new(&mut |resolve, reject| {
             transaction.set_oncomplete(Some(&resolve));
             transaction.set_onabort(Some(&reject));

@@ -14,6 +14,7 @@ pub mod fetch;
 pub mod helper_worker;
 pub mod keys;
 pub mod ledger;
+mod locks;
 mod module_cache;
 pub mod program;
 pub mod run_request;

@@ -49,6 +49,7 @@ mod strangers;
 mod studies;
 mod submitting;
 mod sweeps_and_files;
+mod tab_drafts;
 mod tabs;
 mod tampering;
 mod trusting;

@@ -6,6 +6,7 @@
 
 mod ask;
 pub(crate) mod distributing;
+pub(crate) mod draft_id;
 pub(crate) mod form;
 pub(crate) mod function;
 pub(crate) mod output_preview;

@@ -3,21 +3,22 @@
 use crate::tools;
 use anyhow::{Context as _, Result, ensure};
 use sha2::{Digest as _, Sha256};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 const PACKAGE: &str = "axe-core@4.14.1";
 /// SHA-256 of the file that is used, so that this version always means the same code.
 const SHA256: &str = "29348999450cdf2849a8e70b7912fc2da85a849da39c0d0d5394f51d4a9ed95c";
-/// Path below npm's folder. `tests/src/browser/rules.rs` reads the file there.
+/// Path below npm's folder.
 const FILE: &str = "node_modules/axe-core/axe.min.js";
 
-/// Puts axe-core into the target directory, unless it is there. Fails if the file has another hash.
-pub(crate) fn fetch(target: &Path) -> Result<()> {
+/// Puts axe-core into the target directory, unless it is there, and returns its file. Fails if that
+/// has another hash.
+pub(crate) fn fetch(target: &Path) -> Result<PathBuf> {
     let folder = target.join("axe");
     let file = folder.join(FILE);
     if is_expected(&file) {
-        return Ok(());
+        return Ok(file);
     }
     tools::install_npm()?;
     let mut npm = Command::new("npm");
@@ -43,7 +44,7 @@ pub(crate) fn fetch(target: &Path) -> Result<()> {
         "{} is not that of {PACKAGE}",
         file.display()
     );
-    Ok(())
+    Ok(file)
 }
 
 fn is_expected(file: &Path) -> bool {

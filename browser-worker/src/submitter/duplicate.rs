@@ -3,66 +3,80 @@
 
 mod files;
 
-pub(super) use files::recover_files;
-
 use super::api::Api;
-use super::draft;
+use super::draft::{Snapshot, posted};
 use super::listing;
 use super::policy;
+use super::stop::Stop;
 use super::version::name_of;
+use files::recover_files;
 use page_protocol::submit::{
     Draft, ErrorCode, InputDraft, LimitsDraft, ListingDraft, PageError, ProgramChoice,
 };
+use shared::api::jobs::JobView;
 use shared::ids::{HOUR_MS, JobId};
 use shared::job::{ArgvMode, Input, Job, ReuseMode, SignedJob};
 use shared::program::function::{CODE_ARG, JOB_ARGS};
 use shared::program::manifest::Manifest;
+use std::rc::Rc;
 
-/// The settings of the copy. [`recover_files`] adds its files and parameters.
-pub(super) async fn draft_of(api: &Api, id: JobId) -> Result<Draft, PageError> {
+/// The settings and files of the copy of a job.
+pub(super) async fn copy_of(api: &Rc<Api>, id: JobId, stop: &Stop) -> Result<Snapshot, PageError> {
     let view = api.job(id).await?;
-    if let Some(mut draft) = draft::load_for(id).await {
-        // Posting has published the module, so its file is not needed.
-        if matches!(draft.program, ProgramChoice::Upload { .. }) && !draft::has_files_of(id).await {
-            draft.program = ProgramChoice::Published(view.program);
-        }
-        return Ok(draft);
-    }
     let signed = SignedJob::decode(api.chain(), &view.job)
         .map_err(|error| PageError::new(ErrorCode::Job, error.to_string()))?;
-    let job = signed.job();
+    // A subset job runs tasks of its parent again. So copy the parent, with the limits of this job.
+    if let Input::Subset { parent } = signed.job().input {
+        let mut copy = Box::pin(copy_of(api, parent, stop)).await?;
+        copy.draft.limits = limits_of(api, &view, signed.job()).await;
+        return Ok(copy);
+    }
+    if let Some(copy) = posted::snapshot(id).await {
+        return Ok(copy);
+    }
+    let mut draft = match posted::draft(id).await {
+        Some(draft) => draft,
+        None => draft_of(api, &view, signed.job()).await?,
+    };
+    // Posting has published the module, so its file is not needed.
+    if matches!(draft.program, ProgramChoice::Upload { .. }) {
+        draft.program = ProgramChoice::Published(view.program.clone());
+    }
+    let files = recover_files(api, &view, &mut draft, stop).await?;
+    Ok(Snapshot { draft, files })
+}
+
+async fn limits_of(api: &Api, view: &JobView, job: &Job) -> LimitsDraft {
     let program = api.program(&view.program).await.ok();
     let manifest = program.and_then(|program| Manifest::parse(&program.manifest).ok());
-    let limits = LimitsDraft::for_copy(&job.limits, manifest.map(|manifest| manifest.limits));
+    LimitsDraft::for_copy(&job.limits, manifest.map(|manifest| manifest.limits))
+}
+
+/// The settings of a signed job. [`recover_files`] adds its files and parameters.
+async fn draft_of(api: &Api, view: &JobView, job: &Job) -> Result<Draft, PageError> {
+    let id = view.job_id;
     let (args, plain_args) = args_of(job);
-    let policy_source = Box::pin(policy::source_of(api, &view)).await?;
+    let policy_source = Box::pin(policy::source_of(api, view)).await?;
     let lasts_ms = job.deadline_ms.since(view.created_at_ms);
     let mut draft = Draft {
-        program: ProgramChoice::Published(view.program),
+        program: ProgramChoice::Published(view.program.clone()),
         input: match job.input {
             Input::Range(range) => InputDraft::Range {
                 start: range.start.to_string(),
                 end: range.end.to_string(),
                 chunk: range.chunk.to_string(),
             },
-            Input::Chunks => InputDraft::default(),
+            Input::Chunks | Input::Subset { .. } => InputDraft::default(),
             Input::Source { source } => {
                 let name = name_of(api, source).await;
                 InputDraft::Source {
                     source: name.unwrap_or_else(|| source.to_string()),
                 }
             }
-            // A subset job runs tasks of its parent again. So take the parent's draft, with the
-            // limits of this job.
-            Input::Subset { parent } => {
-                let mut draft = Box::pin(draft_of(api, parent)).await?;
-                draft.limits = limits;
-                return Ok(draft);
-            }
         },
         args,
         plain_args,
-        title: view.title,
+        title: view.title.clone(),
         listing: listing_of(api, id, job).await,
         trust: job.trust,
         policy: job.policy.to_string(),
@@ -70,7 +84,7 @@ pub(super) async fn draft_of(api: &Api, id: JobId) -> Result<Draft, PageError> {
         priority: view.priority,
         deadline_hours: (lasts_ms > 0).then_some(((lasts_ms + HOUR_MS / 2) / HOUR_MS).max(1)),
         fresh: job.reuse == ReuseMode::Fresh,
-        limits,
+        limits: limits_of(api, view, job).await,
         seed: job.seed.to_string(),
         ..Draft::default()
     };

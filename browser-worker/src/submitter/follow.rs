@@ -309,7 +309,7 @@ impl JobWatcher {
 
     /// Resumes an upload that was interrupted, for example by a reload.
     async fn resume_upload(&self) -> Result<(), PageError> {
-        let Some(posting) = draft::load_upload(&self.api, self.open.id).await else {
+        let Some(posting) = draft::upload::load(&self.api, self.open.id).await else {
             return Ok(());
         };
         let on_progress = |done_bytes, total_bytes| {

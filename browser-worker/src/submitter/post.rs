@@ -85,7 +85,7 @@ impl Posting {
     pub(super) async fn record(&self, api: &Api) -> Result<JobSubmitted, PageError> {
         let submitted = self.upload.submit(api).await?;
         if submitted.missing_total > 0 {
-            draft::keep_upload(self.upload.id(), self).await;
+            draft::upload::keep(self.upload.id(), self).await;
         }
         Ok(submitted)
     }
@@ -129,7 +129,7 @@ impl Posting {
         self.upload
             .upload(api, submitted, read, on_uploaded)
             .await?;
-        draft::forget_upload(self.upload.id()).await;
+        draft::upload::forget(self.upload.id()).await;
         Ok(())
     }
 }

@@ -6,6 +6,7 @@ pub(super) use input::{InputCaches, PREVIEW_TASKS, PreparedInput, empty_facts, p
 
 use super::api::Api;
 use super::chunks;
+use super::draft::{DraftFiles, Kind, Snapshot};
 use super::guest::Runner;
 use super::labels::DraftLabels;
 use super::listing;
@@ -38,6 +39,8 @@ use web_sys::Blob;
 #[derive(Debug, Clone)]
 pub(super) struct Prepared {
     pub(super) draft: Draft,
+    /// What the tasks were made from. The form may have other files by now.
+    pub(super) material: Material,
     pub(super) program: Rc<ChosenProgram>,
     pub(super) request: JobRequest,
     pub(super) input: PreparedInput,
@@ -62,6 +65,35 @@ pub(super) struct Material {
     pub(super) common: Option<Blob>,
     pub(super) task_files: ChosenFiles,
     pub(super) sweep_file: Option<Blob>,
+    /// The uploaded module, and its manifest if it is a file.
+    pub(super) module: Vec<Blob>,
+}
+
+impl Material {
+    /// Its program is not loaded yet.
+    pub(super) fn of(files: &DraftFiles) -> Self {
+        Self {
+            program: None,
+            files: files.get(Kind::Input).to_vec(),
+            tables: files.get(Kind::InputTable).to_vec(),
+            common: files.get(Kind::Common).first().cloned(),
+            task_files: ChosenFiles::new(files.get(Kind::Task).to_vec()),
+            sweep_file: files.get(Kind::Sweep).first().cloned(),
+            module: files.get(Kind::Module).to_vec(),
+        }
+    }
+
+    pub(super) fn snapshot(&self, draft: &Draft) -> Snapshot {
+        let mut files = DraftFiles::default();
+        files.set(Kind::Input, self.files.clone());
+        files.set(Kind::InputTable, self.tables.clone());
+        files.set(Kind::Common, self.common.iter().cloned().collect());
+        files.set(Kind::Task, self.task_files.all());
+        files.set(Kind::Sweep, self.sweep_file.iter().cloned().collect());
+        files.set(Kind::Module, self.module.clone());
+        let draft = draft.clone();
+        Snapshot { draft, files }
+    }
 }
 
 impl Prepared {
@@ -77,6 +109,7 @@ impl Prepared {
         let limits = api.status().limits;
         let program = material
             .program
+            .clone()
             .ok_or_else(|| PageError::new(ErrorCode::NoProgram, "no program is chosen"))?;
         let common = match (draft.own_function(), &material.common) {
             (Some(function), _) if function.trim().is_empty() => {
@@ -99,7 +132,8 @@ impl Prepared {
                 _ => FunctionInput::Data,
             },
         );
-        let labels = DraftLabels::of_draft(draft, material.sweep_file, manifest, &request.args)?;
+        let sweep_file = material.sweep_file.clone();
+        let labels = DraftLabels::of_draft(draft, sweep_file, manifest, &request.args)?;
         let sweep_notes = labels.iter().flat_map(|draft| draft.labels.notes());
         let sweep_notes: Vec<_> = sweep_notes.cloned().collect();
         let mut notes = InputNotes::default();
@@ -129,12 +163,13 @@ impl Prepared {
                 default: default_split(manifest, needs, &request.args, labels.is_some()),
                 ..manifest.splits.clone()
             },
-            files: table_or_files(draft, table, material.files, &mut notes)?,
+            files: table_or_files(draft, table, material.files.clone(), &mut notes)?,
             labels,
         };
         let (input, facts, trial_input) = input.cut(api, caches, on_progress).await?;
         let mut prepared = Self {
             draft: draft.clone(),
+            material,
             program,
             request,
             input,

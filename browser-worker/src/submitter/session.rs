@@ -9,7 +9,6 @@ mod projects;
 mod sum_page;
 mod workbook;
 
-use super::draft::{self, Kind};
 use super::follow::OpenJob;
 use super::key;
 use super::pinned::Pinned;
@@ -85,8 +84,8 @@ impl Session {
             ToSubmitter::StopVerifying => self.ledger.stop(),
             ToSubmitter::ForgetSeed => self.account.forget_seed(),
             ToSubmitter::Prepare { number, draft } => {
-                self.form.begin_draft(number);
-                spawn_local(async move { session.form.prepare(number, *draft).await });
+                let version = self.form.begin_version(number);
+                spawn_local(async move { session.form.prepare(version, *draft).await });
             }
             ToSubmitter::OpenJob {
                 number,
@@ -133,7 +132,7 @@ impl Session {
             }
             ToSubmitter::ExportKey => self.account.export_key().await?,
             ToSubmitter::AskToPost { note } => self.account.ask_to_post(note).await?,
-            ToSubmitter::ConvertInput { encoding } => self.form.convert_input(encoding).await?,
+            ToSubmitter::ConvertInput { encoding } => self.form.convert_input(encoding)?,
             ToSubmitter::PreviewPicture => self.form.preview_picture().await?,
             ToSubmitter::Spreadsheet { export, columns } => {
                 self.job.save_spreadsheet(export, columns).await?;
@@ -141,16 +140,14 @@ impl Session {
             ToSubmitter::CheckPosting { code } => self.account.check_posting(code).await?,
             ToSubmitter::Programs => self.form.list_programs().await?,
             ToSubmitter::ChooseProgram { name } => self.form.choose_program(&name).await?,
-            ToSubmitter::CheckModule => {
-                self.form.check_module(&files).await?;
-                draft::keep_files(Kind::Module, &files).await;
-            }
-            ToSubmitter::InputFiles => self.form.take_files(files, Vec::new()).await,
-            ToSubmitter::InputResult => self.form.take_result(files).await,
-            ToSubmitter::CommonFile => self.form.take_common(files).await,
-            ToSubmitter::TaskFiles { kept } => self.form.take_task_files(&kept, files).await,
-            ToSubmitter::SweepFile => self.form.take_sweep_file(files).await,
-            ToSubmitter::LoadDraft => self.form.load_draft().await?,
+            ToSubmitter::CheckModule => self.form.check_module(&files).await?,
+            ToSubmitter::InputFiles => self.form.take_files(files, Vec::new()),
+            ToSubmitter::InputResult => self.form.take_result(files),
+            ToSubmitter::CommonFile => self.form.take_common(&files),
+            ToSubmitter::TaskFiles { kept } => self.form.take_task_files(&kept, files),
+            ToSubmitter::SweepFile => self.form.take_sweep_file(&files),
+            ToSubmitter::LoadDraft { remembered } => self.form.load_draft(remembered).await?,
+            ToSubmitter::DiscardDraft => self.form.tab.save(None).await,
             ToSubmitter::Submit => self.form.submit(&self.job).await?,
             ToSubmitter::Jobs => {
                 let (jobs, truncated) = self.account.api().await?.newest_jobs().await?;
@@ -171,7 +168,7 @@ impl Session {
             ToSubmitter::Share { shared, days } => self.job.link_job(shared, days).await?,
             ToSubmitter::Rerun { limits } => self.job.rerun(Some(&limits)).await?,
             ToSubmitter::RerunInDoubt => self.job.rerun(None).await?,
-            ToSubmitter::Duplicate => self.job.duplicate().await?,
+            ToSubmitter::Duplicate => self.job.duplicate(&self.form.tab).await?,
             ToSubmitter::Reuse(request) => self.job.reuse(request, &self.stop).await,
             ToSubmitter::CheckBundle { number, policies } => {
                 let check = check_files(&files, &policies).await;
@@ -274,7 +271,8 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
         ToSubmitter::Programs | ToSubmitter::Policy { .. } => RequestKind::Programs,
         ToSubmitter::ChooseProgram { .. }
         | ToSubmitter::CheckModule
-        | ToSubmitter::LoadDraft
+        | ToSubmitter::LoadDraft { .. }
+        | ToSubmitter::DiscardDraft
         | ToSubmitter::InputFiles
         | ToSubmitter::InputResult
         | ToSubmitter::TaskFiles { .. }

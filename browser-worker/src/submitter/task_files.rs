@@ -43,6 +43,10 @@ impl ChosenFiles {
         }
     }
 
+    pub(super) fn all(&self) -> Vec<Blob> {
+        self.by_path.values().cloned().collect()
+    }
+
     /// The files with these names, or in folders with these names.
     pub(super) fn below(&self, names: &[String]) -> Vec<Blob> {
         let names: BTreeSet<&str> = names.iter().map(String::as_str).collect();
@@ -77,7 +81,7 @@ impl ChosenFiles {
         if let Some(name) = names.find_map(|file| native_package(&file.name)) {
             return Err(refused(name).caused_by(Cause::NativeWheel(name.to_owned())));
         }
-        // A page that was closed at once may have stored files that its draft does not name.
+        // A draft of an earlier release may have files that it does not name.
         let mut files = (*self.by_path).clone();
         files.retain(|path, _| !kept.contains(top_name(path)));
         if let Some(common) = common {

@@ -1,8 +1,9 @@
 //! Web Locks: one lets only one tab of a profile be the node, another shows that a page has an
 //! unfinished job open.
 
+use crate::locks;
 use crate::supervisor::{Message, Supervisor};
-use js_sys::{Array, Function, Object, Promise, Reflect};
+use js_sys::{Function, Object, Promise, Reflect};
 use page_protocol::volunteer::{DISTRIBUTING_LOCK, NODE_LOCK};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
@@ -43,11 +44,7 @@ impl NodeLock {
             handle.send(Message::Lock(LockEvent::Granted));
             released.clone().into()
         });
-        let locks = locks()?;
-        let request: Function = Reflect::get(&locks, &"request".into())?.dyn_into()?;
-        let held: Promise = request
-            .call3(&locks, &NODE_LOCK.into(), &options, granted.as_ref())?
-            .dyn_into()?;
+        let held = locks::request(NODE_LOCK, &options, granted.as_ref())?;
         let handle = supervisor.clone();
         spawn_local(async move {
             if JsFuture::from(held).await.is_err() {
@@ -72,30 +69,9 @@ impl Drop for NodeLock {
 pub(super) fn check_open_jobs(supervisor: &Supervisor) {
     let handle = supervisor.clone();
     spawn_local(async move {
-        if let Ok(is_open) = a_job_is_open().await {
+        if let Ok(held) = locks::held().await {
+            let is_open = held.iter().any(|name| name == DISTRIBUTING_LOCK);
             handle.send(Message::HasOpenJob(is_open));
         }
     });
-}
-
-async fn a_job_is_open() -> Result<bool, JsValue> {
-    let locks = locks()?;
-    let query: Function = Reflect::get(&locks, &"query".into())?.dyn_into()?;
-    let state = JsFuture::from(query.call0(&locks)?.dyn_into::<Promise>()?).await?;
-    let held: Array = Reflect::get(&state, &"held".into())?.dyn_into()?;
-    let is_of_a_job = |lock: JsValue| {
-        Reflect::get(&lock, &"name".into()).is_ok_and(|name| name == DISTRIBUTING_LOCK)
-    };
-    Ok(held.iter().any(is_of_a_job))
-}
-
-/// `navigator.locks`. web-sys offers it only as an unstable interface.
-fn locks() -> Result<JsValue, JsValue> {
-    let navigator = Reflect::get(&js_sys::global(), &"navigator".into())?;
-    let locks = Reflect::get(&navigator, &"locks".into())?;
-    if locks.is_object() {
-        Ok(locks)
-    } else {
-        Err("there are no Web Locks".into())
-    }
 }

@@ -26,9 +26,10 @@ pub use chart::{Chart, ChartChoice, ChartKind};
 pub use command::command_line;
 pub use doubt::{Doubt, Recomputed};
 pub use draft::{
-    ArgFacts, ArgKindFacts, DEFAULT_POLICY, Draft, InputDraft, LimitsDraft, ListingDraft,
-    POOL_POLICY, PUBLISHED_POLICY, PreviewTask, ProgramChoice, ProgramFacts, ProgramLine, RANGE,
-    SCRIPT_POLICY, SplitFacts, TEXT_FILE, TaskEstimate, TaskSizing, UploadFacts, top_name,
+    ArgFacts, ArgKindFacts, DEFAULT_POLICY, Draft, DraftId, DraftNotice, InputDraft, LimitsDraft,
+    ListingDraft, POOL_POLICY, PUBLISHED_POLICY, PreviewTask, ProgramChoice, ProgramFacts,
+    ProgramLine, RANGE, SCRIPT_POLICY, SplitFacts, TEXT_FILE, TaskEstimate, TaskSizing,
+    UploadFacts, top_name,
 };
 pub use job_updates::{JobDeletion, JobReader, JobUpdate, ResultState, SubsetUpdate};
 pub use ledger::{BundleCheck, BundleFacts, Fault, HeadCheck, OnLedger};
@@ -122,8 +123,13 @@ pub enum ToSubmitter {
         number: u32,
         draft: Box<Draft>,
     },
-    /// Return the stored draft.
-    LoadDraft,
+    /// Return the draft of this tab.
+    LoadDraft {
+        /// The id of the last answer, if the tab has had one.
+        remembered: Option<DraftId>,
+    },
+    /// Delete the draft of this tab.
+    DiscardDraft,
     /// Run the first task of the prepared draft in a sandbox in this browser. For the user's own
     /// function, also run the reduce stage.
     TryFirst {
@@ -199,7 +205,7 @@ pub enum ToSubmitter {
         /// Days until it expires. `None` keeps the expiry time that it has, if any.
         days: Option<u32>,
     },
-    /// Store a draft that is a copy of the open job.
+    /// Make a copy of the open job the draft of this tab.
     Duplicate,
     /// Use the inputs of the open job.
     Reuse(ReuseRequest),
@@ -286,14 +292,16 @@ pub enum FromSubmitter {
     Programs(Vec<ProgramLine>),
     /// The program that is used from now on.
     Program(Box<ProgramFacts>),
-    /// The stored draft, with its input files and its common file.
+    /// The draft of this tab, with its input files and its common file.
     Draft {
+        id: DraftId,
         draft: Box<Draft>,
         files: Vec<FileFacts>,
         common: Option<FileFacts>,
+        notice: Option<DraftNotice>,
     },
-    /// There is no stored draft.
-    NoDraft,
+    /// This tab has no draft. One that the user begins gets this id.
+    NoDraft { id: DraftId },
     /// Progress of cutting the input.
     Preparing {
         /// Number of the request.
@@ -384,7 +392,7 @@ pub enum FromSubmitter {
         /// What its guests wrote, unverified.
         log: Option<TaskLog>,
     },
-    /// A copy of the open job is stored as the draft.
+    /// A copy of the open job is the draft of this tab.
     Duplicated,
     /// The answer to [`ToSubmitter::Reuse`].
     Reuse(Box<ReuseAnswer>),

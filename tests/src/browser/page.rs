@@ -404,6 +404,29 @@ impl Browser {
         Tab(before)
     }
 
+    /// Has the page open an address in a new tab, and switches to it. The browser copies
+    /// sessionStorage into that tab. Returns the tab that was shown before.
+    pub fn opens_tab_from_page(&self, url: &str) -> Tab {
+        let tabs = || -> Vec<Value> {
+            let handles = self.must("GET", "/window/handles", &Value::Null);
+            serde_json::from_value(handles).expect("handles come in a list")
+        };
+        let before = tabs();
+        self.script("open(arguments[0])", &json!([url]));
+        let opened = self.until("the tab is open", |_| {
+            tabs().into_iter().find(|tab| !before.contains(tab))
+        });
+        let shown = self.show(&Tab(opened));
+        self.until_drawn();
+        shown
+    }
+
+    /// Lets a site store only so many bytes. Call this before it stores anything.
+    pub fn limits_storage(&self, site: &str, bytes: u64) {
+        let quota = json!({"origin": site, "quotaSize": bytes});
+        self.devtools("Storage.overrideQuotaForOrigin", &quota);
+    }
+
     /// Switches to a tab. Returns the one that was shown before.
     pub fn show(&self, tab: &Tab) -> Tab {
         let before = self.must("GET", "/window", &Value::Null);

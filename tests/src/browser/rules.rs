@@ -197,12 +197,5 @@ impl Browser {
 
 /// File with axe-core, which `cargo xtask test` fetches.
 fn axe() -> PathBuf {
-    target().join("axe/node_modules/axe-core/axe.min.js")
-}
-
-/// The target directory, in which this test lies: `TARGET/PROFILE/deps/this-test`.
-fn target() -> PathBuf {
-    let test = std::env::current_exe().expect("a test knows where it lies");
-    let target = test.ancestors().nth(3);
-    target.expect("tests lie in PROFILE/deps").to_owned()
+    crate::prepared("MANYHANDS_AXE").into()
 }

@@ -5,6 +5,12 @@ submit-step-program = What to compute
 submit-step-data = Your data
 submit-step-post = Post it
 
+## Draft
+
+submit-draft-recovered = This is a draft that you have not posted. Check its files and who may see the job.
+submit-draft-discard = Discard this draft
+submit-draft-set-aside = Your earlier draft is kept. To go on with it, open “Post a job” in a new tab.
+
 ## Approval
 
 submit-approval = You can’t post jobs here yet

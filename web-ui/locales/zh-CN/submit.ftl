@@ -5,6 +5,12 @@ submit-step-program = 要计算什么
 submit-step-data = 您的数据
 submit-step-post = 发布
 
+## 草稿
+
+submit-draft-recovered = 这是您尚未发布的草稿。请检查其中的文件，以及谁可以查看该作业。
+submit-draft-discard = 丢弃此草稿
+submit-draft-set-aside = 您之前的草稿已保留。要继续填写，请在新标签页中打开“发布作业”。
+
 ## 批准
 
 submit-approval = 您还不能在此发布作业

@@ -6,6 +6,7 @@ mod args;
 mod convert;
 mod crash;
 mod deadline;
+pub(crate) mod draft_notice;
 pub(crate) mod files;
 mod function;
 mod function_trial;

@@ -3,6 +3,7 @@
 use crate::api;
 use crate::components::submit::advanced::Advanced;
 use crate::components::submit::approval::Approval;
+use crate::components::submit::draft_notice::draft_notice;
 use crate::components::submit::input::Input;
 use crate::components::submit::listing::in_project;
 use crate::components::submit::post::Post;
@@ -12,7 +13,7 @@ use crate::route::{Route, use_query_value};
 use crate::shell::page_title::PageTitle;
 use crate::submitter::form::{Change, Form, Trial};
 use crate::submitter::output_preview::preview_output;
-use crate::submitter::use_submitter;
+use crate::submitter::{draft_id, use_submitter};
 use crate::texts::use_texts;
 use gloo_timers::callback::Timeout;
 use js_sys::Uint8Array;
@@ -28,6 +29,24 @@ const SETTLE_MS: u32 = 400;
 
 #[component]
 pub(crate) fn SubmitPage() -> Html {
+    let submitter = use_submitter();
+    let discarded = use_state(|| 0_u32);
+    // Another key begins a new form.
+    let key = *discarded;
+    let on_discard = Callback::from(move |_| {
+        submitter.send(&ToSubmitter::DiscardDraft);
+        discarded.set(key + 1);
+    });
+    html! { <JobForm {key} {on_discard} /> }
+}
+
+#[derive(Properties, PartialEq)]
+struct JobFormProps {
+    on_discard: Callback<MouseEvent>,
+}
+
+#[component]
+fn JobForm(JobFormProps { on_discard }: &JobFormProps) -> Html {
     let texts = use_texts();
     let form = use_reducer(Form::new);
     let navigator = use_navigator().expect("every page is drawn inside the router");
@@ -41,13 +60,18 @@ pub(crate) fn SubmitPage() -> Html {
             navigator.push(&Route::Job { id });
         }
     });
+    // While a job is being posted, the form keeps showing that job.
+    let is_posting = form.submitting.is_some();
     html! {
         <>
             <div class="page-head">
                 <PageTitle text={texts.say("submit-heading")} />
             </div>
             <Approval form={form.clone()} />
-            <fieldset disabled={!form.is_loaded() || !form.knows_programs()}>
+            if let Some(notice) = form.notice.filter(|_| !is_posting) {
+                { draft_notice(&texts, notice, on_discard.clone()) }
+            }
+            <fieldset disabled={!form.is_loaded() || !form.knows_programs() || is_posting}>
                 <Step number={1_u8} heading={texts.say("submit-step-data")}>
                     <Input form={form.clone()} />
                 </Step>
@@ -70,6 +94,9 @@ fn use_worker(form: &UseReducerHandle<Form>) {
     let dispatcher = form.dispatcher();
     use_effect_with((), move |()| {
         let subscription = submitter.subscribe(move |message, attached| {
+            if let FromSubmitter::Draft { id, .. } | FromSubmitter::NoDraft { id } = message {
+                draft_id::remember(*id);
+            }
             let output = match message {
                 FromSubmitter::Tried { .. } => {
                     attached.as_string().unwrap_or_else(|| output(attached))
@@ -78,7 +105,8 @@ fn use_worker(form: &UseReducerHandle<Form>) {
             };
             dispatcher.dispatch(Change::Message(Box::new(message.clone()), output));
         });
-        submitter.send(&ToSubmitter::LoadDraft);
+        let remembered = draft_id::remembered();
+        submitter.send(&ToSubmitter::LoadDraft { remembered });
         submitter.send(&ToSubmitter::Programs);
         move || drop(subscription)
     });

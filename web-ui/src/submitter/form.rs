@@ -8,8 +8,9 @@ pub(crate) use trial::Trial;
 
 use super::function::{Example, FunctionLanguage, TypedFunctions};
 use page_protocol::submit::{
-    CheckedPolicy, Draft, ErrorCode, FileFacts, FromSubmitter, InputDraft, KeyFacts, PageError,
-    PolicySource, ProgramChoice, ProgramFacts, ProgramLine, RequestKind, SplitFacts, ToolCommand,
+    CheckedPolicy, Draft, DraftNotice, ErrorCode, FileFacts, FromSubmitter, InputDraft, KeyFacts,
+    PageError, PolicySource, ProgramChoice, ProgramFacts, ProgramLine, RequestKind, SplitFacts,
+    ToolCommand,
 };
 use shared::api::status::Status;
 use shared::ids::{JobId, UnixMs};
@@ -36,6 +37,8 @@ enum FileChoice {
     #[default]
     Untouched,
     Made,
+    /// The worker converts the chosen files to UTF-8.
+    Converting,
 }
 
 /// State of the check of a policy program.
@@ -52,6 +55,7 @@ pub(crate) struct Form {
     /// Changes with the draft. Answers of the worker about older versions are ignored.
     pub(crate) version: u32,
     stage: DraftStage,
+    pub(crate) notice: Option<DraftNotice>,
     /// The published programs. `None` while they load.
     pub(crate) programs: Option<Vec<ProgramLine>>,
     /// Why the programs could not be loaded.
@@ -121,6 +125,8 @@ pub(crate) enum Change {
         files: Vec<FileFacts>,
         folder: Option<String>,
     },
+    /// The user has asked to convert the input files.
+    Convert,
     /// The user chose a job whose result will be the input, or none.
     InputFrom(Option<JobId>),
     /// The user chose a common file, or none.
@@ -186,6 +192,7 @@ impl Reducible for Form {
                 form.draft.encoding.clear();
                 form.draft_changed();
             }
+            Change::Convert => form.file_choice = FileChoice::Converting,
             Change::InputFrom(job) => form.wait_for_result(job),
             Change::Common(common) => {
                 form.common = common;
@@ -438,18 +445,25 @@ impl Form {
                 draft,
                 files,
                 common,
+                notice,
+                ..
             } => {
+                self.notice = notice;
                 self.draft = *draft;
                 self.files = files;
                 self.folder = None;
                 self.common = common;
                 self.draft_changed();
             }
-            FromSubmitter::NoDraft => self.loaded(),
+            FromSubmitter::NoDraft { .. } => self.loaded(),
             FromSubmitter::Posting(right) => {
                 (self.may_post, self.asked_at_ms) = (Some(right.may_post), right.asked_at_ms);
             }
-            FromSubmitter::Converted { encoding, files } => {
+            // If the user has chosen other files meanwhile, the worker has those by now.
+            FromSubmitter::Converted { encoding, files }
+                if self.file_choice == FileChoice::Converting =>
+            {
+                self.file_choice = FileChoice::Made;
                 (self.draft.encoding, self.files) = (encoding, files);
                 self.draft_changed();
             }

@@ -110,7 +110,8 @@ impl Supplies {
             Need::Postgres => step("PostgreSQL", tools::postgresql)?,
             Need::Browsers => {
                 self.engines.install(target)?;
-                step("axe-core", || axe::fetch(target))?;
+                let file = step("axe-core", || axe::fetch(target))?;
+                self.variables.insert("MANYHANDS_AXE", file);
             }
             Need::Curl => step("curl", tools::curl)?,
             Need::Python => step("Python", tools::python)?,

@@ -4,7 +4,7 @@
 use crate::fetch::words;
 use crate::submitter::api::Api;
 use crate::submitter::chunks::{self, blob_of};
-use crate::submitter::draft::{self, Kind, MAX_KEPT_BYTES};
+use crate::submitter::draft::{self, DraftFiles, Kind, MAX_KEPT_BYTES};
 use crate::submitter::posted_files::PostedFiles;
 use crate::submitter::result_error::ResultError;
 use crate::submitter::stop::Stop;
@@ -44,27 +44,21 @@ const SPLITS: [&str; 5] = [
     "bytes:1MiB",
 ];
 
-type DraftFiles = Vec<(Kind, Vec<Blob>)>;
-
-/// Completes the copy of a job, and returns the files to store with it. There are none if this
-/// browser still has them, or if they cannot be had and the form can ask for them.
-pub(in crate::submitter) async fn recover_files(
+/// Completes the copy of a job, and returns its files. There are none if they cannot be had and the
+/// form can ask for them.
+pub(super) async fn recover_files(
     api: &Rc<Api>,
-    id: JobId,
+    view: &JobView,
     copy: &mut Draft,
     stop: &Stop,
 ) -> Result<DraftFiles, PageError> {
-    if draft::has_files_of(id).await {
-        return Ok(Vec::new());
-    }
-    let view = api.job(id).await?;
     let mut download = Download {
         api,
         stop,
         copy: copy.clone(),
-        files: Vec::new(),
+        files: DraftFiles::default(),
     };
-    let Err(error) = Box::pin(download.all(&view)).await else {
+    let Err(error) = Box::pin(download.all(view)).await else {
         *copy = download.copy;
         return Ok(download.files);
     };
@@ -72,10 +66,11 @@ pub(in crate::submitter) async fn recover_files(
         return Err(error);
     }
     // Without a stored draft, the form would not know which files and parameters are missing.
-    if read_job(&view.job).is_ok_and(|job| job.files) && draft::load_for(id).await.is_none() {
+    let has_files = read_job(&view.job).is_ok_and(|job| job.files);
+    if has_files && draft::posted::draft(view.job_id).await.is_none() {
         return Err(refused(error.detail).caused_by(Cause::PostedElsewhere));
     }
-    Ok(Vec::new())
+    Ok(DraftFiles::default())
 }
 
 /// The copy, and its files so far.
@@ -161,7 +156,7 @@ impl Download<'_> {
             bytes,
         });
         self.copy.task_files = facts.collect();
-        self.files.push((Kind::Task, files));
+        self.files.set(Kind::Task, files);
         Ok(all.list.labelled_inputs())
     }
 
@@ -171,7 +166,7 @@ impl Download<'_> {
             self.copy.function = String::from_utf8_lossy(&function).into_owned();
         } else {
             let file = named(COMMON_PATH, common)?;
-            self.files.push((Kind::Common, vec![file]));
+            self.files.set(Kind::Common, vec![file]);
         }
         Ok(())
     }
@@ -211,7 +206,7 @@ impl Download<'_> {
             copy.sweep_file = found.table.as_ref().map(|_| TABLE_FILE.to_owned());
             if let Some(table) = found.table {
                 let file = named(TABLE_FILE, &blob_of(table.as_bytes())?)?;
-                self.files.push((Kind::Sweep, vec![file]));
+                self.files.set(Kind::Sweep, vec![file]);
             }
         }
         copy.encoding.clear();
@@ -240,7 +235,7 @@ impl Download<'_> {
         for (name, bytes) in found.files {
             files.push(named(&name, &blob_of(&bytes)?)?);
         }
-        self.files.push((Kind::Input, files));
+        self.files.set(Kind::Input, files);
         Ok(())
     }
 }

@@ -84,7 +84,7 @@ impl Sample {
         // Storage nodes never lead, and keep no inputs.
         let has_inputs = api.status().leading || matches!(job.input, Input::Range(_));
         let choice = if is_wanted && has_inputs && known.may_read_inputs() {
-            let draft = draft::load_for(open.id).await;
+            let draft = draft::posted::draft(open.id).await;
             draft.and_then(|draft| draft.sample()).unwrap_or_default()
         } else {
             Recompute::Tasks(0)

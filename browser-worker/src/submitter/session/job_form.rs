@@ -3,7 +3,7 @@
 use super::account::Account;
 use super::job_page::JobPage;
 use crate::submitter::chunks;
-use crate::submitter::draft::{self, Kind};
+use crate::submitter::draft::{self, TabDraft};
 use crate::submitter::follow::PostedJob;
 use crate::submitter::picture_preview;
 use crate::submitter::port::Port;
@@ -14,10 +14,9 @@ use crate::submitter::sizing::{SizingCache, may_cut, with_units};
 use crate::submitter::stop::Stop;
 use crate::submitter::task_files::ChosenFiles;
 use crate::submitter::trial::try_draft;
-use futures_util::future::join;
 use gloo_timers::future::TimeoutFuture;
 use page_protocol::submit::{
-    Draft, ErrorCode, FromSubmitter, PageError, ProgramChoice, ProgramLine, TaskSizing,
+    Draft, DraftId, ErrorCode, FromSubmitter, PageError, ProgramChoice, ProgramLine, TaskSizing,
 };
 use shared::api::programs::ProgramView;
 use shared::guest::custom_sections::MAX_FILE_BYTES;
@@ -34,16 +33,25 @@ use web_sys::Blob;
 /// Time without a change of the draft after which its tasks are sized, ms.
 const SIZING_PAUSE_MS: u32 = 1_000;
 
+/// A version of the draft. The page counts from zero again whenever it opens the form.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) struct Version {
+    /// Number of forms that the page has opened.
+    form: u32,
+    /// The page's number of the version.
+    number: u32,
+}
+
 #[derive(Debug)]
 pub(super) struct JobForm {
+    pub(super) tab: TabDraft,
     port: Port,
     account: Rc<Account>,
     material: RefCell<Material>,
     /// Number of program choices so far. Only the newest counts, even if an older one loads later.
     choices: Cell<u32>,
     caches: InputCaches,
-    /// Number of the newest draft.
-    newest: Cell<u32>,
+    newest: Cell<Version>,
     prepared: RefCell<Option<Rc<Prepared>>>,
     sizing: SizingCache,
     /// Stops the trial run.
@@ -55,12 +63,13 @@ pub(super) struct JobForm {
 impl JobForm {
     pub(super) fn new(port: Port, account: Rc<Account>) -> Self {
         Self {
+            tab: TabDraft::default(),
             port,
             account,
             material: RefCell::default(),
             choices: Cell::new(0),
             caches: InputCaches::default(),
-            newest: Cell::new(0),
+            newest: Cell::default(),
             prepared: RefCell::default(),
             sizing: SizingCache::default(),
             trying: RefCell::default(),
@@ -95,6 +104,7 @@ impl JobForm {
 
     pub(super) async fn check_module(&self, files: &[Blob]) -> Result<(), PageError> {
         let choice = self.new_choice();
+        self.material.borrow_mut().module = files.to_vec();
         let Some(module) = files.first() else {
             return Err(PageError::new(ErrorCode::NoProgram, "no file is chosen"));
         };
@@ -118,32 +128,23 @@ impl JobForm {
         self.port.post(&FromSubmitter::Program(facts));
     }
 
-    pub(super) async fn take_files(&self, mut files: Vec<Blob>, tables: Vec<Blob>) {
+    pub(super) fn take_files(&self, mut files: Vec<Blob>, tables: Vec<Blob>) {
         chunks::sort_by_name(&mut files);
-        self.material.borrow_mut().files.clone_from(&files);
-        self.material.borrow_mut().tables.clone_from(&tables);
-        // After a reload, a result must not come back without its table.
-        if tables.iter().map(chunks::len).sum::<u64>() > draft::MAX_KEPT_BYTES {
-            files.clear();
-        }
-        join(
-            draft::keep_files(Kind::InputTable, &tables),
-            draft::keep_files(Kind::Input, &files),
-        )
-        .await;
+        let mut material = self.material.borrow_mut();
+        (material.files, material.tables) = (files, tables);
     }
 
     /// Takes the result of a job, and the same as a table if it is one.
-    pub(super) async fn take_result(&self, mut files: Vec<Blob>) {
+    pub(super) fn take_result(&self, mut files: Vec<Blob>) {
         let mut tables = files.split_off(files.len().min(1));
         if tables.is_empty() {
             tables.extend(chunks::blob_of(&[]).ok());
         }
-        self.take_files(files, tables).await;
+        self.take_files(files, tables);
     }
 
     /// Replaces the input files by copies in UTF-8.
-    pub(super) async fn convert_input(&self, encoding: String) -> Result<(), PageError> {
+    pub(super) fn convert_input(&self, encoding: String) -> Result<(), PageError> {
         let files = self.material.borrow().files.clone();
         let stays = |file: &Blob| chunks::len(file) == 0 || is_system_file(&chunks::name(file));
         let converted = files.iter().map(|file| {
@@ -155,7 +156,7 @@ impl JobForm {
         });
         let converted = converted.collect::<Result<Vec<_>, _>>()?;
         let files = converted.iter().map(draft::facts).collect();
-        self.take_files(converted, Vec::new()).await;
+        self.take_files(converted, Vec::new());
         self.port
             .post(&FromSubmitter::Converted { encoding, files });
         Ok(())
@@ -175,71 +176,67 @@ impl JobForm {
         Ok(())
     }
 
-    pub(super) async fn take_common(&self, files: Vec<Blob>) {
+    pub(super) fn take_common(&self, files: &[Blob]) {
         self.material.borrow_mut().common = files.first().cloned();
-        draft::keep_files(Kind::Common, &files).await;
     }
 
-    pub(super) async fn take_sweep_file(&self, files: Vec<Blob>) {
+    pub(super) fn take_sweep_file(&self, files: &[Blob]) {
         self.material.borrow_mut().sweep_file = files.first().cloned();
-        draft::keep_files(Kind::Sweep, &files).await;
     }
 
     /// Adds `files` to the earlier files and folders that are `kept`.
-    pub(super) async fn take_task_files(&self, kept: &[String], mut files: Vec<Blob>) {
+    pub(super) fn take_task_files(&self, kept: &[String], mut files: Vec<Blob>) {
         files.extend(self.material.borrow().task_files.below(kept));
-        self.material.borrow_mut().task_files = ChosenFiles::new(files.clone());
-        draft::keep_files(Kind::Task, &files).await;
+        self.material.borrow_mut().task_files = ChosenFiles::new(files);
     }
 
-    pub(super) async fn load_draft(&self) -> Result<(), PageError> {
-        let Some(kept) = draft::load().await else {
-            // The form is empty, so nothing of a posted job may stay behind it.
-            draft::forget_files().await;
-            self.material.take();
-            self.prepared.take();
-            self.new_choice();
-            self.port.post(&FromSubmitter::NoDraft);
+    /// Begins a form with the draft of this tab. Nothing of the form before stays behind it.
+    pub(super) async fn load_draft(&self, remembered: Option<DraftId>) -> Result<(), PageError> {
+        let form = self.newest.get().form.wrapping_add(1);
+        self.newest.set(Version { form, number: 0 });
+        self.prepared.take();
+        self.material.take();
+        self.new_choice();
+        let opened = self.tab.open(remembered).await;
+        if self.newest.get().form != form {
+            return Ok(()); // the page has opened the form again meanwhile
+        }
+        let Some(snapshot) = opened.snapshot else {
+            self.port.post(&FromSubmitter::NoDraft { id: opened.id });
             return Ok(());
         };
-        let files = draft::load_files(Kind::Input).await;
-        let tables = draft::load_files(Kind::InputTable).await;
-        let common = draft::load_files(Kind::Common).await.into_iter().next();
-        let task_files = ChosenFiles::new(draft::load_files(Kind::Task).await);
-        let sweep_file = draft::load_files(Kind::Sweep).await.pop();
+        let material = Material::of(&snapshot.files);
         self.port.post(&FromSubmitter::Draft {
-            draft: Box::new(kept.clone()),
-            files: files.iter().map(draft::facts).collect(),
-            common: common.as_ref().map(draft::facts),
+            id: opened.id,
+            draft: Box::new(snapshot.draft.clone()),
+            files: material.files.iter().map(draft::facts).collect(),
+            common: material.common.as_ref().map(draft::facts),
+            notice: opened.notice,
         });
-        self.material.replace(Material {
-            program: None,
-            files,
-            tables,
-            common,
-            task_files,
-            sweep_file,
-        });
-        match kept.program {
+        let module = material.module.clone();
+        self.material.replace(material);
+        match &snapshot.draft.program {
             ProgramChoice::None => Ok(()),
-            ProgramChoice::Published(name) => self.choose_program(&name).await,
-            ProgramChoice::Upload { .. } => {
-                let files = draft::load_files(Kind::Module).await;
-                self.check_module(&files).await
-            }
+            ProgramChoice::Published(name) => self.choose_program(name).await,
+            ProgramChoice::Upload { .. } => self.check_module(&module).await,
         }
     }
 
-    /// Drops the tasks of earlier drafts.
-    pub(super) fn begin_draft(&self, number: u32) {
-        self.newest.set(number);
+    /// Drops the tasks of earlier versions.
+    pub(super) fn begin_version(&self, number: u32) -> Version {
+        let form = self.newest.get().form;
+        self.newest.set(Version { form, number });
         self.prepared.replace(None);
+        self.newest.get()
     }
 
-    pub(super) async fn prepare(&self, number: u32, kept: Draft) {
-        draft::keep(&kept).await;
+    pub(super) async fn prepare(&self, version: Version, kept: Draft) {
+        let number = version.number;
+        // Files that the user chooses from now on belong to a later version.
+        let material = self.material.borrow().clone();
+        self.tab.save(Some(material.snapshot(&kept))).await;
         let on_progress = |done_bytes, total_bytes| {
-            let is_wanted = self.newest.get() == number;
+            let is_wanted = self.newest.get() == version;
             if is_wanted {
                 self.port.post(&FromSubmitter::Preparing {
                     number,
@@ -249,18 +246,18 @@ impl JobForm {
             }
             is_wanted
         };
-        let mut made = self.make_tasks(&kept, on_progress).await;
+        let mut made = self.make_tasks(&kept, &material, on_progress).await;
         let has_key = self.account.key().is_some();
-        if self.newest.get() != number {
+        if self.newest.get() != version {
             return;
         }
         // Some published data is read only with a key.
         if !has_key && matches!(&made, Err(error) if error.code == ErrorCode::NoKey) {
             made = match self.account.make_key().await {
-                Ok(()) => self.make_tasks(&kept, on_progress).await,
+                Ok(()) => self.make_tasks(&kept, &material, on_progress).await,
                 Err(error) => Err(error),
             };
-            if self.newest.get() != number {
+            if self.newest.get() != version {
                 return;
             }
         }
@@ -268,11 +265,11 @@ impl JobForm {
             Ok(prepared) => Rc::new(prepared),
             Err(error) => {
                 self.sizing.stop();
-                return self.tell(number, Err(error));
+                return self.tell(version, Err(error));
             }
         };
         if !self.sizing.keep_only(&prepared) {
-            self.tell(number, Ok(Rc::clone(&prepared)));
+            self.tell(version, Ok(Rc::clone(&prepared)));
             TimeoutFuture::new(SIZING_PAUSE_MS).await;
             let newest = self.prepared.borrow().clone();
             if !newest.is_some_and(|newest| Rc::ptr_eq(&newest, &prepared)) {
@@ -280,9 +277,10 @@ impl JobForm {
             }
         }
         if self
-            .size(number, &prepared)
+            .size(version, &prepared)
             .await
             .is_err_and(|error| error.is_temporary())
+            && self.newest.get() == version
         {
             // The page stops waiting. Posting sizes the tasks again.
             let mut split = Box::new(prepared.facts.clone());
@@ -291,11 +289,12 @@ impl JobForm {
         }
     }
 
-    /// Keeps the tasks of the draft with this number and tells the page, unless there is a newer one.
-    fn tell(&self, number: u32, made: Result<Rc<Prepared>, PageError>) {
-        if self.newest.get() != number {
+    /// Keeps the tasks of this version and tells the page, unless there is a newer one.
+    fn tell(&self, version: Version, made: Result<Rc<Prepared>, PageError>) {
+        if self.newest.get() != version {
             return;
         }
+        let number = version.number;
         self.prepared.replace(made.clone().ok());
         self.port.post(&match made {
             Ok(prepared) => FromSubmitter::Prepared {
@@ -307,13 +306,18 @@ impl JobForm {
     }
 
     /// Measures the tasks, cuts heavy ones, and tells the page.
-    async fn size(&self, number: u32, prepared: &Rc<Prepared>) -> Result<Rc<Prepared>, PageError> {
+    async fn size(
+        &self,
+        version: Version,
+        prepared: &Rc<Prepared>,
+    ) -> Result<Rc<Prepared>, PageError> {
         let api = self.account.api().await?;
         let (sizing, counts) = self.sizing.size(&api, prepared).await?;
-        let is_newest = || self.newest.get() == number;
+        let is_newest = || self.newest.get() == version;
         let made = match counts {
             Some(units) if is_newest() => {
-                self.make_tasks(&with_units(prepared, units), |_, _| is_newest())
+                let draft = with_units(prepared, units);
+                self.make_tasks(&draft, &prepared.material, |_, _| is_newest())
                     .await
             }
             Some(_) => Err(PageError::new(ErrorCode::Stopped, "another draft came")),
@@ -326,18 +330,18 @@ impl JobForm {
             sized.facts.pace = sized.pace(api.status(), None);
             Rc::new(sized)
         });
-        self.tell(number, made.clone());
+        self.tell(version, made.clone());
         made
     }
 
     async fn make_tasks(
         &self,
         draft: &Draft,
+        material: &Material,
         on_progress: impl Fn(u64, u64) -> bool,
     ) -> Result<Prepared, PageError> {
         let api = self.account.api().await?;
-        let material = self.material.borrow().clone();
-        Prepared::make(&api, draft, material, &self.caches, on_progress).await
+        Prepared::make(&api, draft, material.clone(), &self.caches, on_progress).await
     }
 
     /// The tasks of the newest draft, once their size is known.
@@ -389,11 +393,12 @@ impl JobForm {
         // if nobody else may see it.
         let shown = posting.show(&api).await;
         let job_id = posting.upload.id();
-        draft::keep_for(job_id, &prepared.draft).await;
-        draft::forget().await;
+        let posted = prepared.material.snapshot(&prepared.draft);
+        draft::posted::keep(job_id, &posted).await;
+        self.tab.end(&posted).await;
         posting.upload_missing(&api, submitted, on_progress).await?;
-        // Typing during the upload has stored the draft again.
-        draft::forget().await;
+        // A form that was opened again meanwhile has saved the draft again.
+        self.tab.end(&posted).await;
         job_page.posted.replace(Some(PostedJob {
             id: job_id,
             files: posting.files,

@@ -4,8 +4,8 @@ mod reuse;
 
 use super::account::Account;
 use crate::submitter::api::{Api, connect};
-use crate::submitter::draft;
-use crate::submitter::duplicate::{draft_of, recover_files};
+use crate::submitter::draft::TabDraft;
+use crate::submitter::duplicate::copy_of;
 use crate::submitter::file_list;
 use crate::submitter::follow::{OpenJob, PostedJob, follow};
 use crate::submitter::listing;
@@ -239,19 +239,15 @@ impl JobPage {
         Ok(())
     }
 
-    pub(super) async fn duplicate(&self) -> Result<(), PageError> {
+    pub(super) async fn duplicate(&self, tab: &TabDraft) -> Result<(), PageError> {
         let open = self.open_job()?;
         // An earlier reduction may have been stopped. Leaving the job sets the flag again.
         open.stop.clear();
         let api = Box::pin(self.reader(&open)).await?;
-        let mut copy = draft_of(&api, open.id).await?;
-        let files = recover_files(&api, shared_id(&open), &mut copy, &open.stop).await?;
+        let copy = copy_of(&api, open.id, &open.stop).await?;
         // Otherwise it would replace what the user types in the form meanwhile.
         if !open.is_closed() {
-            draft::keep_copy(shared_id(&open), &copy).await;
-            for (kind, files) in files {
-                draft::keep_files(kind, &files).await;
-            }
+            tab.begin_copy(copy).await;
             open.post(&FromSubmitter::Duplicated);
         }
         Ok(())

@@ -19,6 +19,19 @@ use shared::text::shell::quoted;
 use shared::text::size_words;
 use std::collections::BTreeMap;
 
+/// Names the draft of one tab in the browser's storage. It never leaves the browser.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct DraftId(pub u64);
+
+/// What the user should know about the draft with which a form opens.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum DraftNotice {
+    /// It was begun in another tab, or with an earlier release.
+    Recovered,
+    /// It is the copy of a job, and the tab's earlier draft is kept for a new tab.
+    SetAside,
+}
+
 /// A draft of a job. All fields are as the user typed them.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Draft {

@@ -4,6 +4,7 @@
 use super::PartProps;
 use super::select::Select;
 use crate::components::error::ErrorBox;
+use crate::submitter::form::Change;
 use crate::submitter::{use_messages, use_submitter};
 use crate::texts::use_texts;
 use page_protocol::submit::{FromSubmitter, InputDraft, PageError, RequestKind, ToSubmitter};
@@ -50,7 +51,9 @@ pub(super) fn Convert(PartProps { form }: &PartProps) -> Html {
         .clone()
         .unwrap_or_else(|| guess.label().to_owned());
     let (encoding, set_converting) = (value.clone(), is_converting.setter());
+    let dispatcher = form.dispatcher();
     let onclick = Callback::from(move |_: MouseEvent| {
+        dispatcher.dispatch(Change::Convert);
         set_converting.set(true);
         submitter.send(&ToSubmitter::ConvertInput {
             encoding: encoding.clone(),

@@ -39,9 +39,11 @@ pub(super) fn Files(props: &PartProps) -> Html {
     });
     let over = |is| on_drag(is_over.setter(), is);
     let leave = over(false);
+    // A disabled form still gets drops.
+    let is_posting = form.submitting.is_some();
     let drop = Callback::from(move |event: DragEvent| {
         leave.emit(event.clone());
-        let Some(data) = event.data_transfer() else {
+        let Some(data) = event.data_transfer().filter(|_| !is_posting) else {
             return;
         };
         let entries = dropped::entries(&data);

@@ -41,6 +41,35 @@ fn an_example_can_run_at_once_and_its_data_goes_with_it() {
 }
 
 #[test]
+fn a_conversion_that_ends_after_other_files_were_chosen_does_not_rename_those() {
+    let named = |name: &str| {
+        let name = name.to_owned();
+        vec![FileFacts { name, bytes: 1 }]
+    };
+    let choose = |name| Change::Files {
+        files: named(name),
+        folder: None,
+    };
+    let converted = || {
+        let (encoding, files) = ("gbk".to_owned(), named("old.txt"));
+        Change::Message(
+            Box::new(FromSubmitter::Converted { encoding, files }),
+            String::new(),
+        )
+    };
+    let done = form([choose("old.txt"), Change::Convert, converted()]);
+    assert_eq!(done.draft.encoding, "gbk");
+    let replaced = form([
+        choose("old.txt"),
+        Change::Convert,
+        choose("new.txt"),
+        converted(),
+    ]);
+    assert_eq!(replaced.files, named("new.txt"));
+    assert_eq!(replaced.draft.encoding, "");
+}
+
+#[test]
 fn an_example_does_not_replace_a_workbook_that_is_being_read() {
     let reading = Change::Files {
         files: Vec::new(),
