@@ -26,6 +26,11 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The ledger stores no blocks, so no job starts or finishes. Run manyhands doctor."
+      - alert: ManyhandsRefereeCannotSign
+        expr: manyhands_referee_lacks_key == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "The referee lacks its key, so liars can outvote honest volunteers. Run manyhands doctor."
       - alert: ManyhandsRefereeBehind
         expr: manyhands_jobs_behind_referee > 0
         for: 10m

@@ -3,7 +3,8 @@
 //!
 //! When a leader is stopped or one of its parts ends, it stops taking requests, commits the
 //! decisions that it has made, and stops the sealer and the storage nodes. Tasks whose decisions
-//! are not committed run again under the next leader.
+//! are not committed run again under the next leader. To replace the ledger's keys it does the
+//! same, but keeps the lease and the storage nodes, and then serves again.
 
 mod blob_owner;
 mod blobs;
@@ -11,6 +12,7 @@ mod built_ins;
 pub mod config;
 mod copies;
 mod identity;
+mod key_change;
 mod leadership;
 mod recovering;
 mod restored;
@@ -23,11 +25,11 @@ pub use blob_owner::take_over_blobs;
 pub use config::{RecoverFrom, ServeConfig, TlsCertificate, TlsFiles, TrustedProxy};
 pub use roles::run;
 
-use crate::http::{Api, ApiConfig, Ledger};
+use crate::http::{Api, ApiConfig, Ledger, approval_code};
 use crate::hub::{Hub, HubConfig};
-use crate::sealer::{LedgerKeys, LedgerPolicy, Parts, Report, SealerConfig, StorageMembership};
+use crate::sealer::{LedgerKeys, LedgerPolicy, NodeOrder, Report, SealerConfig, StorageMembership};
 use crate::store::Store;
-use anyhow::Result;
+use anyhow::{Result, anyhow};
 use identity::Identity;
 use leadership::Leadership;
 use platform::clock::{Clock, TrustedTime};
@@ -35,7 +37,7 @@ use platform::data_dir::DataDir;
 use platform::entropy::random_bytes;
 use restored::Notices;
 use scheduler::SchedulerConfig;
-use sealing::Sealing;
+use sealing::{Ended, Sealing};
 use server::listener::{Server, Tls};
 use server::signatures::SignatureMemory;
 use shared::crypto::SecretKey;
@@ -98,6 +100,24 @@ struct Leader {
     stop: CancellationToken,
 }
 
+/// Where a leader serves.
+struct Endpoint<'a> {
+    listener: std::net::TcpListener,
+    tls: Option<Tls>,
+    told: Listening,
+    /// Taken once it serves.
+    listening: &'a mut Option<oneshot::Sender<Listening>>,
+    /// The code in the link that approves a browser.
+    approval_code: String,
+}
+
+/// The storage nodes of the policy in force, as all parts of a leader see them.
+struct Storage {
+    links: Links,
+    membership: Arc<StorageMembership>,
+    node_orders: mpsc::Receiver<NodeOrder>,
+}
+
 impl Leader {
     /// Serves and seals until it is stopped or no longer leads. Takes `listening` once it serves.
     async fn lead(
@@ -108,29 +128,122 @@ impl Leader {
         listening: &mut Option<oneshot::Sender<Listening>>,
     ) -> Result<()> {
         let Self { store, clock, .. } = self;
-        let lease = self.leadership.lease();
-        identity::create_admin_token(&self.data, &lease.owner, store, clock.now()).await?;
-        let keys = LedgerKeys::open(&self.data, self.identity.leader.clone())?;
+        let directory_id = &self.leadership.lease().owner;
+        identity::create_admin_token(&self.data, directory_id, store, clock.now()).await?;
+        let mut endpoint = Endpoint {
+            listener,
+            tls,
+            told,
+            listening,
+            approval_code: self.config.approval_code.clone(),
+        };
         let signatures = Arc::new(SignatureMemory::default());
-        let opening = self.opening(&keys, &signatures);
+        let mut opening = self.opening(self.keys().await?, &signatures);
         let opened = tokio::select! {
-            opened = self.open(&opening, &listener, tls.clone()) => opened?,
+            opened = self.open(&opening, &endpoint) => opened?,
             lost = self.leadership.keep(store, clock) => return Err(lost),
         };
-        let Some(mut storage_nodes) = opened else {
+        let Some(mut nodes) = opened else {
             return Ok(());
         };
-        blob_owner::claim_storage_nodes(&self.config, store, &self.identity, &storage_nodes.links)
-            .await?;
-        let links = Links::new(storage_nodes.links.clone());
+        blob_owner::claim_storage_nodes(&self.config, store, &self.identity, &nodes.links).await?;
+        let led = loop {
+            match Box::pin(self.serve(&opening, &mut nodes, &mut endpoint)).await {
+                Ok(Ended::KeyChange) => {}
+                ended => break ended.map(drop),
+            }
+            // The printed link works once, and only the former API knew whether it was used.
+            endpoint.approval_code = approval_code();
+            opening.keys = LedgerKeys::read(self.data.path());
+            if let Err(error) = opening.reopen_nodes(&mut nodes).await {
+                break Err(error);
+            }
+        };
+        for node in nodes.embedded {
+            node.close().await;
+        }
+        led
+    }
+
+    /// Reads the ledger's keys. They are created only for a ledger that is about to be founded.
+    async fn keys(&self) -> Result<LedgerKeys> {
+        let known = LedgerPolicy::known(&self.store, self.identity.chain).await?;
+        if known.is_none() && self.config.recover_from.is_empty() {
+            LedgerKeys::create_for_founding(self.data.path())?;
+        }
+        let keys = LedgerKeys::read(self.data.path());
+        keys.warn_of_open_files();
+        Ok(keys)
+    }
+
+    /// Replaces the ledger's keys if that is due, and connects to the policy that is then in force.
+    async fn storage(
+        &self,
+        opening: &Opening<'_>,
+        nodes: &mut StorageNodes,
+        endpoint: &Endpoint<'_>,
+    ) -> Result<Storage> {
+        let links = Links::new(nodes.links.clone());
+        let (orders, node_orders) = mpsc::channel(1);
+        let membership = StorageMembership::new(
+            self.store.clone(),
+            self.leadership.lease().clone(),
+            opening.reach(opening.in_force().await?.leader_key())?,
+            links.clone(),
+            self.data.path().to_owned(),
+            orders,
+        );
+        if let Some(link) = opening.joining(&mut nodes.embedded).await? {
+            membership.set_joining(link);
+        }
+        while let Some(policy) = membership.due_key_change().await? {
+            let standby = self.stand_by(endpoint, Waits::KeyChange)?;
+            let changed = opening.change_keys(policy, &membership, nodes).await;
+            standby.stop().await;
+            changed?;
+            links.replace(nodes.links.clone());
+        }
         links.set_policies(opening.certifiers().await?);
-        let reads = LedgerReads::from_links(links.clone());
-        let membership =
-            StorageMembership::new(store.clone(), lease.clone(), opening.reach(), links.clone());
+        Ok(Storage {
+            links,
+            membership,
+            node_orders,
+        })
+    }
+
+    /// Answers all requests with the reason for which the coordinator `waits`.
+    fn stand_by(&self, endpoint: &Endpoint<'_>, waits: Waits) -> Result<Standby> {
+        let (tls, limits) = (endpoint.tls.clone(), self.config.connection_limits());
+        let waits = watch::channel(waits).1;
+        Standby::start(&endpoint.listener, tls, limits, waits, None)
+    }
+
+    /// Serves and seals with the keys of one policy.
+    async fn serve(
+        &self,
+        opening: &Opening<'_>,
+        nodes: &mut StorageNodes,
+        endpoint: &mut Endpoint<'_>,
+    ) -> Result<Ended> {
+        let Self { store, clock, .. } = self;
+        let lease = self.leadership.lease();
+        let storage = tokio::select! {
+            storage = Box::pin(self.storage(opening, nodes, endpoint)) => storage?,
+            lost = self.leadership.keep(store, clock) => return Err(lost),
+            () = self.stop.cancelled() => return Ok(Ended::Stopping),
+        };
+        let reads = LedgerReads::from_links(storage.links.clone());
+        let membership = storage.membership.clone();
+        let policy = opening.in_force().await?;
+        let referee = opening.keys.referee(&policy).cloned();
+        let ledger = self
+            .ledger(opening, &policy, referee.as_ref().err())
+            .await?;
         let hub_stop = CancellationToken::new();
         // The process outlives a failed start, and the hub must not.
         let _stops_hub = hub_stop.clone().drop_guard();
-        let config = self.hub_config(&keys, signatures.clone()).await?;
+        let signatures = opening.signatures.clone();
+        let config = hub_config(&self.config, &self.identity, signatures, referee.ok());
         let stop = hub_stop.clone();
         let starting = Hub::start(config, store.clone(), clock.clone(), lease.clone(), stop);
         // Restoring many long tasks can take longer than the lease lasts.
@@ -141,57 +254,73 @@ impl Leader {
         let time = hub.time().clone();
         let (reports, heard) = mpsc::channel(REPORTS);
         let forwarding = tokio::spawn(forward_reports(heard, hub.clone()));
-        let stop = hub_stop.clone();
-        let mut sealing = self.sealing(opening, links, membership.clone(), reports, stop)?;
+        let mut sealing = self.sealing(opening, storage, reports, hub_stop.clone())?;
         let api = Api::new(
             store.clone(),
             hub,
             reads,
             membership,
             clock.clone(),
-            self.ledger(),
-            self.api_config(told.address.port(), storage_nodes.embedded.len())?,
+            ledger,
+            self.api_config(endpoint, nodes.embedded.len())?,
         );
         let pages = crate::http::with_previews(api.clone(), self.config.pages.clone());
         let pages = pages.merge(self.config.guides.clone());
         let router = crate::http::router(api.clone(), sockets.merge(pages));
         // Before the first request, which may need a blob repaired.
-        let sealer = sealing.sealer(&storage_nodes)?;
+        let sealer = sealing.sealer(nodes)?;
+        let (listener, tls) = (endpoint.listener.try_clone()?, endpoint.tls.clone());
         let server = Server::start(listener, tls, self.config.connection_limits(), router)?;
-        if listening.take().is_some_and(|to| to.send(told).is_err()) {
+        if let Some(to) = endpoint.listening.take()
+            && to.send(endpoint.told.clone()).is_err()
+        {
             tracing::debug!("nobody waits to hear the address");
         }
 
-        let result = tokio::select! {
-            () = self.stop.cancelled() => Ok(()),
+        let ended = tokio::select! {
+            () = self.stop.cancelled() => Ok(Ended::Stopping),
             lost = self.leadership.keep(store, clock) => Err(lost),
-            () = self.leadership.announce(store, self.config.peer_url.as_ref()) => Ok(()),
-            ended = server.ended() => ended,
-            ended = sealing.run(sealer, &mut storage_nodes) => ended,
+            ended = server.ended() => ended.map(|()| Ended::Stopping),
+            ended = sealing.run(sealer, nodes) => ended,
             // `tasks.stopped()` below returns the reason.
-            () = tasks.ended() => Ok(()),
-            () = clean(store, &time, self.config.limits.keep_days) => Ok(()),
-            () = copies::compare(store, lease, &time, self.config.copy_grace) => Ok(()),
-            () = Box::pin(crate::http::work(api)) => Ok(()),
-            () = Box::pin(blobs::maintain(store, &time)) => Ok(()),
-            () = keep_time(store, &time) => Ok(()),
+            () = tasks.ended() => Ok(Ended::Stopping),
+            () = self.work(api, &time) => Ok(Ended::Stopping),
         };
         server.stop_taking_requests();
         hub_stop.cancel();
-        let stopped = tokio::select! {
-            stopped = tasks.stopped() => stopped,
-            () = after_stop(&self.stop, LAST_COMMIT) => {
-                tracing::warn!("the last decisions cannot be committed: their tasks run again");
-                Ok(())
-            }
+        let stopping = async {
+            let stopped = tokio::select! {
+                stopped = tasks.stopped() => stopped,
+                () = after_stop(&self.stop, LAST_COMMIT) => {
+                    tracing::warn!("the last decisions cannot be committed: their tasks run again");
+                    Ok(())
+                }
+            };
+            sealing.stopped().await;
+            forwarding.abort();
+            server.stop().await;
+            stopped
         };
-        sealing.stopped().await;
-        forwarding.abort();
-        server.stop().await;
-        for node in storage_nodes.embedded {
-            node.close().await;
+        // A standby may not have the new keys yet, so it must not take over now.
+        let goes_on = matches!(ended, Ok(Ended::KeyChange));
+        let stopped = tokio::select! {
+            stopped = stopping => stopped,
+            lost = self.leadership.keep(store, clock), if goes_on => Err(lost),
+        };
+        ended.and_then(|ended| stopped.map(|()| ended))
+    }
+
+    /// The work that no request waits for. Never returns.
+    async fn work(&self, api: Arc<Api>, time: &TrustedTime) {
+        let (store, lease) = (&self.store, self.leadership.lease());
+        tokio::select! {
+            () = self.leadership.announce(store, self.config.peer_url.as_ref()) => {}
+            () = clean(store, time, self.config.limits.keep_days) => {}
+            () = copies::compare(store, lease, time, self.config.copy_grace) => {}
+            () = Box::pin(crate::http::work(api)) => {}
+            () = Box::pin(blobs::maintain(store, time)) => {}
+            () = keep_time(store, time) => {}
         }
-        result.and(stopped)
     }
 
     /// Opens the storage nodes, after rebuilding a lost database from them. `None` if stopped
@@ -199,21 +328,13 @@ impl Leader {
     async fn open(
         &self,
         opening: &Opening<'_>,
-        listener: &std::net::TcpListener,
-        tls: Option<Tls>,
+        endpoint: &Endpoint<'_>,
     ) -> Result<Option<StorageNodes>> {
         let mut embedded = Vec::new();
         opening.detect_copy(&mut embedded).await?;
         if !self.config.recover_from.is_empty() {
             let (progress, seen) = watch::channel((0, 0));
-            let limits = self.config.connection_limits();
-            let standby = Standby::start(
-                listener,
-                tls,
-                limits,
-                watch::channel(Waits::Rebuild(seen)).1,
-                None,
-            )?;
+            let standby = self.stand_by(endpoint, Waits::Rebuild(seen))?;
             let recovered = tokio::select! {
                 recovered = opening.recover(&mut embedded, progress) => Some(recovered),
                 () = self.stop.cancelled() => None,
@@ -226,17 +347,28 @@ impl Leader {
             // Claim it only now: a partly rebuilt database must not look like a new ledger's.
             self.identity.claim(&self.data, &self.store).await?;
         }
-        let Self { store, clock, .. } = self;
-        let (lease, leader) = (self.leadership.lease(), &self.identity.leader);
-        let (chain, checks) = (self.identity.chain, &opening.checks);
-        let programs = &self.config.built_ins;
-        built_ins::publish(programs, store, lease, chain, leader, clock.now(), checks).await?;
+        let (store, chain) = (&self.store, self.identity.chain);
+        let leader = match LedgerPolicy::known(store, chain).await? {
+            Some(policy) => opening.keys.signing(&policy)?.leader,
+            None => (opening.keys.leader(self.identity.founder).cloned())
+                .ok_or_else(|| anyhow!("{} is gone", LedgerKeys::LEADER))?,
+        };
+        let publisher = built_ins::Publisher {
+            store,
+            lease: self.leadership.lease(),
+            chain,
+            leader: &leader,
+            all_leaders: opening.keys.leaders(),
+            now: self.clock.now(),
+            checks: &opening.checks,
+        };
+        publisher.publish_at_start(&self.config.built_ins).await?;
         opening.open(embedded, &self.stop).await
     }
 
     fn opening<'a>(
         &'a self,
-        keys: &'a LedgerKeys,
+        keys: LedgerKeys,
         signatures: &'a Arc<SignatureMemory>,
     ) -> Opening<'a> {
         Opening {
@@ -256,22 +388,11 @@ impl Leader {
     /// What the sealer needs under every policy. It ends when `stop` is cancelled.
     fn sealing<'a>(
         &self,
-        opening: Opening<'a>,
-        links: Links,
-        membership: Arc<StorageMembership>,
+        opening: &'a Opening<'a>,
+        storage: Storage,
         reports: mpsc::Sender<Report>,
         stop: CancellationToken,
     ) -> Result<Sealing<'a>> {
-        let parts = Parts {
-            store: self.store.clone(),
-            clock: self.clock.clone(),
-            lease: self.leadership.lease().clone(),
-            keys: opening.keys.clone(),
-            reports,
-            approved: membership.approved(),
-            stop,
-            pause: CancellationToken::new(),
-        };
         Ok(Sealing {
             opening,
             config: SealerConfig {
@@ -279,47 +400,42 @@ impl Leader {
                 block_timeout: self.config.block_timeout,
                 heartbeat: HEARTBEAT,
             },
-            parts,
-            membership,
-            links,
+            parts: opening.parts(reports, storage.membership.approved(), stop),
+            membership: storage.membership,
+            links: storage.links,
+            node_orders: storage.node_orders,
             notices: Notices::load(&self.data)?,
             keep_days: self.config.limits.keep_days,
             sealers: JoinSet::new(),
         })
     }
 
-    /// Settings of the hub. The referee works only if the ledger's policy names its key.
-    async fn hub_config(
+    /// The ledger under `policy`, for the API. `referee_fault` says why the referee lacks its key.
+    async fn ledger(
         &self,
-        keys: &LedgerKeys,
-        signatures: Arc<SignatureMemory>,
-    ) -> Result<HubConfig> {
-        let ledger_policy = LedgerPolicy::known(&self.store, self.identity.chain).await?;
-        let named = ledger_policy.and_then(|ledger_policy| ledger_policy.referee_key());
-        let referee = Some(keys.referee.clone()).filter(|key| named == Some(key.node_key()));
-        if referee.is_none() && self.config.defences.referee {
-            tracing::warn!(
-                "the ledger's policy does not name the key in keys/referee.key: there is no referee"
+        opening: &Opening<'_>,
+        policy: &LedgerPolicy,
+        referee_fault: Option<&String>,
+    ) -> Result<Ledger> {
+        let referee_error = referee_fault.filter(|_| self.config.defences.referee);
+        if let Some(error) = referee_error {
+            tracing::error!(
+                error,
+                "the referee cannot sign, so liars can outvote honest volunteers: put its key back and restart, or run \
+                 `manyhands ledger policy replace-key referee`"
             );
         }
-        Ok(hub_config(
-            &self.config,
-            &self.identity,
-            signatures,
-            referee,
-        ))
-    }
-
-    fn ledger(&self) -> Ledger {
-        Ledger {
+        Ok(Ledger {
             chain: self.identity.chain,
             origin: self.identity.origin.clone(),
-            leader: self.identity.leader.clone(),
+            leader: opening.keys.signing(policy)?.leader,
+            former_leaders: policy.former_leaders(&self.store).await?,
+            referee_error: referee_error.cloned(),
             lease: self.leadership.lease().clone(),
-        }
+        })
     }
 
-    fn api_config(&self, port: u16, embedded: usize) -> Result<ApiConfig> {
+    fn api_config(&self, endpoint: &Endpoint<'_>, embedded: usize) -> Result<ApiConfig> {
         let public = self.config.public_url.as_ref();
         Ok(ApiConfig {
             submitters: self.config.submitters(),
@@ -331,10 +447,10 @@ impl Leader {
             data: self.config.data.clone(),
             ballast: self.config.ballast(),
             own_token: identity::own_token(&self.data)?,
-            addresses: self.config.addresses(port),
+            addresses: self.config.addresses(endpoint.told.address.port()),
             public_origin: public.map(|url| url.origin().ascii_serialization()),
             scheme: self.config.scheme(),
-            approval_code: Digest::of(self.config.approval_code.as_bytes()),
+            approval_code: Digest::of(endpoint.approval_code.as_bytes()),
             operator: self.config.operator.clone(),
             downloads: self.config.downloads.clone(),
             own_volunteers: self.config.own_volunteers,

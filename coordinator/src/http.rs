@@ -80,7 +80,7 @@ use shared::api::public::PublicJob;
 use shared::api::quotas::Quota;
 use shared::api::status::{DayCounts, Operator, ServerLimits, Submitters};
 use shared::crypto::SecretKey;
-use shared::ids::{ChainId, Digest, JobId};
+use shared::ids::{ChainId, Digest, JobId, LeaderKey};
 use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Once};
@@ -159,6 +159,10 @@ pub struct Ledger {
     pub origin: String,
     /// The leader's key. It signs withdrawals by an admin.
     pub leader: SecretKey,
+    /// The leader's keys that were replaced. They may be stolen.
+    pub former_leaders: Vec<LeaderKey>,
+    /// Why the referee cannot sign, unless the operator has switched it off.
+    pub referee_error: Option<String>,
     /// The lease under which this coordinator leads. Entries for the ledger are written only while
     /// it is held.
     pub lease: Lease,
@@ -175,6 +179,8 @@ pub struct Api {
     chain: ChainId,
     origin: String,
     leader: SecretKey,
+    former_leaders: Vec<LeaderKey>,
+    referee_error: Option<String>,
     lease: Lease,
     config: ApiConfig,
     /// Whether a key was approved with the code.
@@ -231,6 +237,8 @@ impl Api {
             chain: ledger.chain,
             origin: ledger.origin,
             leader: ledger.leader,
+            former_leaders: ledger.former_leaders,
+            referee_error: ledger.referee_error,
             lease: ledger.lease,
             room: Room::new(&config.folders),
             config,
@@ -496,5 +504,6 @@ fn admin_routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(admin::audit::list))
         .routes(routes!(admin::storage::view, admin::storage::add))
         .routes(routes!(admin::storage::remove))
+        .routes(routes!(admin::storage::replace_keys))
         .routes(routes!(admin::storage::withdraw))
 }

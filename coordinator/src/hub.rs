@@ -365,6 +365,11 @@ impl Hub {
         Ok(())
     }
 
+    /// Whether the referee is switched on and has its key.
+    pub const fn has_referee(&self) -> bool {
+        self.has_referee
+    }
+
     /// The time by which jobs expire and results are deleted.
     pub fn time(&self) -> &Arc<TrustedTime> {
         &self.time

@@ -24,6 +24,7 @@ mod features;
 mod founding;
 mod health;
 mod heartbeats;
+mod key_changes;
 mod keys;
 mod leading;
 mod lost_blobs;
@@ -35,11 +36,11 @@ mod round;
 mod tests;
 mod waiting;
 
-pub use changing::{ChangeError, StorageMembership};
+pub use changing::{ChangeError, NodeOrder, StorageMembership};
 pub use features::Without;
 pub use founding::{Change, LedgerPolicy, LinkedPolicy, NewMember, Seat};
 pub use health::{NodeHealth, StorageHealth};
-pub use keys::LedgerKeys;
+pub use keys::{LedgerKeys, SigningKeys};
 pub use rebuilding::{RebuildError, Rebuilding, Rebuilt, ReputationWithBan};
 
 use crate::store::{Dropped, Lease, Replicas, Store, StoreError, Stored};
@@ -174,7 +175,7 @@ pub struct Sealer {
     store: Store,
     clock: Clock,
     lease: Lease,
-    keys: LedgerKeys,
+    keys: SigningKeys,
     policy: Policy,
     members: Vec<Arc<Member>>,
     reports: mpsc::Sender<Report>,
@@ -204,7 +205,7 @@ pub struct Sealer {
 }
 
 impl Sealer {
-    /// Fails if the keys are not those of the policy.
+    /// Fails unless the keys include those of the policy.
     pub fn new(
         config: SealerConfig,
         parts: Parts,
@@ -225,7 +226,7 @@ impl Sealer {
             policy_zero,
             members,
         } = founding;
-        keys.check(&policy)?;
+        let keys = keys.signing_under(&policy, &policy_zero)?;
         let replicas = Arc::new(Replicas {
             links: members.iter().map(|member| member.link.clone()).collect(),
             clock: clock.clone(),

@@ -11,6 +11,8 @@ mod ended_standing_jobs;
 pub(crate) mod expired;
 mod full_disk;
 mod health;
+mod lost_keys;
+pub(crate) mod new_keys;
 mod older_storage;
 mod policy;
 mod quorum;

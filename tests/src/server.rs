@@ -336,6 +336,8 @@ impl TestServerBuilder {
             chain,
             origin,
             leader: leader_key.clone(),
+            former_leaders: Vec::new(),
+            referee_error: None,
             lease: lease.clone(),
         };
         let settings = NodeSettings {
@@ -352,9 +354,12 @@ impl TestServerBuilder {
             ca: None,
             chain,
             key: leader_key.clone(),
+            other_keys: Vec::new(),
         };
         let nobody = Links::new(Vec::new());
-        let desk = StorageMembership::new(store.clone(), lease.clone(), reach, nobody);
+        let (data, orders) = (dir.path().to_owned(), tokio::sync::mpsc::channel(1).0);
+        let desk =
+            StorageMembership::new(store.clone(), lease.clone(), reach, nobody, data, orders);
         let api = Api::new(
             store.clone(),
             hub,

@@ -29,7 +29,7 @@ pub fn take_over_blobs(config: &ServeConfig) -> LocalBoxFuture<'_, Result<Vec<Lo
         // Another part of this process may have installed a provider already. Any one will do.
         let _ = rustls::crypto::ring::default_provider().install_default();
         ensure!(
-            config.data.join(LedgerKeys::LEADER).exists(),
+            config.data.join(LedgerKeys::CHECKPOINT).exists(),
             "there is no coordinator in {}; name its data directory with --data",
             config.data.display()
         );
@@ -106,7 +106,7 @@ pub(super) async fn of_database(
         blobs.location().is_inside(home.unwrap_or(&config.data))
     });
     Ok(Claimant {
-        owner: format!("coordinator {}", identity.leader.leader_key()),
+        owner: format!("coordinator {}", identity.founder),
         instance: Digest::of(place.as_bytes()).to_string(),
         contains_store,
         is_copy: directory.is_copy || store.is_from_dump().await?,
@@ -122,7 +122,7 @@ pub(super) fn of_storage_nodes(
 ) -> Result<Claimant> {
     let Instance { id, is_copy } = directory(config)?;
     Ok(Claimant {
-        owner: format!("storage nodes of {}", identity.leader.leader_key()),
+        owner: format!("storage nodes of {}", identity.founder),
         instance: id,
         contains_store: location.is_inside(&config.data),
         is_copy,

@@ -1,11 +1,14 @@
 //! Publishes the built-in programs and policies under the leader's key when a coordinator starts.
+//!
+//! A name belongs to its first key for good. So after the leader's key was replaced, new versions
+//! are still signed by the former one.
 
 use crate::store::{Lease, ProgramAdded, ProgramRecord, Store};
 use anyhow::{Context as _, Result};
 use shared::api::programs::SignedNotes;
 use shared::crypto::SecretKey;
 use shared::guest::rewrite::REWRITER;
-use shared::ids::{ChainId, Digest, UnixMs};
+use shared::ids::{ChainId, Digest, SubmitterKey, UnixMs};
 use shared::program::built_in::{BuiltIn, MISSING};
 use shared::program::manifest::Manifest;
 use shared::program::notes::NotesStatement;
@@ -31,46 +34,47 @@ const POLICIES: [[&str; 4]; 2] = [
 ];
 
 /// What publishing needs.
-struct Publisher<'a> {
-    store: &'a Store,
-    lease: &'a Lease,
-    chain: ChainId,
-    leader: &'a SecretKey,
-    now: UnixMs,
-    checks: &'a Checks,
-}
-
-/// Publishes the built-in programs that are not published yet. A version that exists with other
-/// bytes stays as it is, because versions never change. A program whose name belongs to another key
-/// is skipped.
-pub(super) async fn publish(
-    programs: &[BuiltIn],
-    store: &Store,
-    lease: &Lease,
-    chain: ChainId,
-    leader: &SecretKey,
-    now: UnixMs,
-    checks: &Checks,
-) -> Result<()> {
-    if programs.is_empty() {
-        tracing::warn!("{MISSING}");
-    }
-    store.repair_built_ins_from(programs);
-    let publisher = Publisher {
-        store,
-        lease,
-        chain,
-        leader,
-        now,
-        checks,
-    };
-    publisher.publish_all(programs).await
+pub(super) struct Publisher<'a> {
+    pub(super) store: &'a Store,
+    pub(super) lease: &'a Lease,
+    pub(super) chain: ChainId,
+    /// The leader's present key, which gets the names that are new.
+    pub(super) leader: &'a SecretKey,
+    /// All keys of the leader that are here.
+    pub(super) all_leaders: &'a [SecretKey],
+    pub(super) now: UnixMs,
+    pub(super) checks: &'a Checks,
 }
 
 impl Publisher<'_> {
+    /// Publishes the built-in programs that are not published yet. A version that exists with other
+    /// bytes stays as it is, because versions never change. A program whose name belongs to another
+    /// key is skipped.
+    pub(super) async fn publish_at_start(&self, programs: &[BuiltIn]) -> Result<()> {
+        if programs.is_empty() {
+            tracing::warn!("{MISSING}");
+        }
+        self.store.repair_built_ins_from(programs);
+        self.publish_all(programs).await
+    }
+
+    /// The secret of a publisher, if that is or was the leader. Otherwise the present leader's.
+    fn signer(&self, publisher: SubmitterKey) -> &SecretKey {
+        let mut held = self.all_leaders.iter();
+        let found = held.find(|key| key.submitter_key() == publisher);
+        found.unwrap_or(self.leader)
+    }
+
+    /// The key that publishes under this name.
+    async fn publisher_of(&self, name: &str) -> Result<SubmitterKey> {
+        let owner = self.store.program_name_owner(name).await?;
+        let signer = owner.map_or(self.leader, |owner| self.signer(owner));
+        Ok(signer.submitter_key())
+    }
+
     async fn publish_all(&self, programs: &[BuiltIn]) -> Result<()> {
         for program in programs {
-            let prog = self.publication(program)?;
+            let prog = self.publication(program).await?;
             // Also if an earlier start has published it: the storage nodes may not have it yet.
             self.checks.remember_program(&prog);
             if !self.is_published(&prog).await? {
@@ -85,7 +89,7 @@ impl Publisher<'_> {
     /// the module that it has, so a newer `javascript` or rewriter needs no new version of it.
     async fn publish_policies(&self) -> Result<()> {
         let javascript = self.store.program_by_name(JAVASCRIPT, None).await?;
-        let key = self.leader.submitter_key();
+        let key = self.publisher_of(JAVASCRIPT).await?;
         let Some(javascript) = javascript.filter(|one| one.prog.publisher_key == key) else {
             return Ok(());
         };
@@ -104,6 +108,7 @@ impl Publisher<'_> {
             let prog = Prog {
                 name: manifest.name,
                 version: manifest.version,
+                publisher_key: self.publisher_of(name).await?,
                 manifest_sha256: Digest::of(&bytes),
                 ..javascript.prog.clone()
             };
@@ -112,13 +117,13 @@ impl Publisher<'_> {
         Ok(())
     }
 
-    fn publication(&self, program: &BuiltIn) -> Result<Prog> {
+    async fn publication(&self, program: &BuiltIn) -> Result<Prog> {
         let manifest = Manifest::parse(&program.manifest)
             .with_context(|| format!("the manifest of the built-in program {}", program.name))?;
         Ok(Prog {
+            publisher_key: self.publisher_of(&manifest.name).await?,
             name: manifest.name,
             version: manifest.version,
-            publisher_key: self.leader.submitter_key(),
             original_sha256: Digest::of(&program.module),
             module_sha256: Digest::of(&program.rewritten),
             manifest_sha256: Digest::of(&program.manifest),
@@ -144,7 +149,7 @@ impl Publisher<'_> {
     async fn add(&self, prog: &Prog, manifest: Vec<u8>, module_len: u64) -> Result<()> {
         let name = &prog.name;
         let record = ProgramRecord {
-            signed: prog.sign(self.chain, self.leader)?,
+            signed: prog.sign(self.chain, self.signer(prog.publisher_key))?,
             prog: prog.clone(),
             module_len,
             manifest,
@@ -196,7 +201,7 @@ impl Publisher<'_> {
             notes_sha256: Digest::of(notes),
         };
         let signed = SignedNotes {
-            statement: about.sign(self.chain, self.leader),
+            statement: about.sign(self.chain, self.signer(prog.publisher_key)),
             notes: notes.to_vec(),
         };
         let setting = self.store.program_set_notes(self.lease, &about, &signed);
@@ -251,6 +256,7 @@ mod tests {
             lease: &lease,
             chain: fixture::chain(),
             leader: &fixture::leader(),
+            all_leaders: &[],
             now: BEGAN,
             checks: &Checks::default(),
         };
@@ -277,6 +283,7 @@ mod tests {
             lease: &lease,
             chain: fixture::chain(),
             leader: &fixture::leader(),
+            all_leaders: &[],
             now: BEGAN,
             checks: &Checks::default(),
         };
@@ -311,12 +318,13 @@ mod tests {
             lease: &lease,
             chain: fixture::chain(),
             leader: key,
+            all_leaders: &[],
             now: BEGAN,
             checks: &checks,
         };
         let [taken, free] = ["taken", "untaken"].map(built_in);
         let theirs = publisher(&somebody);
-        let prog = theirs.publication(&taken).unwrap();
+        let prog = theirs.publication(&taken).await.unwrap();
         theirs.publish(&taken, &prog).await.unwrap();
 
         let all = publisher(&leader).publish_all(&[taken, free]).await;

@@ -1,15 +1,15 @@
-//! Identity of this coordinator: its leader key, the ledger's origin, and the admin token.
+//! Identity of this coordinator: its ledger's founding key and origin, and the admin token.
 
+use super::recovering::embedded_names;
 use crate::http::OwnToken;
-use crate::sealer::LedgerKeys;
+use crate::sealer::{LedgerKeys, LedgerPolicy};
 use crate::store::{NewToken, Store};
-use anyhow::{Result, bail};
+use anyhow::{Context as _, Result, bail};
 use platform::data_dir::DataDir;
 use platform::entropy::random_bytes;
 use shared::api::tokens::{ADMIN_TOKEN_NAME, Scope};
-use shared::crypto::SecretKey;
 use shared::crypto::key_file::KeyRole;
-use shared::ids::{ChainId, Digest, UnixMs, to_hex};
+use shared::ids::{ChainId, Digest, LeaderKey, UnixMs, to_hex};
 
 /// File with the admin token, in the data directory.
 pub(super) const ADMIN_TOKEN: &str = "admin.token";
@@ -21,13 +21,15 @@ const MAX_ORIGIN_BYTES: usize = 200;
 /// A coordinator's identity. All coordinators of one ledger share it.
 #[derive(Debug)]
 pub(super) struct Identity {
-    pub(super) leader: SecretKey,
+    /// The leader's key in Policy 0. It names the owner of the blob stores, also once it is
+    /// replaced.
+    pub(super) founder: LeaderKey,
     pub(super) origin: String,
     pub(super) chain: ChainId,
 }
 
 impl Identity {
-    /// Reads or creates the leader key, and checks that key and origin belong to the database.
+    /// Checks that keys and origin belong to the database. Creates the leader key of a new ledger.
     ///
     /// Keys that lead a ledger are refused with an empty database, because then the database was
     /// lost. `recovers` means that it is about to be rebuilt.
@@ -60,30 +62,51 @@ impl Identity {
                 );
             }
         }
-        let path = data.join(LedgerKeys::LEADER);
-        if let Some(recorded) = store.meta_get("leader_key").await?
-            && !path.exists()
-        {
+        let founder = match store.meta_get("leader_key").await? {
+            Some(key) => key
+                .parse()
+                .context("the database has no valid leader key")?,
+            None => founding_key(data, led.is_some() || recovers)?,
+        };
+        let origin = recorded.or(led).or_else(|| origin.map(str::to_owned));
+        let origin = origin.unwrap_or_else(|| founder.default_origin());
+        let identity = Self {
+            chain: ChainId::of_origin(&origin),
+            founder,
+            origin,
+        };
+        identity.check_is_held(data, store).await?;
+        Ok(identity)
+    }
+
+    /// Fails unless the data directory has the founding key or the leader's present one.
+    async fn check_is_held(&self, data: &DataDir, store: &Store) -> Result<()> {
+        let keys = LedgerKeys::read(data.path());
+        if keys.leader(self.founder).is_some() {
+            return Ok(());
+        }
+        let policy = LedgerPolicy::known(store, self.chain).await?;
+        let fault = match &policy {
+            Some(policy) => keys.leader_of(policy).err(),
+            None => Some(format!(
+                "{} does not hold it",
+                data.join(LedgerKeys::LEADER).display()
+            )),
+        };
+        if let Some(fault) = fault {
             bail!(
-                "this database belongs to the ledger of leader key {recorded}, and {} is not there; copy the folder \
-                 keys from the data directory of its coordinator, or use another database",
-                path.display()
+                "this database belongs to the ledger of leader key {}, and {fault}; copy the folder keys from a backup or \
+                 from the data directory of its coordinator, or use another database",
+                policy.map_or(self.founder, |policy| policy.leader_key())
             );
         }
-        let leader = data.key(LedgerKeys::LEADER, KeyRole::Leader)?;
-        let origin = recorded.or(led).or_else(|| origin.map(str::to_owned));
-        let origin = origin.unwrap_or_else(|| leader.leader_key().default_origin());
-        Ok(Self {
-            chain: ChainId::of_origin(&origin),
-            leader,
-            origin,
-        })
+        Ok(())
     }
 
     /// Records key and origin in the database, and the ledger's name beside the keys. Fails if
     /// either side belongs to another ledger.
     pub(super) async fn claim(&self, data: &DataDir, store: &Store) -> Result<()> {
-        let key = self.leader.leader_key().to_string();
+        let key = self.founder.to_string();
         let recorded = store.meta_claim("leader_key", &key).await?;
         if recorded != key {
             bail!(
@@ -102,6 +125,21 @@ impl Identity {
         }
         Ok(())
     }
+}
+
+/// The key that founds the ledger of an empty database. It is created only if nothing shows that
+/// the data directory `has_ledger` already.
+fn founding_key(data: &DataDir, has_ledger: bool) -> Result<LeaderKey> {
+    let path = data.join(LedgerKeys::LEADER);
+    if !path.exists() && (has_ledger || embedded_names(data).is_ok()) {
+        bail!(
+            "{} is missing, and this database is empty: it can only be rebuilt with the key that founded the ledger. Put the \
+             folder keys back from a backup. Without it, finished jobs can still be read from standalone storage nodes, and new \
+             ones need a new ledger in an empty data directory",
+            path.display()
+        );
+    }
+    Ok(data.key(LedgerKeys::LEADER, KeyRole::Leader)?.leader_key())
 }
 
 /// Checks a ledger's name as C2SP's tlog-checkpoint requires it: no spaces, no plus, no scheme.

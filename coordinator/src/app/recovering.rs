@@ -5,7 +5,7 @@ use super::config::RecoverFrom;
 use super::standby::RebuildProgress;
 use super::storage_nodes::{FOLDER, Opening};
 use crate::hub::with_ban;
-use crate::sealer::{LedgerKeys, LedgerPolicy, Parts, Rebuilding, Sealer, SealerConfig};
+use crate::sealer::{LedgerPolicy, Rebuilding, Sealer, SealerConfig};
 use anyhow::{Context as _, Result, bail};
 use platform::data_dir::DataDir;
 use std::sync::Arc;
@@ -17,26 +17,6 @@ use tokio_util::sync::CancellationToken;
 /// Reports of the sealer that may wait. They are not read here: they are about waiting for storage
 /// nodes, which is logged too.
 const REPORTS: usize = 64;
-
-/// Checks that all keys exist without which the ledger cannot be led.
-pub(super) fn check_keys(data: &DataDir) -> Result<()> {
-    for name in [
-        LedgerKeys::LEADER,
-        LedgerKeys::CHECKPOINT,
-        LedgerKeys::REFEREE,
-    ] {
-        let path = data.join(name);
-        if !path.exists() {
-            bail!(
-                "{} is missing: a ledger can only be continued with the keys that founded it. Put the folder keys back from a \
-                 backup. Without them its jobs can still be read from its storage nodes, and new ones need a new ledger: \
-                 start with an empty data directory",
-                path.display()
-            );
-        }
-    }
-    Ok(())
-}
 
 /// Names of the storage nodes that have a folder in the data directory.
 pub(super) fn embedded_names(data: &DataDir) -> Result<Vec<String>> {
@@ -74,13 +54,13 @@ impl Opening<'_> {
         let nodes = self.sources(embedded).await?;
         tracing::info!("rebuilding the database from {} storage nodes", nodes.len());
         let chain = self.identity.chain;
-        let leader_key = self.identity.leader.leader_key();
+        let founder = self.identity.founder;
         let log = self.keys.log_vkey(&self.identity.origin)?;
-        let verifier = LedgerVerifier::new(chain, leader_key, log, self.signatures.clone());
+        let verifier = LedgerVerifier::new(chain, founder, log, self.signatures.clone());
         let (store, lease, clock) = (self.store.clone(), self.lease.clone(), self.clock.clone());
-        let mut rebuilding =
-            Rebuilding::new(store, lease, clock, verifier, self.reach(), nodes, with_ban)
-                .telling(progress);
+        let reach = self.reach(founder)?;
+        let mut rebuilding = Rebuilding::new(store, lease, clock, verifier, reach, nodes, with_ban)
+            .telling(progress);
         loop {
             rebuilding.read().await?;
             if !self.finish_left_over(embedded).await? {
@@ -108,14 +88,10 @@ impl Opening<'_> {
         for source in &self.config.recover_from {
             match source {
                 RecoverFrom::Node(address) => {
-                    nodes.push(Link::Remote(self.reach().node(address.clone(), None)?));
+                    let reach = self.reach(self.identity.founder)?;
+                    nodes.push(Link::Remote(reach.node(address.clone(), None)?));
                 }
-                RecoverFrom::Embedded => {
-                    for name in embedded_names(self.data)? {
-                        let node = self.embedded(&name, embedded).await?;
-                        nodes.push(Link::Embedded(node));
-                    }
-                }
+                RecoverFrom::Embedded => nodes.extend(self.all_embedded(embedded).await?),
             }
         }
         Ok(nodes)
@@ -128,16 +104,7 @@ impl Opening<'_> {
         let ledger_policy = ledger_policy.context("block 0 has a policy")?;
         let links = self.links(&ledger_policy, embedded).await?;
         let (reports, _unread) = mpsc::channel(REPORTS);
-        let parts = Parts {
-            store: self.store.clone(),
-            clock: self.clock.clone(),
-            lease: self.lease.clone(),
-            keys: self.keys.clone(),
-            reports,
-            approved: watch::channel(None).1,
-            stop: CancellationToken::new(),
-            pause: CancellationToken::new(),
-        };
+        let parts = self.parts(reports, watch::channel(None).1, CancellationToken::new());
         let config = SealerConfig {
             chain: self.identity.chain,
             block_timeout: self.config.block_timeout,

@@ -2,7 +2,6 @@
 //! Nothing is signed twice. The operator can declare the loss, so that clients that saw the lost
 //! entries can accept it.
 
-use super::recovering::embedded_names;
 use super::storage_nodes::{FOLDER, Opening};
 use crate::backup::ALSO_REVERTED;
 use crate::backup::mark::{ContinuationPoint, CopyMark};
@@ -55,10 +54,7 @@ impl Opening<'_> {
         if self.config.recover_from.is_empty() {
             self.warn_about_permissions().await?;
         }
-        let mut links = Vec::new();
-        for name in embedded_names(self.data)? {
-            links.push(Link::Embedded(self.embedded(&name, embedded).await?));
-        }
+        let links = self.all_embedded(embedded).await?;
         match promise_new_ballot(&links, self.clock.now()).await {
             Some(Continuation { went_on, .. }) => {
                 warn_about_copy(&mark, &went_on);
@@ -121,7 +117,7 @@ impl Opening<'_> {
                 () = stop.cancelled() => return Ok(false),
             }
         };
-        notices.add(&went_on, reason, chain, &self.keys.checkpoint);
+        notices.add(&went_on, reason, chain, self.keys.checkpoint()?);
         notices.save(self.data)?;
         CopyMark::remove(data)?;
         for link in links {

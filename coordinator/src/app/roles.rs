@@ -9,10 +9,9 @@
 use super::identity::{ADMIN_TOKEN, Identity};
 use super::leadership::Leadership;
 use super::standby::{Standby, Waits};
-use super::{
-    Leader, Listening, ServeConfig, after_stop, blob_owner, blobs, recovering, storage_nodes,
-};
+use super::{Leader, Listening, ServeConfig, after_stop, blob_owner, blobs, storage_nodes};
 use crate::http::{Follower, FollowerConfig, approval_code};
+use crate::sealer::LedgerKeys;
 use crate::store::{Store, StoreError, StoreOptions, StoreTarget, VOLUNTEERS_FOLDER};
 use anyhow::{Context as _, Result};
 use futures_util::future::{LocalBoxFuture, join};
@@ -57,7 +56,7 @@ async fn run_until_stopped(
     let _ = rustls::crypto::ring::default_provider().install_default();
     let data = Arc::new(DataDir::open(&config.data)?);
     if !config.recover_from.is_empty() {
-        recovering::check_keys(&data)?;
+        LedgerKeys::read(data.path()).checkpoint()?;
     }
     let follower = config.peer_url.as_ref().map(|_| follower(&config));
     let waits = match config.database {

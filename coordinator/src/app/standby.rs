@@ -23,6 +23,8 @@ pub(super) enum Waits {
     Lease,
     /// Its database or disk fails.
     Outage(Outage),
+    /// It stores a policy with new keys.
+    KeyChange,
     /// The database is being rebuilt from the storage nodes. The receiver has the progress.
     Rebuild(watch::Receiver<RebuildProgress>),
 }
@@ -61,6 +63,14 @@ impl Standby {
     }
 }
 
+/// A leader that loses its lease drops its standby server, which must not keep taking the
+/// connections of the next one.
+impl Drop for Standby {
+    fn drop(&mut self) {
+        self.0.stop_taking_requests();
+    }
+}
+
 /// Open to everyone, as nothing in it is secret.
 async fn metrics(extensions: Extensions, follower: Option<Arc<Follower>>) -> impl IntoResponse {
     let mut text = Text::of_server(&extensions);
@@ -86,6 +96,10 @@ impl Waits {
                 ProblemCode::NotLeader,
                 "it stands by for the leader, and takes over if there is none; try the leader, or try again later"
                     .to_owned(),
+            ),
+            Self::KeyChange => (
+                ProblemCode::Busy,
+                "the coordinator is replacing the ledger's keys; try again in a moment".to_owned(),
             ),
             Self::Outage(outage) => (ProblemCode::Busy, outage.detail().to_owned()),
             Self::Rebuild(progress) => {

@@ -3,23 +3,27 @@
 
 use super::ServeConfig;
 use super::identity::Identity;
-use crate::sealer::{LedgerKeys, LedgerPolicy, LinkedPolicy, NewMember, Seat};
+use super::recovering::embedded_names;
+use crate::sealer::{LedgerKeys, LedgerPolicy, LinkedPolicy, NewMember, Parts, Report, Seat};
 use crate::store::{Lease, Store};
-use anyhow::{Context as _, Result, anyhow};
+use anyhow::{Context as _, Result, bail};
 use platform::clock::Clock;
 use platform::data_dir::DataDir;
 use server::signatures::SignatureMemory;
+use shared::crypto::PublicKey as _;
 use shared::crypto::codec::Canonical as _;
+use shared::ids::{Digest, LeaderKey};
 use shared::ledger::entry::policy::PolicyEntry;
+use shared::ledger::log::note::VKey;
 use shared::ledger::log::policy_text::QuorumPolicy;
 use std::sync::Arc;
 use std::time::Duration;
 use storage_node::wire::MAX_BLOB_BYTES;
 use storage_node::{
-    Approvals, Checks, Link, MaintenanceIntervals, NodeSettings, Objects, Peers, RemoteAccess,
-    StorageNode,
+    Approvals, Checks, KeylessNode, Link, MaintenanceIntervals, NodeSettings, Objects, Peers,
+    PublicKeys, RemoteAccess, StorageNode, UnusableKeys,
 };
-use tokio::sync::OnceCell;
+use tokio::sync::{OnceCell, mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
 /// Storage nodes inside the process, if no others are given.
@@ -36,7 +40,7 @@ pub(super) struct Opening<'a> {
     pub(super) store: &'a Store,
     pub(super) lease: &'a Lease,
     pub(super) identity: &'a Identity,
-    pub(super) keys: &'a LedgerKeys,
+    pub(super) keys: LedgerKeys,
     pub(super) clock: &'a Clock,
     pub(super) signatures: &'a Arc<SignatureMemory>,
     /// Cache of block checks, shared by the storage nodes in this process.
@@ -101,32 +105,43 @@ pub(super) async fn check_can_lead(
     data: &DataDir,
     identity: &Identity,
 ) -> Result<()> {
-    let keys = LedgerKeys::open(data, identity.leader.clone())?;
     let Some(ledger_policy) = LedgerPolicy::known(store, identity.chain).await? else {
         return Ok(());
     };
-    ledger_policy.check_keys(&keys)?;
-    let embedded = ledger_policy
-        .seats()
-        .into_iter()
-        .filter(|seat| seat.url.is_none());
-    for seat in embedded {
-        if !data.join(FOLDER).join(&seat.name).exists() {
-            return Err(missing_storage_node(&seat, data));
-        }
+    LedgerKeys::read(data.path()).signing(&ledger_policy)?;
+    let seats = ledger_policy.seats();
+    let embedded = seats.iter().filter(|seat| seat.url.is_none());
+    let faults: Vec<String> = embedded.filter_map(|seat| key_fault(seat, data)).collect();
+    check_quorum_has_keys(&ledger_policy, &faults)
+}
+
+/// Fails if so many embedded storage nodes lack their keys that the others are no quorum. The others
+/// might then lack blocks, and delete shared blobs that only those blocks name.
+fn check_quorum_has_keys(ledger_policy: &LedgerPolicy, faults: &[String]) -> Result<()> {
+    let (all, needed) = (ledger_policy.seats().len(), ledger_policy.threshold());
+    if all.saturating_sub(faults.len()) < needed {
+        bail!(
+            "this ledger needs {needed} of its {all} storage nodes, and too many of the embedded ones lack their keys: {}. They \
+             live in the data directory of the coordinator that created them. Put their files back from a backup. If those are \
+             lost, this ledger cannot be continued: start a new one with an empty data directory. Several coordinators can \
+             share a ledger that was founded with --storage",
+            faults.join("; ")
+        );
     }
     Ok(())
 }
 
-fn missing_storage_node(seat: &Seat, data: &DataDir) -> anyhow::Error {
-    anyhow!(
-        "the storage node {} of this ledger is not in {}: it lives in the data directory of the coordinator that founded the \
-         ledger. If this directory was put back from a backup, put its folder {FOLDER} back too. If that is lost, this ledger \
-         cannot be continued: start a new one with an empty data directory (`manyhands backup` saves everything that is needed). \
-         Several coordinators can share a ledger that was founded with --storage",
-        seat.name,
-        data.join(FOLDER).display()
-    )
+/// Why the key files of an embedded storage node are not those that the policy names.
+fn key_fault(seat: &Seat, data: &DataDir) -> Option<String> {
+    let directory = data.join(FOLDER).join(&seat.name);
+    match PublicKeys::read(&directory) {
+        Ok(keys) if (keys.ack, keys.cosign) == (seat.ack_key, seat.cosign_key) => None,
+        Ok(_) => Some(format!(
+            "{} has the keys of another storage node",
+            directory.display()
+        )),
+        Err(fault) => Some(fault.to_string()),
+    }
 }
 
 impl Opening<'_> {
@@ -148,7 +163,7 @@ impl Opening<'_> {
                 return Ok(None);
             };
             let (chain, origin) = (self.identity.chain, &self.identity.origin);
-            LedgerPolicy::make(self.store, self.lease, self.keys, chain, origin, &founders).await?
+            LedgerPolicy::make(self.store, self.lease, &self.keys, chain, origin, &founders).await?
         };
         tracing::info!(policy = %ledger_policy.sha256(), "the ledger's policy");
         let links = self.links(&ledger_policy, &mut embedded).await?;
@@ -175,11 +190,35 @@ impl Opening<'_> {
         texts.collect()
     }
 
+    /// The policy in force, once the ledger is founded.
+    pub(super) async fn in_force(&self) -> Result<LedgerPolicy> {
+        let known = LedgerPolicy::known(self.store, self.identity.chain).await?;
+        known.context("the ledger has a policy")
+    }
+
+    /// What a sealer needs. It cuts the proposal that is `approved`, and ends with `stop`.
+    pub(super) fn parts(
+        &self,
+        reports: mpsc::Sender<Report>,
+        approved: watch::Receiver<Option<Digest>>,
+        stop: CancellationToken,
+    ) -> Parts {
+        Parts {
+            store: self.store.clone(),
+            clock: self.clock.clone(),
+            lease: self.lease.clone(),
+            keys: self.keys.clone(),
+            reports,
+            approved,
+            stop,
+            pause: CancellationToken::new(),
+        }
+    }
+
     /// Switches to the storage nodes of the policy that is now in force. Those with a damaged
     /// database are reopened.
     pub(super) async fn reopen_nodes(&self, nodes: &mut StorageNodes) -> Result<()> {
-        let known = LedgerPolicy::known(self.store, self.identity.chain).await?;
-        let ledger_policy = known.context("the ledger has a policy")?;
+        let ledger_policy = self.in_force().await?;
         tracing::info!(policy = %ledger_policy.sha256(), "the storage nodes of the ledger's policy are opened again");
         for node in nodes
             .embedded
@@ -201,39 +240,133 @@ impl Opening<'_> {
         ledger_policy: &LedgerPolicy,
         embedded: &mut Vec<Arc<StorageNode>>,
     ) -> Result<Vec<Link>> {
-        let mut links = Vec::new();
+        let reach = self.reach(ledger_policy.leader_key())?;
+        let (mut links, mut faults) = (Vec::new(), Vec::new());
         for seat in ledger_policy.seats() {
-            links.push(self.link(&seat, embedded).await?);
+            let link = match &seat.url {
+                Some(url) => {
+                    let address = url
+                        .parse()
+                        .with_context(|| format!("the address of storage node {}", seat.name))?;
+                    Link::Remote(reach.node(address, Some(seat.ack_key))?)
+                }
+                None => self.embedded_link(&seat, embedded).await?,
+            };
+            if let Link::Keyless(node) = &link {
+                faults.push(node.reason.clone());
+            }
+            links.push(link);
+        }
+        check_quorum_has_keys(ledger_policy, &faults)?;
+        Ok(links)
+    }
+
+    /// The link to the embedded storage node that a proposal adds, if there is one.
+    pub(super) async fn joining(
+        &self,
+        embedded: &mut Vec<Arc<StorageNode>>,
+    ) -> Result<Option<Link>> {
+        let Some(proposed) = LedgerPolicy::proposed(self.store, self.identity.chain).await? else {
+            return Ok(None);
+        };
+        let present = self.in_force().await?.seats();
+        let mut seats = proposed.seats().into_iter();
+        match seats.find(|seat| seat.url.is_none() && !present.contains(seat)) {
+            Some(seat) => self.embedded_link(&seat, embedded).await.map(Some),
+            None => Ok(None),
+        }
+    }
+
+    /// Opens the embedded node of a seat, unless it is open. Creates no keys.
+    async fn embedded_link(
+        &self,
+        seat: &Seat,
+        embedded: &mut Vec<Arc<StorageNode>>,
+    ) -> Result<Link> {
+        let is_seated = |node: &&Arc<StorageNode>| {
+            let identity = node.identity();
+            let cosigns = identity.vkey.parse::<VKey>();
+            identity.ack_key == seat.ack_key
+                && cosigns.is_ok_and(|vkey| *vkey.key_bytes() == seat.cosign_key)
+        };
+        let mut named = embedded.iter().filter(|node| node.name() == seat.name);
+        if let Some(open) = named.find(is_seated) {
+            return Ok(Link::Embedded(open.clone()));
+        }
+        let opened = match key_fault(seat, self.data) {
+            Some(fault) => Err(fault),
+            None => self.open_existing(&seat.name, embedded).await?,
+        };
+        Ok(opened.unwrap_or_else(|reason| {
+            tracing::error!(
+                storage.node = seat.name,
+                reason,
+                "the storage node lacks its keys and counts as unreachable: put them back and restart, or replace it with \
+                 `manyhands ledger policy add embedded` and `ledger policy remove`"
+            );
+            Link::Keyless(Arc::new(KeylessNode {
+                name: seat.name.clone(),
+                ack_key: seat.ack_key,
+                reason,
+            }))
+        }))
+    }
+
+    /// Links to all storage nodes in the data directory that have their keys, whatever the policy
+    /// says.
+    pub(super) async fn all_embedded(
+        &self,
+        embedded: &mut Vec<Arc<StorageNode>>,
+    ) -> Result<Vec<Link>> {
+        let mut links = Vec::new();
+        for name in embedded_names(self.data)? {
+            match self.open_existing(&name, embedded).await? {
+                Ok(link) => links.push(link),
+                Err(reason) => {
+                    tracing::warn!(storage.node = name, reason, "a storage node lacks its keys");
+                }
+            }
         }
         Ok(links)
     }
 
-    async fn link(&self, seat: &Seat, embedded: &mut Vec<Arc<StorageNode>>) -> Result<Link> {
-        if let Some(url) = &seat.url {
-            let address = url
-                .parse()
-                .with_context(|| format!("the address of storage node {}", seat.name))?;
-            let node = self.reach().node(address, Some(seat.ack_key))?;
-            return Ok(Link::Remote(node));
-        }
-        let node = self.embedded(&seat.name, embedded).await?;
-        if node.ack_key() != seat.ack_key {
-            return Err(missing_storage_node(seat, self.data));
-        }
-        Ok(Link::Embedded(node))
-    }
-
-    /// The storage node of this name in the data directory. Opens it if needed.
-    pub(super) async fn embedded(
+    /// Opens the storage node of this name, unless it is open. The inner error says what is wrong
+    /// with its keys.
+    async fn open_existing(
         &self,
         name: &str,
         embedded: &mut Vec<Arc<StorageNode>>,
-    ) -> Result<Arc<StorageNode>> {
+    ) -> Result<Result<Link, String>> {
         if let Some(open) = embedded.iter().find(|node| node.name() == name) {
-            return Ok(open.clone());
+            return Ok(Ok(Link::Embedded(open.clone())));
         }
-        let node = self.open_embedded(name).await?;
-        embedded.push(node.clone());
+        if let Err(fault) = PublicKeys::read(&self.data.join(FOLDER).join(name)) {
+            return Ok(Err(fault.to_string()));
+        }
+        match self.open_embedded(name).await {
+            Ok(node) => {
+                embedded.push(node.clone());
+                Ok(Ok(Link::Embedded(node)))
+            }
+            Err(error) => Ok(Err(error.downcast::<UnusableKeys>()?.to_string())),
+        }
+    }
+
+    /// Creates a storage node in the data directory, under a name that no policy and no folder has.
+    pub(super) async fn create_embedded(&self) -> Result<Arc<StorageNode>> {
+        let policies = self.certifiers().await?;
+        let is_free = |name: &String| {
+            let mut witnesses = policies.iter().flat_map(QuorumPolicy::witnesses);
+            let folder = self.data.join(FOLDER).join(name);
+            witnesses.all(|witness| witness.name != *name) && folder.symlink_metadata().is_err()
+        };
+        let name = (1..=u32::MAX)
+            .map(|number| format!("s{number}"))
+            .find(is_free);
+        let node = self
+            .open_embedded(&name.context("no name is free")?)
+            .await?;
+        self.mark_new_nodes()?;
         Ok(node)
     }
 
@@ -253,13 +386,17 @@ impl Opening<'_> {
         opened.with_context(|| format!("the storage node {name}"))
     }
 
-    /// Settings for reaching storage nodes elsewhere.
-    pub(super) fn reach(&self) -> RemoteAccess {
-        RemoteAccess {
+    /// Settings for reaching storage nodes elsewhere, which probably know the leader by `likely`.
+    pub(super) fn reach(&self, likely: LeaderKey) -> Result<RemoteAccess> {
+        let mut keys = self.keys.leaders().to_vec();
+        keys.sort_by_key(|key| key.leader_key() != likely);
+        let mut keys = keys.into_iter();
+        Ok(RemoteAccess {
             ca: self.config.storage_ca.clone(),
             chain: self.identity.chain,
-            key: self.identity.leader.clone(),
-        }
+            key: keys.next().context("the folder keys has no leader key")?,
+            other_keys: keys.collect(),
+        })
     }
 
     /// The storage nodes that found the ledger. `None` if `stop` was cancelled first.
@@ -280,8 +417,9 @@ impl Opening<'_> {
             }
             return Ok(Some(founders));
         }
+        let reach = self.reach(self.identity.founder)?;
         for address in &self.config.storage {
-            let link = Link::Remote(self.reach().node(address.clone(), None)?);
+            let link = Link::Remote(reach.node(address.clone(), None)?);
             let Some(identity) = self.identity_of(&link, stop).await else {
                 return Ok(None);
             };

@@ -10,8 +10,9 @@ use std::path::{Path, PathBuf};
 pub(super) const DATABASE: &str = "manyhands.sqlite";
 /// A storage node's database in its directory.
 pub(super) const STORAGE_DATABASE: &str = "storage.sqlite";
-/// The key that a ledger is led with.
-pub(super) const LEADER_KEY: &str = "keys/leader.key";
+/// Only a coordinator has these files. The first one is made first, and the second one is never
+/// replaced.
+pub(super) const LEADER_KEYS: [&str; 2] = ["keys/leader.key", "keys/checkpoint.key"];
 /// With this file, a killed coordinator takes its lease back at once.
 const COORDINATOR_ID: &str = "coordinator.id";
 
@@ -68,8 +69,7 @@ impl Layout {
                 .stores
                 .extend(path.is_dir().then_some(Part { path, name }));
         }
-        let has = |name: &str| layout.files.iter().any(|part| part.name == name);
-        if !has(LEADER_KEY) && layout.databases.is_empty() {
+        if !layout.has_leader() && layout.databases.is_empty() {
             bail!(
                 "there is neither a coordinator nor a storage node in {}; name its data directory with --data",
                 data.display()
@@ -94,7 +94,8 @@ impl Layout {
 
     /// Whether this is the directory of a coordinator.
     pub(super) fn has_leader(&self) -> bool {
-        self.files.iter().any(|part| part.name == LEADER_KEY)
+        let mut names = self.files.iter().map(|part| part.name.as_str());
+        names.any(|name| LEADER_KEYS.contains(&name))
     }
 
     fn add(&mut self, folder: &Path, within: &str, depth: usize) -> Result<()> {

@@ -4,7 +4,7 @@
 //! keys first: keys without a database never begin a new ledger.
 
 use super::archive::{ABOUT, About, FORMAT, HashingStream, SUMS};
-use super::layout::{DATABASE, LEADER_KEY, STORAGE_DATABASE};
+use super::layout::{DATABASE, LEADER_KEYS, STORAGE_DATABASE};
 use super::mark::CopyMark;
 use super::{Progress, watch_leftover};
 use crate::store::{Permission, PermissionKind};
@@ -302,7 +302,7 @@ async fn prepare(data: &Path) -> Result<Next> {
             distrust_copy(&alone).await?;
         }
     }
-    let leads = data.join(LEADER_KEY).exists();
+    let leads = LEADER_KEYS.iter().any(|key| data.join(key).exists());
     let embedded = embedded(data)?;
     if !leads {
         // A user's data directory may contain that of a storage node.

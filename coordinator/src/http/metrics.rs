@@ -120,6 +120,11 @@ pub(super) async fn metrics(
     write_totals(&totals, tasks.as_ref().unwrap_or(&totals.tasks), &mut text);
     write_ledger(&api, &mut text);
     text.gauge(
+        "manyhands_referee_lacks_key",
+        "1 while the referee is switched on and cannot sign.",
+        u8::from(api.referee_error.is_some()),
+    );
+    text.gauge(
         "manyhands_database_writable",
         "1 while the database takes writes; at 0 its disk is full, for example.",
         u8::from(writable.is_ok()),

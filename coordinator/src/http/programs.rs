@@ -15,6 +15,24 @@ use super::{Api, ApiError};
 use crate::store::ProgramRecord;
 use shared::api::problem::ProblemCode;
 use shared::api::programs::{ProgramSpeed, ProgramView};
+use shared::ids::{LeaderKey, SubmitterKey};
+
+/// Whether a publisher's key was the leader's until it was replaced.
+fn is_former_leader(api: &Api, publisher: SubmitterKey) -> bool {
+    api.former_leaders.contains(&LeaderKey(publisher.0))
+}
+
+/// Refuses what a former key of the leader has signed. The ledger's rules leave it the names of the
+/// built-in programs, and it may have been replaced because it was stolen.
+fn refuse_former_leader(api: &Api, publisher: SubmitterKey) -> Result<(), ApiError> {
+    if is_former_leader(api, publisher) {
+        let detail = format!(
+            "the key {publisher} was the leader's and has been replaced; its signatures are refused"
+        );
+        return Err(ApiError::new(ProblemCode::Forbidden, detail));
+    }
+    Ok(())
+}
 
 /// A program with its measured speed.
 async fn view(api: &Api, record: ProgramRecord) -> Result<ProgramView, ApiError> {

@@ -11,17 +11,20 @@ use super::features::LastAnswers;
 use super::founding::{Change, LedgerPolicy, NewMember, Seat};
 use super::health::StorageHealth;
 use crate::store::{Lease, NewBlock, Store, StoreError};
+use anyhow::Context as _;
 use platform::remote::address::{Address, AddressError};
 use shared::api::storage::{
     ApprovalView, PolicyView, ProposalView, SeatChange, StorageNodeView, StorageView,
 };
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{AckKey, Digest};
+use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use storage_node::wire::{IsApproved, Prepare};
 use storage_node::{Link, LinkError, Links, RemoteAccess, RemoteError};
-use tokio::sync::watch;
+use tokio::sync::{MutexGuard, mpsc, oneshot, watch};
+use tokio::time::Instant;
 
 /// Interval between two questions for the operators' approvals.
 const ASK_EVERY: Duration = Duration::from_secs(2);
@@ -33,13 +36,25 @@ const BRING_FOR: Duration = Duration::from_mins(1);
 /// time.
 const MAX_BEHIND: u64 = 16;
 
-/// Lets admins see and change the storage nodes that keep the ledger.
+/// A request for a new storage node inside the coordinator. The answer is the link to it.
+pub type NodeOrder = oneshot::Sender<anyhow::Result<Link>>;
+
+/// Lets admins see and change the ledger's policy: its storage nodes and its keys.
 #[derive(Debug)]
 pub struct StorageMembership {
     pub(super) store: Store,
     lease: Lease,
     pub(super) reach: RemoteAccess,
     links: Links,
+    /// The coordinator's data directory.
+    pub(super) data: PathBuf,
+    node_orders: mpsc::Sender<NodeOrder>,
+    /// The embedded storage node that a proposal adds.
+    joining: Mutex<Option<Link>>,
+    /// Locked from the check that no proposal waits until the next one is recorded.
+    proposing: tokio::sync::Mutex<()>,
+    /// No replacement of keys begins before this time.
+    pub(super) postponed_until: Mutex<Option<Instant>>,
     approved: watch::Sender<Option<Digest>>,
     /// The approved proposal that is not cut yet, and why.
     waits: Mutex<Option<(Digest, String)>>,
@@ -61,7 +76,22 @@ impl Members {
     }
 }
 
-/// Why the storage nodes were not changed.
+/// A proposal that may be cut, by its SHA-256.
+#[derive(Debug, Clone, Copy)]
+enum ReadyChange {
+    Nodes(Digest),
+    Keys(Digest),
+}
+
+impl ReadyChange {
+    const fn sha256(self) -> Digest {
+        match self {
+            Self::Nodes(sha256) | Self::Keys(sha256) => sha256,
+        }
+    }
+}
+
+/// Why the policy was not changed.
 #[derive(Debug, thiserror::Error)]
 pub enum ChangeError {
     /// The store failed, or another coordinator leads.
@@ -81,20 +111,35 @@ pub enum ChangeError {
     /// The new storage node cannot get the ledger's blocks.
     #[error("{0}")]
     Behind(String),
-    #[error("another change of the storage nodes waits: let it be approved, or withdraw it")]
+    /// A new key or storage node cannot be created in the data directory.
+    #[error("{0:#}")]
+    Data(anyhow::Error),
+    #[error("another change of the ledger's policy waits: let it be approved, or withdraw it")]
     Waiting,
-    #[error("no change of the storage nodes is pending, or it is already in a block")]
+    #[error("no change of the ledger's policy is pending, or it is already in a block")]
     NothingWaits,
 }
 
 impl StorageMembership {
-    /// `links` are those of the policy in force.
-    pub fn new(store: Store, lease: Lease, reach: RemoteAccess, links: Links) -> Arc<Self> {
+    /// `links` are those of the policy in force. `data` is the coordinator's data directory.
+    pub fn new(
+        store: Store,
+        lease: Lease,
+        reach: RemoteAccess,
+        links: Links,
+        data: PathBuf,
+        node_orders: mpsc::Sender<NodeOrder>,
+    ) -> Arc<Self> {
         Arc::new(Self {
             store,
             lease,
             reach,
             links,
+            data,
+            node_orders,
+            joining: Mutex::default(),
+            proposing: tokio::sync::Mutex::default(),
+            postponed_until: Mutex::default(),
             approved: watch::Sender::new(None),
             waits: Mutex::default(),
             health: watch::Sender::default(),
@@ -107,15 +152,26 @@ impl StorageMembership {
         self.approved.subscribe()
     }
 
-    /// Checks approvals and the health of the storage nodes. Never returns.
+    /// Sets the link to the embedded storage node that a proposal adds.
+    pub fn set_joining(&self, link: Link) {
+        *self.joining.lock().unwrap_or_else(PoisonError::into_inner) = Some(link);
+    }
+
+    /// Checks approvals and the health of the storage nodes. Returns only when a replacement of
+    /// keys is due.
     pub async fn watch(&self, block_timeout: Duration) {
-        tokio::join!(self.watch_approvals(), self.watch_health(block_timeout));
+        tokio::select! {
+            () = self.watch_approvals() => {}
+            () = self.watch_health(block_timeout) => {}
+        }
     }
 
     async fn watch_approvals(&self) {
         loop {
-            match self.approved_proposal().await {
-                Ok(approved) => {
+            match self.ready_change().await {
+                Ok(Some(ReadyChange::Keys(_))) => return,
+                Ok(ready) => {
+                    let approved = ready.map(ReadyChange::sha256);
                     self.approved.send_if_modified(|known| {
                         let changed = *known != approved;
                         *known = approved;
@@ -130,9 +186,14 @@ impl StorageMembership {
         }
     }
 
+    /// SHA-256 of the proposal, if it may be cut.
+    pub(super) async fn approved_proposal(&self) -> Result<Option<Digest>, ChangeError> {
+        Ok(self.ready_change().await?.map(ReadyChange::sha256))
+    }
+
     /// Returns the proposal if it is approved, and its new storage nodes have the ledger and know
     /// all kinds of its entries. The new policy's quorum may need them at once.
-    pub(super) async fn approved_proposal(&self) -> Result<Option<Digest>, ChangeError> {
+    async fn ready_change(&self) -> Result<Option<ReadyChange>, ChangeError> {
         let chain = self.reach.chain;
         let Some(proposed) = LedgerPolicy::proposed(&self.store, chain).await? else {
             return Ok(None);
@@ -157,9 +218,16 @@ impl StorageMembership {
             };
             waits = Some(format!("{} does not have the ledger yet: {why}", seat.name));
         }
-        let (sha256, is_ready) = (proposed.sha256(), waits.is_none());
+        let sha256 = proposed.sha256();
+        let change = if proposed.has_keys_of(&in_force.policy) {
+            ReadyChange::Nodes(sha256)
+        } else {
+            waits = self.key_change_obstacle(&in_force, &proposed).await;
+            ReadyChange::Keys(sha256)
+        };
+        let is_ready = waits.is_none();
         self.set_waits(waits.map(|why| (sha256, why)));
-        Ok(is_ready.then_some(sha256))
+        Ok(is_ready.then_some(change))
     }
 
     /// What this proposal waited for at the last check. An earlier proposal may have been withdrawn
@@ -174,10 +242,7 @@ impl StorageMembership {
     fn set_waits(&self, waits: Option<(Digest, String)>) {
         let mut known = self.waits.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some((_, why)) = waits.as_ref().filter(|_| *known != waits) {
-            tracing::warn!(
-                waits = why,
-                "the approved policy waits for a new storage node"
-            );
+            tracing::warn!(waits = why, "the approved policy waits");
         }
         *known = waits;
     }
@@ -254,6 +319,22 @@ impl StorageMembership {
         self.propose(Change::Add(NewMember { identity, url })).await
     }
 
+    /// Creates a storage node inside the coordinator, and proposes to add it.
+    pub async fn add_embedded(&self) -> Result<StorageView, ChangeError> {
+        let _proposing = self.begin_proposal().await?;
+        let (order, created) = oneshot::channel();
+        // If this fails, the order is dropped and the answer says so.
+        let _ = self.node_orders.send(order).await;
+        let created = created
+            .await
+            .context("no storage node can be created now; try again");
+        let link = created.flatten().map_err(ChangeError::Data)?;
+        let identity = link.identity().await?;
+        self.set_joining(link);
+        let url = None;
+        self.propose(Change::Add(NewMember { identity, url })).await
+    }
+
     /// Proposes to remove a storage node.
     pub async fn remove(&self, name: String) -> Result<StorageView, ChangeError> {
         self.propose(Change::Remove(name)).await
@@ -267,7 +348,20 @@ impl StorageMembership {
         Err(ChangeError::NothingWaits)
     }
 
-    async fn propose(&self, change: Change) -> Result<StorageView, ChangeError> {
+    /// Fails if a proposal waits, so that no files are created for one that would be refused.
+    pub(super) async fn begin_proposal(&self) -> Result<MutexGuard<'_, ()>, ChangeError> {
+        let proposing = self.proposing.lock().await;
+        if self.stored().await?.is_none() {
+            let words = "its first block is not stored yet; try again then";
+            return Err(SealerError::Setup(words.to_owned()).into());
+        }
+        match LedgerPolicy::proposed(&self.store, self.reach.chain).await? {
+            Some(_) => Err(ChangeError::Waiting),
+            None => Ok(proposing),
+        }
+    }
+
+    pub(super) async fn propose(&self, change: Change) -> Result<StorageView, ChangeError> {
         let chain = self.reach.chain;
         let entry = self.in_force().await?.policy.changed(chain, change)?;
         let body = entry.encode(chain);
@@ -365,9 +459,10 @@ impl StorageMembership {
     /// Finds the links to storage nodes. Those of a new policy are made here, because the store
     /// knows a policy shortly before `self.links` has its links.
     fn reached(&self, links: &[Link], seats: Vec<Seat>) -> Result<Vec<(Seat, Link)>, ChangeError> {
+        let joining = self.joining.lock().unwrap_or_else(PoisonError::into_inner);
         let reached = seats.into_iter().map(|seat| {
             let of_seat = |link: &&Link| link.ack_key() == Some(seat.ack_key);
-            let link = match (links.iter().find(of_seat), &seat.url) {
+            let link = match (links.iter().chain(&*joining).find(of_seat), &seat.url) {
                 (Some(link), _) => link.clone(),
                 (None, Some(url)) => {
                     Link::Remote(self.reach.node(url.parse()?, Some(seat.ack_key))?)
@@ -432,5 +527,7 @@ fn policy_view(ledger_policy: &LedgerPolicy) -> PolicyView {
         version: ledger_policy.version(),
         sha256: ledger_policy.sha256(),
         threshold: u32::try_from(ledger_policy.threshold()).unwrap_or(u32::MAX),
+        leader_key: Some(ledger_policy.leader_key()),
+        referee_key: ledger_policy.referee_key(),
     }
 }

@@ -10,6 +10,7 @@ use shared::crypto::codec::Canonical as _;
 use shared::ids::Digest;
 use shared::job::SignedJob;
 use shared::ledger::entry::done::Done;
+use shared::ledger::entry::policy::PolicyEntry;
 use shared::ledger::rules::MAX_BLOCK_ENTRIES;
 use shared::source::SignedSource;
 use std::sync::Arc;
@@ -99,7 +100,7 @@ impl Sealer {
     }
 
     /// The queued Policy if it may be cut now: Policy 0, or an approved proposal. It is alone in
-    /// its block and waits for no other entry.
+    /// its block. One with new keys waits for the entries that the old keys may have signed.
     async fn policy_to_cut(&mut self) -> Result<Option<Queued>, RoundExit> {
         let approved = *self.approved.borrow_and_update();
         let begins = self.tip.head.is_none();
@@ -107,7 +108,14 @@ impl Sealer {
             return Ok(None);
         }
         let queued = self.store.ledger_queued_policy().await?;
-        Ok(queued.filter(|policy| begins || approved == Some(Digest::of(&policy.body))))
+        let queued = queued.filter(|policy| begins || approved == Some(Digest::of(&policy.body)));
+        let has_new_keys = queued.as_ref().is_some_and(|policy| {
+            PolicyEntry::decode(&policy.body).is_ok_and(|(_, next)| !self.policy.has_keys_of(&next))
+        });
+        if has_new_keys && self.store.ledger_may_need_present_keys().await? {
+            return Ok(None);
+        }
+        Ok(queued)
     }
 
     /// Makes a block and records it in the store. Returns `None` if an entry is no longer queued,

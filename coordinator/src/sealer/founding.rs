@@ -2,8 +2,9 @@
 
 use super::{LedgerKeys, Member, Policy, SealerError};
 use crate::store::{Lease, PolicyRecord, Store};
+use shared::crypto::PublicKey as _;
 use shared::crypto::codec::Canonical as _;
-use shared::ids::{AckKey, ChainId, Digest, NodeKey};
+use shared::ids::{AckKey, ChainId, Digest, LeaderKey, NodeKey};
 use shared::ledger::entry::policy::{AckMember, PolicyEntry};
 use shared::ledger::log::note::VKey;
 use shared::ledger::log::policy_text::{QuorumPolicy, Witness};
@@ -29,6 +30,8 @@ pub struct Seat {
     pub name: String,
     /// Signs its acks and answers.
     pub ack_key: AckKey,
+    /// Cosigns checkpoints.
+    pub cosign_key: [u8; 32],
     /// Its address; `None` if it runs inside the coordinator.
     pub url: Option<String>,
 }
@@ -45,7 +48,7 @@ pub struct NewMember {
 /// A policy without links to its storage nodes.
 #[derive(Debug)]
 pub struct LedgerPolicy {
-    policy: Policy,
+    pub(super) policy: Policy,
     /// The encoded Policy 0.
     policy_zero: Vec<u8>,
 }
@@ -55,6 +58,11 @@ pub enum Change {
     Add(NewMember),
     /// Removes the storage node of this name.
     Remove(String),
+    /// Replaces the keys that are given.
+    Keys {
+        leader: Option<LeaderKey>,
+        referee: Option<NodeKey>,
+    },
 }
 
 impl LedgerPolicy {
@@ -110,10 +118,11 @@ impl LedgerPolicy {
         })
     }
 
-    /// The next policy, with changed storage nodes. More than half of them are a quorum.
+    /// The next policy. More than half of its storage nodes are a quorum.
     pub fn changed(&self, chain: ChainId, change: Change) -> Result<PolicyEntry, SealerError> {
         let mut witnesses = self.policy.text.witnesses().to_vec();
         let mut ack = self.policy.entry.ack.clone();
+        let (mut leader_key, mut referee_key) = (self.leader_key(), self.referee_key());
         match change {
             Change::Add(founder) => {
                 let (witness, member) = member_of(&founder)?;
@@ -128,22 +137,40 @@ impl LedgerPolicy {
                 witnesses.remove(place);
                 ack.remove(place);
             }
+            Change::Keys { leader, referee } => {
+                leader_key = leader.unwrap_or(leader_key);
+                referee_key = referee.or(referee_key);
+            }
         }
         let log = self.policy.text.log().clone();
         let entry = PolicyEntry {
             version: self.policy.entry.version.saturating_add(1),
+            leader_key,
+            referee_key,
             ack,
             text: text_of(log, witnesses)?,
-            ..self.policy.entry.clone()
         };
         shared::ledger::rules::check_policy(chain, &entry)
             .map_err(|error| SealerError::Setup(error.to_string()))?;
         Ok(entry)
     }
 
-    /// Fails unless these are the keys of the policy's leader.
-    pub fn check_keys(&self, keys: &LedgerKeys) -> Result<(), SealerError> {
-        keys.check(&self.policy)
+    /// Whether both policies name the same leader and the same referee.
+    pub(super) fn has_keys_of(&self, other: &Self) -> bool {
+        self.policy.has_keys_of(&other.policy.entry)
+    }
+
+    /// The leader's keys that were replaced before this policy.
+    pub async fn former_leaders(&self, store: &Store) -> Result<Vec<LeaderKey>, SealerError> {
+        let mut former = Vec::new();
+        for record in store.ledger_policies().await? {
+            let key = decode_policy(&record)?.leader_key;
+            if record.version < self.version() && key != self.leader_key() {
+                former.push(key);
+            }
+        }
+        former.dedup();
+        Ok(former)
     }
 
     /// The encoded Policy 0.
@@ -153,6 +180,10 @@ impl LedgerPolicy {
 
     pub fn version(&self) -> u32 {
         self.policy.entry.version
+    }
+
+    pub fn leader_key(&self) -> LeaderKey {
+        self.policy.entry.leader_key
     }
 
     pub fn referee_key(&self) -> Option<NodeKey> {
@@ -181,6 +212,7 @@ impl LedgerPolicy {
         let seats = members.map(|(member, witness)| Seat {
             name: member.name.clone(),
             ack_key: member.ack_key,
+            cosign_key: *witness.vkey.key_bytes(),
             url: witness.url.clone(),
         });
         seats.collect()
@@ -204,13 +236,25 @@ impl LedgerPolicy {
     }
 }
 
-fn parse_policy(record: &PolicyRecord, chain: ChainId) -> Result<Policy, SealerError> {
+impl Policy {
+    /// Whether both policies name the same leader and the same referee.
+    pub(super) fn has_keys_of(&self, other: &PolicyEntry) -> bool {
+        (self.entry.leader_key, self.entry.referee_key) == (other.leader_key, other.referee_key)
+    }
+}
+
+fn decode_policy(record: &PolicyRecord) -> Result<PolicyEntry, SealerError> {
     let (_, entry) = PolicyEntry::decode(&record.body).map_err(|error| {
         let version = record.version;
         SealerError::Setup(format!(
             "policy {version} in the database is damaged: {error}"
         ))
     })?;
+    Ok(entry)
+}
+
+fn parse_policy(record: &PolicyRecord, chain: ChainId) -> Result<Policy, SealerError> {
+    let entry = decode_policy(record)?;
     let text = shared::ledger::rules::check_policy(chain, &entry)
         .map_err(|error| SealerError::Setup(error.to_string()))?;
     let sha256 = entry.sha256(chain);
@@ -233,10 +277,14 @@ fn policy_zero(
         witnesses.push(witness);
         ack.push(member);
     }
+    let (Some(leader), Some(referee)) = (keys.leaders.first(), keys.referees.first()) else {
+        let words = "founding a ledger needs the keys of a leader and a referee";
+        return Err(SealerError::Setup(words.to_owned()));
+    };
     Ok(PolicyEntry {
         version: 0,
-        leader_key: keys.leader.leader_key(),
-        referee_key: Some(keys.referee.node_key()),
+        leader_key: leader.leader_key(),
+        referee_key: Some(referee.node_key()),
         ack,
         text: text_of(keys.log_vkey(origin)?, witnesses)?,
     })

@@ -288,7 +288,7 @@ impl Sealer {
 
     /// The value of `--recover-from` for these storage nodes.
     fn recover_from(&self) -> &'static str {
-        let is_embedded = |member: &Arc<Member>| matches!(member.link, Link::Embedded(_));
+        let is_embedded = |member: &Arc<Member>| !matches!(member.link, Link::Remote(_));
         if self.members.iter().any(is_embedded) {
             "embedded"
         } else {

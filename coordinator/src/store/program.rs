@@ -155,6 +155,12 @@ impl Store {
         })
     }
 
+    /// The key to which a name belongs.
+    pub async fn program_name_owner(&self, name: &str) -> Result<Option<SubmitterKey>> {
+        let row = sql!(NAME_OWNER, name).fetch_optional(&self.reader).await?;
+        row.map(|row| row.id("publisher_key")).transpose()
+    }
+
     /// Gives a name to the publisher of `prog`, if all programs of that name were refused.
     pub async fn program_pass_name(&self, lease: &Lease, prog: &Prog) -> Result<()> {
         let mut tx = self.tx("program_pass_name").await?;

@@ -35,6 +35,7 @@ const PAGES: &[(&str, &str)] = pages![
     "operations/deletion.md",
     "operations/downloads.md",
     "operations/install.md",
+    "operations/keys.md",
     "operations/lab.md",
     "operations/limits.md",
     "operations/moderation.md",

@@ -85,33 +85,49 @@ impl DataDir {
 
 /// The key in a key file, created on first use.
 pub fn load_or_make_key(path: &Path, role: KeyRole) -> Result<SecretKey> {
-    match std::fs::read_to_string(path) {
-        Ok(text) => {
-            let (found, key) = key_file::read(&text)
-                .with_context(|| format!("cannot use the key file {}", path.display()))?;
-            if found != role {
-                bail!(
-                    "{} holds a {found:?} key, a {role:?} key is needed",
-                    path.display()
-                );
-            }
-            if private_file::is_open_to_others(path) {
-                tracing::warn!(
-                    path = %path.display(),
-                    "every user of this machine can read this key, and do with it what this process may: chmod 600, or make a \
-                     new one"
-                );
-            }
-            Ok(key)
-        }
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
-            let key = SecretKey::from_seed(&random_bytes());
-            let written = private_file::create(path, key_file::write(role, &key).as_bytes());
-            let is_ours = written.with_context(|| format!("cannot write {}", path.display()))?;
-            ensure!(is_ours, "{} appeared at the same moment", path.display());
-            Ok(key)
-        }
-        Err(error) => Err(error).with_context(|| format!("cannot read {}", path.display())),
+    if let Some(key) = load_key(path, role)? {
+        warn_if_open_to_others(path);
+        return Ok(key);
+    }
+    let key = SecretKey::from_seed(&random_bytes());
+    create_key(path, role, &key)?;
+    Ok(key)
+}
+
+/// The key in a key file. `None` if there is no such file.
+pub fn load_key(path: &Path, role: KeyRole) -> Result<Option<SecretKey>> {
+    let text = match std::fs::read_to_string(path) {
+        Ok(text) => text,
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),
+        Err(error) => return Err(error).with_context(|| format!("cannot read {}", path.display())),
+    };
+    let (found, key) = key_file::read(&text)
+        .with_context(|| format!("cannot use the key file {}", path.display()))?;
+    if found != role {
+        bail!(
+            "{} holds a {found:?} key, a {role:?} key is needed",
+            path.display()
+        );
+    }
+    Ok(Some(key))
+}
+
+/// Writes a new key file. Fails if the file exists.
+pub fn create_key(path: &Path, role: KeyRole, key: &SecretKey) -> Result<()> {
+    let written = private_file::create(path, key_file::write(role, key).as_bytes());
+    let is_ours = written.with_context(|| format!("cannot write {}", path.display()))?;
+    ensure!(is_ours, "{} appeared at the same moment", path.display());
+    Ok(())
+}
+
+/// Logs a warning if every user of the machine can read a key file.
+pub fn warn_if_open_to_others(path: &Path) {
+    if private_file::is_open_to_others(path) {
+        tracing::warn!(
+            path = %path.display(),
+            "every user of this machine can read this key, and do with it what this process may: chmod 600, or make a \
+             new one"
+        );
     }
 }
 

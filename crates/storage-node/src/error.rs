@@ -123,6 +123,11 @@ impl LinkError {
         ) || error.damaged_blob().is_some()
     }
 
+    /// Whether the node does not let the key that signed the request make it.
+    pub fn is_forbidden(&self) -> bool {
+        matches!(self, Self::Problem { problem, .. } if problem.status == 403)
+    }
+
     /// Whether the node is of an earlier release, which does not have the route.
     pub fn is_unknown_request(&self) -> bool {
         matches!(self, Self::Problem { problem, .. } if matches!(problem.status, 404 | 405))

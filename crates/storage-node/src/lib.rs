@@ -38,7 +38,8 @@ pub use checks::Checks;
 pub use db::{Objects, Spare};
 pub use error::{LinkError, StorageError};
 pub use gone::gone;
-pub use link::Link;
+pub use keys::{PublicKeys, UnusableKeys};
+pub use link::{KeylessNode, Link};
 pub use links::Links;
 pub use maintenance::MaintenanceIntervals;
 pub use node::{

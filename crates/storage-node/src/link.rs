@@ -40,6 +40,27 @@ pub enum Link {
     Embedded(Arc<StorageNode>),
     /// In another process, over HTTP.
     Remote(Arc<RemoteNode>),
+    /// It belongs in this process, but cannot be opened. Every request fails as unreachable.
+    Keyless(Arc<KeylessNode>),
+}
+
+/// An embedded storage node whose keys are lost or unreadable.
+#[derive(Debug)]
+pub struct KeylessNode {
+    pub name: String,
+    /// As the policy names it.
+    pub ack_key: AckKey,
+    /// What is wrong with its keys.
+    pub reason: String,
+}
+
+impl KeylessNode {
+    fn unreachable<T>(&self) -> Result<T> {
+        Err(LinkError::Unreachable {
+            node: self.name.clone(),
+            reason: self.reason.clone(),
+        })
+    }
 }
 
 type Result<T> = std::result::Result<T, LinkError>;
@@ -53,6 +74,7 @@ impl Link {
         match self {
             Self::Embedded(node) => node.name(),
             Self::Remote(node) => node.label(),
+            Self::Keyless(node) => &node.name,
         }
     }
 
@@ -61,6 +83,7 @@ impl Link {
         match self {
             Self::Embedded(node) => Some(node.ack_key()),
             Self::Remote(node) => node.ack_key(),
+            Self::Keyless(node) => Some(node.ack_key),
         }
     }
 
@@ -69,6 +92,7 @@ impl Link {
             match self {
                 Self::Embedded(node) => Ok(node.identity()),
                 Self::Remote(node) => node.identity().await,
+                Self::Keyless(node) => node.unreachable(),
             }
         })
     }
@@ -89,6 +113,7 @@ impl Link {
                         problem.map_or_else(|_| "it is not ready".to_owned(), |said| said.detail);
                     Some(detail.trim().to_owned())
                 }
+                Self::Keyless(node) => Some(node.reason.clone()),
             }
         })
     }
@@ -98,7 +123,8 @@ impl Link {
     pub fn ledger_features(&self) -> Answer<'_, Vec<String>> {
         Box::pin(async move {
             match self {
-                Self::Embedded(_) => Ok(feature::known()),
+                // If its keys come back, it runs in this process again.
+                Self::Embedded(_) | Self::Keyless(_) => Ok(feature::known()),
                 Self::Remote(node) => {
                     let read = node.read_public(STATUS).await?;
                     match serde_json::from_slice::<Features>(&read.body) {
@@ -131,6 +157,7 @@ impl Link {
             match self {
                 Self::Embedded(node) => inside(node, node.store_ownership().await),
                 Self::Remote(node) => node.ask("ownership", &()).await,
+                Self::Keyless(node) => node.unreachable(),
             }
         })
     }
@@ -158,6 +185,7 @@ impl Link {
                     approved: node.approved(question.policy_sha256),
                 }),
                 Self::Remote(node) => node.ask("approved", question).await,
+                Self::Keyless(node) => node.unreachable(),
             }
         })
     }
@@ -169,6 +197,7 @@ impl Link {
             match self {
                 Self::Embedded(node) => inside(node, node.promised().await),
                 Self::Remote(node) => node.ask("promised", &()).await,
+                Self::Keyless(node) => node.unreachable(),
             }
         })
     }
@@ -178,6 +207,7 @@ impl Link {
             match self {
                 Self::Embedded(node) => inside(node, node.prepare(prepare.clone()).await),
                 Self::Remote(node) => node.ask("prepare", prepare).await,
+                Self::Keyless(node) => node.unreachable(),
             }
         })
     }
@@ -187,6 +217,7 @@ impl Link {
             match self {
                 Self::Embedded(node) => inside(node, node.append(append.clone()).await),
                 Self::Remote(node) => node.ask("append", append.as_ref()).await,
+                Self::Keyless(node) => node.unreachable(),
             }
         })
     }
@@ -196,6 +227,7 @@ impl Link {
             match self {
                 Self::Embedded(node) => inside(node, node.commit(proof).await),
                 Self::Remote(node) => node.ask("commit", proof).await,
+                Self::Keyless(node) => node.unreachable(),
             }
         })
     }
@@ -206,6 +238,7 @@ impl Link {
             match self {
                 Self::Embedded(node) => inside(node, node.heartbeat(heartbeat).await),
                 Self::Remote(node) => node.ask("heartbeat", heartbeat).await,
+                Self::Keyless(node) => node.unreachable(),
             }
         })
     }
@@ -219,6 +252,7 @@ impl Link {
                     Ok(Missing { blobs })
                 }
                 Self::Remote(node) => node.ask("missing", question).await,
+                Self::Keyless(node) => node.unreachable(),
             }
         })
     }
@@ -229,6 +263,7 @@ impl Link {
             match self {
                 Self::Embedded(node) => inside(node, node.blobs.put_bytes(sha256, bytes).await),
                 Self::Remote(node) => node.put_blob(sha256, bytes).await,
+                Self::Keyless(node) => node.unreachable(),
             }
         })
     }
@@ -239,6 +274,7 @@ impl Link {
             let remote = match self {
                 Self::Embedded(node) => return inside(node, node.blobs.put_all(&blobs).await),
                 Self::Remote(node) => node,
+                Self::Keyless(node) => return node.unreachable(),
             };
             let request = PutBlobs { blobs };
             match remote.ask("put", &request).await {
@@ -257,6 +293,7 @@ impl Link {
             match self {
                 Self::Embedded(node) => inside(node, node.delete(request).await),
                 Self::Remote(node) => node.ask("delete", request).await,
+                Self::Keyless(node) => node.unreachable(),
             }
         })
     }
@@ -267,6 +304,7 @@ impl Link {
             match self {
                 Self::Embedded(node) => inside(node, node.blobs.read(sha256).await),
                 Self::Remote(node) => node.read_blob(sha256).await,
+                Self::Keyless(node) => node.unreachable(),
             }
         })
     }
@@ -277,6 +315,7 @@ impl Link {
             match self {
                 Self::Embedded(node) => inside(node, node.certificates.of_policy(height).await),
                 Self::Remote(node) => public_text(node, &format!("certificates/{height}")).await,
+                Self::Keyless(node) => node.unreachable(),
             }
         })
     }
@@ -287,6 +326,7 @@ impl Link {
             match self {
                 Self::Embedded(node) => inside(node, node.log.checkpoint().await),
                 Self::Remote(node) => public_text(node, "checkpoint").await,
+                Self::Keyless(node) => node.unreachable(),
             }
         })
     }
@@ -298,6 +338,7 @@ impl Link {
             match self {
                 Self::Embedded(node) => inside(node, node.notices.keep(signed).await),
                 Self::Remote(node) => node.ask("restored", &signed).await,
+                Self::Keyless(node) => node.unreachable(),
             }
         })
     }
@@ -319,6 +360,7 @@ impl Link {
             match self {
                 Self::Embedded(node) => inside(node, node.log.blocks(question.from).await),
                 Self::Remote(node) => node.ask("blocks", question).await,
+                Self::Keyless(node) => node.unreachable(),
             }
         })
     }

@@ -134,7 +134,7 @@ impl LedgerReads {
         };
         let embedded = links.iter().filter_map(|link| match link {
             Link::Embedded(node) => Some(node.clone()),
-            Link::Remote(_) => None,
+            Link::Remote(_) | Link::Keyless(_) => None,
         });
         let embedded: Vec<Arc<StorageNode>> = embedded.collect();
         // A wiped node has only a part of the ledger until it has recovered, and a node whose
@@ -146,7 +146,7 @@ impl LedgerReads {
         if !whole.is_empty() {
             return ReadFrom::Nodes(whole);
         }
-        if embedded.is_empty() || embedded.len() < links.len() {
+        if embedded.is_empty() || links.iter().any(|link| matches!(link, Link::Remote(_))) {
             return ReadFrom::Elsewhere(links);
         }
         ReadFrom::Nodes(embedded)

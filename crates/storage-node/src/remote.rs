@@ -23,7 +23,7 @@ use shared::crypto::http_answer::{Answer, HEADER};
 use shared::crypto::http_auth::{Credentials, DIGEST_HEADER, Http, digest_header};
 use shared::ids::{AckKey, ChainId, Digest, RequestNonce};
 use std::path::PathBuf;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
 
 const IDENTITY: &str = "/api/v1/storage/identity";
@@ -50,6 +50,10 @@ pub struct RemoteNode {
     label: String,
     http: HttpClient,
     ack_key: OnceLock<AckKey>,
+    /// Keys that sign a request if the node refuses that of the settings.
+    other_keys: Vec<SecretKey>,
+    /// Position of the key that the node accepted last. That of the settings is the first.
+    accepted_key: AtomicUsize,
     /// Whether its last answer to a reader of the ledger was overdue. It is then asked last.
     pub(super) is_slow: AtomicBool,
 }
@@ -86,6 +90,8 @@ impl RemoteNode {
             label: settings.address.text(),
             http,
             ack_key,
+            other_keys: Vec::new(),
+            accepted_key: AtomicUsize::new(0),
             is_slow: AtomicBool::new(false),
             settings,
         })
@@ -228,7 +234,29 @@ impl RemoteNode {
     }
 
     /// Returns the answer as the node should have signed it, its signature, and its body.
+    ///
+    /// A node knows the leader by the key of the newest policy that it has. One that is new or
+    /// behind still expects a key that was replaced, so the leader's keys are tried in turn.
     async fn send(&self, call: &Call) -> Result<(Answer, String, Bytes)> {
+        let key_at = |at: usize| {
+            let other = at.checked_sub(1).and_then(|at| self.other_keys.get(at));
+            other.unwrap_or(&self.settings.key)
+        };
+        let first = self.accepted_key.load(Ordering::Relaxed);
+        let mut at = first;
+        loop {
+            let sent = self.send_as(key_at(at), call).await;
+            if sent.is_ok() {
+                self.accepted_key.store(at, Ordering::Relaxed);
+            }
+            at = (at + 1) % (self.other_keys.len() + 1);
+            if at == first || !sent.as_ref().is_err_and(LinkError::is_forbidden) {
+                return sent;
+            }
+        }
+    }
+
+    async fn send_as(&self, key: &SecretKey, call: &Call) -> Result<(Answer, String, Bytes)> {
         let settings = &self.settings;
         // The signed target names the receiver once its key is known, so that other nodes refuse
         // the request. Any node may be asked for its identity.
@@ -244,7 +272,7 @@ impl RemoteNode {
             time_ms: Clock::System.now(),
             nonce: RequestNonce(random_bytes()),
         };
-        let credentials = Credentials::sign(settings.chain, &settings.key, &request);
+        let credentials = Credentials::sign(settings.chain, key, &request);
         let sending = self
             .http
             .request(
@@ -356,6 +384,8 @@ pub struct RemoteAccess {
     pub chain: ChainId,
     /// The leader's key, which signs the requests.
     pub key: SecretKey,
+    /// The leader's keys in other policies, for nodes that are not at the same one.
+    pub other_keys: Vec<SecretKey>,
 }
 
 impl RemoteAccess {
@@ -373,6 +403,9 @@ impl RemoteAccess {
             key: self.key.clone(),
             ack_key,
         };
-        RemoteNode::new(settings).map(Arc::new)
+        Ok(Arc::new(RemoteNode {
+            other_keys: self.other_keys.clone(),
+            ..RemoteNode::new(settings)?
+        }))
     }
 }

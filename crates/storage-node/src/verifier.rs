@@ -93,7 +93,8 @@ impl Proven {
 }
 
 impl LedgerVerifier {
-    /// Starts before block 0. `log` is the key that signs the ledger's checkpoints.
+    /// Starts before block 0. `leader_key` has founded the ledger, and `log` is the key that signs
+    /// its checkpoints.
     pub fn new(
         chain: ChainId,
         leader_key: LeaderKey,

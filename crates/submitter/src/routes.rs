@@ -27,7 +27,7 @@ use shared::api::programs::{
     Preloads, ProgramView, PublishProgram, SetPreloads, SignedNotes, WithdrawProgram,
 };
 use shared::api::routes::{self, Request};
-use shared::api::storage::{AddStorageNode, StorageView};
+use shared::api::storage::{AddStorageNode, ReplaceKeys, StorageView};
 use shared::api::tokens::{CreateToken, RevokeToken, TokenCreated, TokenRevocation, TokenView};
 use shared::ids::{Digest, InvitationId, JobId, NodeKey, SubmitterKey};
 use shared::job::leaf::Leaf;
@@ -483,6 +483,11 @@ impl<T: Transport> Client<T> {
         body: &AddStorageNode,
     ) -> Result<StorageView, ClientError> {
         self.admin_once(routes::add_storage_node(body)).await
+    }
+
+    /// Proposes new keys for the leader or the referee.
+    pub async fn replace_keys(&self, body: &ReplaceKeys) -> Result<StorageView, ClientError> {
+        self.admin_once(routes::replace_keys(body)).await
     }
 
     /// Proposes to remove a storage node.

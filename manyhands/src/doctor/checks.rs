@@ -1,4 +1,5 @@
-//! Judges a coordinator's disk, clock, quorum, ledger, database, blobs, certificate and backups.
+//! Judges a coordinator's disk, clock, quorum, ledger, database, blobs, certificate, backups,
+//! referee and keys.
 
 use super::probe::Probe;
 use crate::print::{size, time};
@@ -94,6 +95,7 @@ pub(super) fn all(observed: &Observed) -> Vec<Finding> {
         ("certificate", vec![certificate(observed)]),
         ("backup", vec![backup(health)]),
         ("referee", vec![referee(health)]),
+        ("keys", keys(health)),
     ];
     let findings = checks.into_iter().flat_map(|(check, all)| {
         all.into_iter()
@@ -185,7 +187,11 @@ fn quorum(storage: Option<&StorageView>) -> Vec<Judged> {
                     "does not answer: {}",
                     node.error.as_deref().unwrap_or("no reason")
                 ),
-                "Start it, and check its address, its disk and its log.",
+                if node.url.is_some() {
+                    "Start it, and check its address, its disk and its log."
+                } else {
+                    "Put its keys back and restart, or replace it: `manyhands ledger policy add embedded`, then `ledger policy remove NAME`."
+                },
             ),
             Some(_) if node.wiped => (
                 "has lost its database".to_owned(),
@@ -225,6 +231,13 @@ fn ledger(health: &Health) -> Judged {
 }
 
 fn referee(health: &Health) -> Judged {
+    if let Some(error) = &health.referee_error {
+        return (
+            Verdict::Failed,
+            format!("it cannot sign: {error}"),
+            "Liars can outvote honest volunteers now. Put the key back and restart, or run `manyhands ledger policy replace-key referee`.",
+        );
+    }
     if health.jobs_behind_referee == 0 {
         return ok("no job is held back by disputes");
     }
@@ -236,6 +249,24 @@ fn referee(health: &Health) -> Judged {
         ),
         "Many volunteers give wrong answers. If they return with new keys, restrict joining: raise --join-work, or lower --max-per-network.",
     )
+}
+
+fn keys(health: &Health) -> Vec<Judged> {
+    let faults = health.missing_keys.iter().map(|key| {
+        let (verdict, advice) = if key.is_replaced {
+            (
+                Verdict::Warning,
+                "Put it back from a backup and restart. Built-in programs and new storage nodes need the leader's former keys.",
+            )
+        } else {
+            (
+                Verdict::Failed,
+                "Put it back from a backup before the coordinator restarts.",
+            )
+        };
+        (verdict, key.error.clone(), advice)
+    });
+    faults.collect()
 }
 
 fn lost_data(health: &Health) -> Judged {
@@ -383,6 +414,8 @@ mod tests {
                 version: 0,
                 sha256: Digest::NONE,
                 threshold: 2,
+                leader_key: None,
+                referee_key: None,
             },
             policy_zero_sha256: Digest::NONE,
             blocks: 500,
@@ -405,6 +438,8 @@ mod tests {
             ledger_stalled_seconds: None,
             restore_undeclared: false,
             jobs_behind_referee: 0,
+            referee_error: None,
+            missing_keys: Vec::new(),
             clock_ms: NOW,
             trusted_time_ms: NOW,
             clocks: Vec::new(),

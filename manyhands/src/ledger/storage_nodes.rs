@@ -1,14 +1,14 @@
-//! `ledger policy status|add|remove|withdraw`: lists and changes the ledger's storage nodes. For
-//! admins.
+//! `ledger policy status|add|remove|replace-key|withdraw`: lists and changes the ledger's storage
+//! nodes and keys. For admins.
 
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
 use crate::print::{plain, table};
 use anyhow::Result;
-use clap::{Args, Subcommand};
+use clap::{Args, Subcommand, ValueEnum};
 use serde_json::json;
 use shared::api::storage::{
-    AddStorageNode, ProposalView, SeatChange, StorageNodeView, StorageView,
+    AddStorageNode, PolicyView, ProposalView, ReplaceKeys, SeatChange, StorageNodeView, StorageView,
 };
 use shared::ids::Digest;
 use shared::text::plural::{counted, counted_as};
@@ -20,11 +20,19 @@ pub(super) enum StorageNodesCommand {
     #[command(before_help = "Examples:\n  manyhands ledger policy status")]
     Status(CoordinatorArgs),
     /// Propose adding a storage node; storage node operators must approve the change
-    #[command(before_help = "Examples:\n  manyhands ledger policy add https://s4.example.org:8081")]
+    #[command(
+        before_help = "Examples:\n  manyhands ledger policy add https://s4.example.org:8081\n  manyhands ledger policy add embedded"
+    )]
     Add(AddArgs),
     /// Propose removing a storage node; storage node operators must approve the change
     #[command(before_help = "Examples:\n  manyhands ledger policy remove s2")]
     Remove(RemoveArgs),
+    /// Propose a new key for the leader or the referee; storage node operators must approve the
+    /// change
+    #[command(
+        before_help = "Examples:\n  manyhands ledger policy replace-key referee\n  manyhands ledger policy replace-key leader referee"
+    )]
+    ReplaceKey(ReplaceKeyArgs),
     /// Withdraw the proposed change
     #[command(before_help = "Examples:\n  manyhands ledger policy withdraw")]
     Withdraw(CoordinatorArgs),
@@ -32,7 +40,8 @@ pub(super) enum StorageNodesCommand {
 
 #[derive(Debug, Args)]
 pub(super) struct AddArgs {
-    /// Address at which the coordinator and the other storage nodes can reach the new node
+    /// Address at which the coordinator and the other storage nodes can reach the new node, or
+    /// `embedded` to create one inside the coordinator
     #[arg(value_name = "STORAGE_URL")]
     storage_url: String,
     #[command(flatten)]
@@ -45,6 +54,21 @@ pub(super) struct RemoveArgs {
     name: String,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
+}
+
+#[derive(Debug, Args)]
+pub(super) struct ReplaceKeyArgs {
+    /// Whose key to replace
+    #[arg(value_name = "ROLE", required = true)]
+    roles: Vec<Role>,
+    #[command(flatten)]
+    coordinator: CoordinatorArgs,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Role {
+    Leader,
+    Referee,
 }
 
 impl StorageNodesCommand {
@@ -68,12 +92,26 @@ impl StorageNodesCommand {
                 let view = session.client.remove_storage_node(&args.name).await?;
                 session.print.show(&view, || words(&view))
             }
+            Self::ReplaceKey(args) => {
+                let session = args.coordinator.connect(console).await?;
+                let request = ReplaceKeys {
+                    leader: args.roles.contains(&Role::Leader),
+                    referee: args.roles.contains(&Role::Referee),
+                };
+                let view = session.client.replace_keys(&request).await?;
+                session.print.show(&view, || words(&view))?;
+                console.say(
+                    "Each new key is a file in the coordinator's folder keys. Make a backup now, and copy that folder to every \
+                     standby coordinator. Keep the old files too.",
+                );
+                Ok(())
+            }
             Self::Withdraw(coordinator) => {
                 let session = coordinator.connect(console).await?;
                 session.client.withdraw_policy().await?;
                 let withdrawn = json!({ "withdrawn": true });
                 session.print.show(&withdrawn, || {
-                    "the proposal is withdrawn; the storage nodes are unchanged".to_owned()
+                    "the proposal is withdrawn; the storage nodes and keys are unchanged".to_owned()
                 })
             }
         }
@@ -83,13 +121,17 @@ impl StorageNodesCommand {
 fn words(view: &StorageView) -> String {
     let rows = view.nodes.iter().map(|node| row(node, view.blocks));
     let mut text = format!(
-        "Policy {} ({}): {} of {} a quorum. {}.\n\n",
+        "Policy {} ({}): {} of {} a quorum. {}.\n",
         view.policy.version,
         view.policy.sha256,
         view.policy.threshold,
         counted_as(view.nodes.len(), "storage node is", "storage nodes are"),
         counted(view.blocks, "block")
     );
+    for (role, key) in keys(&view.policy) {
+        let _ = writeln!(text, "The {role}'s key is {key}.");
+    }
+    text.push('\n');
     text += &table(&["NAME", "BLOCKS", "WHERE", "STATE"], rows);
     // Storage nodes inside the coordinator approve automatically.
     if view.blocks == 0 && view.nodes.iter().any(|node| node.url.is_some()) {
@@ -108,6 +150,13 @@ fn words(view: &StorageView) -> String {
         text += &proposal_words(proposal, view);
     }
     text
+}
+
+/// The public keys of a policy, by role. Older coordinators name none.
+fn keys(policy: &PolicyView) -> Vec<(&'static str, String)> {
+    let leader = policy.leader_key.map(|key| ("leader", key.to_string()));
+    let referee = policy.referee_key.map(|key| ("referee", key.to_string()));
+    leader.into_iter().chain(referee).collect()
 }
 
 fn row(node: &StorageNodeView, blocks: u64) -> Vec<String> {
@@ -132,9 +181,14 @@ fn row(node: &StorageNodeView, blocks: u64) -> Vec<String> {
 fn proposal_words(proposal: &ProposalView, view: &StorageView) -> String {
     let policy = &proposal.policy;
     let mut text = format!(
-        "\n\nProposed: policy {} ({}), quorum {}.\n\n",
+        "\n\nProposed: policy {} ({}), quorum {}.\n",
         policy.version, policy.sha256, policy.threshold
     );
+    let present = keys(&view.policy);
+    for (role, key) in keys(policy).iter().filter(|key| !present.contains(key)) {
+        let _ = writeln!(text, "The {role}'s new key is {key}.");
+    }
+    text.push('\n');
     let rows = proposal.approvals.iter().map(|one| {
         let change = match one.change {
             SeatChange::Stays => "stays",

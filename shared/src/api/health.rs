@@ -53,6 +53,23 @@ pub struct Health {
     /// Jobs that begin no tasks because the referee cannot keep up with their disputes.
     #[serde(default)]
     pub jobs_behind_referee: u32,
+    /// Why the referee cannot sign. Absent if it can, or if the operator has switched it off.
+    #[serde(default)]
+    pub referee_error: Option<String>,
+    /// The ledger's key files that the data directory lacks now. The coordinator may still have
+    /// these keys in memory.
+    #[serde(default)]
+    pub missing_keys: Vec<MissingKey>,
+}
+
+/// A key of the ledger whose file is missing, unreadable or holds another key.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct MissingKey {
+    /// What is wrong with which file.
+    pub error: String,
+    /// Whether the key was replaced. The coordinator then starts without it.
+    pub is_replaced: bool,
 }
 
 /// The last backup of a data directory. The file may have been moved or deleted since.

@@ -20,7 +20,7 @@ use super::public::{Hide, JobProgress};
 use super::quotas::{CancelledJobs, KeyUsage, SetQuota};
 use super::sources::SourceView;
 use super::status::Status;
-use super::storage::{AddStorageNode, StorageView};
+use super::storage::{AddStorageNode, ReplaceKeys, StorageView};
 use super::tokens::{CreateToken, RevokeToken, TokenCreated, TokenRevocation, TokenView};
 use crate::ids::{InvitationId, JobId, NodeKey, SubmitterKey};
 use serde::Serialize;
@@ -124,6 +124,7 @@ routes! {
 
     storage_nodes() = GET "admin/storage" => StorageView;
     add_storage_node() = POST "admin/storage" with AddStorageNode => StorageView;
+    replace_keys() = POST "admin/ledger-keys" with ReplaceKeys => StorageView;
     remove_storage_node(name: &str) = DELETE "admin/storage/{name}" => StorageView;
     withdraw_proposal() = DELETE "admin/storage-proposal" => ();
 

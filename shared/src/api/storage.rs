@@ -1,7 +1,10 @@
 //! Storage nodes of the ledger: `admin/storage` shows them and proposes changes.
 
-use crate::ids::{AckKey, Digest};
+use crate::ids::{AckKey, Digest, LeaderKey, NodeKey};
 use serde::{Deserialize, Serialize};
+
+/// Stands in place of a URL for a storage node inside the coordinator.
+pub const EMBEDDED: &str = "embedded";
 
 /// `GET admin/storage`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,6 +32,12 @@ pub struct PolicyView {
     pub sha256: Digest,
     /// Number of storage nodes that form a quorum.
     pub threshold: u32,
+    /// Key that signs blocks. Coordinators up to version 0.5.0 omit it.
+    #[serde(default)]
+    pub leader_key: Option<LeaderKey>,
+    /// Key that signs the referee's votes. Coordinators up to version 0.5.0 omit it.
+    #[serde(default)]
+    pub referee_key: Option<NodeKey>,
 }
 
 /// A storage node of the policy in force.
@@ -64,7 +73,7 @@ pub struct ProposalView {
     /// Whether enough nodes have approved.
     pub is_approved: bool,
     /// Why it is not in a block yet although enough nodes have approved: each new storage node must
-    /// have the ledger first.
+    /// have the ledger first, and the coordinator must hold each new key.
     pub waits: Option<String>,
 }
 
@@ -100,6 +109,20 @@ pub enum SeatChange {
 #[serde(deny_unknown_fields)]
 pub struct AddStorageNode {
     /// URL of the node, `http://` or `https://`, at which the coordinator and all other storage
-    /// nodes reach it.
+    /// nodes reach it. With `embedded`, the coordinator creates a node in its own process.
     pub url: String,
+}
+
+/// `POST admin/ledger-keys`: request to propose new keys, which the coordinator creates. At least
+/// one field must be true.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct ReplaceKeys {
+    /// Whether to replace the leader's key.
+    #[serde(default)]
+    pub leader: bool,
+    /// Whether to replace the referee's key.
+    #[serde(default)]
+    pub referee: bool,
 }

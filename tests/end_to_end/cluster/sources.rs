@@ -66,6 +66,7 @@ async fn until_stored_at(cluster: &Cluster, client: &LedgerClient, url: &str) {
         ca: None,
         chain: client.chain,
         key: cluster.leader(),
+        other_keys: Vec::new(),
     };
     let address = url.parse().expect("a storage node has an address");
     let node = access.node(address, None).expect("a client for it");

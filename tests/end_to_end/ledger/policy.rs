@@ -18,34 +18,34 @@ fn is_right(cluster: &Cluster) {
 }
 
 /// Runs `ledger policy …` as the admin.
-fn policy(cluster: &Cluster, args: &[&str]) -> StorageView {
+pub(super) fn policy(cluster: &Cluster, args: &[&str]) -> StorageView {
     let ran = cluster.run_as_admin(&[&["ledger", "policy"], args].concat());
     serde_json::from_slice(&ran.ended(0).stdout).expect("the storage nodes")
 }
 
-fn status(cluster: &Cluster) -> StorageView {
+pub(super) fn status(cluster: &Cluster) -> StorageView {
     policy(cluster, &["status"])
 }
 
-fn names(view: &StorageView) -> Vec<&str> {
+pub(super) fn names(view: &StorageView) -> Vec<&str> {
     view.nodes.iter().map(|node| node.name.as_str()).collect()
 }
 
-fn until_in_force(cluster: &Cluster, version: u32) -> StorageView {
+pub(super) fn until_in_force(cluster: &Cluster, version: u32) -> StorageView {
     cluster.until("the policy is in force", |cluster| {
         Some(status(cluster)).filter(|view| view.policy.version == version)
     })
 }
 
-fn proposal(view: &StorageView) -> &ProposalView {
+pub(super) fn proposal(view: &StorageView) -> &ProposalView {
     view.proposal.as_ref().expect("a proposal")
 }
 
-fn hash_of_proposal(view: &StorageView) -> String {
+pub(super) fn hash_of_proposal(view: &StorageView) -> String {
     proposal(view).policy.sha256.to_string()
 }
 
-fn verifies(cluster: &Cluster) {
+pub(super) fn verifies(cluster: &Cluster) {
     let url = cluster.url();
     let verify = ["ledger", "verify", "--url", &url];
     let _ = cluster.user.run(&verify).ended(0);

@@ -3,6 +3,7 @@
 
 mod capacity;
 mod files;
+mod keys;
 mod policies;
 mod resuming;
 mod reuse;

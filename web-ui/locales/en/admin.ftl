@@ -35,6 +35,7 @@ admin-damaged =
         [one] { $count } blob is damaged and not repaired yet.
        *[other] { $count } blobs are damaged and not repaired yet.
     }
+admin-no-referee = The server can’t settle disputes because a key is missing. Cheating volunteers can outvote honest ones.
 admin-referee-behind =
     { $count ->
         [one] { $count } job is waiting because the server can’t settle disputes fast enough. Many volunteers may be cheating. Consider restricting who may join.
@@ -166,6 +167,8 @@ admin-add-effect = This proposes adding the node. It joins once both the new nod
 admin-remove = Remove
 admin-remove-effect = This proposes continuing with the other { $count } storage nodes, of which { $threshold } must then sign each block. Nodes inside this server approve immediately, and can’t be added again once removed.
 admin-proposal = Proposed change
+admin-new-leader-key = The key that signs blocks is replaced.
+admin-new-referee-key = The key that settles disputes is replaced.
 admin-proposal-how = To approve, run this on each storage node’s machine:
 admin-proposal-first = A new node must also approve the ledger’s first policy:
 admin-stays = stays

@@ -167,7 +167,7 @@ async fn deliver_all(cx: &Context<'_>, key: AckKey, link: &Link) -> Result<(), T
 
 /// Fails unless this coordinator may have the node delete data.
 async fn ensure_owner(cx: &Context<'_>, link: &Link) -> Result<(), Trouble> {
-    if matches!(link, Link::Embedded(_)) {
+    if !matches!(link, Link::Remote(_)) {
         return Ok(());
     }
     if cx.store.ownership().await? != Ownership::Owner {

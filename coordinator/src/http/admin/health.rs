@@ -35,13 +35,14 @@ pub(in super::super) async fn health(
 ) -> Result<Json<Health>, ApiError> {
     let blobs = api.store.blob_store();
     let check_blobs = async { check_store(&api.store, blobs?).await.err() };
-    let (database, blob_store, unowned_blob_stores, storage, clocks, damage) = tokio::join!(
+    let (database, blob_store, unowned_blob_stores, storage, clocks, damage, missing_keys) = tokio::join!(
         api.store.check_writable(),
         check_blobs,
         unowned_blob_stores(&api),
         api.policy.view(),
         clocks(&api),
-        damage(&api)
+        damage(&api),
+        api.policy.missing_keys(api.hub.has_referee())
     );
     if let Err(error) = &storage {
         tracing::warn!(%error, "the health report lacks the storage nodes");
@@ -51,6 +52,9 @@ pub(in super::super) async fn health(
         Err(_) if database.is_err() => (0, Vec::new()),
         damage => damage?,
     };
+    let missing_keys = missing_keys.inspect_err(|error| {
+        tracing::warn!(%error, "the health report lacks the keys");
+    });
     let stalled_for = api.policy.health().and_then(|health| health.stalled_for);
     Ok(Json(Health {
         disks: api.room.health(),
@@ -71,6 +75,8 @@ pub(in super::super) async fn health(
             .cloned(),
         certificate_end_ms: certificate_end(&extensions),
         jobs_behind_referee: api.hub.totals().await?.jobs_behind_referee,
+        referee_error: api.referee_error.clone(),
+        missing_keys: missing_keys.unwrap_or_default(),
         records_backups: true,
         last_backup: last::load(&api.config.data),
     }))

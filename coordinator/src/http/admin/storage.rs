@@ -1,4 +1,4 @@
-//! Storage nodes of the ledger (`admin/storage`), and proposals to change them.
+//! Storage nodes of the ledger (`admin/storage`), and proposals to change them or the keys.
 
 use super::super::auth::Admin;
 use super::super::extract::{Json, Path};
@@ -7,7 +7,7 @@ use crate::sealer::{ChangeError, SealerError};
 use axum::extract::State;
 use axum::http::StatusCode;
 use shared::api::problem::{Problem, ProblemCode};
-use shared::api::storage::{AddStorageNode, StorageView};
+use shared::api::storage::{AddStorageNode, EMBEDDED, ReplaceKeys, StorageView};
 use std::sync::Arc;
 
 /// The storage nodes of the ledger, and the proposed change, if there is one.
@@ -32,7 +32,11 @@ pub(in super::super) async fn add(
     Admin(token): Admin,
     Json(request): Json<AddStorageNode>,
 ) -> Result<axum::Json<StorageView>, ApiError> {
-    let view = api.policy.add(&request.url).await?;
+    let view = if request.url == EMBEDDED {
+        api.policy.add_embedded().await?
+    } else {
+        api.policy.add(&request.url).await?
+    };
     api.audit(&token.id, "storage.add", &request.url).await?;
     Ok(axum::Json(view))
 }
@@ -55,6 +59,33 @@ pub(in super::super) async fn remove(
     }
     let view = api.policy.remove(name.clone()).await?;
     api.audit(&token.id, "storage.remove", &name).await?;
+    Ok(axum::Json(view))
+}
+
+/// Proposes to replace the leader's key, the referee's key, or both.
+///
+/// The coordinator creates the new keys in its data directory, and they never leave it. They sign
+/// once the operators of a quorum have approved the new policy.
+#[utoipa::path(post, path = "/api/v1/admin/ledger-keys", tag = "admin", request_body = ReplaceKeys,
+    security(("token" = ["admin"])),
+    responses((status = 200, body = StorageView), (status = 403, body = Problem), (status = 409, body = Problem),
+        (status = 422, body = Problem)))]
+pub(in super::super) async fn replace_keys(
+    State(api): State<Arc<Api>>,
+    Admin(token): Admin,
+    Json(request): Json<ReplaceKeys>,
+) -> Result<axum::Json<StorageView>, ApiError> {
+    let which = match (request.leader, request.referee) {
+        (true, true) => "leader, referee",
+        (true, false) => "leader",
+        (false, true) => "referee",
+        (false, false) => {
+            let detail = "set leader, referee or both to true";
+            return Err(ApiError::new(ProblemCode::InvalidRequest, detail));
+        }
+    };
+    let view = api.policy.replace_keys(request).await?;
+    api.audit(&token.id, "ledger.replace_keys", which).await?;
     Ok(axum::Json(view))
 }
 

@@ -5,7 +5,7 @@ use super::super::auth::check_not_stolen;
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody};
 use super::super::{Api, ApiError};
-use super::{find, view};
+use super::{find, refuse_former_leader, view};
 use axum::Json;
 use axum::extract::State;
 use shared::api::problem::{Problem, ProblemCode};
@@ -39,6 +39,7 @@ pub(in super::super) async fn set(
     Posted { body, .. }: Posted<SignedNotes>,
 ) -> Result<Json<ProgramView>, ApiError> {
     let record = find(&api, &program).await?;
+    refuse_former_leader(&api, record.prog.publisher_key)?;
     let invalid =
         |field, detail: String| ApiError::field(ProblemCode::ProgramInvalid, field, detail);
     let (about, _) = Notes::verified(api.chain, &record.prog, &body.statement, &body.notes)

@@ -95,8 +95,8 @@ pub(super) async fn check_run(
 pub(super) async fn script_module(api: &Api, prog: &Prog) -> Result<Vec<u8>, ApiError> {
     let built_in = api.store.program_by_name(JAVASCRIPT, None).await?;
     let built_in = built_in.map(|record| record.prog);
-    let Some(built_in) = built_in.filter(|one| one.publisher_key == api.leader.submitter_key())
-    else {
+    let is_leaders = |key| key == api.leader.submitter_key() || super::is_former_leader(api, key);
+    let Some(built_in) = built_in.filter(|one| is_leaders(one.publisher_key)) else {
         let detail = "this coordinator does not offer its built-in program javascript, so a selection policy must be a module";
         return Err(ApiError::field(
             ProblemCode::NotOffered,

@@ -97,6 +97,7 @@ fn invalid(detail: impl Into<String>) -> ApiError {
 fn check_publication(api: &Api, caller: &Caller, body: &PublishProgram) -> Result<Prog, ApiError> {
     let (prog, _) =
         Prog::decode_signed(api.chain, &body.prog).map_err(|error| invalid(error.to_string()))?;
+    super::refuse_former_leader(api, prog.publisher_key)?;
     if let Caller::Key(signer) = caller
         && signer.key != prog.publisher_key
     {

@@ -6,7 +6,7 @@ use super::super::extract::Path;
 use super::super::plain_text::check_reason;
 use super::super::posted::{Posted, PostedBody};
 use super::super::{Api, ApiError};
-use super::{find, view};
+use super::{find, refuse_former_leader, view};
 use crate::store::ProgramRecord;
 use axum::Json;
 use axum::extract::State;
@@ -84,7 +84,10 @@ fn signed_by(
     let publisher = record.prog.publisher_key;
     let message = withdraw.encode(api.chain);
     match (signature, caller) {
-        (Some(signature), _) if publisher.verifies(&message, &signature) => Ok(signature),
+        (Some(signature), _) if publisher.verifies(&message, &signature) => {
+            refuse_former_leader(api, publisher)?;
+            Ok(signature)
+        }
         (None, Caller::Token(token)) if token.has(Scope::Admin) => Ok(api.leader.sign(&message)),
         _ => {
             let detail = format!(

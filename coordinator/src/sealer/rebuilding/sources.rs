@@ -94,6 +94,11 @@ impl Sources {
     pub(super) async fn blocks(&self, node: &Link, from: u64) -> Vec<CommittedBlock> {
         match node.read_blocks(&ReadBlocks { from }).await {
             Ok(answer) => answer.blocks,
+            Err(error) if error.is_forbidden() => {
+                let advice = "if the leader's key was replaced, put the folder keys back from a backup that was made since";
+                self.note_error(node, format!("{error}; {advice}"));
+                Vec::new()
+            }
             Err(error) => {
                 self.note_error(node, error.to_string());
                 Vec::new()

@@ -13,8 +13,9 @@ fn membership(world: &World, links: Links) -> Arc<StorageMembership> {
         ca: None,
         chain: fixture::chain(),
         key: fixture::leader(),
+        other_keys: Vec::new(),
     };
-    StorageMembership::new(world.store.clone(), world.lease.clone(), reach, links)
+    world.membership(reach, links)
 }
 
 #[tokio::test]

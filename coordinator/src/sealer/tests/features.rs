@@ -2,7 +2,7 @@
 
 use super::sources;
 use super::world::{AT_ONCE, World};
-use crate::sealer::{LedgerPolicy, StorageMembership};
+use crate::sealer::LedgerPolicy;
 use axum::Router;
 use axum::routing::get;
 use shared::ids::AckKey;
@@ -30,14 +30,14 @@ async fn an_older_storage_node_is_named_and_not_added_to_a_ledger_that_it_cannot
         ca: None,
         chain,
         key: fixture::leader(),
+        other_keys: Vec::new(),
     };
     let known = LedgerPolicy::known(&world.store, chain).await.unwrap();
     let first = known.unwrap().seats().remove(0);
     let older = older_node(&reach, first.ack_key).await;
     let mut links = world.links();
     links[0] = older.clone();
-    let (store, lease) = (world.store.clone(), world.lease.clone());
-    let membership = StorageMembership::new(store, lease, reach, Links::new(links));
+    let membership = world.membership(reach, Links::new(links));
     let without = membership.without(feature::SOURCES).await.unwrap();
     assert_eq!(
         (without.older, without.silent),

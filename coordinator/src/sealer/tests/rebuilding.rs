@@ -39,6 +39,7 @@ pub(super) async fn rebuilding(world: &World, store: &Store) -> Rebuilding {
         ca: None,
         chain,
         key,
+        other_keys: Vec::new(),
     };
     let (clock, links) = (world.clock.clone(), world.links());
     let with_ban: ReputationWithBan = |_, ban| Ok(ban.reason.clone());

@@ -2,7 +2,7 @@
 
 use crate::sealer::{
     LedgerKeys, LedgerPolicy, NewMember, Parts, Report, Sealer, SealerConfig, SealerError,
-    SealerExit,
+    SealerExit, StorageMembership,
 };
 use crate::store::{
     Commit, Dropped, Lease, ProgramAdded, ProgramRecord, Store, StoreTarget, Stored,
@@ -17,7 +17,7 @@ use shared::program::Prog;
 use shared::vote::Vote;
 use std::sync::Arc;
 use std::time::Duration;
-use storage_node::{Approvals, Link, NodeSettings, StorageNode};
+use storage_node::{Approvals, Link, Links, NodeSettings, RemoteAccess, StorageNode};
 use tempfile::TempDir;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
@@ -76,6 +76,13 @@ impl World {
 
     pub(super) fn links(&self) -> Vec<Link> {
         self.nodes.iter().cloned().map(Link::Embedded).collect()
+    }
+
+    /// A membership that creates no storage nodes.
+    pub(super) fn membership(&self, reach: RemoteAccess, links: Links) -> Arc<StorageMembership> {
+        let (store, lease) = (self.store.clone(), self.lease.clone());
+        let data = self.folder.path().to_owned();
+        StorageMembership::new(store, lease, reach, links, data, mpsc::channel(1).0)
     }
 
     /// A sealer that uses these links, and the receiver of its reports.
@@ -222,9 +229,10 @@ impl Drop for Sealing {
 
 pub(super) fn keys() -> LedgerKeys {
     LedgerKeys {
-        leader: fixture::leader(),
-        checkpoint: fixture::log_key(),
-        referee: fixture::referee(),
+        data: std::path::PathBuf::new(),
+        leaders: vec![fixture::leader()],
+        checkpoint: Some(fixture::log_key()),
+        referees: vec![fixture::referee()],
     }
 }
 

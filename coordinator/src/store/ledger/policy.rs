@@ -13,6 +13,9 @@ const INSERT: &str =
     "INSERT INTO ledger_policies (version, body) VALUES ($1, $2) ON CONFLICT DO NOTHING";
 const UNQUEUE: &str = "DELETE FROM ledger_queue WHERE kind = 8 AND height IS NULL";
 const FORGET: &str = "DELETE FROM ledger_policies WHERE version > 0 AND idx IS NULL";
+/// Cert, Withdraw, Evid, Void and Source: the kinds that the leader's or the referee's key can sign.
+const SIGNED_BY_KEYS: &str =
+    "SELECT 1 AS yes FROM ledger_queue WHERE kind IN (1, 5, 7, 9, 10) LIMIT 1";
 const STORED: &str = "UPDATE ledger_policies SET idx = $1 WHERE idx IS NULL";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -59,6 +62,13 @@ impl Store {
         add(&mut tx, EntryKind::Policy, body).await?;
         self.commit_queued(tx).await?;
         Ok(true)
+    }
+
+    /// Whether entries are queued that may be valid only under the leader's and the referee's key
+    /// of the policy in force.
+    pub async fn ledger_may_need_present_keys(&self) -> Result<bool> {
+        let found = sqlx::query(SIGNED_BY_KEYS).fetch_optional(&self.reader);
+        Ok(found.await?.is_some())
     }
 
     /// Withdraws the proposal. Returns `false` if there is none or it is in a block already.

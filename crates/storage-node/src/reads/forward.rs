@@ -121,7 +121,7 @@ fn log_silence(error: &LinkError) -> Without {
 fn remote_nodes(links: &[Link]) -> Vec<Arc<RemoteNode>> {
     let remote = links.iter().filter_map(|link| match link {
         Link::Remote(node) => Some(node.clone()),
-        Link::Embedded(_) => None,
+        Link::Embedded(_) | Link::Keyless(_) => None,
     });
     let mut remote: Vec<_> = remote.collect();
     // Other reads change the flags meanwhile, so each is read only once.

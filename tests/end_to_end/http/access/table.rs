@@ -612,6 +612,9 @@ impl Table<'_> {
         self.row("DELETE admin/storage/{name}", &[Admin])
             .of("s1")
             .or(none);
+        self.row("POST admin/ledger-keys", &[Admin])
+            .body(json!({"referee": true}))
+            .or(none);
         self.row("DELETE admin/storage-proposal", &[Admin])
             .or(&[404]);
     }

@@ -75,6 +75,9 @@ fn problems(texts: &Texts, health: &Health) -> Vec<(String, String)> {
             String::new(),
         ));
     }
+    if let Some(why) = &health.referee_error {
+        found.push((texts.say("admin-no-referee"), why.clone()));
+    }
     if health.jobs_behind_referee > 0 {
         found.push((
             texts.say_with(

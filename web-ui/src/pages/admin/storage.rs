@@ -123,6 +123,12 @@ fn proposal(texts: &Texts, admin: &Admin, view: &StorageView, proposal: &Proposa
     html! {
         <div class="panel" id="proposal">
             <h3>{ texts.say("admin-proposal") }</h3>
+            if proposal.policy.leader_key != view.policy.leader_key {
+                <p>{ texts.say("admin-new-leader-key") }</p>
+            }
+            if proposal.policy.referee_key != view.policy.referee_key {
+                <p>{ texts.say("admin-new-referee-key") }</p>
+            }
             { table("approvals", &columns, String::new(), proposal.approvals.iter().map(row).collect()) }
             <p>{ texts.say("admin-proposal-how") }</p>
             <Command id="approve-policy" line={approve(proposal.policy.sha256)} />
