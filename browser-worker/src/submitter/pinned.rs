@@ -42,6 +42,15 @@ impl Pinned {
         }
     }
 
+    /// Fails if the server has lost or changed entries that this browser has seen. Call it before
+    /// posting. A ledger that cannot be read now is no error, because results are compared anyway.
+    pub(super) async fn check_history(&self) -> Result<(), PageError> {
+        match self.policies(None).await {
+            Ok(_) | Err(ResultError::Page(_)) => Ok(()),
+            Err(broken) => Err(broken.into_error()),
+        }
+    }
+
     /// Texts of the policies, starting with the pinned one. Fails if this checkpoint does not
     /// extend the stored head. `None` stands for the server's newest checkpoint.
     pub(super) async fn policies(

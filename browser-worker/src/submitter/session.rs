@@ -115,6 +115,9 @@ impl Session {
     }
 
     async fn perform(&self, message: ToSubmitter, files: Vec<Blob>) -> Result<(), PageError> {
+        if posts_data(&message) {
+            self.pinned.check_history().await?;
+        }
         match message {
             ToSubmitter::LookAtKey => {
                 self.account.load_key().await?;
@@ -148,7 +151,7 @@ impl Session {
             ToSubmitter::SweepFile => self.form.take_sweep_file(&files),
             ToSubmitter::LoadDraft { remembered } => self.form.load_draft(remembered).await?,
             ToSubmitter::DiscardDraft => self.form.tab.save(None).await,
-            ToSubmitter::Submit => self.form.submit(&self.job).await?,
+            ToSubmitter::Submit => self.form.submit(&self.job, &self.pinned).await?,
             ToSubmitter::Jobs => {
                 let (jobs, truncated) = self.account.api().await?.newest_jobs().await?;
                 self.port.post(&FromSubmitter::Jobs { jobs, truncated });
@@ -248,6 +251,17 @@ const fn is_about_job(kind: RequestKind) -> bool {
             | RequestKind::Priority
             | RequestKind::Duplicate
             | RequestKind::Rerun
+    )
+}
+
+/// Whether a message publishes data or begins a standing job.
+const fn posts_data(message: &ToSubmitter) -> bool {
+    matches!(
+        message,
+        ToSubmitter::Source(SourceRequest::Publish(_))
+            | ToSubmitter::StandingJob(
+                StandingJobRequest::Begin(_) | StandingJobRequest::Renew { .. }
+            )
     )
 }
 

@@ -164,6 +164,26 @@ fn a_ledger_that_lost_entries_raises_the_alarm() {
     alarm_is_everywhere(&browser, &shown.url, &whole, &short);
 }
 
+#[test]
+fn the_form_posts_nothing_to_a_ledger_that_lost_entries() {
+    let cluster = Cluster::start(&[]);
+    let shown = Shown::start(&cluster);
+    let whole = ShownLedger::new(book(&[1, 2, 3]));
+    shown.is(whole.clone());
+    let browser = Browser::start_at(&format!("{}/ledger", shown.url));
+    until_size(&browser, whole.book.size());
+    browser.open(&format!("{}/jobs/new", shown.url));
+    browser.choose("#program", "wordcount");
+    browser.upload("#files", &cluster.user.file("poem.txt", "a rose\n"));
+    browser.until_text("#task-count", "1 task");
+
+    shown.is(ShownLedger::new(book(&[1, 2])));
+    browser.click("#understood");
+    browser.click("#submit-job");
+    browser.until_text("h1", "This server has lost part of its history");
+    assert!(!shown.was_asked("POST /api/v1/jobs"));
+}
+
 /// The operator's notice that the ledger was restored from a copy.
 fn notice(copy: &TestLedger, epoch: u64, reason: &str) -> RestoreNotice {
     RestoreNotice {

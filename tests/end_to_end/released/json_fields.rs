@@ -298,7 +298,7 @@ fn priorities_and_invitations(recorder: &mut Recorder) {
 }
 
 /// Commands that format 5 has added.
-fn projects_and_rooms(recorder: &mut Recorder) {
+fn projects(recorder: &mut Recorder) {
     recorder.run("project create owls", &["--title=Owls", "--purpose=Why"]);
     recorder.run("project edit owls", &["--by=Ana"]);
     recorder.run("project post owls", &["--text=News"]);
@@ -311,7 +311,6 @@ fn projects_and_rooms(recorder: &mut Recorder) {
     recorder.run_as_admin("project hide owls", &[]);
     recorder.run("project delete owls", &[]);
     recorder.run_as_admin("program preload primes", &[]);
-    recorder.run_as_admin("node trust-room", &["--hours=1", "--yes"]);
 }
 
 /// The fields of the commands that format 3 has added. They need a server of another kind.
@@ -348,10 +347,14 @@ pub(super) fn missing_fields(user: fn() -> CommandLine, format: usize) -> Vec<&'
         priorities_and_invitations(&mut recorder);
     }
     if format >= 5 {
-        projects_and_rooms(&mut recorder);
+        projects(&mut recorder);
     }
     for commands in [programs, ledger, storage, keys_and_tokens, volunteers] {
         commands(&mut recorder);
+    }
+    if format >= 5 {
+        // It changes which fields the earlier commands print about volunteers.
+        recorder.run_as_admin("node trust-room", &["--hours=1", "--yes"]);
     }
     // It comes last, because the embedded storage nodes approve it by themselves at any moment.
     recorder.run_as_admin("ledger policy remove", &["s3"]);

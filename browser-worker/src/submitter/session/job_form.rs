@@ -6,6 +6,7 @@ use crate::submitter::chunks;
 use crate::submitter::draft::{self, TabDraft};
 use crate::submitter::follow::PostedJob;
 use crate::submitter::picture_preview;
+use crate::submitter::pinned::Pinned;
 use crate::submitter::port::Port;
 use crate::submitter::post::Posting;
 use crate::submitter::prepare::{InputCaches, Material, Prepared};
@@ -377,8 +378,13 @@ impl JobForm {
     }
 
     /// Posts the prepared draft. Makes a key if there is none.
-    pub(super) async fn submit(&self, job_page: &JobPage) -> Result<(), PageError> {
+    pub(super) async fn submit(
+        &self,
+        job_page: &JobPage,
+        pinned: &Pinned,
+    ) -> Result<(), PageError> {
         let prepared = self.ready().await?;
+        pinned.check_history().await?;
         self.account.make_key().await?;
         let api = self.account.api().await?;
         let posting = Posting::sign(&api, &prepared).await?;
