@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 import manyhands
+import manyhands.multiprocessing
 from manyhands.__main__ import make_parser
 from manyhands._capture.pickling import Pickles
 from manyhands._guest import science_inputs, wire
@@ -49,7 +50,8 @@ def test_a_class_has_its_base(line):
 
 
 @pytest.mark.parametrize("line", lines("def"))
-def test_a_function_takes_its_arguments_with_the_same_defaults(line):
+def test_a_function_takes_its_arguments_with_the_same_defaults(line, monkeypatch):
+    monkeypatch.undo()  # conftest.py changes a default.
     name, rest = line.split("(", 1)
     assert_same_arguments(pkgutil.resolve_name(name), rest)
 
@@ -89,10 +91,13 @@ def test_objects_have_their_attributes():
     with manyhands.Executor("http://127.0.0.1:1") as pool:
         objects = {"Executor": pool, "Job": pool.job("0" * 64)}
         objects["Pool"] = manyhands.Pool(executor=pool)
+        objects["VerificationFailed"] = manyhands.VerificationFailed("wrong")
+        objects["multiprocessing.Pool"] = manyhands.multiprocessing.Pool(executor=pool)
         for line in [*lines("attribute"), *lines("property")]:
             # test_executor.py has the attribute `input` of exceptions.
             if line.startswith("manyhands."):
-                _, kind, name = line.split(":")[0].split(".")
+                path = line.split(":")[0].removeprefix("manyhands.")
+                kind, name = path.rsplit(".", 1)
                 assert hasattr(objects[kind], name), line
 
 
