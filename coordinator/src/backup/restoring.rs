@@ -312,14 +312,15 @@ async fn prepare(data: &Path) -> Result<Next> {
         return Ok(Next::StorageNode);
     }
     let lacks_database = !data.join(DATABASE).exists();
-    let mut policy = None;
+    let mut policies = Vec::new();
     for database in &embedded {
-        policy = policy.or(policy_of_copy(database).await?);
+        policies.extend(policy_of_copy(database).await?);
     }
-    if policy.is_none() && !lacks_database {
-        policy = policy_of_store(&data.join(DATABASE))?;
+    if !lacks_database {
+        policies.extend(policy_of_store(&data.join(DATABASE))?);
     }
-    let Some(policy) = policy else {
+    // A storage node that was removed or has lost its keys knows only an earlier policy.
+    let Some(newest) = policies.iter().max_by_key(|policy| policy.version) else {
         return Ok(if lacks_database {
             let storage = Vec::new();
             Next::Recover {
@@ -330,6 +331,7 @@ async fn prepare(data: &Path) -> Result<Next> {
             Next::Start
         });
     };
+    let policy = QuorumPolicy::parse(&newest.text)?;
     let witnesses = policy.witnesses().iter();
     let storage: Vec<String> = witnesses.filter_map(|one| one.url.clone()).collect();
     let inside = policy.witnesses().len() - storage.len();
@@ -368,14 +370,14 @@ const POLICY: &str = "SELECT body FROM ledger_policies \
 
 /// The policy in force, as the coordinator's database has it. This does not open a `Store`, as that
 /// would upgrade the tables: the older version that made the backup could then not use them.
-fn policy_of_store(database: &Path) -> Result<Option<QuorumPolicy>> {
+fn policy_of_store(database: &Path) -> Result<Option<PolicyEntry>> {
     let store = Connection::open_with_flags(database, OpenFlags::SQLITE_OPEN_READ_WRITE)?;
     let body = store.query_row(POLICY, [], |row| row.get::<_, Vec<u8>>(0));
     let Some(body) = body.optional()? else {
         return Ok(None);
     };
     let (_, entry) = PolicyEntry::decode(&body)?;
-    Ok(Some(QuorumPolicy::parse(&entry.text)?))
+    Ok(Some(entry))
 }
 
 /// The valid permissions in a coordinator's database, if that exists. Like [`policy_of_store`], this

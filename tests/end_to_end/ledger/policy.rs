@@ -1,5 +1,6 @@
 //! Changes of the storage nodes, approved by their operators.
 
+use super::restoring::BACKUP;
 use shared::api::storage::{ProposalView, StorageView};
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions as _, Connection as _};
@@ -189,6 +190,14 @@ fn the_ledger_moves_from_embedded_storage_nodes_to_others_step_by_step() {
     assert_eq!(names(&status(&cluster)), ["t1", "t2", "t3"]);
     is_right(&cluster);
     verifies(&cluster);
+
+    // The backup has the removed nodes too, whose policies are out of date.
+    let _ = cluster.user.run(&BACKUP).ended(0);
+    let restore = ["restore", "copy.tar", "--data", "copy"];
+    let restored = cluster.user.run(&restore).ended(0);
+    let advice = format!("--recover-from {}", nodes.url("t1"));
+    assert!(restored.text().contains(&advice), "{restored:?}");
+
     std::fs::remove_dir_all(cluster.user.home().join("coordinator/storage"))
         .expect("the embedded storage nodes are needed no more");
     cluster.restart_server();

@@ -8,7 +8,7 @@ use crate::error::{Result, StorageError};
 use crate::keys::{META_WIPED, WIPED_AS_COPY};
 use crate::wire::{self, MAX_BALLOT, Refusal};
 use shared::ids::UnixMs;
-use shared::ledger::log::policy_text::QuorumPolicy;
+use shared::ledger::entry::policy::PolicyEntry;
 use shared::ledger::log::restore_notice::{MAX_NOTICES, RestoreNotice};
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -74,14 +74,13 @@ pub fn ballot_after_copy(promised: u64, now: UnixMs) -> u64 {
 
 /// The policy in force in a copy of a storage node's database. `None` when the node keeps no ledger
 /// yet.
-pub async fn policy_of_copy(database: &Path) -> Result<Option<QuorumPolicy>> {
+pub async fn policy_of_copy(database: &Path) -> Result<Option<PolicyEntry>> {
     let db = Db::open(database).await?;
     let policy = async {
         let newest = db.policy().await?;
         let first = db.meta(META_FIRST_POLICY).await?;
         let first = first.and_then(|first| read_policy(&first));
-        let policy = newest.or(first);
-        Ok(policy.and_then(|policy| QuorumPolicy::parse(&policy.entry.text).ok()))
+        Ok(newest.or(first).map(|policy| policy.entry))
     };
     let policy = policy.await;
     db.close().await;
