@@ -34,7 +34,11 @@ pub(super) fn names(view: &StorageView) -> Vec<&str> {
 
 pub(super) fn until_in_force(cluster: &Cluster, version: u32) -> StorageView {
     cluster.until("the policy is in force", |cluster| {
-        Some(status(cluster)).filter(|view| view.policy.version == version)
+        // The coordinator is busy while it stores a policy with new keys.
+        let ran = cluster.run_as_admin(&["ledger", "policy", "status"]);
+        let ran = (ran.code != 6).then(|| ran.ended(0))?;
+        let view: StorageView = serde_json::from_slice(&ran.stdout).expect("the storage nodes");
+        (view.policy.version == version).then_some(view)
     })
 }
 

@@ -22,7 +22,10 @@ pub(super) fn read(cluster: &Cluster, file: &str) -> String {
 #[track_caller]
 pub(super) fn assert_writes(cluster: &Cluster, line: &str, file: &str) {
     let _ = run(cluster, &format!("{line} --output written")).ended(0);
-    assert_eq!(read(cluster, "written"), read(cluster, file), "{line}");
+    let bytes = |file| std::fs::read(cluster.user.home().join(file)).expect(file);
+    let [written, released] = ["written", file].map(bytes);
+    let text = String::from_utf8_lossy(&written);
+    assert!(written == released, "{line} wrote {text}");
 }
 
 pub(super) fn job_titled(cluster: &Cluster, title: &str) -> JobView {

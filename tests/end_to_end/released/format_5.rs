@@ -16,7 +16,7 @@ use super::format_4::{
 };
 use serde_json::Value;
 use std::sync::{Mutex, PoisonError};
-use tests::cluster::Cluster;
+use tests::cluster::{Cluster, get_with};
 use tests::command_line::{CommandLine, words};
 
 /// Held by each server of the archive with SQLite, because all of them call the same port for
@@ -81,9 +81,11 @@ fn has_projects_and_devices(cluster: &Cluster) {
 fn has_doubts(cluster: &Cluster) {
     let admin = read(cluster, "coordinator/admin.token");
     let admin = format!("Authorization: Bearer {}", admin.trim());
+    let host = format!("Host: {}", cluster.address());
     for (job, released) in recorded(cluster, "doubts.json").as_object().unwrap() {
         let path = format!("/api/v1/jobs/{job}/doubts");
-        let (_, body) = tests::cluster::get_with(cluster.address(), &path, &[&admin]).unwrap();
+        let (status, body) = get_with(cluster.address(), &path, &[&host, &admin]).unwrap();
+        assert_eq!(status, 200, "{path}");
         let found: Value = serde_json::from_slice(&body).unwrap();
         assert_contains(&found["items"], &released["items"]);
     }
