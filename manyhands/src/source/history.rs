@@ -28,7 +28,7 @@ pub(super) async fn drop_lost_versions(
         return Ok(false);
     }
     let name = &newest.source.name;
-    if ids_from(session, name, number).await?.contains(&id) {
+    if ids_from(session, newest, number).await?.contains(&id) {
         return Ok(false);
     }
     let restored = accepted_restore(session).await?;
@@ -38,7 +38,7 @@ pub(super) async fn drop_lost_versions(
              backup, ask its operator to declare that with --declare-restored; then run this command again"
         )));
     }
-    let surviving = ids_from(session, name, folder.oldest().unwrap_or(number)).await?;
+    let surviving = ids_from(session, newest, folder.oldest().unwrap_or(number)).await?;
     for (number, place) in folder.set_lost_aside(&surviving, restored)? {
         session.console.say(&format!(
             "Warning: {name}@{number} was lost when the ledger was restored from a backup. Your copy was moved to {}",
@@ -48,14 +48,15 @@ pub(super) async fn drop_lost_versions(
     Ok(true)
 }
 
-/// Ids of the coordinator's versions, from this number on.
-async fn ids_from(session: &Session, name: &str, first: u64) -> Result<BTreeSet<SourceId>> {
-    let client = &session.client;
-    let mut ids = BTreeSet::new();
-    for view in client
-        .source_versions_after(name, first.saturating_sub(1))
-        .await?
-    {
+/// Ids of the coordinator's versions, from this number on. Each version names the one before it.
+async fn ids_from(
+    session: &Session,
+    newest: &VerifiedSource,
+    first: u64,
+) -> Result<BTreeSet<SourceId>> {
+    let (client, name) = (&session.client, &newest.source.name);
+    let mut ids = BTreeSet::from([newest.id]);
+    for view in client.source_versions_after(name, first).await? {
         let version = client.verified_source(&view.source)?;
         ids.insert(version.id);
         ids.extend(version.source.before);
