@@ -36,7 +36,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "Jobs wait because the referee cannot keep up with their disputes. Run manyhands doctor."
+          summary: "The referee cannot keep up with the disputes of some jobs. Run manyhands doctor."
       - alert: ManyhandsStorageNodeDown
         expr: manyhands_storage_nodes{state="down"} > 0
         for: 10m

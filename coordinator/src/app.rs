@@ -239,6 +239,10 @@ impl Leader {
         let ledger = self
             .ledger(opening, &policy, referee.as_ref().err())
             .await?;
+        // Only the operator's choice lifts them. A referee that has lost its key was not wrong.
+        if !self.config.defences.referee {
+            store.refutations_lift_all(lease).await?;
+        }
         let hub_stop = CancellationToken::new();
         // The process outlives a failed start, and the hub must not.
         let _stops_hub = hub_stop.clone().drop_guard();
@@ -499,6 +503,7 @@ fn hub_config(
         scheduler: SchedulerConfig {
             lease_ms: u64::try_from(config.lease.as_millis()).unwrap_or(u64::MAX),
             defences,
+            referee: config.referee_budget,
             network_window: config.max_per_network().saturating_mul(TASKS_A_CONNECTION),
             ..SchedulerConfig::for_deployment(config.diversity)
         },

@@ -42,6 +42,7 @@ pub use referee_run::RunTask;
 pub use reputation_record::{node_reputation, with_ban};
 pub use tasks::HubTasks;
 
+use crate::referee::IdleProcesses;
 use crate::store::{JobStage, Lease, Store};
 use blob_tokens::BlobTokens;
 use commit::Committer;
@@ -120,6 +121,7 @@ struct HubContext {
     /// Runs tasks for the referee.
     run_task: RunTask,
     policies: Arc<PolicyRuns>,
+    referee_processes: IdleProcesses,
     seats: Arc<Semaphore>,
     crowding: Arc<NetworkLimits>,
     last_node: AtomicU64,
@@ -191,11 +193,11 @@ pub struct Totals {
     pub waiting: Vec<JobWaits>,
     /// The coordinator is stopping and assigns no new tasks.
     pub draining: bool,
-    /// Assignments since the start that were opened early, at the end of a job.
-    pub early_runs: u64,
+    /// Runs since the start that were late at the end of a job.
+    pub late_runs: u64,
     /// Votes since the start that came after the verdict, agreed with it and were credited.
     pub late_votes: u64,
-    /// Jobs that begin no tasks because the referee cannot keep up.
+    /// Jobs that admit no new keys because the referee cannot keep up.
     pub jobs_behind_referee: u32,
 }
 
@@ -272,7 +274,7 @@ impl Hub {
             Some(path) => {
                 let file = event_file::create(path)?;
                 let (scheduler, seed) = (&config.scheduler, config.scheduler_seed);
-                Some(EventFile::begin(file, scheduler, seed))
+                Some(EventFile::begin(file, scheduler, seed)?)
             }
             None => None,
         };
@@ -297,6 +299,7 @@ impl Hub {
             engine: engine.clone(),
             run_task,
             policies: Arc::new(PolicyRuns::new(run_task)),
+            referee_processes: IdleProcesses::default(),
             last_node: AtomicU64::new(0),
         });
 
@@ -309,6 +312,7 @@ impl Hub {
         };
         let writing = tokio::spawn(writer.run(batches, done));
         store.repairs_retry(&lease).await?;
+
         let unsealed = store.ledger_unsealed().await?;
         let engine_task = Engine::new(context.clone(), scheduler, commits, unsealed, event_file);
         let (engine_task, ended) = tasks::watched(engine_task.run(inbox, committed, stop));
@@ -326,6 +330,7 @@ impl Hub {
             time,
             ended: ended.clone(),
         };
+        hub.restore_refutations(store.refuted_keys().await?).await?;
         for keys in store.device_groups().await? {
             hub.devices_joined(keys).await?;
         }

@@ -1,26 +1,33 @@
 //! Referee process: runs a contested task or a selection policy on the coordinator's own machine.
 //!
-//! The coordinator starts `manyhands referee` for each task and kills it when it takes too long.
-//! That process has no keys, and runs the guest in a confined process (`guest_runner`).
+//! The coordinator starts `manyhands referee`, and kills it when a task takes too long. That process
+//! has no keys, and runs the guest in a confined process (`guest_runner`). It serves only one job,
+//! so a guest that breaks out of the engine can falsify no ruling in another.
 //!
-//! Messages on its stdin and stdout are a length in 8 bytes, then postcard. It gets a task with its
-//! timeout, and sends [`RefereeReport`]s.
+//! Messages on its stdin and stdout are a length in 8 bytes, then postcard. It gets a task with the
+//! processor time that it may use in all, and sends [`RefereeReport`]s. Further tasks may follow,
+//! without the module.
 
 use anyhow::{Context as _, Result, bail};
 use futures_util::future::BoxFuture;
 use platform::own_program;
 use serde::{Deserialize, Serialize};
 use shared::guest::files::{FileChunk, FileList};
-use shared::ids::JobSeed;
+use shared::ids::{JobId, JobSeed};
 use shared::job::{ArgvMode, Limits};
 use shared::vote::outcome::Outcome;
 use std::process::Stdio;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::process::{Child, Command};
+use tokio::time::Instant;
 
 /// Command of this binary that runs a task.
 pub const COMMAND: &str = "referee";
+
+/// A process gets further tasks for this long after its start, so that tiny tasks share its cost.
+const REUSED_FOR: Duration = Duration::from_mins(1);
 
 /// A task with everything needed to run it.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -68,6 +75,63 @@ pub enum RefereeReport {
 /// Reads a whole chunk of a job's files.
 pub type ReadChunk = Box<dyn Fn(FileChunk) -> BoxFuture<'static, Result<Vec<u8>>> + Send + Sync>;
 
+/// The processes that wait for their job's next task. They end with the last clone.
+#[derive(Debug, Clone, Default)]
+pub struct IdleProcesses {
+    /// The oldest comes first.
+    all: Arc<Mutex<Vec<Process>>>,
+    /// The job whose processes this handle takes.
+    job: Option<JobId>,
+}
+
+#[derive(Debug)]
+struct Process {
+    child: Child,
+    job: Option<JobId>,
+    reused_until: Instant,
+}
+
+impl IdleProcesses {
+    /// A handle to the same processes for the tasks of this job.
+    #[must_use]
+    pub fn of_job(&self, job: JobId) -> Self {
+        Self {
+            all: self.all.clone(),
+            job: Some(job),
+        }
+    }
+
+    /// A process of this job. If there is none, one of another job is ended to make room for a new
+    /// one. So there are never more processes than tasks have run at once.
+    fn take(&self) -> Option<Process> {
+        let mut idle = self.usable();
+        let own = idle.iter().rposition(|process| process.job == self.job);
+        let taken = (!idle.is_empty()).then(|| idle.remove(own.unwrap_or(0)));
+        taken.filter(|process| process.job == self.job)
+    }
+
+    /// Those that can take a task. The others are ended.
+    fn usable(&self) -> MutexGuard<'_, Vec<Process>> {
+        let mut idle = self.all.lock().unwrap_or_else(PoisonError::into_inner);
+        idle.retain_mut(|process| {
+            // The kernel may have killed it to get memory.
+            Instant::now() < process.reused_until && matches!(process.child.try_wait(), Ok(None))
+        });
+        idle
+    }
+
+    /// Makes sure that no process is still idle after this time.
+    fn tidy_at(&self, time: Instant) {
+        let idle = Arc::downgrade(&self.all);
+        tokio::spawn(async move {
+            tokio::time::sleep_until(time).await;
+            if let Some(all) = idle.upgrade() {
+                drop(Self { all, job: None }.usable());
+            }
+        });
+    }
+}
+
 /// A message with its length.
 pub fn encode(message: &impl Serialize) -> Result<Vec<u8>> {
     let bytes = postcard::to_extend(message, Vec::new())?;
@@ -81,18 +145,24 @@ pub fn warn_of(problem: &str) {
 
 /// Runs the task in another process, for at most the time `most`. Dropping the future kills that
 /// process.
-pub async fn ask(task: RefereeTask, most: Duration, read: ReadChunk) -> Result<RefereeResult> {
+pub async fn ask(
+    task: RefereeTask,
+    most: Duration,
+    read: ReadChunk,
+    idle: IdleProcesses,
+) -> Result<RefereeResult> {
     let command = own_program::command(&[COMMAND]).context("this program's own file")?;
-    ask_process(command, task, most, read).await
+    ask_process(command, task, most, read, idle).await
 }
 
 /// The same with any `command` that starts the referee process. The program of a test is not the
 /// binary that has it.
 pub async fn ask_process(
     command: std::process::Command,
-    task: RefereeTask,
+    mut task: RefereeTask,
     most: Duration,
     read: ReadChunk,
+    idle: IdleProcesses,
 ) -> Result<RefereeResult> {
     let list = task
         .file_list
@@ -100,15 +170,33 @@ pub async fn ask_process(
         .map(FileList::decode)
         .transpose()?;
     let list = list.unwrap_or_default();
-    let request = tokio::task::spawn_blocking(move || encode(&(task, most))).await??;
-    let run = exchange(start(command)?, request, &list, &read);
+    let mut process = if let Some(process) = idle.take() {
+        task.module = Vec::new();
+        process
+    } else {
+        let reused_until = Instant::now() + REUSED_FOR;
+        idle.tidy_at(reused_until);
+        Process {
+            child: start(command)?,
+            job: idle.job,
+
+            reused_until,
+        }
+    };
+    let processor_time = most.saturating_add(REUSED_FOR);
+    let request = tokio::task::spawn_blocking(move || encode(&(task, processor_time))).await??;
+    let run = exchange(&mut process.child, request, &list, &read);
     let ended = tokio::time::timeout(most, run).await;
-    ended.context("it took too long")?
+    let result = ended.context("it took too long")??;
+    if Instant::now() < process.reused_until {
+        idle.usable().push(process);
+    }
+    Ok(result)
 }
 
 /// Gives the process its request and the chunks that it needs, and reads its result.
 async fn exchange(
-    mut child: Child,
+    child: &mut Child,
     request: Vec<u8>,
     list: &FileList,
     read: &ReadChunk,
@@ -139,7 +227,8 @@ async fn exchange(
                 to_send = read(*chunk).await?;
             }
             RefereeReport::Done(result) => {
-                child.wait().await?;
+                child.stdin = Some(stdin);
+                child.stdout = Some(stdout);
                 return Ok(result);
             }
         }
@@ -169,7 +258,7 @@ mod tests {
         // More than a pipe holds.
         let request = vec![0; 8 << 20];
         let read: ReadChunk = Box::new(|_| unreachable!("there are no files"));
-        let error = exchange(ends.unwrap(), request, &FileList::default(), &read).await;
+        let error = exchange(&mut ends.unwrap(), request, &FileList::default(), &read).await;
         let error = error.unwrap_err().to_string();
         assert!(error.contains("exit status: 3"), "{error}");
     }

@@ -67,6 +67,7 @@ pub use deletion::{DeletionRecord, DeletionScope, NodeDeletion};
 pub use device::DeviceLinked;
 pub use doubt::caught::{BAN_REFUTED, BAN_TWO_VOTES, CaughtKey};
 pub use doubt::reading::DoubtCounts;
+pub use doubt::refuted::{RefutationChange, RefutedKey};
 pub use doubt::repair::RepairRecord;
 pub use doubt::{Review, ReviewChange, ReviewState};
 pub use event::EventRecord;

@@ -36,7 +36,7 @@ pub(super) struct DoctorArgs {
 
 #[derive(Debug, Subcommand)]
 enum DoctorCommand {
-    /// Replay an event log and check that every task is assigned as before
+    /// Check an event log and replay who got which task
     #[command(before_help = "Examples:\n  manyhands doctor replay events.log")]
     #[command(hide = !cfg!(feature = "server"))]
     Replay(ReplayArgs),

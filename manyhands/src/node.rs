@@ -45,7 +45,8 @@ pub(super) enum NodeCommand {
         before_help = "Examples:\n  manyhands node ban 1f2e3d4c --days 7 --reason \"unstable memory\""
     )]
     Ban(BanArgs),
-    /// Lift a volunteer's ban
+    /// Lift a volunteer's ban and pause, and let it work again for submitters in whose jobs the
+    /// referee has contradicted it
     #[command(before_help = "Examples:\n  manyhands node unban 1f2e3d4c")]
     Unban(UnbanArgs),
     /// Hide a volunteer's name, and any name that it chooses later

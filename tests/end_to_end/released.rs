@@ -5,6 +5,7 @@ mod api;
 mod archive;
 mod commands;
 pub(crate) mod data;
+mod event_logs;
 mod format_2;
 mod format_3;
 mod format_4;

@@ -12,7 +12,9 @@ const CRATES: &[(&str, &[&str])] = &[
     ("shared", &["guest-abi"]),
     ("private-sums", &["shared"]),
     ("page-protocol", &["shared"]),
-    ("scheduler", &["shared"]),
+    // Never the scheduler: logs must outlive its types.
+    ("event-log", &["shared"]),
+    ("scheduler", &["event-log", "shared"]),
     ("platform", &["shared"]),
     ("server", &["platform", "shared"]),
     ("bundle", &["server", "shared", "guest-abi"]),
@@ -47,6 +49,7 @@ const CRATES: &[(&str, &[&str])] = &[
         "coordinator",
         &[
             "scheduler",
+            "event-log",
             "private-sums",
             "storage-node",
             "server",
@@ -59,6 +62,7 @@ const CRATES: &[(&str, &[&str])] = &[
         &[
             "private-sums",
             "coordinator",
+            "event-log",
             "storage-node",
             "submitter",
             "volunteer",

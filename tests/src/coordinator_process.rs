@@ -98,6 +98,14 @@ impl Coordinator {
         self.process.as_ref().expect("it runs")
     }
 
+    /// Limits the data of its process, and of those that it starts from now on (`prlimit(1)`).
+    pub fn limit_memory(&self, bytes: u64) {
+        let process = self.running();
+        let limit = [format!("--pid={}", process.id()), format!("--data={bytes}")];
+        let status = std::process::Command::new("prlimit").args(limit).status();
+        assert!(status.expect("prlimit can be started").success());
+    }
+
     /// The most memory that it has had since its start, bytes.
     pub fn peak_memory(&self) -> u64 {
         peak_memory(self.running()).expect("it runs")

@@ -13,7 +13,7 @@ use coordinator::http::{
     self, Api, ApiConfig, DownloadFolder, Hosts, Ledger, OwnToken, TrustedProxy,
 };
 use coordinator::hub::{Hub, HubConfig, RunTask};
-use coordinator::referee::{self, ReadChunk, RefereeResult, RefereeTask};
+use coordinator::referee::{self, IdleProcesses, ReadChunk, RefereeResult, RefereeTask};
 use coordinator::scheduler::SchedulerConfig;
 use coordinator::sealer::StorageMembership;
 use coordinator::space::{Copies, Folder};
@@ -307,7 +307,7 @@ impl TestServerBuilder {
         let config = self.api(&own_token, dir.path());
         let stop = CancellationToken::new();
         let hub_config = self.hub(chain, &origin);
-        let never: RunTask = |_, _, _| Box::pin(std::future::pending());
+        let never: RunTask = |_, _, _, _| Box::pin(std::future::pending());
         let lease = store.lease_take("leader", "test", self.clock.now(), 3_600_000);
         let lease = lease.await.expect("the store works");
         let lease = lease.expect("nobody else leads a new ledger");
@@ -463,10 +463,11 @@ fn run_in_binary(
     task: RefereeTask,
     most: Duration,
     read: ReadChunk,
+    idle: IdleProcesses,
 ) -> BoxFuture<'static, anyhow::Result<RefereeResult>> {
     let mut command = Command::new(manyhands());
     command.arg(referee::COMMAND).env_clear();
-    Box::pin(referee::ask_process(command, task, most, read))
+    Box::pin(referee::ask_process(command, task, most, read, idle))
 }
 
 /// Secret of a new token with every scope.

@@ -121,15 +121,23 @@ fn build_released(folder: &Path, release: &Release) -> Result<PathBuf> {
 
 fn unpack(folder: &Path, release: &Release) -> Result<()> {
     let Release { format, commit, .. } = release;
+    ensure!(
+        has_commit(commit)?,
+        "this clone does not have the released commit {commit}: get the whole history with `git fetch --unshallow`, or name a binary of it with --format {format} --released FILE"
+    );
+    unpack_commit(folder, commit)
+}
+
+pub(crate) fn has_commit(commit: &str) -> Result<bool> {
     let object = format!("{commit}^{{commit}}");
     let mut find = Command::new("git");
     find.current_dir(workspace())
         .args(["cat-file", "-e", &object]);
     let found = find.stderr(Stdio::null()).status();
-    ensure!(
-        found.context("cannot start git")?.success(),
-        "this clone does not have the released commit {commit}: get the whole history with `git fetch --unshallow`, or name a binary of it with --format {format} --released FILE"
-    );
+    Ok(found.context("cannot start git")?.success())
+}
+
+pub(crate) fn unpack_commit(folder: &Path, commit: &str) -> Result<()> {
     std::fs::create_dir_all(folder).with_context(|| format!("cannot make {}", folder.display()))?;
     let archive = folder.join("source.tar");
     let mut pack = Command::new("git");

@@ -16,6 +16,7 @@ mod deny;
 mod dist;
 mod emulators;
 mod examples;
+mod frozen_scheduler;
 mod harness;
 mod javascript;
 mod json;
@@ -52,6 +53,9 @@ enum Task {
     Javascript,
     /// Build the C runtime of the Python programs, which is part of the repository.
     PythonRuntime,
+    /// Build the module that replays event logs up to version 0.5.0, which is part of the
+    /// repository. Needs that version's commit.
+    FrozenScheduler,
     /// Build only the web part, which the coordinator embeds: the pages and the browser's workers.
     Web,
     /// Fetch Pyodide and the wheels that tests link into a folder, and print its path.
@@ -83,6 +87,7 @@ fn main() -> ExitCode {
         Task::Programs => build::guest_programs(),
         Task::Javascript => javascript::replace_module(),
         Task::PythonRuntime => python_runtime::replace(),
+        Task::FrozenScheduler => frozen_scheduler::replace_module(),
         Task::Web => build::web_part(),
         Task::Wheels(args) => wheels::run(&args),
         Task::Check => check::run(),

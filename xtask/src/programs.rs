@@ -101,7 +101,7 @@ pub(crate) fn run_cargo(
         .env_remove("RUSTFLAGS")
         // It overrides the profile, also that for releases.
         .env("CARGO_INCREMENTAL", "0")
-        .env("CARGO_ENCODED_RUSTFLAGS", flags()?)
+        .env("CARGO_ENCODED_RUSTFLAGS", flags(&source())?)
         .stdin(Stdio::null());
     prepare(&mut command);
     let status = command.status().context("cannot start cargo")?;
@@ -112,12 +112,12 @@ pub(crate) fn run_cargo(
     Ok(())
 }
 
-/// Flags that replace the paths of this machine: of the clone, of cargo's packages and of the
+/// Flags that replace the paths of this machine: of the `source`, of cargo's packages and of the
 /// standard library.
-fn flags() -> Result<OsString> {
+pub(crate) fn flags(source: &Path) -> Result<OsString> {
     let mut flags = OsString::new();
     for (from, to) in [
-        (source(), "/programs"),
+        (source.to_owned(), "/programs"),
         (cargo_home()?, "/cargo"),
         (sysroot()?, "/rust"),
     ] {

@@ -9,7 +9,7 @@ use axum::Router;
 use platform::clock::Clock;
 use platform::own_address::own_addresses;
 use platform::remote::address::Address;
-use scheduler::{Defences, Diversity};
+use scheduler::{Defences, Diversity, RefereeBudget, SchedulerConfig};
 use server::blob_store::Location;
 use server::file_limit;
 pub use server::listener::TlsFiles;
@@ -98,6 +98,7 @@ pub struct ServeConfig {
     pub trusted_proxies: Vec<TrustedProxy>,
     /// Defences against nodes that lie, besides the vote.
     pub defences: Defences,
+    pub referee_budget: RefereeBudget,
     /// File for the scheduler's event log.
     pub event_log: Option<PathBuf>,
     /// Seed of the random choice of volunteers. For tests: anyone who knows it can predict every
@@ -163,6 +164,7 @@ impl ServeConfig {
             max_per_network: None,
             trusted_proxies: Vec::new(),
             defences: Defences::FULL,
+            referee_budget: SchedulerConfig::default().referee,
             event_log: None,
             scheduler_seed: None,
             built_ins: Vec::new(),

@@ -236,7 +236,8 @@ fn write_totals(totals: &Totals, tasks: &TaskCounts, text: &mut Text) {
     ] {
         text.sample("manyhands_tasks", &format!("state=\"{state}\""), count);
     }
-    let help = "Jobs that begin no tasks because the referee cannot keep up with their disputes.";
+    let help =
+        "Jobs that admit no new keys because the referee cannot keep up with their disputes.";
     text.gauge(
         "manyhands_jobs_behind_referee",
         help,
@@ -245,8 +246,8 @@ fn write_totals(totals: &Totals, tasks: &TaskCounts, text: &mut Text) {
     for (name, help, count) in [
         (
             "manyhands_early_assignments_total",
-            "Assignments that were opened early at the end of a job, onto idle volunteers.",
-            totals.early_runs,
+            "Runs that were late at the end of a job, so that their seats were given out again.",
+            totals.late_runs,
         ),
         (
             "manyhands_late_votes_total",

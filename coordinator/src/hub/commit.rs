@@ -7,7 +7,7 @@
 use super::reputation_record;
 use crate::store::{
     CaughtKey, Commit, Committed, JobEnd, Lease, NewDecision, NewEvent, NodeDelta, OutputPlace,
-    ReviewChange, Store, StoreError, TaskLogRecord,
+    RefutationChange, ReviewChange, Store, StoreError, TaskLogRecord,
 };
 use platform::clock::Clock;
 use scheduler::Reputation;
@@ -33,9 +33,6 @@ pub(super) struct Batch {
     ended: Vec<EndedJob>,
     /// Bans of nodes that the scheduler no longer knows, with their ends.
     banned: Vec<(NodeKey, UnixMs)>,
-    /// Wrong votes of nodes that the scheduler no longer knows, with the times when they were found
-    /// out.
-    wrong_votes: Vec<(NodeKey, UnixMs)>,
     /// Notified once the batch is committed.
     waiting: Vec<oneshot::Sender<()>>,
 }
@@ -82,7 +79,6 @@ impl Batch {
             && self.commit.long_tasks.is_empty()
             && self.nodes.is_empty()
             && self.reputations.is_empty()
-            && self.wrong_votes.is_empty()
             && self.ended.is_empty()
             && self.waiting.is_empty()
             && !self.has_reviews()
@@ -90,7 +86,9 @@ impl Batch {
 
     /// Whether it changes which results are in doubt.
     pub(super) fn has_reviews(&self) -> bool {
-        !self.commit.reviews.is_empty() || !self.commit.caught.is_empty()
+        !self.commit.reviews.is_empty()
+            || !self.commit.caught.is_empty()
+            || !self.commit.refutations.is_empty()
     }
 
     pub(super) fn review(&mut self, job: JobId, task: u32, change: ReviewChange) {
@@ -99,6 +97,10 @@ impl Batch {
 
     pub(super) fn caught(&mut self, caught: CaughtKey) {
         self.commit.caught.insert(caught);
+    }
+
+    pub(super) fn refutation(&mut self, change: RefutationChange) {
+        self.commit.refutations.push(change);
     }
 
     /// Number of decisions in the batch.
@@ -161,12 +163,6 @@ impl Batch {
         self.banned.push((key, until));
     }
 
-    /// Counts a wrong vote of a node that the scheduler no longer knows. It is added to the node's
-    /// reputation in the store.
-    pub(super) fn wrong_vote(&mut self, key: NodeKey, now: UnixMs) {
-        self.wrong_votes.push((key, now));
-    }
-
     /// Notifies `answer` once the batch is committed.
     pub(super) fn notify_when_committed(&mut self, answer: oneshot::Sender<()>) {
         self.waiting.push(answer);
@@ -211,8 +207,7 @@ impl Batch {
         (self.commit, self.ended, self.waiting)
     }
 
-    /// Reads the reputations of nodes that the scheduler no longer knows, and adds their bans and
-    /// wrong votes.
+    /// Reads the reputations of nodes that the scheduler no longer knows, and adds their bans.
     async fn read_absent(&mut self, store: &Store) {
         for (key, until) in std::mem::take(&mut self.banned) {
             if self.reputations.contains_key(&key) {
@@ -220,14 +215,6 @@ impl Batch {
             }
             let mut reputation = stored_reputation(store, key).await;
             reputation.ban_until(until);
-            self.reputations.insert(key, reputation);
-        }
-        for (key, at) in std::mem::take(&mut self.wrong_votes) {
-            let mut reputation = match self.reputations.remove(&key) {
-                Some(reputation) => reputation,
-                None => stored_reputation(store, key).await,
-            };
-            reputation.wrong(at);
             self.reputations.insert(key, reputation);
         }
     }
@@ -352,21 +339,20 @@ mod tests {
     use crate::store::StoreTarget;
 
     #[tokio::test]
-    async fn what_a_node_did_that_left_long_ago_is_written_beside_what_it_has_earned() {
+    async fn the_ban_of_a_node_that_left_long_ago_is_written_to_its_record() {
         let scratch = tempfile::tempdir().unwrap();
         let path = scratch.path().join("absent");
         let target = StoreTarget::Sqlite(path.clone());
         let store = Store::open(&target).await.unwrap();
-        let (banned, wrong) = (NodeKey([7; 32]), NodeKey([8; 32]));
+        let banned = NodeKey([7; 32]);
         let now = UnixMs(1_000);
-        for key in [banned, wrong] {
-            store.node_joined(key, "wasmi", "test", now).await.unwrap();
-        }
+        store
+            .node_joined(banned, "wasmi", "test", now)
+            .await
+            .unwrap();
         let mut batch = Batch::default();
         batch.ban_forgotten_node(banned, UnixMs(5_000));
-        batch.wrong_vote(wrong, now);
-        batch.wrong_vote(wrong, now);
-        assert!(!batch.is_empty());
+
         batch.read_absent(&store).await;
         let (commit, ..) = batch.into_parts();
         let reputation = |key| -> Reputation {
@@ -375,9 +361,6 @@ mod tests {
         };
         let banned = reputation(banned);
         assert!(banned.is_banned(now) && !banned.is_banned(UnixMs(5_000)));
-        let wrong = reputation(wrong);
-        assert_eq!(wrong.votes(), (0, 2));
-        assert!(wrong.rests_until() > now);
         store.close().await;
     }
 }

@@ -10,7 +10,7 @@ use crate::store::{ContradictionRecord, StoreError, Voided};
 use anyhow::{Context as _, Result, ensure};
 use scheduler::{Contradicted, Refereed};
 use shared::crypto::codec::Canonical as _;
-use shared::ids::{JobId, NodeKey};
+use shared::ids::{JobId, NodeKey, SubmitterKey};
 use shared::job::read_job;
 use shared::ledger::entry::void::VoidReason;
 use shared::vote::cert::Cert;
@@ -22,6 +22,8 @@ use std::sync::Arc;
 pub(super) struct Refuted {
     /// Without the votes of keys that are banned already.
     pub(super) cert: Cert,
+    /// The submitter of both jobs.
+    pub(super) owner: SubmitterKey,
     pub(super) truth: Refereed,
     /// What followed for the certificate.
     pub(super) voided: Voided,
@@ -64,9 +66,9 @@ async fn try_settle(
     })
     .await;
     match &compared {
-        Ok(Some((truth, [old, new]))) => {
-            refuted.extend(refute(hub, old, new, *truth).await);
-            refuted.extend(refute(hub, new, old, *truth).await);
+        Ok(Some((truth, owner, [old, new]))) => {
+            refuted.extend(refute(hub, old, new, *truth, *owner).await);
+            refuted.extend(refute(hub, new, old, *truth, *owner).await);
         }
         Ok(None) => {}
         Err(error) => {
@@ -79,12 +81,12 @@ async fn try_settle(
         .await
 }
 
-/// How the task really ends, and both certificates. `None` if there is nothing to compare.
+/// How the task really ends, its owner, and both certificates. `None` if there is nothing to compare.
 async fn compare(
     hub: &HubContext,
     record: ContradictionRecord,
     context: Option<Arc<JobContext>>,
-) -> Result<Option<(Outcome, [Cert; 2])>> {
+) -> Result<Option<(Outcome, SubmitterKey, [Cert; 2])>> {
     let ContradictionRecord { job, task, earlier } = record;
     let both = certificate(hub, earlier)
         .await?
@@ -107,7 +109,11 @@ async fn compare(
     // The store compares only outcomes that keep within the limits of both jobs. So this run counts
     // for both.
     let (_, result) = referee_run::run(hub, &context, task).await?;
-    Ok(Some((result.outcome, [old, new])))
+    Ok(Some((
+        result.outcome,
+        context.job.submitter_key,
+        [old, new],
+    )))
 }
 
 /// A task's own certificate, if it has one, without the votes of banned keys.
@@ -124,7 +130,13 @@ async fn certificate(hub: &HubContext, (job, task): (JobId, u32)) -> Result<Opti
 }
 
 /// Declares `cert` void if its outcome is not `truth`.
-async fn refute(hub: &HubContext, cert: &Cert, other: &Cert, truth: Outcome) -> Option<Refuted> {
+async fn refute(
+    hub: &HubContext,
+    cert: &Cert,
+    other: &Cert,
+    truth: Outcome,
+    owner: SubmitterKey,
+) -> Option<Refuted> {
     if cert.outcome == truth {
         return None;
     }
@@ -139,6 +151,7 @@ async fn refute(hub: &HubContext, cert: &Cert, other: &Cert, truth: Outcome) -> 
     let backers = other.agree.iter().filter(|_| other.outcome == truth);
     (voided != Voided::NotCounting).then(|| Refuted {
         cert: cert.clone(),
+        owner,
         truth: contradicted.truth,
         voided,
         backers: backers.map(|vote| vote.node_key).collect(),

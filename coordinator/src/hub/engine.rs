@@ -289,7 +289,7 @@ impl Engine {
             self.on_committed(done);
             self.apply_effects();
         }
-        if let Some(file) = &mut self.event_file {
+        if let Some(file) = self.event_file.take() {
             file.end();
         }
         for node in self.nodes.values() {
@@ -311,7 +311,7 @@ impl Engine {
         self.scheduler.on_event(now, event);
         let effects = self.scheduler.drain_effects();
         if let Some(file) = &mut self.event_file {
-            file.wanted(effects.as_slice());
+            file.effects(now, effects.as_slice());
         }
         self.effects.extend(effects);
     }

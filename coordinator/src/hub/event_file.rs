@@ -1,12 +1,12 @@
-//! Event log file (`--event-log`): frames of the scheduler's event log, each after its length in
-//! four bytes.
+//! Event log file (`--event-log`): creates it, and writes the scheduler's records to it.
 
 use anyhow::Context as _;
+use event_log::{Record, Writer};
 use platform::private_file;
-use scheduler::{Effect, Event, EventLog, SchedulerConfig};
+use scheduler::{Effect, Event, Recorder, SchedulerConfig};
 use shared::ids::UnixMs;
 use std::fs::File;
-use std::io::{BufWriter, ErrorKind, Result, Write as _};
+use std::io::{BufWriter, ErrorKind, Result};
 use std::path::{Path, PathBuf};
 
 /// Creates the file for this start of the coordinator: `path`, or the first of `path.2`, `path.3`
@@ -42,62 +42,62 @@ fn numbered(path: &Path, number: u32) -> PathBuf {
 /// Writes the event log. It stops after a write error, as a log with gaps cannot be replayed.
 #[derive(Debug)]
 pub(super) struct EventFile {
-    log: EventLog,
-    file: Option<BufWriter<File>>,
+    recorder: Recorder,
+    writer: Option<Writer<BufWriter<File>>>,
+    /// False for a device or pipe, whose header cannot be updated.
+    is_file: bool,
 }
 
 impl EventFile {
-    pub(super) fn begin(file: File, config: &SchedulerConfig, seed: [u8; 32]) -> Self {
-        let (log, first) = EventLog::begin(config, seed);
+    pub(super) fn begin(file: File, config: &SchedulerConfig, seed: [u8; 32]) -> Result<Self> {
+        let (recorder, start) = Recorder::begin(config, seed);
         let mut file = Self {
-            log,
-            file: Some(BufWriter::new(file)),
+            recorder,
+            is_file: file.metadata()?.is_file(),
+            writer: Some(Writer::begin(BufWriter::new(file), &start)?),
         };
-        file.write(&first);
-        file
+        file.flush();
+        Ok(file)
     }
 
     /// Logs an event. Call this before the scheduler handles it.
     pub(super) fn event(&mut self, now: UnixMs, event: &Event) {
-        if self.file.is_some() {
-            self.write(&EventLog::event(now, event.clone()));
+        if self.writer.is_some() {
+            let record = self.recorder.event(now, event);
+            self.try_write(|writer| writer.write(&record));
         }
     }
 
-    /// Logs the effects of that event, as a hash that is written now and then.
-    pub(super) fn wanted(&mut self, effects: &[Effect]) {
-        if self.file.is_some()
-            && let Some(mark) = self.log.wanted(effects)
+    /// Logs the effects of that event.
+    pub(super) fn effects(&mut self, now: UnixMs, effects: &[Effect]) {
+        if self.writer.is_some()
+            && let Some(record) = self.recorder.effects(now, effects)
         {
-            self.write(&mark);
+            self.try_write(|writer| writer.write(&record));
         }
     }
 
     /// Flushes the file, so that everything up to here can be replayed.
     pub(super) fn flush(&mut self) {
-        self.try_write(BufWriter::flush);
+        if self.is_file {
+            self.try_write(Writer::flush_and_note_length);
+        } else {
+            self.try_write(Writer::flush);
+        }
     }
 
     /// Ends the log after the scheduler's last event.
-    pub(super) fn end(&mut self) {
-        self.write(&self.log.mark());
+    pub(super) fn end(mut self) {
+        self.try_write(|writer| writer.write(&Record::End));
         self.flush();
     }
 
-    fn write(&mut self, frame: &[u8]) {
-        let len = u32::try_from(frame.len()).unwrap_or(u32::MAX);
-        self.try_write(|file| {
-            file.write_all(&len.to_be_bytes())?;
-            file.write_all(frame)
-        });
-    }
-
-    fn try_write(&mut self, act: impl FnOnce(&mut BufWriter<File>) -> Result<()>) {
-        if let Some(file) = &mut self.file
-            && let Err(error) = act(file)
+    fn try_write(&mut self, act: impl FnOnce(&mut Writer<BufWriter<File>>) -> Result<()>) {
+        if let Some(writer) = &mut self.writer
+            && let Err(error) = act(writer)
         {
             tracing::error!(%error, "the event log cannot be written and ends here");
-            self.file = None;
+            self.writer = None;
         }
     }
 }
@@ -105,6 +105,7 @@ impl EventFile {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::io::Write as _;
 
     #[test]
     fn each_start_has_a_file_of_its_own_and_none_is_overwritten() {

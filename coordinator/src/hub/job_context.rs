@@ -122,7 +122,7 @@ impl Tasks {
 
 impl JobContext {
     /// Expects a job that was checked when it was recorded.
-    pub(super) const fn new(
+    pub(super) fn new(
         id: JobId,
         job: Job,
         program: String,

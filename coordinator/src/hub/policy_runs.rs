@@ -8,6 +8,7 @@ mod guest;
 use super::engine::ToEngine;
 use super::referee_run::RunTask;
 use super::{Hub, HubContext};
+use crate::referee::IdleProcesses;
 use crate::referee::ReadChunk;
 use crate::store::Store;
 use anyhow::{Context as _, Result, anyhow};
@@ -187,7 +188,7 @@ impl PolicyRuns {
         let most = Duration::from_millis(LIMITS.wall_ms.into()).saturating_mul(WALL_FACTOR);
         let no_files: ReadChunk =
             Box::new(|_| Box::pin(std::future::ready(Err(anyhow!("a policy has no files")))));
-        let result = (self.run_task)(task, most, no_files).await;
+        let result = (self.run_task)(task, most, no_files, IdleProcesses::default()).await;
         guest::weights(&result.map_err(not_run)?, script.as_deref()).map_err(PolicyError::Faulty)
     }
 
@@ -221,6 +222,7 @@ mod tests {
         task: RefereeTask,
         _: Duration,
         _: ReadChunk,
+        _: IdleProcesses,
     ) -> BoxFuture<'static, Result<RefereeResult>> {
         Box::pin(async move {
             tokio::task::yield_now().await;

@@ -2,7 +2,7 @@
 
 use super::HubContext;
 use super::job_context::{JobContext, Seat, TaskInput};
-use crate::referee::{self, ReadChunk, RefereeResult, RefereeTask};
+use crate::referee::{self, IdleProcesses, ReadChunk, RefereeResult, RefereeTask};
 use anyhow::{Context as _, Result};
 use futures_util::future::BoxFuture;
 use platform::entropy::random_bytes;
@@ -21,16 +21,21 @@ use std::time::Duration;
 const TIME_BOUND: Duration = Duration::from_mins(10);
 
 /// Runs a task for at most this time. Only tests have another one than `in_own_process`.
-pub type RunTask =
-    fn(RefereeTask, Duration, ReadChunk) -> BoxFuture<'static, Result<RefereeResult>>;
+pub type RunTask = fn(
+    RefereeTask,
+    Duration,
+    ReadChunk,
+    IdleProcesses,
+) -> BoxFuture<'static, Result<RefereeResult>>;
 
-/// Runs a task in a process of its own.
+/// Runs a task outside the coordinator's process.
 pub(super) fn in_own_process(
     request: RefereeTask,
     most: Duration,
     read: ReadChunk,
+    idle: IdleProcesses,
 ) -> BoxFuture<'static, Result<RefereeResult>> {
-    Box::pin(referee::ask(request, most, read))
+    Box::pin(referee::ask(request, most, read, idle))
 }
 
 /// Result of the referee's run.
@@ -83,7 +88,13 @@ pub(super) async fn run(
     let input_sha256 = Digest::of(&request.input);
     let wall = Duration::from_millis(job.job.limits.wall_ms.into());
     let most = time_limit(wall, job.needs().is_heavy());
-    let result = (hub.run_task)(request, most, chunk_reader(hub)).await?;
+    let result = (hub.run_task)(
+        request,
+        most,
+        chunk_reader(hub),
+        hub.referee_processes.of_job(job.id),
+    )
+    .await?;
     Ok((input_sha256, result))
 }
 

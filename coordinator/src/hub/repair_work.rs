@@ -57,7 +57,11 @@ pub(super) async fn next(
         let is_quiet = is_idle && is_searched && work.disputes.is_empty() && work.checks.is_empty();
         work.has_more = repair.is_in_round || (is_quiet && is_round_due(&repair));
         if work.has_more {
-            store.round_advance(lease, &repair).await?;
+            let mut rounds = rounds(&repair);
+            rounds.begun += u32::from(!repair.is_in_round);
+            store
+                .round_advance(lease, &repair, rounds.one_in(repair.task_count))
+                .await?;
         } else if is_quiet {
             store.repair_done(lease, &repair).await?;
         }
@@ -75,8 +79,7 @@ pub(super) async fn next(
     Ok(work)
 }
 
-/// Open reviews up to the state `last`, without the votes of banned keys. A caught key whose ban
-/// is over stays listed, so that it does not check its own certificates.
+/// Open reviews up to the state `last`, without the votes of banned keys.
 pub(super) async fn read(
     hub: &HubContext,
     id: JobId,
@@ -101,6 +104,7 @@ pub(super) async fn read(
                 .filter(|vote| !banned.contains(&vote.node_key))
                 .copied()
                 .collect(),
+            signers: review.signers().map(|vote| vote.node_key).collect(),
         });
         if review.state == ReviewState::Disputed {
             let (mut votes, is_decided) = (review.dissent, review.is_decided);
@@ -135,12 +139,15 @@ pub(super) async fn banned_among(
 }
 
 pub(super) const fn is_round_due(repair: &RepairRecord) -> bool {
-    let rounds = Rounds {
+    rounds(repair).is_due()
+}
+
+const fn rounds(repair: &RepairRecord) -> Rounds {
+    Rounds {
         caught: repair.caught,
         begun: repair.rounds,
         has_voided: repair.has_voided,
-    };
-    rounds.is_due()
+    }
 }
 
 /// For each group, the job that must repair it, and what the store knows to prevent that.

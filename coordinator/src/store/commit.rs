@@ -7,8 +7,8 @@ mod rows;
 
 use super::ledger::{self, EntryKind};
 use super::{
-    CaughtKey, Lease, LongTaskChanges, NodeDelta, Result, ReviewChange, Store, dispute, doubt,
-    event, long_task, node,
+    CaughtKey, Lease, LongTaskChanges, NodeDelta, RefutationChange, Result, ReviewChange, Store,
+    dispute, doubt, event, long_task, node,
 };
 use shared::api::events::JobEvent;
 use shared::ids::{JobId, NodeKey, UnixMs};
@@ -33,6 +33,8 @@ pub struct Commit {
     pub reviews: Vec<(JobId, u32, ReviewChange)>,
     /// Their votes in this commit do not count either.
     pub caught: BTreeSet<CaughtKey>,
+    /// They are applied in this order, before the caught keys.
+    pub refutations: Vec<RefutationChange>,
 }
 
 #[derive(Debug, Clone)]
@@ -232,6 +234,7 @@ impl Store {
         event::insert(&mut tx, &events, now).await?;
         node::apply(&mut tx, &commit.nodes, now).await?;
         long_task::apply(&mut tx, &commit.long_tasks).await?;
+        doubt::refuted::apply(&mut tx, &commit.refutations).await?;
         doubt::caught::add(&mut tx, &commit.caught).await?;
         self.commit_queued(tx).await?;
         Ok(answers)

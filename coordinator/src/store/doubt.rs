@@ -1,5 +1,6 @@
 //! Results in doubt (TRUST.md). A task has a review once it is disputed, checked, declared void or
-//! signed by a caught key. A reused result has the review of the task with its certificate.
+//! signed by a caught or refuted key. A reused result has the review of the task with its
+//! certificate.
 //!
 //! Every change holds the lease's lock, so reading a review and writing it back is safe.
 
@@ -30,6 +31,7 @@ pub(super) use is_doubtful;
 
 pub(super) mod caught;
 pub(super) mod reading;
+pub(super) mod refuted;
 pub(super) mod repair;
 
 use super::{Result, StoreError, Tx};
@@ -73,6 +75,14 @@ pub enum ReviewChange {
     },
 }
 
+/// What has changed about the votes of a key in one job.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Standing {
+    Struck,
+    /// Its refutation is lifted.
+    Restored,
+}
+
 /// A task with its review.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Review {
@@ -82,7 +92,7 @@ pub struct Review {
     pub is_decided: bool,
     /// `None` if the task is undecided, has failed or has a reused result.
     pub cert: Option<Cert>,
-    /// Caught keys among those that agree in the certificate.
+    /// The signers whose votes do not count.
     caught: Vec<NodeKey>,
     checks: Vec<SeatVote>,
     pub dissent: Vec<Dissent>,
@@ -142,7 +152,7 @@ impl ReviewState {
 }
 
 impl Review {
-    /// All known votes for the certificate's outcome, including those of caught keys in it.
+    /// All known votes for the certificate's outcome, including those that do not count.
     pub fn signers(&self) -> impl Iterator<Item = &SeatVote> {
         self.cert
             .iter()
@@ -152,10 +162,8 @@ impl Review {
 
     /// The votes that count for the certificate's outcome, one for each key.
     fn agree(&self) -> impl Iterator<Item = &SeatVote> {
-        let sealed = self.cert.iter().flat_map(|cert| &cert.agree);
-        sealed
+        self.signers()
             .filter(|vote| !self.caught.contains(&vote.node_key))
-            .chain(&self.checks)
     }
 
     /// Votes that the result lacks for a majority. The referee's signature makes up for all.
@@ -198,7 +206,7 @@ impl Review {
                     return;
                 }
                 for new in agree {
-                    if self.agree().all(|old| old.node_key != new.node_key) {
+                    if self.signers().all(|old| old.node_key != new.node_key) {
                         self.checks.push(*new);
                     }
                 }
@@ -221,14 +229,34 @@ impl Review {
         }
     }
 
-    /// Stops counting the votes of these keys.
-    fn strike(&mut self, keys: &BTreeSet<NodeKey>) {
-        self.checks.retain(|vote| !keys.contains(&vote.node_key));
-        let signers = self.agree().map(|vote| vote.node_key);
-        let caught: Vec<_> = signers.filter(|key| keys.contains(key)).collect();
-        self.caught.extend(caught);
+    /// Whether a vote counts that must not, or the other way round.
+    fn is_changed_by(&self, standings: &BTreeMap<NodeKey, Standing>) -> bool {
+        self.signers()
+            .any(|vote| match standings.get(&vote.node_key) {
+                Some(Standing::Struck) => !self.caught.contains(&vote.node_key),
+                Some(Standing::Restored) => self.caught.contains(&vote.node_key),
+                None => false,
+            })
+    }
+
+    /// Stops counting the votes of some keys, and counts those of others again.
+    fn recount(&mut self, standings: &BTreeMap<NodeKey, Standing>) {
+        let is_struck = |key: &NodeKey| standings.get(key) == Some(&Standing::Struck);
+        let struck: Vec<_> = self
+            .agree()
+            .map(|vote| vote.node_key)
+            .filter(is_struck)
+            .collect();
+        self.caught
+            .retain(|key| standings.get(key) != Some(&Standing::Restored));
+        self.caught.extend(struck);
         if self.missing() > 0 && !self.state.is_contradicted() {
             self.state = ReviewState::LacksVotes;
+        } else if matches!(
+            self.state,
+            ReviewState::LacksVotes | ReviewState::BeyondVolunteers
+        ) {
+            self.state = ReviewState::Settled;
         }
     }
 

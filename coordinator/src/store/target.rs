@@ -51,6 +51,7 @@ macro_rules! migrations_in {
                 "0024_projects.sql",
                 "0025_devices.sql",
                 "0026_revocations.sql",
+                "0027_refutations.sql",
             ]
         })
     };

@@ -223,20 +223,13 @@ impl World {
                     let (job, task) = (accepted.job, accepted.task);
                     self.tell(&mut costs.commits, Event::Committed { job, task });
                 }
-                Effect::Referee {
-                    job, task, case, ..
-                } => {
+                Effect::Referee { case, .. } => {
                     let result = Some(Refereed {
                         nonce: SeatNonce([0; SeatNonce::LEN]),
                         outcome: self.outcomes[0],
                         signature: Signature([0; 64]),
                     });
-                    let answer = Event::Refereed {
-                        job,
-                        task,
-                        case,
-                        result,
-                    };
+                    let answer = Event::Refereed { case, result };
                     self.tell(&mut costs.commits, answer);
                 }
                 Effect::Void(void) => {

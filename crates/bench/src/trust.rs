@@ -117,7 +117,7 @@ pub(crate) struct Figures {
     pub(crate) odds: Vec<Odds>,
     /// Wrong answers, runs and bans with all defences, for each attack.
     pub(crate) defended: Vec<Defended>,
-    /// When jobs end, without and with early seats.
+    /// When jobs end, without and with second runs of late seats.
     pub(crate) endings: Vec<Ending>,
     /// Lies that are left after many versions of the same data, for each attack.
     pub(crate) months: Vec<Months>,
@@ -204,7 +204,7 @@ fn measure(options: &Options, said: impl Fn(&str)) -> Result<Figures> {
     }
     if is_wanted(Part::Endings) {
         for tail in [false, true] {
-            said(&format!("the end of jobs, early seats {tail}"));
+            said(&format!("the end of jobs, second runs {tail}"));
             figures.endings.push(ending::measure(tail, tasks, seed)?);
         }
     }

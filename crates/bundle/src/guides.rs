@@ -70,6 +70,7 @@ const PAGES: &[(&str, &str)] = pages![
     "python-privacy.md",
     "sharing-data.md",
     "spec/DESIGN.md",
+    "spec/EVENT-LOG.md",
     "spec/GUEST.md",
     "spec/LEDGER.md",
     "spec/README.md",

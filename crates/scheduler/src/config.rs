@@ -1,6 +1,5 @@
 //! Scheduler configuration: seat rules, time limits and defences.
 
-use super::released::Release;
 use serde::{Deserialize, Serialize};
 use shared::volunteer::protocol::LEASE_MS;
 
@@ -43,6 +42,15 @@ impl Defences {
     };
 }
 
+/// What the referee may use at once. One long task and one other may always run.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RefereeBudget {
+    /// One for each task.
+    pub cores: u16,
+    /// A task counts with its memory limit and its module.
+    pub memory_bytes: u64,
+}
+
 /// Settings of the scheduler. Times are in milliseconds.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SchedulerConfig {
@@ -66,24 +74,22 @@ pub struct SchedulerConfig {
     /// a task.
     pub hold_factor: u32,
     pub defences: Defences,
+    pub referee: RefereeBudget,
     /// Number of connected proven nodes from which newcomers start with one task at a time. With
     /// fewer there is no one whose votes newcomers could outnumber, and the limit would only slow a
     /// new deployment (ADR 17).
     pub slow_start_from: usize,
-    /// Whether idle slots get queued seats, spare seats and early seats (TRUST.md section 2).
+    /// Whether late and queued seats are given out again at the end of a job (TRUST.md, The clock).
     /// Jobs then end sooner when a node is slow, but some tasks run more often than necessary.
     pub tail: bool,
-    /// The released version whose rules apply instead of today's. Only a replay sets it.
-    #[serde(skip)]
-    pub release: Option<Release>,
 }
 
 /// Default of `slow_start_from` in a deployment: two proven nodes are a majority at trust 3.
 const ENOUGH_PROVEN: usize = 2;
 
 impl SchedulerConfig {
-    /// Settings of `manyhands serve`: all defences, slow start for newcomers, early seats at the
-    /// end of jobs.
+    /// Settings of `manyhands serve`: all defences, slow start for newcomers, and late seats
+    /// given out again.
     pub fn for_deployment(diversity: Diversity) -> Self {
         Self {
             diversity,
@@ -110,9 +116,12 @@ impl Default for SchedulerConfig {
             late_credit_ms: 10_000,
             hold_factor: shared::volunteer::MAX_WALL_FACTOR,
             defences: Defences::default(),
+            referee: RefereeBudget {
+                cores: 1,
+                memory_bytes: u64::MAX,
+            },
             slow_start_from: 0,
             tail: false,
-            release: None,
         }
     }
 }

@@ -56,8 +56,7 @@ impl Node {
 }
 
 fn signers(task: &Task) -> impl Iterator<Item = &NodeKey> {
-    let votes = task.check.iter().flat_map(|check| &check.sealed.agree);
-    votes.map(|vote| &vote.node_key)
+    task.check.iter().flat_map(|check| &check.sealed.signers)
 }
 
 impl Scheduler {

@@ -13,8 +13,9 @@ pub(super) use table::Disputes;
 
 use super::effect::Effect;
 use super::event::{Refereed, Sealed, SeatRef};
-use super::jobs::Task;
+use super::jobs::{Job, Task};
 use super::{Scheduler, bug};
+use crate::index::TaskRef;
 use shared::ids::JobId;
 use shared::vote::cert::Dissent;
 use shared::vote::outcome::Outcome;
@@ -42,7 +43,7 @@ impl Scheduler {
             .map_or(0, |job| job.disputes.void_certificates())
     }
 
-    /// Number of jobs that begin no tasks, because too many of their disputes wait for the referee.
+    /// Number of jobs with so many disputes waiting for the referee that they admit no new keys.
     pub fn jobs_behind_referee(&self) -> usize {
         self.jobs
             .iter()
@@ -52,35 +53,29 @@ impl Scheduler {
 
     /// Adds the votes of an open task to its dispute, or begins one if they differ. `late` is a vote
     /// on a seat that was cancelled.
-    pub(super) fn note_dissent(&mut self, job_at: usize, number: u32, late: Option<Dissent>) {
-        let Some((job, task)) = self
-            .jobs
-            .get(job_at)
-            .and_then(|job| Some((job, job.task(number)?)))
-        else {
+    pub(super) fn note_dissent(&mut self, task_at: TaskRef, late: Option<Dissent>) {
+        let Some((job, task)) = self.jobs.job_and_task(task_at) else {
             return bug("votes are compared without a task");
         };
-        let known = job.disputes.get(number);
-        let shadow = task.shadow_cast(job.id, number).map(|cast| cast.dissent());
-        let uncounted = late.into_iter().chain(shadow);
+        let known = job.disputes.get(task_at.number);
         let differs = |one: Dissent| task.counted_votes().any(|vote| vote.outcome != one.outcome);
-        if known.is_none() && !task.is_contested() && !uncounted.clone().any(differs) {
+        if known.is_none() && !task.is_contested() && !late.is_some_and(differs) {
             return;
         }
         if task.check.is_none() && (!self.config.defences.referee || task.is_beyond_referee) {
             return; // further volunteers decide
         }
         let (_, mut votes) = task.split(None);
-        votes.extend(uncounted);
+        votes.extend(late);
         votes.retain(|vote| known.is_none_or(|dispute| !dispute.has(vote)));
         if !votes.is_empty() {
             let sealed = task.check.as_ref().map(|check| check.sealed.clone());
             self.effects.push(Effect::Disputed {
                 job: job.id,
-                task: number,
+                task: task_at.number,
                 votes: votes.clone(),
             });
-            self.add_to_dispute(job_at, number, votes, sealed.as_ref());
+            self.add_to_dispute(task_at, votes, sealed.as_ref());
         }
     }
 
@@ -90,19 +85,21 @@ impl Scheduler {
         if self.reputations.is_banned(&vote.vote.node_key, self.now) {
             return;
         }
-        let job_at = self.jobs.find(job);
-        if let Some(job_at) =
-            job_at.filter(|at| self.jobs.task(*at, task).is_some_and(Task::is_undecided))
+        let task_at = self.jobs.find(job).map(|job_at| job_at.task(task));
+        if let Some(task_at) = task_at
+            && self.jobs.task(task_at).is_some_and(Task::is_undecided)
         {
-            self.note_dissent(job_at, task, Some(vote));
-            self.to_tally.insert((job_at, task));
-        } else if let Some(job_at) = job_at.filter(|at| self.dispute(*at, task).is_some()) {
+            self.note_dissent(task_at, Some(vote));
+            self.to_tally.insert(task_at);
+        } else if let Some(task_at) = task_at
+            && self.dispute(task_at).is_some()
+        {
             self.effects.push(Effect::Disputed {
                 job,
                 task,
                 votes: vec![vote],
             });
-            self.add_to_dispute(job_at, task, vec![vote], None);
+            self.add_to_dispute(task_at, vec![vote], None);
         } else if verdict.is_some_and(|verdict| verdict != vote.outcome) {
             self.effects.push(Effect::LateDissent {
                 job,
@@ -116,7 +113,8 @@ impl Scheduler {
     /// connections are gone.
     pub(super) fn restore_dispute(
         &mut self,
-        (id, number): (JobId, u32),
+        id: JobId,
+        number: u32,
         votes: Vec<Dissent>,
         sealed: Option<&Sealed>,
     ) {
@@ -130,15 +128,16 @@ impl Scheduler {
         // The certificate may have become void since it was read.
         let sealed = sealed.filter(|_| !job.task(number).is_some_and(Task::is_undecided));
         let is_appeal = votes.is_empty();
-        self.add_to_dispute(job_at, number, votes, sealed);
-        self.change_dispute(job_at, number, |dispute| dispute.is_appeal |= is_appeal);
-        self.to_tally.insert((job_at, number));
+        self.add_to_dispute(job_at.task(number), votes, sealed);
+        self.change_dispute(job_at.task(number), |dispute| {
+            dispute.is_appeal |= is_appeal;
+        });
+        self.to_tally.insert(job_at.task(number));
     }
 
     fn add_to_dispute(
         &mut self,
-        job_at: usize,
-        number: u32,
+        task_at: TaskRef,
         mut votes: Vec<Dissent>,
         sealed: Option<&Sealed>,
     ) {
@@ -148,9 +147,9 @@ impl Scheduler {
                 outcome: *outcome,
             }));
         }
-        let is_new = self.dispute(job_at, number).is_none();
-        let answer = self.jobs.task(job_at, number).and_then(Task::answer);
-        self.update_dispute(job_at, number, |dispute| {
+        let is_new = self.dispute(task_at).is_none();
+        let answer = self.jobs.task(task_at).and_then(Task::answer);
+        self.update_dispute(task_at, |dispute| {
             let dispute = dispute.get_or_insert_default();
             for vote in votes {
                 if !dispute.has(&vote) {
@@ -164,56 +163,46 @@ impl Scheduler {
                 (dispute.answer, dispute.is_appeal) = (answer, !dispute.has_dissent());
             }
         });
-        self.forget_caught_votes(job_at, number);
-        match self.dispute(job_at, number).map(|dispute| dispute.answer) {
-            Some(Some(answer)) => self.apply_ruling(job_at, number, answer),
-            Some(None) if !self.config.defences.referee => self.give_up(job_at, number),
-            Some(None) if is_new => self.ask_referee(job_at, number),
+        self.forget_caught_votes(task_at);
+        match self.dispute(task_at).map(|dispute| dispute.answer) {
+            Some(Some(answer)) => self.apply_ruling(task_at, answer),
+            Some(None) if !self.config.defences.referee => self.give_up(task_at),
+            Some(None) if is_new => self.ask_referee(task_at),
             Some(None) | None => {}
         }
     }
 
     /// Removes the votes of caught liars from a dispute. If no other vote differs, it is over
     /// without a run of the referee.
-    fn forget_caught_votes(&mut self, job_at: usize, number: u32) {
-        let Some(dispute) = self.dispute(job_at, number) else {
+    fn forget_caught_votes(&mut self, task_at: TaskRef) {
+        let Some(dispute) = self.dispute(task_at) else {
             return;
         };
         let mut votes = dispute.votes.clone();
         votes.retain(|one| !self.reputations.is_caught(&one.vote.node_key, self.now));
-        self.change_dispute(job_at, number, |dispute| dispute.votes = votes);
+        self.change_dispute(task_at, |dispute| dispute.votes = votes);
         let is_over = |dispute: &Dispute| {
             dispute.answer.is_none() && !dispute.is_appeal && !dispute.has_dissent()
         };
-        if self.dispute(job_at, number).is_some_and(is_over) {
-            self.resolve(job_at, number);
+        if self.dispute(task_at).is_some_and(is_over) {
+            self.resolve(task_at);
         }
     }
 
     /// Queues a dispute for the referee.
-    pub(super) fn ask_referee(&mut self, job_at: usize, number: u32) {
-        self.change_dispute(job_at, number, |dispute| dispute.answer = None);
-        if let Some(job) = self.jobs.get(job_at) {
-            self.referee.add(job, number);
+    pub(super) fn ask_referee(&mut self, task_at: TaskRef) {
+        self.change_dispute(task_at, |dispute| dispute.answer = None);
+        if let Some(job) = self.jobs.get(task_at.job) {
+            self.referee.add(job, task_at.number);
         }
     }
 
     /// Gives the referee its next tasks.
     pub(super) fn call_referee(&mut self) {
-        let attempt_of = |id: JobId, number: u32| {
-            let job = self.jobs.by_id(id)?;
-            let dispute = job
-                .disputes
-                .get(number)
-                .filter(|dispute| dispute.answer.is_none())?;
-            let sealed = dispute.sealed.map(|(attempt, _)| attempt);
-            Some(
-                sealed
-                    .or(job.task(number).map(|task| task.attempt))
-                    .unwrap_or(1),
-            )
-        };
-        while let Some(case) = self.referee.start_next(attempt_of) {
+        while let Some(case) = self
+            .referee
+            .start_next(self.now, self.config.referee, &self.jobs)
+        {
             self.effects.push(Effect::Referee {
                 job: case.job,
                 task: case.task,
@@ -224,61 +213,69 @@ impl Scheduler {
     }
 
     /// Ends the dispute about a task, if it has one.
-    pub(super) fn resolve(&mut self, job_at: usize, task: u32) {
-        if let Some(job) = self
-            .jobs
-            .get(job_at)
-            .filter(|job| job.disputes.get(task).is_some())
+    pub(super) fn resolve(&mut self, task_at: TaskRef) {
+        if let Some(job) = self.jobs.get(task_at.job)
+            && job.disputes.get(task_at.number).is_some()
         {
-            self.effects.push(Effect::Resolved { job: job.id, task });
-            self.update_dispute(job_at, task, |dispute| *dispute = None);
-            self.to_tally.insert((job_at, task));
+            self.effects.push(Effect::Resolved {
+                job: job.id,
+                task: task_at.number,
+            });
+            self.update_dispute(task_at, |dispute| *dispute = None);
+            self.to_tally.insert(task_at);
         }
     }
 
     /// Ends a dispute that the referee cannot settle. A committed result stays in doubt.
-    fn give_up(&mut self, job_at: usize, number: u32) {
-        if let Some(task) = self.jobs.task_mut(job_at, number) {
+    fn give_up(&mut self, task_at: TaskRef) {
+        if let Some(task) = self.jobs.task_mut(task_at) {
             task.is_beyond_referee = true;
         }
         let is_sealed = self
-            .dispute(job_at, number)
+            .dispute(task_at)
             .is_some_and(|dispute| dispute.sealed.is_some());
-        let Some(job) = self.jobs.get(job_at).filter(|_| is_sealed) else {
-            return self.resolve(job_at, number);
+        let Some(job) = self.jobs.get(task_at.job).filter(|_| is_sealed) else {
+            return self.resolve(task_at);
         };
         self.effects.push(Effect::Unresolved {
             job: job.id,
-            task: number,
+            task: task_at.number,
         });
-        self.update_dispute(job_at, number, |dispute| *dispute = None);
-        self.end_check(job_at, number, false);
+        self.update_dispute(task_at, |dispute| *dispute = None);
+        self.end_check(task_at, false);
     }
 
-    fn dispute(&self, job_at: usize, number: u32) -> Option<&Dispute> {
-        self.jobs.get(job_at)?.disputes.get(number)
+    fn dispute(&self, task_at: TaskRef) -> Option<&Dispute> {
+        self.jobs.get(task_at.job)?.disputes.get(task_at.number)
     }
 
-    fn change_dispute(&mut self, job_at: usize, number: u32, change: impl FnOnce(&mut Dispute)) {
-        self.update_dispute(job_at, number, |dispute| {
+    fn change_dispute(&mut self, task_at: TaskRef, change: impl FnOnce(&mut Dispute)) {
+        self.update_dispute(task_at, |dispute| {
             if let Some(dispute) = dispute {
                 change(dispute);
             }
         });
     }
 
-    fn update_dispute(
-        &mut self,
-        job_at: usize,
-        number: u32,
-        change: impl FnOnce(&mut Option<Dispute>),
-    ) {
-        let Some(job) = self.jobs.get_mut(job_at) else {
+    fn update_dispute(&mut self, task_at: TaskRef, change: impl FnOnce(&mut Option<Dispute>)) {
+        let Some(job) = self.jobs.get_mut(task_at.job) else {
             return bug("a dispute has no job");
         };
-        let released = job.disputes.update(number, change);
+        let released = job.disputes.update(self.now, task_at.number, change);
         self.to_tally
-            .extend(released.into_iter().map(|task| (job_at, task)));
-        self.note_throttled(job_at);
+            .extend(released.into_iter().map(|task| task_at.job.task(task)));
+    }
+}
+
+impl Job {
+    /// The attempt that the referee is to name for a task; `None` if it need not run the task.
+    fn attempt_for_referee(&self, number: u32) -> Option<u16> {
+        let dispute = self.disputes.get(number);
+        if !self.disputes.awaits_ruling(number) && !self.clock.awaits_referee() {
+            return None;
+        }
+        let sealed = dispute.and_then(|dispute| dispute.sealed);
+        let open = self.task(number).map(|task| task.attempt);
+        Some(sealed.map(|(attempt, _)| attempt).or(open).unwrap_or(1))
     }
 }

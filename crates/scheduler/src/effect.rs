@@ -1,6 +1,7 @@
 //! Effects: what the scheduler wants done after an event.
 
 use super::event::{CaseId, NodeId, Refereed, SeatRef};
+use super::refutations::Refutation;
 use super::reputation::Reputation;
 use serde::{Deserialize, Serialize};
 use shared::api::jobs::{AttemptReason, WaitingReason};
@@ -46,8 +47,8 @@ pub enum Effect {
         reputation: Box<Reputation>,
     },
     /// Run this task on the coordinator and answer with [`super::Event::Refereed`], even if it
-    /// cannot be run. At most one question about long tasks is open, and one about others. The
-    /// bytes of the output must be in hand by then.
+    /// cannot be run. The open questions keep within [`super::RefereeBudget`]. The bytes of the
+    /// output must be in hand by then.
     Referee {
         job: JobId,
         task: u32,
@@ -99,6 +100,11 @@ pub enum Effect {
     /// A node has lied in this job. None of its votes counts any longer, in any job: send
     /// [`super::Event::Checks`] for the results that lose their majority.
     Caught { key: NodeKey, job: JobId },
+    /// Only the referee contradicts a key's vote so far. Store that, and treat the key as for
+    /// [`Effect::Caught`], but only in the jobs of this owner.
+    Refuted(Refutation),
+    /// A refutation no longer holds: the key's votes in the jobs of this owner count again.
+    Lifted(Refutation),
     /// A check has ended. Store its votes if the task still has this outcome.
     Checked(Box<Checked>),
 }

@@ -3,6 +3,7 @@
 use super::effect::Lie;
 use super::jobs::{JobPlan, Needs};
 use super::projects::ProjectId;
+use super::refutations::Refutation;
 use super::reputation::Reputation;
 use super::saved::SavedTask;
 use serde::{Deserialize, Serialize};
@@ -51,11 +52,9 @@ pub struct NodeInfo {
     pub reputation: Reputation,
 }
 
-/// New ones are added at the end, because event logs have their numbers.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub enum Event {
-    /// [`Event::JobAddedWithNeeds`] for a job that needs only memory, as all did up to version
-    /// 0.2.0.
+    /// [`Event::JobAddedWithNeeds`] with the default needs.
     JobAdded(JobPlan),
     /// The job is complete, cancelled or expired. Its open tasks are dropped.
     JobEnded { job: JobId },
@@ -97,8 +96,6 @@ pub enum Event {
     Committed { job: JobId, task: u32 },
     /// The answer to [`super::Effect::Referee`].
     Refereed {
-        job: JobId,
-        task: u32,
         case: CaseId,
         /// `None` if the referee could not run the task.
         result: Option<Refereed>,
@@ -122,9 +119,13 @@ pub enum Event {
     Held(bool),
     /// Time has passed. A few ticks a second are enough for leases, timeouts and waiting reasons.
     Tick,
-    /// The referee has contradicted a certificate after comparing it with that of another job. Each
-    /// of these nodes agreed with it. A node can be listed more than once.
-    Refuted { keys: Vec<NodeKey> },
+    /// The referee has contradicted a key's vote after comparing its certificate with that of
+    /// another job, and no volunteer agrees with the referee.
+    Refuted(Refutation),
+    /// The refutations that an earlier coordinator has stored.
+    RefutationsStored(Vec<Refutation>),
+    /// An admin has lifted the ban of a key. That lifts its refutations too.
+    Unbanned { key: NodeKey },
     /// The store fails at present. Inputs and outputs that do not arrive meanwhile count against no
     /// task.
     StoreFailed,
@@ -194,8 +195,10 @@ pub struct Sealed {
     /// The attempt of its certificate.
     pub attempt: u16,
     pub outcome: Outcome,
-    /// The votes for it in the certificate and in earlier checks, without those of caught liars.
+    /// The votes for it in the certificate and in earlier checks, without those of banned keys.
     pub agree: Vec<SeatVote>,
+    /// All keys that have ever voted for it. None of them may check it.
+    pub signers: Vec<NodeKey>,
 }
 
 /// A request for further votes on a committed task.
@@ -218,7 +221,4 @@ pub struct SeatRef {
     /// The attempt that opened the seat, from 1.
     pub attempt: u16,
     pub seat: u8,
-    /// Whether this is a copy of that seat, whose vote no certificate counts. Only versions up to
-    /// 0.4.0 assigned such seats.
-    pub is_shadow: bool,
 }

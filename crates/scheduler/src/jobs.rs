@@ -13,8 +13,6 @@ mod task;
 mod turns;
 mod waiting;
 
-pub(super) use census::ASKED_WHY;
-
 pub(super) use census::Recounts;
 pub(super) use job::{Depth, Job, SearchOrder, SearchResult};
 pub use needs::{NeededFiles, Needs};
@@ -22,14 +20,16 @@ pub use plan::{JobPlan, TaskSet};
 pub(super) use pool::Wants;
 pub(super) use table::Jobs;
 pub(super) use task::{OutputWait, Phase, Seat, SeatState, Seating, Task};
-pub(super) use turns::{Offer, Turn};
+pub(super) use turns::Turn;
 
 use super::effect::Effect;
 use super::nodes::Load;
 use super::reputation::Reputation;
 use super::seats::{JobRule, Rules, is_weighted, job_rule, may_take};
 use super::{Scheduler, bug};
-use census::{Effort, FEW_JOBS};
+use crate::bounds::{FEW, SAMPLE, SEARCHED};
+use crate::index::{JobIndex, NodeIndex};
+use census::Effort;
 use shared::api::jobs::{Hold, PolicyWait, WaitingReason};
 use shared::ids::JobId;
 use shared::job::Policy;
@@ -37,27 +37,11 @@ use shared::selection::{Class, Weights};
 use shared::volunteer::protocol::IdleReason;
 use waiting::{has_candidate, idle_reason, waiting_reason};
 
-/// Jobs that each tick examines.
-const JOBS_PER_TICK: usize = 256;
-/// Waiting tasks that each tick checks for a node that may take them.
-const SEARCHED_PER_TICK: usize = 64;
-/// Stuck tasks of a job that each tick checks again.
-const TRIED_PER_TICK: usize = 8;
-/// Stuck tasks of a job that are tried again when a node joins.
-const TRIED_PER_JOIN: usize = 1024;
-/// Idle nodes whose reason each tick updates.
-const TOLD_PER_TICK: usize = 64;
-/// Jobs that are examined to tell a node why it has no work.
-const JOBS_ASKED: usize = 64;
-
 impl Scheduler {
     /// A job that is already known changes nothing.
     pub(super) fn job_added(&mut self, plan: JobPlan, needs: Needs) {
         if self.jobs.find(plan.id).is_some() {
             return;
-        }
-        if self.config.is_released() {
-            self.released_job_added(&plan, needs);
         }
         let at = self.jobs.insert(plan, needs);
         if let Some(job) = self.jobs.get_mut(at) {
@@ -123,7 +107,7 @@ impl Scheduler {
     }
 
     /// Finds the nodes for a job again, after a change of its needs or weights.
-    fn takers_changed(&mut self, at: usize) {
+    fn takers_changed(&mut self, at: JobIndex) {
         let Some(job) = self.jobs.get_mut(at) else {
             return bug("a job changes that is gone");
         };
@@ -150,13 +134,12 @@ impl Scheduler {
             }
         }
         self.referee.drop_job(id);
-        self.released_job_ended(id);
     }
 
     /// Holds all new tasks back, or stops doing so.
     pub(super) fn set_held(&mut self, held: bool) {
         self.held = held;
-        for at in self.jobs.by_priority(0..self.jobs.places()) {
+        for at in self.jobs.by_priority(self.jobs.indexes()) {
             if !held {
                 self.jobs.enlist(at);
                 self.assign_job(at);
@@ -168,55 +151,54 @@ impl Scheduler {
     /// Recounts the jobs after a change of the connected nodes or of what they may do.
     pub(super) fn roster_changed(&mut self) {
         if self.recounts.roster_changed(&self.roster, self.jobs.len()) {
-            for at in self.jobs.by_priority(0..self.jobs.places()) {
+            for at in self.jobs.by_priority(self.jobs.indexes()) {
                 self.recount(at, Effort::Some);
             }
         }
     }
 
-    fn take_census(&mut self, at: usize, effort: Effort) {
+    fn take_census(&mut self, at: JobIndex, effort: Effort) {
         let Some(job) = self.jobs.get_mut(at) else {
             return; // no job has this place
         };
-        let world = (&self.roster, &mut self.draw);
         let diversity = self.config.diversity;
-        self.recounts.recount(job, world, diversity, effort);
-        if self.config.is_released() {
-            return;
-        }
+        let could_start = job.census.may_start;
+        self.recounts
+            .recount(job, &self.roster, &mut self.draw, diversity, effort);
         job.lots.slots = self.roster.slots_of(job.census.eligible);
         job.prefers_stayers = job.needs.is_long() && is_weighted(job);
         job.needs_trust = !matches!(job.policy, Policy::Fast | Policy::Pool(_));
         job.update_lone_rules(diversity);
         let is_together =
             (!job.needs_trust || !job.census.has_strangers) && !job.lone.are_collected;
-        if is_together != std::mem::replace(&mut job.is_together, is_together) {
+        let was_together = std::mem::replace(&mut job.is_together, is_together);
+        if is_together != was_together || job.census.may_start != could_start {
             let waiting = job
                 .pool()
                 .first(usize::MAX)
                 .chain(job.stuck().iter().copied());
-            self.to_tally.extend(waiting.map(|number| (at, number)));
+            self.to_tally.extend(waiting.map(|number| at.task(number)));
         }
         self.note_throttled(at);
     }
 
     /// Remembers a job that begins nothing for now.
-    pub(super) fn note_throttled(&mut self, at: usize) {
+    pub(super) fn note_throttled(&mut self, at: JobIndex) {
         if self.jobs.get(at).is_some_and(Job::is_throttled) {
             self.throttled.insert(at);
         }
     }
 
-    /// Lets the jobs go on whose lots and referee have caught up.
+    /// Lets the jobs go on whose nodes have caught up with their lots.
     pub(super) fn resume_throttled(&mut self) {
-        let may_go_on = |at: &usize| !self.jobs.get(*at).is_some_and(Job::is_throttled);
+        let may_go_on = |at: &JobIndex| !self.jobs.get(*at).is_some_and(Job::is_throttled);
         for at in self.throttled.extract_if(.., may_go_on).collect::<Vec<_>>() {
             self.jobs.enlist(at);
             self.assign_job(at);
         }
     }
 
-    fn recount(&mut self, at: usize, effort: Effort) {
+    fn recount(&mut self, at: JobIndex, effort: Effort) {
         let could_start = self.jobs.get(at).is_some_and(|job| job.census.may_start);
         self.take_census(at, effort);
         self.jobs.enlist(at);
@@ -227,9 +209,9 @@ impl Scheduler {
     }
 
     /// Puts stuck tasks that a new node may take back into the pool.
-    pub(super) fn unstick_for(&mut self, node_at: usize) {
+    pub(super) fn unstick_for(&mut self, node_at: NodeIndex) {
         let rules = Rules::lasting(self.config.diversity);
-        if self.jobs.len() > FEW_JOBS {
+        if self.jobs.len() > SAMPLE {
             return; // the next ticks do it
         }
         let Some(node) = self.roster.get(node_at) else {
@@ -244,7 +226,7 @@ impl Scheduler {
                 let task = job.task(*number);
                 task.is_some_and(|task| may_take(rules, node, job, task))
             };
-            let tried = job.stuck().iter().copied().take(TRIED_PER_JOIN);
+            let tried = job.stuck().iter().copied().take(SEARCHED);
             let freed: Vec<u32> = tried.filter(may).collect();
             for task in freed {
                 job.unstick(task);
@@ -260,7 +242,7 @@ impl Scheduler {
     /// The part of a tick that handles no deadlines: outdated node counts, stuck tasks and idle
     /// nodes. With many jobs, each tick continues where the last one stopped.
     pub(super) fn check_jobs(&mut self) {
-        let jobs = self.jobs.next_round(JOBS_PER_TICK);
+        let jobs = self.jobs.next_round();
         let mut may_see_all = true;
         for at in self.jobs.by_priority(jobs.clone()) {
             let job = self.jobs.get(at);
@@ -273,7 +255,7 @@ impl Scheduler {
         self.set_stuck_aside();
         if self.jobs.are_idle() {
             let idle = self.roster.free();
-            for at in idle.some(&mut self.draw, Load::Nothing, TOLD_PER_TICK) {
+            for at in idle.some(&mut self.draw, Load::Nothing, SAMPLE) {
                 self.say_idle(at);
             }
         } else {
@@ -294,33 +276,29 @@ impl Scheduler {
         if free.len(Load::Nothing, false) + free.len(Load::Slot, false) == 0 {
             return;
         }
-        let mut left = SEARCHED_PER_TICK;
+        let mut left = SAMPLE;
         let rules = Rules::lasting(self.config.diversity);
-        let places = self.jobs.places();
-        let first_job = self.draw.below(places);
-        let jobs = (0..places).cycle().skip(first_job);
-        for at in jobs.take(places.min(JOBS_PER_TICK)) {
+        for at in self.jobs.random_round(&mut self.draw) {
             let Some(job) = self.jobs.get_mut(at) else {
                 continue; // a free place
             };
             let sample = job.pool().some(&mut self.draw, None, left);
             left -= sample.len();
             for number in sample {
-                if !has_candidate(job, number, (&self.roster, &mut self.draw, rules)) {
+                if !has_candidate(job, number, &self.roster, &mut self.draw, rules) {
                     job.set_stuck(number);
                     // A round does not wait for volunteers that have left.
-                    let check = job.task(number).and_then(|task| task.check.as_ref());
-                    if check.is_some_and(|check| check.missing == 0) {
-                        self.to_tally.insert((at, number));
+                    if job.task(number).is_some_and(Task::is_round_check) {
+                        self.to_tally.insert(at.task(number));
                     }
                 }
             }
             let first = job.stuck().first().copied().unwrap_or(0);
             let last = job.stuck().last().copied().unwrap_or(0);
             let from = first + self.draw.below_u32(last - first + 1);
-            let again = job.stuck().range(from..).take(TRIED_PER_TICK).copied();
+            let again = job.stuck().range(from..).take(FEW).copied();
             for number in again.collect::<Vec<u32>>() {
-                if has_candidate(job, number, (&self.roster, &mut self.draw, rules)) {
+                if has_candidate(job, number, &self.roster, &mut self.draw, rules) {
                     job.unstick(number);
                 }
             }
@@ -333,8 +311,8 @@ impl Scheduler {
     }
 
     /// Reports what a job waits for, if that has changed.
-    pub(super) fn say_waiting(&mut self, at: usize) {
-        let (diversity, disputes) = (self.config.diversity, &self.released.disputes);
+    pub(super) fn say_waiting(&mut self, at: JobIndex) {
+        let diversity = self.config.diversity;
         let Some(job) = self.jobs.get_mut(at) else {
             return; // a free place
         };
@@ -343,9 +321,7 @@ impl Scheduler {
         } else if self.held && !job.is_all_open() {
             Some(WaitingReason::storage_quorum(true))
         } else {
-            waiting_reason(job, diversity, || {
-                job.disputes.unruled() + disputes.open_cases(job.id)
-            })
+            waiting_reason(job, diversity)
         };
         if reason != job.waiting {
             job.waiting = reason;
@@ -355,12 +331,12 @@ impl Scheduler {
     }
 
     /// Tells an idle node why it gets no work, if the reason has changed.
-    pub(super) fn say_idle(&mut self, at: usize) {
+    pub(super) fn say_idle(&mut self, at: NodeIndex) {
         let Some(node) = self.roster.get_mut(at).filter(|node| node.is_idle()) else {
             return;
         };
         let reason = if node.may_work() {
-            idle_reason(self.now, node, self.jobs.iter().take(JOBS_ASKED))
+            idle_reason(self.now, node, self.jobs.iter().take(SAMPLE))
         } else {
             let reputation = self.reputations.reputation(&node.key);
             let until_ms = reputation.map(Reputation::rests_until).unwrap_or_default();

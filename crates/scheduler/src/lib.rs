@@ -5,7 +5,8 @@
 //! told.
 //!
 //! The files follow the road of a task. A node gets its first seat (`seats`) and votes (`votes`).
-//! The other seats are drawn (`lots`), the votes are tallied (`tally`), and votes that differ go to
+//! The other seats are drawn (`lots`), late ones are given out again (`clock`, `late_seats`), the
+//! votes are tallied (`tally`), and votes that differ go to
 //! the referee (`disputes`). After the verdict (`verdicts`) and its commit the voters are told
 //! (`settling`), which changes what they may do next (`reputation`). A committed task can get
 //! further votes later (`checks`). The parts in the folders own their state and return what
@@ -14,57 +15,64 @@
 //! Maps by our own nonces and numbers use `FxHashMap`, which is fast. Outsiders choose the keys of
 //! nodes, submitters and jobs: these stay in the standard maps, which resist chosen collisions.
 
+mod bounds;
 mod checks;
+mod clock;
 mod config;
 mod devices;
 mod disputes;
 mod draw;
-mod early_seats;
+
 mod effect;
 mod event;
-mod event_log;
-mod idle_slots;
+mod index;
 mod jobs;
+mod late_seats;
 mod lone_votes;
 mod lots;
 mod nodes;
 mod projects;
-mod released;
+mod recording;
+mod refutations;
 mod reputation;
 mod reserve;
 mod revocation;
 mod saved;
+mod seal_order;
 mod seats;
 mod settling;
 mod tally;
 #[cfg(test)]
 mod tests;
 mod timeouts;
+
 mod verdicts;
 mod view;
 mod votes;
 
 pub use checks::Rounds;
-pub use config::{Defences, Diversity, SchedulerConfig};
+pub use config::{Defences, Diversity, RefereeBudget, SchedulerConfig};
 pub use effect::{
     Accepted, Checked, Contradicted, Decision, DoubleVote, Effect, Failed, Lie, NodeFact,
 };
 pub use event::{CaseId, Check, Event, Network, NodeId, NodeInfo, Refereed, Sealed, SeatRef};
-pub use event_log::{EventLog, Replay, ReplayError};
 pub use jobs::{JobPlan, NeededFiles, Needs, TaskSet};
 pub use projects::ProjectId;
-pub use released::Release;
+pub use recording::{Recorder, Replay};
+pub use refutations::Refutation;
 pub use reputation::{Reputation, Source};
 pub use saved::{SavedSeat, SavedTask};
 pub use view::Counters;
 
+use bounds::{FEW, PER_EVENT};
 use devices::Devices;
 use disputes::RefereeQueue;
 use draw::Draw;
+use index::{JobIndex, NodeIndex, TaskRef};
 use jobs::{Jobs, Recounts};
 use nodes::Roster;
-use released::Released;
-use reputation::{Conduct, Reputations};
+use refutations::Refutations;
+use reputation::Reputations;
 use reserve::Reserve;
 use saved::Unscheduled;
 use seats::{Assignments, Pauses, ReturnReason};
@@ -74,9 +82,6 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::panic::Location;
 use verdicts::OutputRequests;
 use votes::Vote;
-
-/// Up to this many throttled jobs, every event checks whether they may go on. Otherwise ticks do.
-const FEW_THROTTLED: usize = 4;
 
 /// The same seed and events always give the same effects.
 #[derive(Debug)]
@@ -93,7 +98,7 @@ pub struct Scheduler {
     regrouped: HashMap<NodeKey, Vec<String>>,
     devices: Devices,
     /// By the index of each node that has chosen a project and also helps others.
-    preferred_projects: BTreeMap<usize, ProjectId>,
+    preferred_projects: BTreeMap<NodeIndex, ProjectId>,
     /// Whether a node's rank, rest or joined devices have changed in the current event.
     ranks_changed: bool,
     jobs: Jobs,
@@ -102,17 +107,13 @@ pub struct Scheduler {
     pauses: Pauses,
     outputs: OutputRequests,
     referee: RefereeQueue,
-    /// Tasks to tally at the end of the current event, by job index and number. One ban can affect
-    /// thousands, and each tally can lead to another ban.
-    to_tally: BTreeSet<(usize, u32)>,
-    /// Tasks with a majority that wait for their extra seats, by the end of that wait.
-    extra_waits: BTreeSet<(UnixMs, JobId, u32)>,
-    /// Indexes of the jobs that begin no tasks until lots or the referee have caught up.
-    throttled: BTreeSet<usize>,
+    /// Tasks to tally at the end of the current event. One ban can affect thousands, and each tally
+    /// can lead to another ban.
+    to_tally: BTreeSet<TaskRef>,
+    /// Jobs that begin no tasks until fewer of their seats wait for busy nodes.
+    throttled: BTreeSet<JobIndex>,
     reserve: Reserve,
-    /// Decides which nodes and tasks the next tick examines for idle slots.
-    ticks: usize,
-    released: Released,
+    refutations: Refutations,
     reputations: Reputations,
     unscheduled: Unscheduled,
     counters: Counters,
@@ -146,11 +147,10 @@ impl Scheduler {
             outputs: OutputRequests::default(),
             referee: RefereeQueue::default(),
             to_tally: BTreeSet::new(),
-            extra_waits: BTreeSet::new(),
+
             throttled: BTreeSet::new(),
             reserve: Reserve::default(),
-            ticks: 0,
-            released: Released::default(),
+            refutations: Refutations::default(),
             reputations: Reputations::new(config.defences.reputation),
             unscheduled: Unscheduled::default(),
             counters: Counters::default(),
@@ -165,7 +165,7 @@ impl Scheduler {
     /// Handles an event. `now` must never go back.
     pub fn on_event(&mut self, now: UnixMs, event: Event) {
         self.now = now;
-        self.may_assign = seats::ASSIGNED_AT_ONCE;
+        self.may_assign = PER_EVENT;
         match event {
             Event::JobAdded(plan) => self.job_added(plan, Needs::default()),
             Event::JobAddedWithNeeds(plan, needs) => self.job_added(plan, needs),
@@ -213,21 +213,15 @@ impl Scheduler {
                 self.output_arrived(job, task, sha256);
             }
             Event::Committed { job, task } => self.committed(job, task),
-            Event::Refereed { case, result, .. } if self.config.is_released() => {
-                self.released_refereed(case, result);
-            }
-            Event::Voided { job, task } if self.config.is_released() => {
-                self.released_voided(job, task);
-            }
             Event::Checks { job, checks } => self.add_checks(job, checks),
             Event::Dispute {
                 job,
                 task,
                 votes,
                 sealed,
-            } => self.restore_dispute((job, task), votes, sealed.as_ref()),
+            } => self.restore_dispute(job, task, votes, sealed.as_ref()),
             Event::Lied { key, lie } => self.convict(key, lie),
-            Event::Refereed { case, result, .. } => self.refereed(case, result),
+            Event::Refereed { case, result } => self.refereed(case, result),
             Event::Voided { job, task } => self.voided(job, task),
             Event::SetReputation { key, reputation } => self.replace_reputation(&key, reputation),
             Event::Pools { key, pools } => self.regroup(&key, pools),
@@ -247,11 +241,9 @@ impl Scheduler {
             Event::StoreFailed => self.store_failed_at = Some(now),
             Event::Tick => self.tick(),
             Event::TasksSaved { job, tasks } => self.restore_later(job, tasks),
-            Event::Refuted { keys } => {
-                for key in &keys {
-                    self.judge(key, Conduct::Wrong);
-                }
-            }
+            Event::Refuted(refutation) => self.refute(refutation),
+            Event::RefutationsStored(stored) => self.restore_refutations(stored),
+            Event::Unbanned { key } => self.unbanned(&key),
         }
         self.follow_up();
     }
@@ -260,16 +252,14 @@ impl Scheduler {
     fn follow_up(&mut self) {
         loop {
             self.apply_rank_changes();
-            if self.throttled.len() <= FEW_THROTTLED {
+            if self.throttled.len() <= FEW {
                 self.resume_throttled();
             }
             if self.to_tally.is_empty() {
                 return self.call_referee();
             }
-            while let Some((job_at, number)) = self.to_tally.pop_first() {
-                if self.jobs.task(job_at, number).is_some() {
-                    self.tally_votes(job_at, number);
-                }
+            while let Some(task_at) = self.to_tally.pop_first() {
+                self.tally_votes(task_at);
             }
         }
     }
@@ -283,17 +273,15 @@ impl Scheduler {
         self.update_reserve();
         self.expire_leases();
         self.expire_outputs();
-        self.released_tick();
-        self.expire_lots();
-        self.expire_extra_waits();
+
         self.end_pauses();
         self.assignments.forget_cancelled(self.now);
         self.expire_rests();
         self.review_lone_votes();
         self.apply_preferences(..);
         self.check_jobs();
-        self.use_idle_slots();
-        self.run_tail();
+        self.replace_late_seats();
+        self.expire_seal_order();
         self.resume_throttled();
     }
 

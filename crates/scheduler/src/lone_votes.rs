@@ -5,13 +5,14 @@
 
 use super::Scheduler;
 use super::config::Diversity;
-use super::event::NodeId;
+use super::event::{Network, NodeId};
 use super::jobs::{Job, SeatState, Task};
 use super::votes::CountedVote;
+use crate::index::TaskRef;
 use shared::ids::{JobId, NodeKey, SeatNonce};
 use shared::vote::outcome::Outcome;
 use shared::vote::tally::majority;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// Tasks that one job opens for lone votes. A node that joins is offered all of them at once.
 pub(super) const TASKS_PER_JOB: usize = 1000;
@@ -35,6 +36,8 @@ pub(crate) struct LoneVotes {
     /// For each undecided task with a lone vote, the number of its votes and their output bytes.
     pub(crate) tasks: BTreeMap<u32, (usize, u64)>,
     bytes: u64,
+    /// The network of each key that has voted in the job since it was published and scheduled.
+    pub(crate) networks: HashMap<NodeKey, Network>,
 }
 
 impl LoneVotes {
@@ -82,6 +85,19 @@ impl Job {
                 || (self.lone.are_allowed && self.task(number).is_some_and(is_first)))
     }
 
+    /// Call it after a vote has taken its seat.
+    pub(super) fn note_vote(&mut self, number: u32, vote: &CountedVote) {
+        if self.lone.are_allowed {
+            self.lone
+                .networks
+                .insert(vote.holder.key, vote.holder.network);
+        }
+        if let Some(task) = self.task_mut(number) {
+            task.had_lone_vote |= vote.is_lone;
+        }
+        self.refile(number);
+    }
+
     /// All votes on its tasks that wait for confirmation.
     pub(super) fn unconfirmed_votes(&self) -> impl Iterator<Item = (u32, &CountedVote)> {
         let tasks = self
@@ -111,19 +127,19 @@ impl Scheduler {
     pub(super) fn voter_returned(&mut self, node: NodeId) -> Option<()> {
         for nonce in self.unconfirmed_votes(&[self.roster.by_id(node)?.key]) {
             let assignment = self.assignments.get(nonce)?;
-            let task = self.jobs.task_mut(assignment.job, assignment.seat.task)?;
+            let task = self.jobs.task_mut(assignment.task_at())?;
             task.counted_mut(&assignment.seat)?.holder.node = node;
         }
         Some(())
     }
 
-    /// Has the unconfirmed votes of a key tallied again, which strikes them if it is banned.
+    /// Has the unconfirmed votes of a key tallied again, which strikes those that must not count.
     pub(super) fn tally_unconfirmed(&mut self, key: &NodeKey) {
         for (at, job) in self.jobs.iter_mut() {
             let own = job
                 .unconfirmed_votes()
                 .filter(|(_, vote)| vote.holder.key == *key);
-            self.to_tally.extend(own.map(|(number, _)| (at, number)));
+            self.to_tally.extend(own.map(|(number, _)| at.task(number)));
         }
     }
 
@@ -133,7 +149,7 @@ impl Scheduler {
         let bytes: u64 = self.jobs.iter().map(|job| job.lone.bytes).sum();
         let is_full = tasks >= TASKS_PER_JOB * usize::from(FULL_JOBS)
             || bytes >= BYTES_PER_JOB * u64::from(FULL_JOBS);
-        for at in 0..self.jobs.places() {
+        for at in self.jobs.indexes() {
             if let Some(job) = self.jobs.get_mut(at).filter(|job| job.lone.are_allowed)
                 && std::mem::replace(&mut job.lone.is_server_full, is_full)
             {
@@ -154,7 +170,8 @@ impl Scheduler {
                     .tasks
                     .iter()
                     .filter(|(_, (votes, _))| *votes >= needed);
-                self.to_tally.extend(tasks.map(|(number, _)| (at, *number)));
+                self.to_tally
+                    .extend(tasks.map(|(number, _)| at.task(*number)));
             }
         }
         if was_full {
@@ -164,23 +181,20 @@ impl Scheduler {
 
     /// Asks for further votes if the majority for `outcome` needs a lone vote that shares its
     /// network with another. Returns whether it did.
-    pub(super) fn asks_for_confirmation(
-        &mut self,
-        job_at: usize,
-        number: u32,
-        outcome: Outcome,
-    ) -> bool {
+    pub(super) fn asks_for_confirmation(&mut self, task_at: TaskRef, outcome: Outcome) -> bool {
         let are_enough = self
             .jobs
-            .get(job_at)
+            .get(task_at.job)
             .is_some_and(|job| job.census.may_start);
-        let has_rule = self.config.diversity != Diversity::Off;
-        let Some(task) = self.jobs.task_mut(job_at, number).filter(|_| has_rule) else {
+        if self.config.diversity == Diversity::Off {
+            return false;
+        }
+        let Some(task) = self.jobs.task_mut(task_at) else {
             return false;
         };
         // A voter that is connected together with enough others could cast an ordinary vote now.
-        for state in task.states_mut().filter(|_| are_enough) {
-            if let SeatState::Voted(vote) = state {
+        for seat in &mut task.seats {
+            if are_enough && let SeatState::Voted(vote) = &mut seat.state {
                 vote.is_lone &= !self.devices.is_any_present(&vote.holder.key, &self.roster);
             }
         }
@@ -199,10 +213,10 @@ impl Scheduler {
             return false;
         };
         if task.counted_votes().count() + usize::from(missing) <= usize::from(task.chosen) {
-            self.ask_for_votes(job_at, number, missing);
+            self.ask_for_votes(task_at, missing);
         } else {
             // Its seat is needed.
-            self.revoke_vote(&uncounted, job_at, number);
+            self.revoke_vote(&uncounted, task_at);
         }
         true
     }

@@ -10,7 +10,7 @@ mod takers;
 
 pub(super) use free::Load;
 pub(super) use node::{HeldSeat, Node};
-pub(super) use roster::Roster;
+pub(super) use roster::{MAX_WINDOW, Roster};
 pub(super) use speed::{Runs, Speed, smooth, speed};
 
 use super::event::{NodeId, NodeInfo};
@@ -25,7 +25,9 @@ impl Scheduler {
         if self.roster.find(info.id).is_some() {
             return bug("a connection joins twice");
         }
-        let (key, reputation) = (info.key, std::mem::take(&mut info.reputation));
+        let key = info.key;
+        let reputation = std::mem::take(&mut info.reputation);
+        let known_since = reputation.known_since();
         if let Some(pools) = self.regrouped.get(&key) {
             info.pools.retain(|pool| pools.contains(pool));
         }
@@ -33,12 +35,13 @@ impl Scheduler {
         let Some(node) = self.roster.get_mut(at) else {
             return bug("a node that joined is unknown");
         };
-        let (rank, lately) = self
+        let rank = self
             .reputations
             .join(self.now, key, reputation, node.window());
-        node.lately = lately;
         node.joined_at = self.now;
+        node.known_since = known_since.map_or(self.now, |since| since.min(self.now));
         self.roster.set_rank(at, rank);
+        self.roster.set_refuted(at, self.refutations.owners(&key));
         self.roster
             .set_siblings(at, self.devices.siblings(&key).cloned());
         self.roster_changed();
@@ -60,10 +63,9 @@ impl Scheduler {
         };
         self.preferred_projects.remove(&at);
         for lot in &node.lots {
-            self.draw_again(id, *lot);
+            self.draw_again(id, lot.task_at);
         }
-        self.reputations.leave(self.now, node.key, node.lately);
-        self.released.tie_breaks.node_left(id);
+        self.reputations.leave(self.now, node.key);
         self.close_output_requests(id);
         self.roster_changed();
     }
@@ -107,8 +109,6 @@ impl Scheduler {
             key,
             |policy| matches!(policy, Policy::Pool(name) if !pools.contains(name)),
         );
-        if !self.config.is_released() {
-            self.regrouped.insert(*key, pools);
-        }
+        self.regrouped.insert(*key, pools);
     }
 }

@@ -6,15 +6,14 @@ use super::jobs::Job;
 use super::nodes::Node;
 use super::seats::{Rules, may_take};
 use super::{Scheduler, key_prefix};
+use crate::bounds::SAMPLE;
+use crate::index::NodeIndex;
 use serde::{Deserialize, Serialize};
 use shared::api::nodes::ProjectRisk;
 use shared::ids::{Digest, JobId, SubmitterKey};
 use std::collections::{BTreeMap, HashMap};
 use std::num::NonZeroU64;
 use std::ops::RangeBounds;
-
-/// Waiting tasks of a job that are examined to see whether it has work for a node.
-const EXAMINED: usize = 64;
 
 /// A hash of a project's name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -47,9 +46,7 @@ impl Scheduler {
             ProjectRisk::default(),
             Rules::lasting(self.config.diversity),
         );
-        for (at, node) in
-            (0..self.roster.places()).filter_map(|at| Some((at, self.roster.get(at)?)))
-        {
+        for (at, node) in self.roster.iter() {
             if node.may_work()
                 && node.only_project.is_none_or(|only| only == project)
                 && !node.owners.contains(&owner)
@@ -102,7 +99,7 @@ impl Scheduler {
     }
 
     /// Keeps the nodes at these indexes to their preferred projects while those have work for them.
-    pub(super) fn apply_preferences(&mut self, nodes: impl RangeBounds<usize>) {
+    pub(super) fn apply_preferences(&mut self, nodes: impl RangeBounds<NodeIndex>) {
         if self.preferred_projects.is_empty() {
             return;
         }
@@ -132,7 +129,7 @@ impl Scheduler {
 fn has_work_for(rules: Rules, node: &Node, job: &Job) -> bool {
     let mut waiting = job
         .pool()
-        .first(EXAMINED)
+        .first(SAMPLE)
         .filter_map(|number| job.task(number));
     rules.admit(node, job)
         && (job.may_open()

@@ -1,8 +1,8 @@
 //! Reputation: how the votes of a node change what it may do (TRUST.md section 4).
 
 mod bans;
-pub(super) mod pairs;
-pub(super) mod record;
+mod pairs;
+mod record;
 mod table;
 mod trust;
 
@@ -11,6 +11,7 @@ pub(super) use table::{ChangedReputation, Conduct, Rank, Reputations};
 
 use super::Scheduler;
 use super::effect::Effect;
+use crate::index::NodeIndex;
 use shared::ids::{NodeKey, UnixMs};
 use shared::job::Policy;
 
@@ -83,7 +84,7 @@ impl Scheduler {
         if let Some(at) = self.roster.find_key(key) {
             self.update_rank(at);
             // Whether all nodes of a job are trusted decides how its seats begin.
-            self.ranks_changed |= !self.config.is_released();
+            self.ranks_changed = true;
         }
         if is_unproven {
             self.revoke(key, |policy| *policy == Policy::Proven);
@@ -91,7 +92,7 @@ impl Scheduler {
     }
 
     /// Updates what a connected node may do. This can change with time alone.
-    fn update_rank(&mut self, at: usize) {
+    fn update_rank(&mut self, at: NodeIndex) {
         let key = self.roster.get(at).map(|node| node.key);
         if let Some(rank) = key.and_then(|key| self.reputations.rank(self.now, &key)) {
             self.ranks_changed |= self.roster.set_rank(at, rank);
@@ -120,7 +121,7 @@ impl Scheduler {
     pub(super) fn apply_rank_changes(&mut self) {
         let is_young = self.roster.proven() < self.config.slow_start_from;
         if self.reputations.set_young(is_young) {
-            for at in 0..self.roster.places() {
+            for at in self.roster.indexes() {
                 self.update_rank(at);
             }
         }

@@ -3,6 +3,7 @@
 
 use super::Scheduler;
 use super::jobs::Job;
+use crate::index::{JobIndex, NodeIndex};
 use shared::ids::UnixMs;
 
 /// How long slots stay reserved after a short job has had work.
@@ -18,14 +19,14 @@ pub(super) struct Reserve {
     /// Nodes that may be booked with long tasks; `None` if all may.
     pub(super) most_booked: Option<usize>,
     /// The free node with the oldest drawn seat of a long task. It is booked before any other.
-    pub(super) next: Option<usize>,
+    pub(super) next: Option<NodeIndex>,
 }
 
 impl Scheduler {
     /// Begins or prolongs the reserve if this job is short and can use it.
-    pub(super) fn note_short_work(&mut self, job_at: usize) {
+    pub(super) fn note_short_work(&mut self, job_at: JobIndex) {
         let is_short = |job: &Job| !job.needs.is_long() && job.census.may_start && job.has_work();
-        if self.jobs.get(job_at).is_some_and(is_short) && !self.config.is_released() {
+        if self.jobs.get(job_at).is_some_and(is_short) {
             self.reserve.until = self.now.plus(KEPT_MS);
         }
     }
@@ -34,7 +35,7 @@ impl Scheduler {
         let is_long = |job: &Job| job.needs.is_long();
         let is_needed = self.now < self.reserve.until && self.jobs.iter().any(is_long);
         self.reserve.most_booked = is_needed.then(|| {
-            let nodes = (0..self.roster.places()).filter_map(|at| self.roster.get(at));
+            let nodes = self.roster.nodes();
             let present = nodes.filter(|node| node.is_present());
             let (nodes, slots) = present.fold((0_usize, 0), |(nodes, slots), node| {
                 (nodes + 1, slots + usize::from(node.usable_slots()))
@@ -43,18 +44,15 @@ impl Scheduler {
             let kept = (nodes / ONE_IN).max(LEAST_NODES).min(slots / 2);
             nodes.saturating_sub(kept).max(1)
         });
-        let waiting_since = |at: usize| {
+        let waiting_since = |at: NodeIndex| {
             let node = self.roster.get(at).filter(|node| node.free() > 0)?;
             let lot = node
                 .lots
                 .iter()
-                .find(|lot| self.jobs.get(lot.job).is_some_and(is_long))?;
+                .find(|lot| self.jobs.get(lot.task_at.job).is_some_and(is_long))?;
             Some((lot.drawn_at, at))
         };
-        let places = if is_needed { self.roster.places() } else { 0 };
-        self.reserve.next = (0..places)
-            .filter_map(waiting_since)
-            .min()
-            .map(|(_, at)| at);
+        let next = is_needed.then(|| self.roster.indexes().filter_map(waiting_since).min());
+        self.reserve.next = next.flatten().map(|(_, at)| at);
     }
 }

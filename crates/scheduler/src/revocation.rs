@@ -6,6 +6,7 @@ use super::jobs::{Phase, SeatState, Task};
 use super::seats::ReturnReason;
 use super::votes::{CountedVote, Holder};
 use super::{Scheduler, bug};
+use crate::index::TaskRef;
 use shared::ids::NodeKey;
 use shared::job::Policy;
 use shared::volunteer::protocol::Settlement;
@@ -14,16 +15,13 @@ impl Scheduler {
     /// Takes a node out of all jobs whose policy `excludes` it. The node need not be connected.
     /// Update the roster first, or the node gets the same seats again.
     pub(super) fn revoke(&mut self, key: &NodeKey, excludes: impl Fn(&Policy) -> bool) {
-        if self.config.is_released() {
-            return;
-        }
-        for job_at in 0..self.jobs.places() {
+        for job_at in self.jobs.indexes() {
             let Some(job) = self.jobs.get(job_at).filter(|job| excludes(&job.policy)) else {
                 continue;
             };
             for number in job.open_tasks() {
-                self.revoke_vote(key, job_at, number);
-                let task = self.jobs.task(job_at, number);
+                self.revoke_vote(key, job_at.task(number));
+                let task = self.jobs.task(job_at.task(number));
                 if let Some(Holder { node, nonce, .. }) = task.and_then(|task| task.run_of(key)) {
                     self.effects.push(Effect::Cancel { node, nonce });
                     self.take_back(nonce, ReturnReason::Left);
@@ -39,14 +37,14 @@ impl Scheduler {
         };
         let node = self.roster.find_key(key).and_then(|at| self.roster.get(at));
         let pools = node.map(|node| &node.pools).or(self.regrouped.get(key));
-        !self.config.is_released() && pools.is_some_and(|pools| !pools.contains(name))
+        pools.is_some_and(|pools| !pools.contains(name))
     }
 
-    pub(super) fn revoke_vote(&mut self, key: &NodeKey, job_at: usize, number: u32) {
-        let Some(job) = self.jobs.get_mut(job_at) else {
+    pub(super) fn revoke_vote(&mut self, key: &NodeKey, task_at: TaskRef) {
+        let Some(job) = self.jobs.get_mut(task_at.job) else {
             return bug("a vote is revoked without a job");
         };
-        let Some(task) = job.task_mut(number) else {
+        let Some(task) = job.task_mut(task_at.number) else {
             return bug("a vote is revoked without a task");
         };
         let Some(vote) = task.remove_vote(key) else {
@@ -54,17 +52,14 @@ impl Scheduler {
         };
         task.phase = Phase::Voting;
         self.settle(&vote, Settlement::Superseded, Some(NodeFact::Superseded));
-        self.tally_votes(job_at, number);
+        self.tally_votes(task_at);
     }
 }
 
 impl Task {
     /// The seat on which this node is still computing.
     fn run_of(&self, key: &NodeKey) -> Option<Holder> {
-        self.states().find_map(|state| match state {
-            SeatState::Assigned(holder) if holder.key == *key => Some(*holder),
-            _ => None,
-        })
+        self.runs().find(|holder| holder.key == *key).copied()
     }
 
     /// Removes a node's vote from an undecided task. The referee still rules on it if it is in dispute.
@@ -81,6 +76,6 @@ impl Task {
                 return Some(vote);
             }
         }
-        self.void_copy(|voter| voter == key)
+        None
     }
 }

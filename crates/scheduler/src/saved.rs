@@ -6,10 +6,10 @@
 
 use super::event::{Network, NodeId, SeatRef};
 use super::jobs::{Job, Seat, SeatState, Seating, Task};
-use super::released::{Shadow, ShadowKind};
 use super::seats::{Assignment, AssignmentState};
-use super::votes::{CountedVote, Holder};
+use super::votes::{CountedVote, Holder, Vote};
 use super::{Scheduler, bug};
+use crate::index::{JobIndex, TaskRef};
 use serde::{Deserialize, Serialize};
 use shared::ids::{JobId, NodeKey, SeatNonce, Signature, UnixMs};
 use shared::volunteer::protocol::Capacity;
@@ -25,10 +25,9 @@ pub struct SavedTask {
     attempt: u16,
     /// For each seat, the attempt that opened it. Empty seats are included.
     opened_in: Vec<u16>,
-    /// The seats that are held or have voted, including the shadow seat.
+    /// The votes and runs. Several of them can have the same seat.
     pub seats: Vec<SavedSeat>,
     shadow_draw: Option<usize>,
-    shadow: Option<ShadowKind>,
 }
 
 /// A seat, and its node as it was when it got the seat.
@@ -102,11 +101,13 @@ impl Scheduler {
 
     fn save_task(&self, job: &Job, number: u32) -> Option<SavedTask> {
         let task = job.task(number)?;
-        let seats = task.states().filter_map(|state| self.save_seat(state));
-        let is_unconfirmed = job.lone.tasks.contains_key(&number);
-        let seats = seats.filter(|seat| job.needs.is_long() || (is_unconfirmed && seat.has_vote()));
-        // A restored spare seat would count like one that was drawn in its turn.
-        let seats: Vec<SavedSeat> = seats.filter(|seat| Some(seat.key) != task.spare).collect();
+        let mut seats: Vec<SavedSeat> = Vec::new();
+        if job.needs.is_long() || job.lone.tasks.contains_key(&number) {
+            seats.extend(task.counted_votes().filter_map(|vote| self.save_vote(vote)));
+        }
+        if job.needs.is_long() {
+            seats.extend(task.runs().filter_map(|holder| self.save_run(holder)));
+        }
         if seats.is_empty() || !task.is_undecided() {
             return None;
         }
@@ -116,36 +117,38 @@ impl Scheduler {
             opened_in: task.seats.iter().map(|seat| seat.attempt).collect(),
             seats,
             shadow_draw: task.shadow_draw,
-            shadow: task.shadow.as_ref().map(|shadow| shadow.kind),
         })
     }
 
-    fn save_seat(&self, state: &SeatState) -> Option<SavedSeat> {
-        let (holder, state) = match state {
-            SeatState::Empty | SeatState::Wanted | SeatState::Drawn(_) => return None,
-            SeatState::Assigned(holder) => {
-                let given_at = self.assignments.lease(holder.nonce)?.given_at;
-                (*holder, SavedState::Running { given_at })
+    fn save_run(&self, holder: &Holder) -> Option<SavedSeat> {
+        let given_at = self.assignments.lease(holder.nonce)?.given_at;
+        self.save_seat(holder, SavedState::Running { given_at })
+    }
+
+    fn save_vote(&self, vote: &CountedVote) -> Option<SavedSeat> {
+        let CountedVote {
+            outcome,
+            signature,
+            ran_ms,
+            ..
+        } = *vote;
+        let state = if vote.is_lone {
+            SavedState::VotedAlone {
+                outcome,
+                signature,
+                ran_ms,
             }
-            SeatState::Voted(counted) => {
-                let (outcome, signature, ran_ms) =
-                    (counted.outcome, counted.signature, counted.ran_ms);
-                let vote = if counted.is_lone {
-                    SavedState::VotedAlone {
-                        outcome,
-                        signature,
-                        ran_ms,
-                    }
-                } else {
-                    SavedState::Voted {
-                        outcome,
-                        signature,
-                        ran_ms,
-                    }
-                };
-                (counted.holder, vote)
+        } else {
+            SavedState::Voted {
+                outcome,
+                signature,
+                ran_ms,
             }
         };
+        self.save_seat(&vote.holder, state)
+    }
+
+    fn save_seat(&self, holder: &Holder, state: SavedState) -> Option<SavedSeat> {
         Some(SavedSeat {
             seat: self.assignments.get(holder.nonce)?.seat,
             node: holder.node,
@@ -179,7 +182,7 @@ impl Scheduler {
     }
 
     /// Opens the saved tasks of a job that was just added, before any of its seats is assigned.
-    pub(super) fn restore_tasks(&mut self, job_at: usize) {
+    pub(super) fn restore_tasks(&mut self, job_at: JobIndex) {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("tasks are restored without a job");
         };
@@ -193,12 +196,12 @@ impl Scheduler {
             opened.extend(self.restore_task(job_at, saved));
         }
         for number in opened {
-            self.tally_votes(job_at, number);
+            self.tally_votes(job_at.task(number));
         }
     }
 
     /// Returns the number of the task; `None` if it is decided or has no seat left.
-    fn restore_task(&mut self, job_at: usize, mut saved: SavedTask) -> Option<u32> {
+    fn restore_task(&mut self, job_at: JobIndex, mut saved: SavedTask) -> Option<u32> {
         // A vote counts without its node, but a running seat is free once its node has left.
         let is_kept = |seat: &SavedSeat| seat.has_vote() || self.roster.find(seat.node).is_some();
         saved.seats.retain(is_kept);
@@ -207,62 +210,112 @@ impl Scheduler {
             .seats
             .retain(|seat| !self.has_left_group(&seat.key, policy));
         let job = self.jobs.get_mut(job_at)?;
-        let task = saved.to_task(job.trust)?;
+        let task = saved.without_holders(job.trust)?;
         if !job.open_restored(saved.task, task) {
             return None;
         }
-        for SavedSeat {
-            seat,
-            node,
-            key,
-            state,
-            ..
-        } in saved.seats
-        {
-            if let SavedState::Running { given_at } = state {
-                let at = self.roster.find(node)?;
-                self.begin_lease((at, key), job_at, seat, Some(given_at));
-            } else {
-                self.reputations.count_unsettled(&key, true);
-                self.assignments.insert(Assignment {
-                    seat,
-                    key,
-                    job: job_at,
-                    state: AssignmentState::Voted,
-                });
-            }
+        // Votes come first, so that they cancel no run.
+        saved.seats.sort_by_key(|seat| !seat.has_vote());
+        for seat in &saved.seats {
+            self.restore_seat(job_at.task(saved.task), seat);
         }
         Some(saved.task)
+    }
+
+    fn restore_seat(&mut self, task_at: TaskRef, saved: &SavedSeat) -> Option<()> {
+        let job = self.jobs.get_mut(task_at.job)?;
+        let place = job
+            .task_mut(task_at.number)?
+            .seats
+            .get_mut(usize::from(saved.seat.seat))?;
+        let holder = saved.holder();
+        let (outcome, signature, ran_ms) = match saved.state {
+            SavedState::Running { given_at } => {
+                let at = self.roster.find(saved.node)?;
+                if let SeatState::Voted(_) = place.state {
+                    place.late.push(holder);
+                } else {
+                    place.late = place.runs().copied().collect();
+                    place.state = SeatState::Assigned(holder);
+                }
+                job.refile(task_at.number);
+                self.begin_lease(at, saved.key, task_at.job, saved.seat, Some(given_at));
+                return Some(());
+            }
+            SavedState::Voted {
+                outcome,
+                signature,
+                ran_ms,
+            }
+            | SavedState::VotedAlone {
+                outcome,
+                signature,
+                ran_ms,
+            } => (outcome, signature, ran_ms),
+        };
+        let vote = Vote {
+            outcome,
+            signature,
+            has_output: false,
+            ran_ms,
+        };
+        self.assignments.insert(Assignment {
+            seat: saved.seat,
+            key: saved.key,
+            job: task_at.job,
+            state: AssignmentState::Voted,
+        });
+        if matches!(place.state, SeatState::Voted(_)) {
+            self.cancel_runs(task_at, None, &[holder]);
+            self.voted_late(saved.seat, vote.signed(saved.key, saved.seat), None);
+            return Some(());
+        }
+        let counted = CountedVote {
+            is_lone: saved.is_lone(),
+            ..CountedVote::new(holder, vote)
+        };
+        place.state = SeatState::Voted(counted);
+        job.note_vote(task_at.number, &counted);
+        job.time_vote(self.now, self.roster.hash_of(&saved.key), ran_ms);
+        self.reputations.count_unsettled(&saved.key, true);
+        Some(())
+    }
+
+    /// Cancels a restored run whose seat has a vote already. Its own vote can then still dissent.
+    /// Version 0.4.0 has saved its shadow seats like that.
+    pub(super) fn cancel_if_outrun(&mut self, nonce: SeatNonce) {
+        let Some(task_at) = self.assignments.get(nonce).map(Assignment::task_at) else {
+            return;
+        };
+        let is_outrun = |seat: &Seat| {
+            matches!(seat.state, SeatState::Voted(_)) && seat.runs().any(|run| run.nonce == nonce)
+        };
+        if self
+            .jobs
+            .task(task_at)
+            .is_some_and(|task| task.seats.iter().any(is_outrun))
+        {
+            self.call_back_some(task_at, None, |holder| holder.nonce == nonce);
+        }
     }
 }
 
 impl SavedTask {
     /// `None` if it has no seats, or seats that a task of this trust level cannot have.
-    fn to_task(&self, trust: u8) -> Option<Task> {
+    fn without_holders(&self, trust: u8) -> Option<Task> {
         let chosen = chosen_seats(trust, self.attempt)?;
-        if self.seats.is_empty() || self.opened_in.len() > usize::from(chosen) {
+        let is_opened = |saved: &SavedSeat| usize::from(saved.seat.seat) < self.opened_in.len();
+        if self.seats.is_empty()
+            || self.opened_in.len() > usize::from(chosen)
+            || !self.seats.iter().all(is_opened)
+        {
             return None;
         }
         let mut task = Task::new(chosen, Seating::Together);
         task.attempt = self.attempt;
         task.shadow_draw = self.shadow_draw;
-        task.had_lone_vote = self.seats.iter().any(SavedSeat::is_lone);
-        let empty = |attempt: &u16| Seat {
-            attempt: *attempt,
-            state: SeatState::Empty,
-        };
+        let empty = |attempt: &u16| Seat::new(*attempt, SeatState::Empty);
         task.seats = self.opened_in.iter().map(empty).collect();
-        for saved in &self.seats {
-            let SeatRef { attempt, seat, .. } = saved.seat;
-            if saved.seat.is_shadow {
-                // If the task was held back for this seat, it is held back again.
-                let mut shadow = Shadow::new(self.shadow?, (attempt, seat));
-                shadow.state = saved.seat_state();
-                task.shadow = Some(Box::new(shadow));
-            } else {
-                task.seats.get_mut(usize::from(seat))?.state = saved.seat_state();
-            }
-        }
         Some(task)
     }
 }
@@ -276,8 +329,8 @@ impl SavedSeat {
         matches!(self.state, SavedState::VotedAlone { .. })
     }
 
-    fn seat_state(&self) -> SeatState {
-        let holder = Holder {
+    const fn holder(&self) -> Holder {
+        Holder {
             node: self.node,
             key: self.key,
             nonce: self.seat.nonce,
@@ -285,26 +338,6 @@ impl SavedSeat {
             engines: self.engines,
             machine: self.machine,
             proven: self.proven,
-        };
-        match self.state {
-            SavedState::Running { .. } => SeatState::Assigned(holder),
-            SavedState::Voted {
-                outcome,
-                signature,
-                ran_ms,
-            }
-            | SavedState::VotedAlone {
-                outcome,
-                signature,
-                ran_ms,
-            } => SeatState::Voted(CountedVote {
-                holder,
-                outcome,
-                signature,
-                has_output: false,
-                is_lone: self.is_lone(),
-                ran_ms,
-            }),
         }
     }
 }

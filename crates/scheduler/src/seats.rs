@@ -6,28 +6,31 @@ mod backoff;
 mod eligible;
 mod preference;
 mod return_reason;
+mod search;
 
 pub(super) use assignments::{
     Assignment, AssignmentState, Assignments, Cancelled, LateVote, SettledVote,
 };
-pub(super) use backoff::{Former, Leavers, Loss, Pauses};
-pub(super) use eligible::{
-    JobRule, Rules, is_welcome, job_rule, keeps_networks_apart, limits_newcomers, may_take,
-};
-pub(super) use preference::{choose, is_weighted, pick, sample};
+pub(super) use backoff::{Former, LONGEST_PAUSE_MS, Leavers, Loss, Pauses};
+pub(super) use eligible::{JobRule, Rules, is_welcome, job_rule, limits_newcomers, may_take};
+pub(super) use preference::is_weighted;
 pub(super) use return_reason::ReturnReason;
+pub(super) use search::{Candidates, Search};
 
 use super::draw::Draw;
 use super::effect::{Effect, NodeFact};
 use super::event::{NodeId, SeatRef};
 use super::jobs::{Depth, Job, SearchResult, SeatState, Seating, Task, Turn};
-use super::nodes::{Load, Node};
+use super::nodes::{HeldSeat, Load, Node};
 use super::reputation::Conduct;
 use super::votes::Holder;
 use super::{Scheduler, bug};
+use crate::bounds::{PER_EVENT, SAMPLE};
+use crate::index::{JobIndex, NodeIndex, TaskRef};
 use assignments::Lease;
 use eligible::search_order;
-use preference::{best_suit, find_preferred, sample_among, suits};
+use preference::{best_suit, choose, suits};
+use search::{FreeNodes, sample};
 use shared::api::jobs::WaitingReason;
 use shared::ids::{JobId, NodeKey, SeatNonce, UnixMs};
 use shared::job::MAX_TRUST;
@@ -35,18 +38,10 @@ use shared::volunteer::protocol::UnableReason;
 
 /// Smallest and largest pool of a job: tasks that wait for nodes at once.
 const POOL: std::ops::RangeInclusive<usize> = 8..=256;
-/// Seats that one event may assign to nodes that did not ask. The next ticks assign the rest.
-pub(super) const ASSIGNED_AT_ONCE: usize = 16_384;
-/// Nodes that are offered work in one batch. A batch that takes nothing ends the search.
-const FED_TOGETHER: usize = 128;
-/// Ended pauses that one tick handles.
-const PAUSES_PER_TICK: usize = 16_384;
-/// A seat is late after this many times the time that other nodes needed.
-pub(super) const LATE_AFTER_RUNS: u64 = 2;
 
 impl Scheduler {
     /// Assigns a node as many seats as it can take. Returns the number of turns that were used.
-    pub(super) fn fill_node(&mut self, node: usize) -> usize {
+    pub(super) fn fill_node(&mut self, node: NodeIndex) -> usize {
         let mut assigned = 0;
         if let Some(next) = self.reserve.next {
             self.serve_lots(next);
@@ -63,7 +58,7 @@ impl Scheduler {
     pub(super) fn fill_idle_nodes(&mut self) {
         for load in [Load::Nothing, Load::Slot] {
             while self.may_assign > 0 {
-                let free = self.roster.free().some(&mut self.draw, load, FED_TOGETHER);
+                let free = self.roster.free().some(&mut self.draw, load, SAMPLE);
                 let fed = free.into_iter().map(|node| self.fill_node(node));
                 if fed.sum::<usize>() == 0 {
                     break;
@@ -74,16 +69,14 @@ impl Scheduler {
 
     /// Gives the next job its turn, because this node has a free slot. A check uses a turn too,
     /// although the lot decides who runs it.
-    fn assign_next(&mut self, at: usize) -> bool {
-        if self.config.is_released() {
-            return self.released_assign_next(at);
-        }
-        let (depth, rules) = (self.depth(), self.rules());
+    fn assign_next(&mut self, at: NodeIndex) -> bool {
+        let depth = self.depth();
+        let rules = self.rules();
         let Some(node) = self.roster.able(at).filter(|node| node.free() > 0) else {
             return false;
         };
         let draw = &mut self.draw;
-        let found = self.jobs.offer_turn(|job_at, job, _| {
+        let found = self.jobs.offer_turn(|job_at, job| {
             if !job.has_work() {
                 return Turn::NoWork;
             }
@@ -95,39 +88,52 @@ impl Scheduler {
             if job.may_begin_check() {
                 return Turn::Taken((job_at, None));
             }
-            match find(job, node, (&mut *draw, depth, rules)) {
+            match find(job, node, draw, depth, rules) {
                 SearchResult::Task(task) => Turn::Taken((job_at, Some(task))),
                 SearchResult::NotForThisNode => Turn::NotForThisNode,
                 SearchResult::NoWork => Turn::NoWork,
             }
         });
         found.is_some_and(|(job_at, task)| match task {
-            Some(number) => self.assign_to_preferred(at, job_at, number),
+            Some(number) => self.assign_to_preferred(at, job_at.task(number)),
             None => self.begin_check(job_at),
         })
     }
 
     /// Assigns a seat to the node that asked for work, unless the lot or the job's policy chooses
     /// another.
-    pub(super) fn assign_to_preferred(&mut self, at: usize, job_at: usize, number: u32) -> bool {
-        if self
-            .jobs
-            .task(job_at, number)
-            .is_some_and(|task| task.seating == Seating::ByLot)
-        {
-            return self.draw_seat(job_at, number) || self.assign_seat(at, job_at, number);
+    fn assign_to_preferred(&mut self, asking: NodeIndex, task_at: TaskRef) -> bool {
+        let rules = self.rules();
+        let Some((job, task)) = self.jobs.job_and_task(task_at) else {
+            return bug("a seat is assigned without a task");
+        };
+        if task.seating == Seating::ByLot {
+            return self.draw_seat(task_at) || self.assign_seat(asking, task_at);
         }
-        let (job, rules) = (self.jobs.get(job_at), self.rules());
-        let other = job.and_then(|job| {
-            let world = (&self.roster, &mut self.draw, rules);
-            find_preferred(world, (job, job.task(number)?), at)
-        });
-        self.assign_seat(other.unwrap_or(at), job_at, number)
+        let search = Search {
+            roster: &self.roster,
+            rules,
+            job,
+            task,
+        };
+        let better = search.find_better(&mut self.draw, asking);
+        self.assign_seat(better.unwrap_or(asking), task_at)
+    }
+
+    /// The search for the next seat of an open task.
+    pub(super) fn search(&self, task_at: TaskRef) -> Option<Search<'_>> {
+        let (job, task) = self.jobs.job_and_task(task_at)?;
+        Some(Search {
+            roster: &self.roster,
+            rules: self.rules(),
+            job,
+            task,
+        })
     }
 
     /// Assigns a job's seats to free nodes, one seat each in every round. Idle nodes come first,
     /// and among equally busy nodes those that the job's policy prefers.
-    pub(super) fn assign_job(&mut self, job_at: usize) {
+    pub(super) fn assign_job(&mut self, job_at: JobIndex) {
         let begins_with_proven = |job: &Job| self.rules().begins_with_proven(job, job.trust);
         // A random sample of all nodes would hardly find a few proven ones.
         if self.jobs.get(job_at).is_some_and(begins_with_proven) {
@@ -136,19 +142,25 @@ impl Scheduler {
         self.assign_job_among(job_at, false);
     }
 
-    fn assign_job_among(&mut self, job_at: usize, only_proven: bool) {
+    fn assign_job_among(&mut self, job_at: JobIndex, only_proven: bool) {
         let rules = self.rules();
         for load in Load::ALL {
             while self.may_assign > 0 {
                 let Some(job) = self.jobs.get(job_at).filter(|job| job.has_work()) else {
                     return;
                 };
-                let (roster, draw) = (&self.roster, &mut self.draw);
-                let may = |at: usize| {
+                let roster = &self.roster;
+                let may = |at: NodeIndex| {
                     let node = roster.able(at);
                     node.is_some_and(|node| rules.admit(node, job))
                 };
-                let mut able = sample_among(roster, draw, job, (load, only_proven), may);
+                let mut able = sample(
+                    roster,
+                    &mut self.draw,
+                    job,
+                    FreeNodes { load, only_proven },
+                    may,
+                );
                 let mut has_assigned = false;
                 while let Some(job) = self.jobs.get(job_at)
                     && let Some(node) = choose(&self.roster, &mut self.draw, job, None, &able)
@@ -164,48 +176,49 @@ impl Scheduler {
     }
 
     /// Assigns a node one seat of this job.
-    fn assign_from(&mut self, at: usize, job_at: usize) -> bool {
-        let (depth, rules) = (self.depth(), self.rules());
+    fn assign_from(&mut self, at: NodeIndex, job_at: JobIndex) -> bool {
+        let depth = self.depth();
+        let rules = self.rules();
         let found = match (self.roster.able(at), self.jobs.get_mut(job_at)) {
             (Some(node), Some(job)) if node.free() > 0 && rules.admit(node, job) => {
                 if job.may_begin_check() {
                     return self.begin_check(job_at);
                 }
-                let how = (&mut self.draw, depth, rules);
-                find(job, node, how)
+                find(job, node, &mut self.draw, depth, rules)
             }
             _ => SearchResult::NoWork,
         };
         match found {
-            SearchResult::Task(task) => self.assign_to_preferred(at, job_at, task),
+            SearchResult::Task(task) => self.assign_to_preferred(at, job_at.task(task)),
             SearchResult::NotForThisNode | SearchResult::NoWork => false,
         }
     }
 
     /// Finds nodes for the open seats of one task. Seats that find none stay in the job's pool.
-    pub(super) fn offer(&mut self, job_at: usize, number: u32) {
-        if self.config.is_released() {
-            return self.released_offer(job_at, number);
-        }
-        while let Some(job) = self.jobs.get(job_at)
-            && let Some(task) = job.task(number).filter(|task| task.wanted().is_some())
+    pub(super) fn offer(&mut self, task_at: TaskRef) {
+        while let Some(job) = self.jobs.get(task_at.job)
+            && let Some(task) = job
+                .task(task_at.number)
+                .filter(|task| task.wanted().is_some())
         {
             let has_node = if task.seating == Seating::ByLot {
-                !job.lots.is_full() && self.draw_seat(job_at, number)
+                !job.lots.is_full() && self.draw_seat(task_at)
             } else {
                 let rules = self.rules();
-                let node = pick(
-                    (&self.roster, &mut self.draw, rules),
-                    (job, task),
-                    &Load::ALL,
-                );
-                node.is_some_and(|node| self.assign_seat(node, job_at, number))
+                let search = Search {
+                    roster: &self.roster,
+                    rules,
+                    job,
+                    task,
+                };
+                let node = search.pick(&mut self.draw, &Load::ALL);
+                node.is_some_and(|node| self.assign_seat(node, task_at))
             };
             if !has_node {
                 break;
             }
         }
-        self.jobs.enlist(job_at);
+        self.jobs.enlist(task_at.job);
     }
 
     /// The seat rules as of now.
@@ -213,8 +226,8 @@ impl Scheduler {
         let most_booked = self.reserve.most_booked;
         Rules {
             may_book: most_booked.is_none_or(|most| self.roster.booked < most),
+            holds_new_keys: true,
             diversity: self.config.diversity,
-            share: self.share(),
             now: self.now,
         }
     }
@@ -235,16 +248,15 @@ impl Scheduler {
     }
 
     /// Assigns the next wanted seat of a task to a node. Returns whether it did.
-    pub(super) fn assign_seat(&mut self, at: usize, job_at: usize, number: u32) -> bool {
-        let (Some(node), Some(job)) = (self.roster.get(at), self.jobs.get_mut(job_at)) else {
+    pub(super) fn assign_seat(&mut self, at: NodeIndex, task_at: TaskRef) -> bool {
+        let (Some(node), Some(job)) = (self.roster.get(at), self.jobs.get_mut(task_at.job)) else {
             return bug("a seat is assigned without a node or job");
         };
         let job_id = job.id;
         let waited = job.waiting == Some(WaitingReason::BUSY);
-        let Some(task) = job.task_mut(number) else {
+        let Some(task) = job.task_mut(task_at.number) else {
             return bug("a seat is assigned without a task");
         };
-        let wants = task.wants();
         let Some((place, seat)) = task
             .wanted()
             .and_then(|place| Some((place, task.seats.get_mut(place)?)))
@@ -256,50 +268,43 @@ impl Scheduler {
         let seat = SeatRef {
             nonce: holder.nonce,
             job: job_id,
-            task: number,
+            task: task_at.number,
             attempt: seat.attempt,
             seat: u8::try_from(place).expect("a task has at most 15 seats"),
-            is_shadow: false,
         };
-        if self.config.is_released() {
-            self.released_assign((at, holder), job_at, seat, wants);
-        } else {
-            job.refile(number);
-            self.assign(at, job_at, holder, seat);
-        }
+        job.refile(task_at.number);
+        self.begin_lease(at, holder.key, task_at.job, seat, None);
+        self.may_assign = self.may_assign.saturating_sub(1);
+        self.effects.push(Effect::Assign {
+            node: holder.node,
+            seat,
+        });
+        self.record(holder.key, NodeFact::Assigned);
         if waited {
-            self.say_waiting(job_at);
+            self.say_waiting(task_at.job);
         }
         true
-    }
-
-    /// Records an assignment and sends it to the node.
-    pub(super) fn assign(&mut self, at: usize, job_at: usize, holder: Holder, seat: SeatRef) {
-        let (node, key) = (holder.node, holder.key);
-        self.begin_lease((at, key), job_at, seat, None);
-        self.may_assign = self.may_assign.saturating_sub(1);
-        self.effects.push(Effect::Assign { node, seat });
-        self.record(key, NodeFact::Assigned);
     }
 
     /// Records that a node holds a seat. A restored seat keeps the time since which it is held, and
     /// gets one full lease even if its longest hold has passed during the outage.
     pub(super) fn begin_lease(
         &mut self,
-        (at, key): (usize, NodeKey),
-        job_at: usize,
+        at: NodeIndex,
+        key: NodeKey,
+        job_at: JobIndex,
         seat: SeatRef,
         held_since: Option<UnixMs>,
     ) {
-        let Some(job) = self.jobs.get(job_at) else {
+        let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a seat is assigned without a job");
         };
-        let (wall_ms, needs) = (u64::from(job.wall_ms), job.needs);
+        job.clock.seat_assigned(self.now);
+        let needs = job.needs;
         let length_ms = self.config.lease_ms.saturating_add(needs.resume_ms());
         let until = self.now.plus(length_ms);
-        let longest = wall_ms.saturating_mul(u64::from(self.config.hold_factor));
-        let waits = needs.has_large_download() || !self.config.waits_only_for_large_downloads();
-        let preparation_ms = if waits { needs.preparation_ms() } else { 0 };
+        let longest = u64::from(job.wall_ms).saturating_mul(u64::from(self.config.hold_factor));
+        let preparation_ms = needs.preparation_ms();
         let given_at = held_since.map_or(self.now, |since| since.min(self.now));
         let hold_until = given_at.plus(length_ms).plus(preparation_ms).plus(longest);
         let lease = Lease {
@@ -316,8 +321,14 @@ impl Scheduler {
             job: job_at,
             state: AssignmentState::Assigned(lease),
         });
-        self.roster
-            .given(at, seat.nonce, needs.is_long(), given_at, until);
+        let held = HeldSeat {
+            nonce: seat.nonce,
+            task_at: job_at.task(seat.task),
+            given_at,
+            begun: None,
+            is_long: needs.is_long(),
+        };
+        self.roster.given(at, held, until);
     }
 
     /// Whether this node holds the assignment.
@@ -332,7 +343,12 @@ impl Scheduler {
             return bug("a seat comes back that is not assigned");
         };
         self.roster.returned(lease.node, nonce, self.now);
-        let (key, job_at, number) = (assignment.key, assignment.job, assignment.seat.task);
+        let key = assignment.key;
+        let task_at = assignment.task_at();
+        let TaskRef {
+            job: job_at,
+            number,
+        } = task_at;
         self.record(key, why.fact());
         match why {
             // A submitter must not be able to lower the quota of the nodes that it chooses.
@@ -347,9 +363,6 @@ impl Scheduler {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a seat comes back whose job has ended");
         };
-        if let Some(node) = self.roster.get(lease.node) {
-            job.seat_returned(&self.roster, node.id);
-        }
         let loss = Loss {
             key,
             key_hash: self.roster.hash_of(&key),
@@ -360,15 +373,8 @@ impl Scheduler {
         let Some(task) = job.task_mut(number) else {
             return bug("a seat comes back whose task is not open");
         };
-        if !assignment.seat.is_shadow {
-            task.vacate(usize::from(assignment.seat.seat));
-        } else if task.early_copy().is_none() {
-            self.pauses.begin(self.now, job, number, loss);
-            return self.shadow_returned(job_at, number);
-        } else {
-            // The task gets another with its next seat, or after the votes. The loss counts like
-            // that of a real seat, because the task may need this node.
-            task.shadow = None;
+        if let Some(seat) = task.seats.get_mut(usize::from(assignment.seat.seat)) {
+            seat.take_run(nonce);
         }
         if task.check.is_none() {
             self.effects.push(Effect::Attempt {
@@ -385,14 +391,14 @@ impl Scheduler {
             task.count_timeout(key);
         }
         let has_failed = task.is_beyond_nodes(trust);
-        if task.has_timed_out() && !self.config.ignores_timeouts() {
+        if task.has_timed_out() {
             job.timed_out.insert(number, None);
         }
         self.pauses.begin(self.now, job, number, loss);
         if has_failed {
-            self.fail_as_unable(job_at, number);
+            self.fail_as_unable(task_at);
         } else {
-            self.tally_votes(job_at, number);
+            self.tally_votes(task_at);
         }
     }
 
@@ -424,7 +430,7 @@ impl Scheduler {
     /// Offers each node whose pause is over what it waited for. A random search would hardly find
     /// that node in a large network (ADR 19).
     pub(super) fn end_pauses(&mut self) {
-        for _ in 0..PAUSES_PER_TICK {
+        for _ in 0..PER_EVENT {
             if self.may_assign == 0 {
                 return;
             }
@@ -445,26 +451,18 @@ impl Scheduler {
             while self.assign_from(at, job_at) {}
             return self.say_idle(at);
         };
-        let rules = self.rules();
-        if let (Some(node), Some(job)) = (self.roster.able(at), self.jobs.get(job_at))
-            && node.free() > 0
-            && rules.admit(node, job)
-            && job
-                .task(number)
-                .is_some_and(|task| task.looks_for_nodes() && may_take(rules, node, job, task))
-        {
-            self.assign_to_preferred(at, job_at, number);
+        let task_at = job_at.task(number);
+        let is_free = self.roster.get(at).is_some_and(|node| node.free() > 0);
+        let is_wanted = |search: Search<'_>| search.task.wanted().is_some() && search.admits(at);
+        if is_free && self.search(task_at).is_some_and(is_wanted) {
+            self.assign_to_preferred(at, task_at);
         }
         self.say_idle(at);
     }
 }
 
 /// Finds a task of the job that the node may vote on.
-pub(super) fn find(
-    job: &mut Job,
-    node: &Node,
-    (draw, depth, rules): (&mut Draw, Depth, Rules),
-) -> SearchResult {
+fn find(job: &mut Job, node: &Node, draw: &mut Draw, depth: Depth, rules: Rules) -> SearchResult {
     let best = best_suit(job);
     // The pool may be full of tasks that this node must wait for. Let it open others instead.
     let ahead = if job.pool().len() >= depth.ahead && job.leavers.waits(node, rules.now) {
@@ -483,6 +481,7 @@ pub(super) fn find(
         depth,
         search_order(rules, node, job),
         may,
-        (best, |job: &Job, task: &Task| suits(node, job, task)),
+        best,
+        |job: &Job, task: &Task| suits(node, job, task),
     )
 }

@@ -6,16 +6,17 @@
 
 use super::effect::{Effect, NodeFact};
 use super::event::NodeId;
-use super::jobs::{Phase, SeatState, Seating, Task};
+use super::jobs::{Phase, Seating, Task};
 use super::nodes::{smooth, speed};
 use super::reputation::{Conduct, Source};
-use super::seats::{Assignment, AssignmentState, LateVote, SettledVote};
-use super::votes::CountedVote;
+use super::seats::{Assignment, LateVote, SettledVote};
+use super::votes::{CountedVote, Holder};
 use super::{Scheduler, bug};
+use crate::index::JobIndex;
 use shared::ids::{JobId, NodeKey, SeatNonce};
 use shared::volunteer::protocol::{RejectReason, SHORT_WALL_MS, Settlement};
 
-pub(super) const ACCEPTED: Settlement = Settlement::Accepted { ledger_index: None };
+const ACCEPTED: Settlement = Settlement::Accepted { ledger_index: None };
 pub(super) const OUTVOTED: Settlement = Settlement::Rejected(RejectReason::Outvoted);
 const TASK_FAILED: Settlement = Settlement::Rejected(RejectReason::TaskFailed);
 /// One vote in this many on tasks with a lot counts for [`Source::Canary`]. Without this second
@@ -56,23 +57,16 @@ impl Scheduler {
                     self.settle_agreeing(job_at, source, counted);
                 }
                 Some(_) if blames_dissent => {
-                    if self.config.is_released() {
-                        self.judge(&counted.holder.key, Conduct::Wrong);
-                    }
                     self.settle(counted, OUTVOTED, Some(NodeFact::Outvoted));
                 }
                 Some(_) => self.settle(counted, OUTVOTED, None),
                 None => self.settle(counted, TASK_FAILED, None),
             }
         }
-        self.settle_shadow(&task, submitter, verdict);
-        if let Some(outcome) = verdict {
-            if self.config.is_released() {
-                self.certified((id, number), &task, outcome);
-            }
-            if blames_dissent {
-                self.reputations.pairs.count(task.counted_votes(), &outcome);
-            }
+        if let Some(outcome) = verdict
+            && blames_dissent
+        {
+            self.reputations.pairs.count(task.counted_votes(), &outcome);
         }
         self.settle_cancelled(&task);
         self.jobs.enlist(job_at);
@@ -90,7 +84,7 @@ impl Scheduler {
     /// Settles a counted vote for the accepted outcome. Without a `source` it earns only credit.
     pub(super) fn settle_agreeing(
         &mut self,
-        job_at: usize,
+        job_at: JobIndex,
         source: Option<Source<'_>>,
         counted: &CountedVote,
     ) {
@@ -104,7 +98,7 @@ impl Scheduler {
     }
 
     /// Records what an accepted vote shows about its node in a job with files or long tasks.
-    fn credit_heavy_run(&mut self, job_at: usize, counted: &CountedVote) {
+    fn credit_heavy_run(&mut self, job_at: JobIndex, counted: &CountedVote) {
         let Some(needs) = self.jobs.get(job_at).map(|job| job.needs) else {
             return bug("a vote is settled whose job is gone");
         };
@@ -121,17 +115,16 @@ impl Scheduler {
     }
 
     /// Uses accepted runs only, because a liar could claim any fuel.
-    fn learn_speed(&mut self, job_at: usize, counted: &CountedVote) {
+    fn learn_speed(&mut self, job_at: JobIndex, counted: &CountedVote) {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a vote is settled whose job is gone");
         };
         let Some(ran_ms) = counted.ran_ms else {
             return; // its run was not timed
         };
-        job.runs.longest_ms = job.runs.longest_ms.max(Some(ran_ms));
         let at = self.roster.find(counted.holder.node);
         let mut measured = Some((counted.outcome.fuel, ran_ms));
-        if job.needs.preparation_ms() > 0 && !self.config.waits_only_for_large_downloads() {
+        if job.needs.preparation_ms() > 0 {
             measured = measured
                 .zip(at.and_then(|at| self.roster.get(at)))
                 .and_then(|(run, node)| job.runs.without_start(node.id, node.slots, run));
@@ -155,9 +148,10 @@ impl Scheduler {
         settlement: Settlement,
         fact: Option<NodeFact>,
     ) {
-        let holder = &counted.holder;
-        let (node, key, nonce) = (holder.node, holder.key, holder.nonce);
-        self.tell_result((node, key, nonce), settlement);
+        let Holder {
+            node, key, nonce, ..
+        } = counted.holder;
+        self.tell_result(node, key, nonce, settlement);
         if let Some(fact) = fact {
             self.record(key, fact);
         }
@@ -177,41 +171,39 @@ impl Scheduler {
 
     /// Tells a node the result of its vote on a cancelled assignment.
     pub(super) fn settle_late(&mut self, late: LateVote) {
-        let (node, key, nonce, credit) = (late.node, late.key, late.nonce, late.credit);
+        let LateVote {
+            node,
+            key,
+            nonce,
+            credit,
+            ..
+        } = late;
         if late.agrees {
-            self.tell_result((node, key, nonce), ACCEPTED);
+            self.tell_result(node, key, nonce, ACCEPTED);
             self.record(key, NodeFact::Accepted { credit });
             self.counters.late_votes += 1;
             self.reward(&key, late.submitter.as_ref().map(Source::Submitter));
         } else {
-            self.tell_result((node, key, nonce), Settlement::Superseded);
+            self.tell_result(node, key, nonce, Settlement::Superseded);
             self.record(key, NodeFact::Superseded);
         }
     }
 
     /// Cancels the runs of a task whose job has ended, and marks its votes as superseded.
     pub(super) fn drop_task(&mut self, task: &Task) {
-        for state in task.states() {
-            let holder = match state {
-                SeatState::Empty | SeatState::Wanted | SeatState::Drawn(_) => continue,
-                SeatState::Assigned(holder) => {
-                    let (node, nonce) = (holder.node, holder.nonce);
-                    self.effects.push(Effect::Cancel { node, nonce });
-                    holder
-                }
-                SeatState::Voted(counted) => {
-                    let holder = &counted.holder;
-                    self.reputations.count_unsettled(&holder.key, false);
-                    let vote = (holder.node, holder.key, holder.nonce);
-                    self.tell_result(vote, Settlement::Superseded);
-                    holder
-                }
-            };
-            if let Some(assignment) = self.assignments.remove(holder.nonce)
-                && let AssignmentState::Assigned(lease) = assignment.state
-            {
-                self.roster.returned(lease.node, holder.nonce, self.now);
+        for &Holder { node, nonce, .. } in task.runs() {
+            self.effects.push(Effect::Cancel { node, nonce });
+            if let Some((_, lease)) = self.assignments.take_assigned(nonce) {
+                self.roster.returned(lease.node, nonce, self.now);
             }
+        }
+        for counted in task.counted_votes() {
+            let Holder {
+                node, key, nonce, ..
+            } = counted.holder;
+            self.reputations.count_unsettled(&key, false);
+            self.tell_result(node, key, nonce, Settlement::Superseded);
+            self.assignments.remove(nonce);
         }
         for nonce in &task.cancelled {
             self.assignments.remove(*nonce);
@@ -220,7 +212,9 @@ impl Scheduler {
 
     pub(super) fn tell_result(
         &mut self,
-        (node, key, nonce): (NodeId, NodeKey, SeatNonce),
+        node: NodeId,
+        key: NodeKey,
+        nonce: SeatNonce,
         settlement: Settlement,
     ) {
         self.effects.push(Effect::Settled {

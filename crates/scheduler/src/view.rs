@@ -2,8 +2,9 @@
 
 use super::Scheduler;
 use super::event::NodeId;
-use super::jobs::{ASKED_WHY, Needs, Phase, Seat, SeatState, Task};
+use super::jobs::{Needs, Phase, Seat, SeatState, Task};
 use super::votes::SeatedVote;
+use crate::bounds::SCANNED;
 use shared::api::jobs::{Priority, SeatView, TaskCounts, TaskState, TaskView, WaitingReason};
 use shared::api::nodes::Supply;
 use shared::api::programs::PolicyReach;
@@ -16,8 +17,8 @@ use shared::vote::outcome::Outcome;
 /// Counts for metrics and tests. No decision depends on them.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Counters {
-    /// Seats that were opened early at the end of jobs.
-    pub early_runs: u64,
+    /// Runs that were late at the end of a job, so that their seats were given out again.
+    pub late_runs: u64,
     /// Votes that came after the verdict and earned credit.
     pub late_votes: u64,
     /// Seats beyond those of a majority: checks of committed tasks, and extra seats by lot.
@@ -45,7 +46,7 @@ impl Scheduler {
 
     /// All jobs, in the order in which to release them from a hold.
     pub fn jobs_by_priority(&self) -> Vec<JobId> {
-        let order = self.jobs.by_priority(0..self.jobs.places()).into_iter();
+        let order = self.jobs.by_priority(self.jobs.indexes()).into_iter();
         order.filter_map(|at| Some(self.jobs.get(at)?.id)).collect()
     }
 
@@ -76,10 +77,9 @@ impl Scheduler {
             _ => (TaskState::Waiting, None),
         };
         let relaxed = outcome.map_or(Relaxed::NONE, |outcome| open.relaxed(&outcome));
-        let leases = open.seats.iter().filter_map(|seat| match &seat.state {
-            SeatState::Assigned(holder) => self.assignments.lease(holder.nonce),
-            _ => None,
-        });
+        let leases = open
+            .runs()
+            .filter_map(|holder| self.assignments.lease(holder.nonce));
         Some(TaskView {
             task,
             state,
@@ -103,8 +103,7 @@ impl Scheduler {
         let open = self.jobs.by_id(job)?.task(task)?;
         let referee = open.answer().map(|answer| answer.truth.outcome);
         let has_failed = matches!(open.phase, Phase::Decided(None));
-        let shadow = open.shadow_cast(job, task);
-        let uncounted = open.struck.iter().chain(&shadow);
+        let uncounted = open.struck.iter();
         let outcomes = open
             .counted_votes()
             .chain(uncounted.clone().map(|cast| &cast.counted));
@@ -125,7 +124,7 @@ impl Scheduler {
             voted: true,
             outcome: Some(counted.outcome),
             agrees: verdict.map(|verdict| verdict == counted.outcome),
-            is_test: seat.is_shadow,
+            is_test: false,
             engine: String::new(),
             ran_ms: counted.ran_ms,
         });
@@ -166,9 +165,9 @@ impl Scheduler {
 
     /// Which of the first few nodes could take a job with these needs.
     pub fn supply(&self, needs: &Needs, without: Option<NodeKey>) -> Supply {
-        let nodes = (0..self.roster.places()).filter_map(|at| self.roster.get(at));
+        let nodes = self.roster.nodes();
         let nodes = nodes
-            .take(ASKED_WHY)
+            .take(SCANNED)
             .filter(|node| node.has_reported && node.may_work() && Some(node.key) != without);
         let able = nodes.clone().filter(|node| needs.are_met_by(node)).count();
         Supply {
@@ -179,7 +178,7 @@ impl Scheduler {
 
     /// How many of the nodes that may work for a submitter have a weight above 0.
     pub fn policy_reach(&self, weights: &Weights, submitter: SubmitterKey) -> PolicyReach {
-        let nodes = (0..self.roster.places()).filter_map(|at| self.roster.get(at));
+        let nodes = self.roster.nodes();
         let nodes = nodes.filter(|node| node.may_work() && !node.owners.contains(&submitter));
         let (mut connected, mut admitted) = (0, 0);
         for node in nodes {
@@ -216,9 +215,8 @@ fn seats(task: &Task) -> Vec<SeatView> {
     };
     let view = |(number, seat): (usize, &Seat)| {
         let (holder, vote) = match &seat.state {
-            SeatState::Empty | SeatState::Wanted | SeatState::Drawn(_) => return None,
-            SeatState::Assigned(holder) => (holder, None),
             SeatState::Voted(counted) => (&counted.holder, Some(counted.outcome)),
+            _ => (seat.runs().last()?, None),
         };
         Some(SeatView {
             seat: u8::try_from(number).ok()?,

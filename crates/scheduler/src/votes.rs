@@ -5,10 +5,12 @@ mod counted;
 pub(super) use counted::{CountedVote, Holder, SeatedVote};
 
 use super::effect::{DoubleVote, NodeFact};
-use super::event::{Network, NodeId, SeatRef};
+use super::event::{NodeId, SeatRef};
 use super::jobs::{SeatState, Task};
+use super::nodes::Node;
 use super::seats::{AssignmentState, LateVote, ReturnReason, SettledVote};
 use super::{Scheduler, bug};
+use crate::index::TaskRef;
 use shared::ids::{NodeKey, SeatNonce, Signature};
 use shared::volunteer::protocol::Settlement;
 use shared::vote::cert::{Dissent, SeatVote};
@@ -24,7 +26,7 @@ pub(crate) struct Vote {
 }
 
 impl Vote {
-    const fn signed(self, node_key: NodeKey, seat: SeatRef) -> Dissent {
+    pub(super) const fn signed(self, node_key: NodeKey, seat: SeatRef) -> Dissent {
         let vote = SeatVote {
             node_key,
             attempt: seat.attempt,
@@ -52,7 +54,7 @@ impl Scheduler {
         };
         match assignment.state {
             AssignmentState::Assigned(_) | AssignmentState::Voted => {
-                let task = self.jobs.task(assignment.job, assignment.seat.task);
+                let task = self.jobs.task(assignment.task_at());
                 // A lone first vote may wait for days, and the next voter sends the output too.
                 let is_alone = self
                     .jobs
@@ -66,31 +68,41 @@ impl Scheduler {
     }
 
     pub(super) fn voted(&mut self, id: NodeId, nonce: SeatNonce, vote: Vote) {
+        self.cancel_if_outrun(nonce);
         let Some(node) = self.roster.by_id(id) else {
             return; // it has left, and its seats are assigned to others
         };
-        let (key, key_hash, network) = (node.key, node.key_hash, node.network);
+        let Node { key, key_hash, .. } = *node;
         let Some(assignment) = self.assignments.get_mut(nonce) else {
             return match node.settled(nonce) {
-                Some(&settled) => self.voted_after_settling(id, (key, network), settled, vote),
-                None => self.tell_superseded((id, key, nonce), NodeFact::Superseded),
+                Some(&settled) => self.voted_after_settling(id, key, settled, vote),
+                None => self.tell_superseded(id, key, nonce, NodeFact::Superseded),
             };
         };
         if assignment.key != key {
-            return self.tell_superseded((id, key, nonce), NodeFact::Replayed);
+            return self.tell_superseded(id, key, nonce, NodeFact::Replayed);
         }
-        let (job_at, seat) = (assignment.job, assignment.seat);
+        let task_at = assignment.task_at();
+        let seat = assignment.seat;
         match &mut assignment.state {
             AssignmentState::Assigned(lease) => {
-                let (node, is_timed) = (lease.node, lease.is_timed);
+                let lease = *lease;
                 assignment.state = AssignmentState::Voted;
-                let begun = self.roster.returned(node, nonce, self.now);
-                let ran_ms = begun
-                    .filter(|_| is_timed)
-                    .map(|begun| self.now.since(begun));
-                self.voted_first((id, key, key_hash), (job_at, seat), Vote { ran_ms, ..vote });
+                let is_proven = self.roster.get(lease.node).is_some_and(|node| node.proven);
+                let begun = self.roster.returned(lease.node, nonce, self.now);
+                let ran_ms = match begun {
+                    Some(begun) if lease.is_timed => Some(self.now.since(begun)),
+                    _ => None,
+                };
+                self.reputations.count_unsettled(&key, true);
+                if let Some(job) = self.jobs.get_mut(task_at.job) {
+                    job.leavers.voted(key_hash);
+                    job.time_vote(self.now, key_hash, ran_ms);
+                    job.clock.note_vote(self.now, is_proven);
+                }
+                self.count(task_at, seat, Vote { ran_ms, ..vote });
             }
-            AssignmentState::Voted => self.voted_again(id, (key, network), (job_at, seat), vote),
+            AssignmentState::Voted => self.voted_again(id, key, task_at, seat, vote),
             AssignmentState::Cancelled(cancelled) => {
                 let agrees = cancelled.verdict == Some(vote.outcome) && self.now <= cancelled.until;
                 let (verdict, is_new) = (cancelled.verdict, cancelled.late.is_none());
@@ -109,20 +121,14 @@ impl Scheduler {
                     // No voter is told a result before the commit.
                     cancelled.late.get_or_insert((id, agrees));
                 }
-                if is_new && !self.config.is_released() {
+                if is_new {
                     self.voted_late(seat, vote.signed(key, seat), verdict);
                 }
             }
         }
     }
 
-    fn voted_after_settling(
-        &mut self,
-        id: NodeId,
-        (key, network): (NodeKey, Network),
-        settled: SettledVote,
-        vote: Vote,
-    ) {
+    fn voted_after_settling(&mut self, id: NodeId, key: NodeKey, settled: SettledVote, vote: Vote) {
         let (seat, is_double) = (settled.seat, settled.outcome != vote.outcome);
         if is_double {
             self.record(
@@ -132,43 +138,16 @@ impl Scheduler {
         } else {
             self.record(key, NodeFact::Replayed);
         }
-        self.tell_result((id, key, seat.nonce), settled.settlement);
+        self.tell_result(id, key, seat.nonce, settled.settlement);
         if is_double {
-            self.ban_double_voter((key, network), seat);
+            self.ban_double_voter(key, seat);
         }
     }
 
-    fn ban_double_voter(&mut self, (key, network): (NodeKey, Network), seat: SeatRef) {
-        if self.config.is_released() {
-            self.ban_and_watch(&key, network);
-        } else if !self.reputations.is_caught(&key, self.now) {
+    fn ban_double_voter(&mut self, key: NodeKey, seat: SeatRef) {
+        if !self.reputations.is_caught(&key, self.now) {
             self.ban(&key);
             self.catch(key, seat.job);
-        }
-    }
-
-    fn voted_first(
-        &mut self,
-        (id, key, key_hash): (NodeId, NodeKey, u64),
-        (job_at, seat): (usize, SeatRef),
-        vote: Vote,
-    ) {
-        self.reputations.count_unsettled(&key, true);
-        let Some(job) = self.jobs.get_mut(job_at) else {
-            return bug("a vote is counted whose job is gone");
-        };
-        job.leavers.voted(key_hash);
-        if let Some(ms) = vote.ran_ms {
-            job.lots.add_run(ms.min(job.wall_ms.into()));
-        }
-        job.seat_returned(&self.roster, id);
-        if seat.is_shadow {
-            self.shadow_voted(job_at, seat.task, vote);
-            if !self.config.is_released() {
-                self.tally_votes(job_at, seat.task);
-            }
-        } else {
-            self.count(job_at, seat, vote);
         }
     }
 
@@ -176,18 +155,19 @@ impl Scheduler {
     fn voted_again(
         &mut self,
         id: NodeId,
-        (key, network): (NodeKey, Network),
-        (job_at, seat): (usize, SeatRef),
+        key: NodeKey,
+        task_at: TaskRef,
+        seat: SeatRef,
         vote: Vote,
     ) {
-        let task = self.jobs.task_mut(job_at, seat.task);
+        let task = self.jobs.task_mut(task_at);
         let Some(counted) = task.and_then(|task| task.counted_mut(&seat)) else {
             return bug("a vote is counted that no seat has");
         };
         if counted.outcome != vote.outcome {
             let first = (counted.outcome, counted.signature);
             self.record(key, double_vote(seat, first, vote));
-            self.ban_double_voter((key, network), seat);
+            self.ban_double_voter(key, seat);
             return;
         }
         // The output can now be requested over this connection.
@@ -195,7 +175,7 @@ impl Scheduler {
         if vote.has_output {
             self.output_arrived(seat.job, seat.task, vote.outcome.output_sha256);
         } else {
-            self.ask_absent_voter(job_at, seat.task);
+            self.ask_absent_voter(task_at);
         }
     }
 
@@ -209,37 +189,47 @@ impl Scheduler {
         }
     }
 
-    /// Puts a vote into its seat and tallies the task.
-    fn count(&mut self, job_at: usize, seat: SeatRef, vote: Vote) {
-        let number = seat.task;
-        let Some(job) = self.jobs.get_mut(job_at) else {
+    /// Puts a vote into its seat, cancels the other runs of that seat, and tallies the task.
+    fn count(&mut self, task_at: TaskRef, seat: SeatRef, vote: Vote) {
+        let Some(job) = self.jobs.get_mut(task_at.job) else {
             return bug("a seat votes without a job");
         };
-        let is_lone = job.gets_lone_vote(number);
-        let place = job.task_mut(number).and_then(|task| {
-            task.had_lone_vote |= is_lone;
-            task.seats.get_mut(usize::from(seat.seat))
-        });
-        let Some(place) = place else {
+        let is_lone = job.gets_lone_vote(task_at.number);
+        let Some(place) = job
+            .task_mut(task_at.number)
+            .and_then(|task| task.seats.get_mut(usize::from(seat.seat)))
+        else {
             return bug("a seat votes that does not exist");
         };
-        let SeatState::Assigned(holder) = place.state else {
+        let Some(holder) = place.take_run(seat.nonce) else {
             return bug("a seat votes that is not assigned");
         };
-        place.state = SeatState::Voted(CountedVote {
+        let counted = CountedVote {
             is_lone,
             ..CountedVote::new(holder, vote)
-        });
-        job.refile(number);
+        };
+        let outrun = match std::mem::replace(&mut place.state, SeatState::Voted(counted)) {
+            SeatState::Assigned(other) => Some(other),
+            _ => None,
+        };
+        let mut losers = std::mem::take(&mut place.late);
+        losers.extend(outrun);
+        job.note_vote(task_at.number, &counted);
+        // An outrun checker can still contradict the certificate after the check has ended.
+        let check = job
+            .task(task_at.number)
+            .and_then(|task| task.check.as_ref());
+        let verdict = check.map(|check| check.sealed.outcome);
+        self.cancel_runs(task_at, verdict, &losers);
         if is_lone {
             self.limit_lone_votes();
         }
-        self.tally_votes(job_at, number);
+        self.tally_votes(task_at);
     }
 
-    fn tell_superseded(&mut self, vote: (NodeId, NodeKey, SeatNonce), fact: NodeFact) {
-        self.tell_result(vote, Settlement::Superseded);
-        self.record(vote.1, fact);
+    fn tell_superseded(&mut self, node: NodeId, key: NodeKey, nonce: SeatNonce, fact: NodeFact) {
+        self.tell_result(node, key, nonce, Settlement::Superseded);
+        self.record(key, fact);
     }
 }
 

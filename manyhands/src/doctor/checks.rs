@@ -239,7 +239,7 @@ fn referee(health: &Health) -> Judged {
         );
     }
     if health.jobs_behind_referee == 0 {
-        return ok("no job is held back by disputes");
+        return ok("it keeps up with all disputes");
     }
     (
         Verdict::Warning,
@@ -247,7 +247,7 @@ fn referee(health: &Health) -> Judged {
             "it cannot keep up with the disputes of {}",
             counted(health.jobs_behind_referee, "job")
         ),
-        "Many volunteers give wrong answers. If they return with new keys, restrict joining: raise --join-work, or lower --max-per-network.",
+        "Many volunteers give wrong answers. Raise --referee-cores if this machine has more. If they return with new keys, restrict joining: raise --join-work, or lower --max-per-network.",
     )
 }
 

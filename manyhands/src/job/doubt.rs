@@ -17,7 +17,7 @@ use submitter::ledger::error::LedgerError;
 /// For readers of proofs and exports.
 pub(crate) const UNKNOWN_OFFLINE: &str = "Without the coordinator, it is unknown whether a signer has been caught lying, or a result has since been disputed or declared void.";
 
-const ROUND: &str = "all results are being checked again, because several liars were caught";
+const ROUND: &str = "the results are being checked again, because several liars were caught";
 
 /// Says why a command waits for a repair, but not again for each repaired result.
 #[derive(Debug, Default)]
@@ -51,7 +51,7 @@ pub(crate) fn summary(doubts: Option<Doubts>) -> Option<String> {
             ..
         } => None,
         Doubts { results: 0, .. } => {
-            Some("results may be in doubt, because a liar was just caught".to_owned())
+            Some("results may be in doubt, because a wrong vote was just found".to_owned())
         }
         doubts => Some(words(doubts.results as usize, doubts.obstacle)),
     }
@@ -158,7 +158,7 @@ pub(super) fn refuse_lies(job: JobId, review: &Review, anyway: &str) -> Result<(
     }
     let tasks: Vec<u32> = review.in_doubt.iter().copied().collect();
     let message = format!(
-        "only volunteers who were caught lying have signed {} of job {job}. In all, {}.\nAffected tasks: {}\n{}\n{anyway}",
+        "only volunteers who were caught lying or contradicted by the referee have signed {} of job {job}. In all, {}.\nAffected tasks: {}\n{}\n{anyway}",
         counted(review.only_liars.len(), "result"),
         words(tasks.len(), review.obstacle),
         listed(&tasks),

@@ -1,11 +1,13 @@
-//! `referee`: runs one task for the coordinator that started this process. Not for users.
+//! `referee`: runs tasks of one job for the coordinator that started this process. Not for users.
 //!
 //! Guests are untrusted, so this process starts a confined one for the guest, as volunteers do.
 
-use anyhow::{Result, bail};
+use anyhow::{Context as _, Result, bail};
 use clap::Args;
 use coordinator::referee::{RefereeReport, RefereeResult, RefereeTask, encode};
-use guest_runner::{Engine, EngineChoice, ProcessSettings, RunEnd, RunSpec, confinement};
+use guest_runner::{
+    CompiledProgram, Engine, EngineChoice, ProcessSettings, RunEnd, RunSpec, confinement,
+};
 use shared::guest::argv::{Stage, argv};
 use shared::guest::files::{ChunkReader, FileList, JobFiles, Unreadable};
 use std::io::{self, Read as _, Write as _};
@@ -22,7 +24,7 @@ const KEPT_CHUNKS: usize = 64;
 /// How often the process checks that its coordinator still runs.
 const PARENT_CHECK: Duration = Duration::from_secs(1);
 
-/// No arguments: the task comes on stdin.
+/// No arguments: the tasks come on stdin.
 #[derive(Debug, Args)]
 pub(crate) struct RefereeArgs {}
 
@@ -37,13 +39,33 @@ struct RequestedChunks {
 /// Main function of the referee process. `coordinator::referee` describes its messages.
 pub(super) fn run() -> Result<()> {
     end_with_parent()?;
-    let mut len = [0; 8];
-    io::stdin().read_exact(&mut len)?;
-    let (task, most): (RefereeTask, Duration) =
-        postcard::from_bytes(&read(u64::from_le_bytes(len))?)?;
+    let (first, processor_time) = next_task()?.context("there is no task on stdin")?;
     // Ends the guest if the coordinator, which watches the time, hangs or was gone at the start.
-    confinement::limit_processor_time(most.as_secs().saturating_add(1))?;
-    send(&RefereeReport::Done(run_task(task)?))
+    confinement::limit_processor_time(processor_time.as_secs().saturating_add(1))?;
+    let choice = if first.is_policy {
+        EngineChoice::Interpreter
+    } else {
+        EngineChoice::Auto
+    };
+    let engine = Engine::in_processes(ProcessSettings {
+        choice,
+        ..ProcessSettings::default()
+    })?;
+    let program = engine.compile(&first.module)?;
+    let mut next = Some(first);
+    while let Some(task) = next {
+        send(&RefereeReport::Done(run_task(&engine, &program, task)?))?;
+        next = next_task()?.map(|(task, _)| task);
+    }
+    Ok(())
+}
+
+/// `None` once stdin is closed.
+fn next_task() -> Result<Option<(RefereeTask, Duration)>> {
+    let Ok(len) = <[u8; 8]>::try_from(read(8)?) else {
+        return Ok(None);
+    };
+    Ok(Some(postcard::from_bytes(&read(u64::from_le_bytes(len))?)?))
 }
 
 /// Ends this process once it has another parent. The guest's process ends with it.
@@ -81,17 +103,11 @@ pub(super) fn check_sandbox() {
     }
 }
 
-fn run_task(request: RefereeTask) -> Result<RefereeResult> {
-    let choice = if request.is_policy {
-        EngineChoice::Interpreter
-    } else {
-        EngineChoice::Auto
-    };
-    let engine = Engine::in_processes(ProcessSettings {
-        choice,
-        ..ProcessSettings::default()
-    })?;
-    let program = engine.compile(&request.module)?;
+fn run_task(
+    engine: &Engine,
+    program: &CompiledProgram,
+    request: RefereeTask,
+) -> Result<RefereeResult> {
     let argv = argv(request.argv_mode, Stage::Map, &request.args);
     let mut spec = RunSpec::task(
         argv,
@@ -110,7 +126,7 @@ fn run_task(request: RefereeTask) -> Result<RefereeResult> {
         spec.files = Some(JobFiles { list, chunks });
     }
     spec.wall = None;
-    match engine.run(&program, spec) {
+    match engine.run(program, spec) {
         RunEnd::Finished {
             outcome,
             output,

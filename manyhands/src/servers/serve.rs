@@ -20,7 +20,7 @@ use coordinator::app::{
     Listening, RecoverFrom, ServeConfig, TlsCertificate, TlsFiles, TrustedProxy,
 };
 use coordinator::http::DownloadFolder;
-use coordinator::scheduler::{Defences, Diversity};
+use coordinator::scheduler::{Defences, Diversity, RefereeBudget};
 use coordinator::store::StoreTarget;
 use joining::joining;
 use operator::OperatorArgs;
@@ -142,9 +142,17 @@ pub(crate) struct ServeArgs {
     /// cheating
     #[arg(long, value_name = "ON|OFF", default_value = "on")]
     reputation: Switch,
-    /// Whether this machine runs a task itself when volunteers disagree
+    /// Whether this machine runs a task itself when volunteers disagree, or to learn whether a
+    /// volunteer is late
     #[arg(long, value_name = "ON|OFF", default_value = "on")]
     referee: Switch,
+    /// Number of tasks that the referee runs at once [default: all cores but one]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
+    referee_cores: Option<u16>,
+    /// Memory that the referee's tasks may use together. A single task may use more [default: a
+    /// quarter of this machine's memory]
+    #[arg(long, value_name = "MIB", value_parser = clap::value_parser!(u32).range(1..))]
+    referee_memory: Option<u32>,
     /// Percentage of tasks that one more volunteer, chosen at random, runs as a check
     #[arg(long, value_name = "PERCENT", default_value = "0", value_parser = clap::value_parser!(u16).range(0..=50))]
     shadows: u16,
@@ -395,6 +403,14 @@ impl ServeArgs {
             shadows: self.shadows * 10,
             audits: self.audits * 10,
         };
+        if self.referee == Switch::Off
+            && (self.referee_cores.is_some() || self.referee_memory.is_some())
+        {
+            return Err(usage(
+                "--referee-cores and --referee-memory need --referee on",
+            ));
+        }
+        config.referee_budget = referee_budget(self.referee_cores, self.referee_memory);
         config.event_log = self.event_log;
         config.join_work = self.join_work;
         config.lease = Duration::from_secs(self.lease);
@@ -420,6 +436,20 @@ impl ServeArgs {
             return Err(usage("the name of the ledger must not be empty"));
         }
         Ok(config)
+    }
+}
+
+/// By default, the referee leaves the coordinator one core and most of the memory.
+fn referee_budget(cores: Option<u16>, memory_mib: Option<u32>) -> RefereeBudget {
+    let all_cores = std::thread::available_parallelism().map_or(1, usize::from);
+    let spare_cores = u16::try_from(all_cores - 1).unwrap_or(u16::MAX).max(1);
+    let memory_bytes = match memory_mib {
+        Some(mib) => u64::from(mib) << 20,
+        None => volunteer::machine_bytes().map_or(0, |bytes| bytes / 4),
+    };
+    RefereeBudget {
+        cores: cores.unwrap_or(spare_cores),
+        memory_bytes,
     }
 }
 

@@ -32,7 +32,7 @@ pub(crate) async fn refuse_lies(session: &Session, view: &mut SourceView) -> Res
     {
         "has turned out to be wrong"
     } else if view.doubts.is_some_and(|doubts| doubts.only_liars > 0) {
-        "only volunteers who were caught lying have signed"
+        "only volunteers who were caught lying or contradicted by the referee have signed"
     } else {
         return Ok(());
     };

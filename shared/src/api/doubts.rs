@@ -22,7 +22,7 @@ pub struct Doubts {
     /// A liar was just caught, and the search for its votes is not finished. The numbers may be
     /// too low.
     pub counting: bool,
-    /// All tasks are being checked again, because several liars were caught in the job.
+    /// The tasks are being checked again, because several liars were caught in the job.
     pub round: bool,
     /// Why none of the results in doubt is being repaired.
     pub obstacle: Option<Obstacle>,
@@ -108,7 +108,8 @@ pub struct TaskReview {
     pub task: u32,
     /// The outcome that counts now, if any. A certificate with another outcome is void.
     pub outcome: Option<Outcome>,
-    /// Caught liars among the keys that agree in the certificate. Their votes do not count.
+    /// Keys whose votes for the outcome do not count: caught liars, and keys that the referee has
+    /// contradicted in a job of the same owner.
     pub caught: Vec<NodeKey>,
     /// Whether the outcome is contradicted, and the referee has not confirmed it.
     pub disputed: bool,

@@ -50,7 +50,7 @@ pub struct Health {
     /// The last backup that `manyhands backup` has made of its data directory.
     #[serde(default)]
     pub last_backup: Option<LastBackup>,
-    /// Jobs that begin no tasks because the referee cannot keep up with their disputes.
+    /// Jobs that admit no new keys because the referee cannot keep up with their disputes.
     #[serde(default)]
     pub jobs_behind_referee: u32,
     /// Why the referee cannot sign. Absent if it can, or if the operator has switched it off.

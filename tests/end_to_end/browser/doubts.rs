@@ -257,5 +257,18 @@ fn the_admin_is_told_when_jobs_wait_for_the_referee() {
         "#token-file",
         &cluster.coordinator.directory().join("admin.token"),
     );
-    browser.until_text("#health .problem", "2 jobs are waiting");
+    browser.until_text("#health .problem", "disputes of 2 jobs");
+}
+
+#[test]
+fn a_job_says_that_it_waits_because_the_referee_has_contradicted_its_only_volunteers() {
+    let mut cluster = Cluster::start(&[]);
+    add_liars(&mut cluster, "wrong-output");
+    let browser = Browser::start();
+    let _ = post(&cluster, &browser, &cluster.url(), "1");
+    browser.until_text("main", "contradicted by the server");
+    browser.assert_is_in_order_in_both_languages("job-refuted");
+    let _ = post(&cluster, &browser, &cluster.url(), "0");
+    browser.until_text("#waiting", "Some volunteers are left out");
+    browser.assert_is_in_order_in_both_languages("job-waits-refuted");
 }

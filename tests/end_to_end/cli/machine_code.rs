@@ -1,16 +1,19 @@
 //! Wherever a program runs for long, it runs as machine code, in a confined process.
 
-use coordinator::referee::{RefereeTask, encode};
+use coordinator::referee::{self, IdleProcesses, ReadChunk, RefereeTask, encode};
 use shared::guest::rewrite::rewrite;
+use shared::ids::JobId;
 use shared::ids::JobSeed;
 use shared::job::{ArgvMode, Limits, MAX_FUEL};
 use std::fs::{read_dir, read_to_string};
+use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 use tests::bad_ends::command;
 use tests::cluster::Cluster;
 use tests::command_line::{CommandLine, manyhands};
 use tests::guests::Guest;
+use tests::programs::hard_working;
 use tests::running::{Started, open_file_limits};
 
 const ENDLESS: &str = "(loop $again (br $again))";
@@ -70,10 +73,9 @@ fn program_run_compiles_a_program_that_runs_for_long() {
     assert_compiles(user.command(&[&run[..], &["--whole"]].concat()));
 }
 
-#[test]
-fn the_referee_compiles_a_program_that_runs_for_long_and_ends_with_its_parent() {
-    let task = RefereeTask {
-        module: rewrite(&command(ENDLESS)).unwrap().module,
+fn referee_task(module: &[u8]) -> RefereeTask {
+    RefereeTask {
+        module: rewrite(module).unwrap().module,
         argv_mode: ArgvMode::Plain,
         args: Vec::new(),
         input: Vec::new(),
@@ -86,7 +88,38 @@ fn the_referee_compiles_a_program_that_runs_for_long_and_ends_with_its_parent() 
             ..Limits::default()
         },
         is_policy: false,
+    }
+}
+
+#[tokio::test]
+async fn the_tasks_of_one_job_share_a_process_of_the_referee_and_other_jobs_do_not() {
+    let ask = async |program: &Path, input: &str, idle: &IdleProcesses| {
+        let mut command = Command::new(program);
+        command.arg(referee::COMMAND).env_clear();
+        let task = RefereeTask {
+            input: input.into(),
+            ..referee_task(&hard_working())
+        };
+        let no_files: ReadChunk = Box::new(|_| unreachable!("there are no files"));
+        let most = Duration::from_mins(2);
+        let result = referee::ask_process(command, task, most, no_files, idle.clone()).await;
+        result
+            .ok()
+            .map(|result| String::from_utf8(result.output).unwrap())
     };
+    let all = IdleProcesses::default();
+    let [job, other] = [1, 2].map(|byte| all.of_job(JobId([byte; 32])));
+    let missing = Path::new("/no/such/program");
+    assert_eq!(ask(manyhands(), "first", &job).await.unwrap(), "first");
+    assert_eq!(ask(missing, "second", &job).await.unwrap(), "second");
+    assert_eq!(ask(missing, "third", &other).await, None);
+    // The idle process was ended to make room for the other job's.
+    assert_eq!(ask(missing, "fourth", &job).await, None);
+}
+
+#[test]
+fn the_referee_compiles_a_program_that_runs_for_long_and_ends_with_its_parent() {
+    let task = referee_task(&command(ENDLESS));
     let user = CommandLine::default();
     let request = user.file("order", encode(&(task, Duration::from_mins(2))).unwrap());
     let mut shell = Command::new("/bin/sh");

@@ -125,7 +125,7 @@ async fn frames_that_break_the_protocol_end_their_own_connection_and_disturb_nob
         let (name, frame) = out_of_order(&peer).swap_remove(at);
         is_thrown_out(peer, name, frame).await;
     }
-    // It gets an early seat of the first task.
+    // It gets the late seat of the first task.
     cluster.volunteer("eve", &[]);
     cluster.assert_wordcount(&job);
     for name in ["ann", "bob", "eve"] {

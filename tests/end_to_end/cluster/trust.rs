@@ -1,7 +1,10 @@
 //! Volunteers that lie are found, contradicted and banned. Jobs choose which volunteers they trust.
 
 mod disputes;
+mod event_log;
 mod lying_majority;
+mod mishaps;
+mod refutations;
 mod scene;
 
 use shared::api::jobs::WaitingReason;

@@ -4,13 +4,13 @@ use crate::store::fixture::{ANN, DAY, Database, NOW, on_both_databases, program,
 use crate::store::sharing::{decision, input, sharing, signed, unsigned};
 use coordinator::store::{
     BAN_REFUTED, BAN_TWO_VOTES, CaughtKey, Commit, Contradicted, JobEnd, NodeDelta, OutputPlace,
-    ReviewChange, ReviewState,
+    RefutationChange, RefutedKey, ReviewChange, ReviewState,
 };
 use shared::api::deletions::Target;
 use shared::api::doubts::Obstacle;
 use shared::api::nodes::NodeRecord;
 use shared::crypto::SecretKey;
-use shared::ids::{JobId, NodeKey, SeatNonce, Signature};
+use shared::ids::{JobId, NodeKey, SeatNonce, Signature, SubmitterKey};
 use shared::job::{NotReused, ReuseMode};
 use shared::ledger::fixture::chain;
 use shared::vote::cert::{Dissent, SeatVote};
@@ -61,6 +61,15 @@ async fn catch(db: &Database, number: u8, job: Option<JobId>) {
         key: key(number),
         job,
     });
+    db.store
+        .commit_decisions(&db.lease().await, &commit, NOW)
+        .await
+        .unwrap();
+}
+
+async fn refutation(db: &Database, change: RefutationChange) {
+    let mut commit = Commit::default();
+    commit.refutations.push(change);
     db.store
         .commit_decisions(&db.lease().await, &commit, NOW)
         .await
@@ -163,7 +172,34 @@ on_both_databases! {
         catch(&db, 3, None).await;
         assert_eq!(doubts(&db, job).await, (1, 0));
         change(&db, job, 0, checked(1, b"x")).await;
+        assert_eq!(doubts(&db, job).await, (1, 0), "a signer cannot check its own result");
+        change(&db, job, 0, checked(9, b"x")).await;
         assert_eq!(doubts(&db, job).await, (0, 0), "a vote after the end of a ban counts");
+    }
+
+    async fn a_result_that_its_own_signer_has_checked_is_in_doubt_after_the_upgrade(db) {
+        let job = finished(&db, 1, 2, b"x").await;
+        catch(&db, 1, None).await;
+        assert_eq!(doubts(&db, job).await, (2, 0));
+        for task in 0..2 {
+            change(&db, job, task, checked(3, b"x")).await;
+        }
+        assert_eq!(doubts(&db, job).await, (0, 0));
+        let (other, own) = (key(3), key(1));
+        let forge = format!("UPDATE reviews SET checks = replace(checks, '{other}', '{own}') WHERE task = 1");
+        for sql in [
+            &*forge.leak(),
+            "DROP INDEX caught_keys_node",
+            "ALTER TABLE caught_keys DROP COLUMN owner_key",
+            "ALTER TABLE caught_keys DROP COLUMN task",
+            "ALTER TABLE caught_keys DROP COLUMN is_lifted",
+            "DELETE FROM _sqlx_migrations WHERE version = 27",
+        ] {
+            db.execute(sql).await;
+        }
+        db.open_again().await.unwrap().close().await;
+        assert_eq!(doubts(&db, job).await, (1, 0));
+        assert_eq!(open(&db, job).await, [(1, ReviewState::LacksVotes)]);
     }
 
     async fn a_key_that_is_caught_during_a_search_is_searched_for_from_the_start(db) {
@@ -214,7 +250,7 @@ on_both_databases! {
         }
         let before = repair().await;
         assert_eq!((before.caught, before.rounds), (2, 0));
-        db.store.round_advance(&lease, &before).await.unwrap();
+        db.store.round_advance(&lease, &before, 1).await.unwrap();
         db.store.repair_done(&lease, &before).await.unwrap();
         assert_eq!(db.store.repairs_due(NOW).await.unwrap(), [job]);
         change(&db, job, 0, checked(3, b"x")).await;
@@ -224,13 +260,56 @@ on_both_databases! {
         let after = repair().await;
         assert_eq!((after.rounds, after.is_in_round, after.has_voided), (1, false, true));
         for (round, has_voided) in [(2, false), (3, true), (4, false)] {
-            db.store.round_advance(&lease, &repair().await).await.unwrap();
+            db.store.round_advance(&lease, &repair().await, 1).await.unwrap();
             let begun = repair().await;
             assert_eq!((begun.rounds, begun.has_voided), (round, has_voided));
             if round == 2 {
                 void(&db, job, 0).await;
             }
         }
+    }
+
+    async fn a_refutation_casts_doubt_only_for_its_owner_and_only_until_it_is_lifted(db) {
+        let job = finished(&db, 1, 2, b"x").await;
+        let owner = sharing(1, 2, ReuseMode::Fresh).submitter_key;
+        let refuted = RefutedKey { key: key(1), owner, job, task: 0 };
+        let elsewhere = RefutedKey { owner: SubmitterKey([9; 32]), ..refuted };
+        refutation(&db, RefutationChange::Added(elsewhere)).await;
+        assert!(!db.store.may_have_doubts(job).await.unwrap());
+
+        for (is_caught_meanwhile, left) in [(false, 0), (true, 2)] {
+            refutation(&db, RefutationChange::Added(refuted)).await;
+            assert_eq!(doubts(&db, job).await, (2, 0));
+            assert_eq!(db.store.refuted_keys().await.unwrap(), [elsewhere, refuted]);
+            assert_eq!(db.store.repair_get(job, NOW).await.unwrap().unwrap().caught, 0);
+            if is_caught_meanwhile {
+                catch(&db, 1, None).await;
+            }
+            refutation(&db, RefutationChange::Lifted { key: key(1), owner }).await;
+            assert_eq!(doubts(&db, job).await, (left, 0));
+        }
+        assert_eq!(db.store.refuted_keys().await.unwrap(), []);
+    }
+
+    async fn the_vote_of_a_caught_checker_is_kept_so_that_it_never_checks_the_task_again(db) {
+        let job = finished(&db, 1, 1, b"x").await;
+        for (caught, checker) in [(1, 3), (3, 3), (3, 1)] {
+            catch(&db, caught, None).await;
+            assert_eq!(doubts(&db, job).await, (1, 0));
+            change(&db, job, 0, checked(checker, b"x")).await;
+        }
+        assert_eq!(doubts(&db, job).await, (1, 0));
+        let open = db.store.open_reviews(job, ReviewState::InRound, &HashSet::new()).await.unwrap();
+        assert!(open[0].signers().any(|vote| vote.node_key == key(3)));
+        assert_eq!(db.store.reviews_page(job, 0, 10).await.unwrap().items[0].checks, []);
+    }
+
+    async fn a_round_can_check_a_sample(db) {
+        let job = finished(&db, 1, 12, b"x").await;
+        catch(&db, 9, Some(job)).await;
+        let repair = db.store.repair_get(job, NOW).await.unwrap().unwrap();
+        db.store.round_advance(&db.lease().await, &repair, 4).await.unwrap();
+        assert_eq!((repair.task_count, open(&db, job).await.len()), (12, 3));
     }
 
     async fn a_deleted_job_keeps_its_doubts_and_is_not_repaired(db) {
@@ -281,7 +360,7 @@ on_both_databases! {
             "DROP TABLE vote_searches",
             "DROP TABLE reviews",
             "DROP TABLE repairs",
-            "DELETE FROM _sqlx_migrations WHERE version = 23",
+            "DELETE FROM _sqlx_migrations WHERE version IN (23, 27)",
         ] {
             db.execute(sql).await;
         }

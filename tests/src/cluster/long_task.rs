@@ -4,7 +4,7 @@ use super::{Cluster, SEATS_TOGETHER};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
-/// Keeps a volunteer away from the task, of which it would get a spare seat.
+/// Keeps a volunteer away from the task, of which it would get the late seat.
 pub const ONLY_SHORT_TASKS: [&str; 2] = ["--max-wall", "120"];
 
 const NAMES: [&str; 2] = ["lena", "luis"];

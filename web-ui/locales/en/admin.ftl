@@ -38,8 +38,8 @@ admin-damaged =
 admin-no-referee = The server can’t settle disputes because a key is missing. Cheating volunteers can outvote honest ones.
 admin-referee-behind =
     { $count ->
-        [one] { $count } job is waiting because the server can’t settle disputes fast enough. Many volunteers may be cheating. Consider restricting who may join.
-       *[other] { $count } jobs are waiting because the server can’t settle disputes fast enough. Many volunteers may be cheating. Consider restricting who may join.
+        [one] The server can’t settle the disputes of { $count } job fast enough. Many volunteers may be cheating. Consider restricting who may join.
+       *[other] The server can’t settle the disputes of { $count } jobs fast enough. Many volunteers may be cheating. Consider restricting who may join.
     }
 admin-no-quorum = Too few storage nodes are working. No job can finish.
 admin-node-away = The storage node { $name } is unavailable.

@@ -487,15 +487,15 @@ job-result-incomplete-so-far = Incomplete: the verified results so far
 
 ## Results in doubt, and the sample
 
-job-doubt-what = A result is in doubt if it is contradicted, or if it has no majority without volunteers who were caught cheating.
+job-doubt-what = A result is in doubt if it is contradicted, or if it has no majority without volunteers who were caught cheating or contradicted by the server’s own run.
 job-doubt-liars =
     { $count ->
-        [one] { $count } result was signed only by volunteers who were later caught cheating.
-       *[other] { $count } results were signed only by volunteers who were later caught cheating.
+        [one] { $count } result was signed only by volunteers who were later caught cheating or contradicted by the server’s own run.
+       *[other] { $count } results were signed only by volunteers who were later caught cheating or contradicted by the server’s own run.
     }
 job-doubt-differs = Tasks for which this browser got a different result than the volunteers: { $tasks }.
 job-doubt-repairing = The affected tasks are being checked again. This page updates automatically.
-job-doubt-round = Several volunteers were caught cheating in this job, so all its tasks are being checked again.
+job-doubt-round = Several volunteers were caught cheating in this job, so its tasks are being checked again.
 job-doubt-no-volunteers = Waiting for other volunteers to check the affected tasks. This page updates automatically.
 job-doubt-held = The repair is held up by a pause, a quota or a full disk. It continues automatically afterwards.
 job-doubt-tell-owner = Tell the person who posted the job. Only they can ask the server to decide.

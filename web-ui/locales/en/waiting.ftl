@@ -47,6 +47,7 @@ waiting-paused-battery =
     }
 waiting-lacking-public = Some volunteers help only public jobs.
 waiting-lacking-project = Some volunteers help only their chosen project.
+waiting-lacking-refuted = Some volunteers are left out, because the server’s own run contradicted their results.
 waiting-policy-starting = The server is running the job’s selection policy.
 waiting-policy-failed = The job’s selection policy failed. The server will try it again.
 waiting-policy-excludes =

@@ -363,11 +363,11 @@ job-result-incomplete-so-far = 尚不完整：目前已验证的结果
 
 ## Results in doubt, and the sample
 
-job-doubt-what = 如果一个结果受到反驳，或去掉被查出作弊的志愿者后不足多数，它就存疑。
-job-doubt-liars = { $count } 个结果只有后来被查出作弊的志愿者签署。
+job-doubt-what = 如果一个结果受到反驳，或去掉被查出作弊、被服务器裁定有误的志愿者后不足多数，它就存疑。
+job-doubt-liars = { $count } 个结果只有后来被查出作弊或被服务器裁定有误的志愿者签署。
 job-doubt-differs = 此浏览器与志愿者算出不同结果的任务：{ $tasks }。
 job-doubt-repairing = 受影响的任务正在重新核对。本页会自动更新。
-job-doubt-round = 此作业中有多名志愿者被查出作弊，因此所有任务都在重新核对。
+job-doubt-round = 此作业中有多名志愿者被查出作弊，因此正在重新核对任务。
 job-doubt-no-volunteers = 正在等待其他志愿者核对受影响的任务。本页会自动更新。
 job-doubt-held = 修复因暂停、配额或磁盘已满而搁置，之后会自动继续。
 job-doubt-tell-owner = 请告知作业的发布者。只有发布者才能请服务器裁定。

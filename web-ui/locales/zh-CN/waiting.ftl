@@ -31,6 +31,7 @@ waiting-paused = { $count } 位志愿者已暂停。
 waiting-paused-battery = { $count } 位志愿者已暂停，其中 { $battery } 位正在使用电池。
 waiting-lacking-public = 有些志愿者只帮助公开的作业。
 waiting-lacking-project = 有些志愿者只帮助自己选择的项目。
+waiting-lacking-refuted = 有些志愿者的结果与服务器自己算出的不符，已被排除。
 waiting-policy-starting = 服务器正在运行此作业的志愿者选择策略。
 waiting-policy-failed = 此作业的志愿者选择策略运行失败，服务器会重试。
 waiting-policy-excludes = 它的选择策略排除了 { $count } 位在线的志愿者。

@@ -36,6 +36,9 @@ pub(crate) fn lacking_sentence(texts: &Texts, lacking: &Lacking) -> String {
     let sentences = [
         paused_sentence(texts, lacking.paused, lacking.on_battery),
         lacking
+            .refuted
+            .then(|| texts.say("waiting-lacking-refuted")),
+        lacking
             .only_public
             .then(|| texts.say("waiting-lacking-public")),
         lacking

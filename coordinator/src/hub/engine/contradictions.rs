@@ -4,9 +4,9 @@
 use super::{Engine, ToEngine};
 use crate::hub::contradiction::{self, Refuted};
 use crate::store::ContradictionRecord;
-use scheduler::{Event, Lie, SeatRef};
+use scheduler::{Event, Lie, Refutation, SeatRef};
 use shared::api::jobs::WaitingReason;
-use shared::ids::{Digest, JobId, NodeKey, SubmitterKey};
+use shared::ids::{Digest, JobId, SubmitterKey};
 use shared::job::Job;
 use shared::volunteer::protocol::SHORT_WALL_MS;
 use shared::vote::cert::Cert;
@@ -111,15 +111,21 @@ impl Engine {
         is_decided.then_some(WaitingReason::Referee { tasks })
     }
 
-    /// Bans the voters of a void certificate, but only if another volunteer agrees with the referee.
+    /// Bans the voters of a void certificate if another volunteer agrees with the referee. Otherwise
+    /// they are only refuted.
     fn convict(&mut self, refuted: &Refuted) {
         let cert = &refuted.cert;
         self.contradictions.refuted = Some(cert.clone());
-        let mut unconfirmed = Vec::new();
+
         for vote in &cert.agree {
             let key = vote.node_key;
             if refuted.backers.iter().all(|backer| *backer == key) {
-                unconfirmed.push(key);
+                self.event(Event::Refuted(Refutation {
+                    key,
+                    owner: refuted.owner,
+                    job: cert.job_id,
+                    task: cert.task,
+                }));
                 continue;
             }
             let seat = SeatRef {
@@ -128,7 +134,6 @@ impl Engine {
                 task: cert.task,
                 attempt: vote.attempt,
                 seat: vote.seat,
-                is_shadow: false,
             };
             let lie = Box::new(Lie {
                 seat,
@@ -139,23 +144,6 @@ impl Engine {
             });
             self.event(Event::Lied { key, lie });
         }
-        self.apply_effects();
-        self.penalise(unconfirmed);
-    }
-
-    /// Counts a wrong vote for each of these nodes.
-    fn penalise(&mut self, keys: Vec<NodeKey>) {
-        if keys.is_empty() {
-            return;
-        }
-        if self.hub.config.scheduler.defences.reputation {
-            let is_forgotten = |key: &&NodeKey| self.scheduler.reputation(key).is_none();
-            for key in keys.iter().filter(is_forgotten) {
-                // Only the store has its reputation.
-                self.batch.wrong_vote(*key, self.hub.clock.now());
-            }
-        }
-        self.event(Event::Refuted { keys });
         self.apply_effects();
     }
 }

@@ -85,6 +85,8 @@ impl Engine {
             } => self.ask_referee(job, task, attempt, case),
             Effect::Lied { key, until, lie } => self.on_lie(key, until, &lie),
             Effect::Caught { key, job } => self.on_caught(key, Some(job)),
+            Effect::Refuted(refutation) => self.on_refuted(refutation),
+            Effect::Lifted(refutation) => self.on_lifted(refutation),
             Effect::Disputed { job, task, votes } => self.on_disputed(job, task, votes),
             Effect::LateDissent { job, task, vote } => self.open_dispute(job, task, vec![*vote]),
             Effect::Resolved { job, task } => self.end_dispute(job, task, ReviewChange::Resolved),

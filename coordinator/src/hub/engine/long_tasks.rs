@@ -18,7 +18,7 @@ use std::collections::hash_map::Entry;
 use std::collections::{HashMap, HashSet};
 use tokio::sync::{mpsc, oneshot};
 
-/// Keeps a frame of the event log below 8 MiB. A replay refuses frames above 16 MiB.
+/// Keeps a record of the event log below 8 MiB.
 const TASKS_PER_EVENT: usize = 1024;
 
 /// Seats that wait for their jobs to be loaded.

@@ -291,7 +291,8 @@ impl Engine {
                 self.ban_on_ledger(key, Some(until), reason);
             }
             AdminDecision::Unban { reason } => {
-                reputation.ban_until(UnixMs(0));
+                reputation.unban();
+                self.event(Event::Unbanned { key });
                 self.ban_on_ledger(key, None, reason);
             }
         }

@@ -15,12 +15,7 @@ impl Engine {
     /// Has the referee run a task.
     pub(super) fn ask_referee(&mut self, job: JobId, task: u32, attempt: u16, case: CaseId) {
         let Some(running) = self.jobs.get_mut(&job) else {
-            return self.event(Event::Refereed {
-                job,
-                task,
-                case,
-                result: None,
-            });
+            return self.event(Event::Refereed { case, result: None });
         };
         let (hub, context) = (self.hub.clone(), running.context.clone());
         while running.judging.try_join_next().is_some() {}
@@ -58,12 +53,7 @@ impl Engine {
             }
             truth
         });
-        self.event(Event::Refereed {
-            job,
-            task,
-            case,
-            result,
-        });
+        self.event(Event::Refereed { case, result });
         self.apply_effects();
         self.complete_if_done(job);
     }

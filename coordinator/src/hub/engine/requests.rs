@@ -2,8 +2,9 @@
 
 use super::{Engine, Node, ToEngine};
 use crate::hub::{AdminDecision, Hub, HubStopped, JobLive, NodeLive, Totals, reputation_record};
+use crate::store::RefutedKey;
 use crate::store::{Dropped, NodeRow, Store, Stored};
-use scheduler::{Event, NodeId, Scheduler};
+use scheduler::{Event, NodeId, Refutation, Scheduler};
 use scheduler::{NeededFiles, Needs, ProjectId};
 use shared::api::doubts::Obstacle;
 use shared::api::jobs::{Hold, Priority, TaskCounts, TaskView, WaitingReason};
@@ -169,6 +170,25 @@ impl Hub {
     pub async fn devices_joined(&self, keys: Vec<NodeKey>) -> Result<(), HubStopped> {
         self.ask(move |engine| engine.event(Event::DevicesJoined { keys }))
             .await
+    }
+
+    pub(in crate::hub) async fn restore_refutations(
+        &self,
+        stored: Vec<RefutedKey>,
+    ) -> Result<(), HubStopped> {
+        let refutation = |RefutedKey {
+                              key,
+                              owner,
+                              job,
+                              task,
+                          }| Refutation {
+            key,
+            owner,
+            job,
+            task,
+        };
+        let event = Event::RefutationsStored(stored.into_iter().map(refutation).collect());
+        self.ask(move |engine| engine.event(event)).await
     }
 
     /// Number of the votes of these keys that wait for later visitors to confirm them.
@@ -362,7 +382,7 @@ impl Engine {
         let mut totals = Totals {
             networks: self.scheduler.networks(),
             draining: self.draining,
-            early_runs: self.scheduler.counters().early_runs,
+            late_runs: self.scheduler.counters().late_runs,
             late_votes: self.scheduler.counters().late_votes,
             jobs_behind_referee: u32::try_from(self.scheduler.jobs_behind_referee())
                 .unwrap_or(u32::MAX),

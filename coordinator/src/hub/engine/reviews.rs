@@ -6,8 +6,8 @@
 
 use super::{Engine, ToEngine};
 use crate::hub::repair_work::{self, StoredDispute, Work};
-use crate::store::{CaughtKey, ReviewChange};
-use scheduler::{Checked, Event};
+use crate::store::{CaughtKey, RefutationChange, RefutedKey, ReviewChange};
+use scheduler::{Checked, Event, Refutation};
 use shared::api::doubts::Obstacle;
 use shared::ids::{JobId, NodeKey};
 use shared::vote::cert::Dissent;
@@ -113,6 +113,31 @@ impl Engine {
 
     pub(super) fn on_caught(&mut self, key: NodeKey, job: Option<JobId>) {
         self.batch.caught(CaughtKey { key, job });
+        self.outdate_reviews();
+    }
+
+    pub(super) fn on_refuted(&mut self, refutation: Refutation) {
+        let Refutation {
+            key,
+            owner,
+            job,
+            task,
+        } = refutation;
+        tracing::warn!(node.id = %key, job.id = %job, task.id = task, "the referee contradicts a volunteer, whose votes no longer count for this job's owner");
+        let refuted = RefutedKey {
+            key,
+            owner,
+            job,
+            task,
+        };
+        self.batch.refutation(RefutationChange::Added(refuted));
+        self.outdate_reviews();
+    }
+
+    pub(super) fn on_lifted(&mut self, refutation: Refutation) {
+        let Refutation { key, owner, .. } = refutation;
+        self.batch
+            .refutation(RefutationChange::Lifted { key, owner });
         self.outdate_reviews();
     }
 

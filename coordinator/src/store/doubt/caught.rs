@@ -1,11 +1,11 @@
 //! Caught keys, and the search for their votes. The transaction of a ban only marks the jobs that
 //! may have any. Until a job is searched, its results are neither reused nor reported as sound.
 
-use super::{Review, load, repair, save};
+use super::{Review, Standing, load, repair, save};
 use crate::store::{Lease, Result, Store, Tx};
 use server::query::{Columns as _, sql};
 use shared::ids::{JobId, NodeKey};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Reasons of bans for lying. They identify such bans on the ledger, so they must never change.
 pub const BAN_TWO_VOTES: &str = "it signed two different votes on one assignment";
@@ -24,11 +24,15 @@ pub struct CaughtKey {
 
 const LAST: &str = "SELECT COALESCE(MAX(num), 0) AS num FROM caught_keys";
 const ADD: &str = "INSERT INTO caught_keys (num, node_key, job) VALUES ($1, $2, (SELECT num FROM jobs WHERE id = $3)) RETURNING job";
+/// A ban takes the place of the key's refutations.
+const END_REFUTATIONS: &str =
+    "UPDATE caught_keys SET is_lifted = 1 WHERE node_key = $1 AND owner_key IS NOT NULL";
 /// A job whose helpers are all counted is searched only if one of them was caught.
 const MARK: &str = "INSERT INTO vote_searches (job, computation, first_num, pass_num, last_num) \
      SELECT j.num, j.computation, $1, $1, $1 FROM jobs j WHERE j.votes > 0 \
+     AND EXISTS (SELECT 1 FROM caught_keys c WHERE c.num = $1 AND (c.owner_key IS NULL OR c.owner_key = j.submitter_key) \
      AND (EXISTS (SELECT 1 FROM decisions d WHERE d.job = j.num AND d.seq > j.helpers_seq) \
-     OR EXISTS (SELECT 1 FROM caught_keys c CROSS JOIN job_helpers h WHERE c.num = $1 AND h.job = j.num AND h.node_key = c.node_key)) \
+     OR EXISTS (SELECT 1 FROM job_helpers h WHERE h.job = j.num AND h.node_key = c.node_key))) \
      ON CONFLICT (job) DO UPDATE SET last_num = excluded.last_num";
 const NEWEST: &str = "SELECT job FROM vote_searches ORDER BY job DESC LIMIT 1";
 const OF_JOB: &str = concat!(
@@ -38,7 +42,11 @@ const OF_JOB: &str = concat!(
 );
 const SEARCH: &str = "SELECT j.id, s.first_num, s.pass_num, s.next_task FROM vote_searches s \
      JOIN jobs j ON j.num = s.job WHERE s.job = $1";
-const KEYS: &str = "SELECT node_key FROM caught_keys WHERE num BETWEEN $1 AND $2";
+/// A key stays struck in the job `$3` as long as any row about it holds there.
+const KEYS: &str = "SELECT c.node_key, CASE WHEN EXISTS (SELECT 1 FROM caught_keys o WHERE o.node_key = c.node_key \
+     AND o.is_lifted = 0 AND (o.owner_key IS NULL OR o.owner_key = j.submitter_key)) THEN 1 ELSE 0 END AS is_struck \
+     FROM jobs j CROSS JOIN caught_keys c WHERE j.num = $3 AND c.num BETWEEN $1 AND $2 \
+     AND (c.owner_key IS NULL OR c.owner_key = j.submitter_key)";
 const CERTS: &str = "SELECT d.job AS num, d.task, d.kind, d.entry, r.state, r.caught, r.checks, r.dissent FROM decisions d \
      LEFT JOIN reviews r ON r.job = d.job AND r.task = d.task \
      WHERE d.job = $1 AND d.task >= $2 AND d.kind = 0 AND d.of_job IS NULL ORDER BY d.task LIMIT $3";
@@ -90,12 +98,16 @@ impl Store {
         };
         let id: JobId = search.id("id")?;
         let (pass, from) = (search.signed("pass_num")?, search.signed("next_task")?);
-        let keys = sql!(KEYS, search.signed("first_num")?, pass);
-        let keys = keys.fetch_all(&self.reader).await?;
-        let keys: BTreeSet<NodeKey> = keys
-            .iter()
-            .map(|row| row.id("node_key"))
-            .collect::<Result<_>>()?;
+        let keys = sql!(KEYS, search.signed("first_num")?, pass, job);
+        let mut standings = BTreeMap::new();
+        for row in keys.fetch_all(&self.reader).await? {
+            let standing = if row.flag("is_struck")? {
+                Standing::Struck
+            } else {
+                Standing::Restored
+            };
+            standings.insert(row.id("node_key")?, standing);
+        }
         let certs = sql!(CERTS, job, from, AT_ONCE)
             .fetch_all(&self.reader)
             .await?;
@@ -103,7 +115,7 @@ impl Store {
         for row in &certs {
             let review = Review::read(row)?;
             next = review.task + 1;
-            if review.agree().any(|vote| keys.contains(&vote.node_key)) {
+            if review.is_changed_by(&standings) {
                 signed.push((id, review.task));
             }
         }
@@ -115,7 +127,7 @@ impl Store {
         }
         let mut reviews = load(&mut tx, &signed).await?;
         for review in reviews.values_mut() {
-            review.strike(&keys);
+            review.recount(&standings);
         }
         save(&mut tx, reviews).await?;
         if certs.len() < AT_ONCE as usize {
@@ -137,17 +149,25 @@ pub(in crate::store) async fn add(tx: &mut Tx, caught: &BTreeSet<CaughtKey>) -> 
     if caught.is_empty() {
         return Ok(());
     }
-    let num = sqlx::query(LAST)
-        .fetch_one(tx.conn())
-        .await?
-        .signed("num")?
-        + 1;
+    let num = next_num(tx).await?;
     for CaughtKey { key, job } in caught {
+        sql!(END_REFUTATIONS, key).execute(tx.conn()).await?;
         let added = sql!(ADD, num, key, job).fetch_one(tx.conn()).await?;
         if let Some(job) = added.signed_or_null("job")? {
             repair::note_change(tx, job).await?;
         }
     }
+    mark_jobs(tx, num).await
+}
+
+/// The number for the rows that this transaction adds or changes.
+pub(super) async fn next_num(tx: &mut Tx) -> Result<i64> {
+    let last = sqlx::query(LAST).fetch_one(tx.conn()).await?;
+    Ok(last.signed("num")? + 1)
+}
+
+/// Has the jobs searched that may have votes of the keys with this number.
+pub(super) async fn mark_jobs(tx: &mut Tx, num: i64) -> Result<()> {
     sql!(MARK, num).execute(tx.conn()).await?;
     Ok(())
 }

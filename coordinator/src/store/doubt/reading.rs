@@ -5,8 +5,8 @@ use crate::store::decision::outcome;
 use crate::store::page::{Page, one_more};
 use crate::store::{Result, Store};
 use server::query::{Columns as _, sql};
-use shared::api::doubts::TaskReview;
-use shared::ids::JobId;
+use shared::api::doubts::{CheckVote, TaskReview};
+use shared::ids::{JobId, NodeKey};
 use sqlx::any::AnyRow;
 use std::collections::BTreeMap;
 
@@ -108,11 +108,14 @@ impl Store {
 
 fn review(row: &AnyRow) -> Result<TaskReview> {
     let has_cert = row.signed_or_null("kind")? == Some(0);
+    let caught: Vec<NodeKey> = row.json_or_null("caught")?.unwrap_or_default();
+    let mut checks: Vec<CheckVote> = row.json_or_null("checks")?.unwrap_or_default();
+    checks.retain(|check| !caught.contains(&check.node_key));
     Ok(TaskReview {
         task: row.number("task")?,
         outcome: has_cert.then(|| outcome(row)).transpose()?,
-        caught: row.json_or_null("caught")?.unwrap_or_default(),
+        caught,
         disputed: has_cert && ReviewState::read(row)?.is_contradicted(),
-        checks: row.json_or_null("checks")?.unwrap_or_default(),
+        checks,
     })
 }

@@ -4,6 +4,7 @@ use super::{Review, ReviewState, load};
 use crate::store::job::is_policy_offered;
 use crate::store::source::readers::{join_grant, may_read};
 use crate::store::{Lease, Result, Store, Tx};
+use platform::entropy::random_bytes;
 use server::query::{Columns as _, sql};
 use shared::api::doubts::Obstacle;
 use shared::ids::{JobId, UnixMs};
@@ -19,6 +20,7 @@ pub struct RepairRecord {
     changes: u64,
     /// Number of different keys that were caught lying in the job.
     pub caught: u32,
+    pub task_count: u32,
     /// Number of rounds that have begun.
     pub rounds: u32,
     /// Whether a certificate was declared void since the last round began.
@@ -55,7 +57,7 @@ const NOTE: &str = "INSERT INTO repairs (job, computation, changes) SELECT num, 
 const VOIDED: &str = "UPDATE repairs SET has_voided = 1 WHERE job = $1";
 const GET: &str = concat!(
     "SELECT r.job, r.changes, r.rounds, r.has_voided, r.round_task, \
-     (SELECT COUNT(DISTINCT c.node_key) FROM caught_keys c WHERE c.job = r.job) AS caught, \
+     (SELECT COUNT(DISTINCT c.node_key) FROM caught_keys c WHERE c.job = r.job AND c.owner_key IS NULL) AS caught, jobs.task_count, \
      CASE WHEN r.round_task IS NOT NULL OR EXISTS (SELECT 1 FROM reviews t WHERE t.job = r.job AND t.state = 6) \
      THEN 1 ELSE 0 END AS is_in_round, ",
     obstacle!(),
@@ -77,7 +79,7 @@ const BEGIN_ROUND: &str = "UPDATE repairs SET rounds = rounds + 1, round_task = 
 const ADVANCE_ROUND: &str = "UPDATE repairs SET round_task = CASE WHEN $3 < (SELECT task_count FROM jobs WHERE num = $1) THEN $3 END \
      WHERE job = $1 AND round_task = $2";
 const MARK_ROUND: &str = "INSERT INTO reviews (job, task, state) SELECT job, task, 6 FROM decisions \
-     WHERE job = $1 AND task >= $2 AND task < $3 AND kind = 0 AND of_job IS NULL \
+     WHERE job = $1 AND task >= $2 AND task < $3 AND (task + $5) % $4 = 0 AND kind = 0 AND of_job IS NULL \
      ON CONFLICT (job, task) DO UPDATE SET state = 6 WHERE reviews.state = 0";
 const RETRY: [&str; 2] = [
     "UPDATE repairs SET changes = changes + 1 WHERE EXISTS \
@@ -96,6 +98,7 @@ impl Store {
             job: row.signed("job")?,
             changes: row.number("changes")?,
             caught: row.number("caught")?,
+            task_count: row.number("task_count")?,
             rounds: row.number("rounds")?,
             has_voided: row.flag("has_voided")?,
             is_in_round: row.flag("is_in_round")?,
@@ -153,7 +156,13 @@ impl Store {
     }
 
     /// Marks the next certificates for the current round. Begins a round if `seen` is in none.
-    pub async fn round_advance(&self, lease: &Lease, seen: &RepairRecord) -> Result<()> {
+    /// Only one task in `one_in` is marked, by a choice that volunteers cannot predict.
+    pub async fn round_advance(
+        &self,
+        lease: &Lease,
+        seen: &RepairRecord,
+        one_in: u32,
+    ) -> Result<()> {
         let Some(from) = seen.round_task.or((!seen.is_in_round).then_some(0)) else {
             return Ok(());
         };
@@ -167,7 +176,8 @@ impl Store {
         }
         let advance = sql!(ADVANCE_ROUND, seen.job, from, until);
         if advance.execute(tx.conn()).await?.rows_affected() == 1 {
-            sql!(MARK_ROUND, seen.job, from, until)
+            let offset = u32::from_le_bytes(random_bytes());
+            sql!(MARK_ROUND, seen.job, from, until, one_in, offset)
                 .execute(tx.conn())
                 .await?;
         }

@@ -214,9 +214,9 @@ fn banned(defended: &[Defended]) -> Chart {
 fn ending(endings: &[Ending]) -> Chart {
     let series = endings.iter().enumerate().map(|(look, ending)| Series {
         name: if ending.tail {
-            "last seats opened early".to_owned()
+            "late seats get a second run".to_owned()
         } else {
-            "each seat when it is needed".to_owned()
+            "one run for each seat".to_owned()
         },
         look,
         drawn: Drawn::Line,

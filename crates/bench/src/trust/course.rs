@@ -20,8 +20,8 @@ pub(super) struct Course {
     pub(super) refereed: u64,
     /// Runs that volunteers have begun.
     pub(super) runs: u64,
-    /// Runs that ended with a vote, because they were neither cancelled nor lost. An early seat
-    /// adds none: the verdict cancels either it or the seat that it overtook.
+    /// Runs that ended with a vote, because they were neither cancelled nor lost. The second run
+    /// of a late seat adds none: the seat's first vote cancels its other run.
     pub(super) votes: u32,
     /// Events that the scheduler has handled.
     pub(super) events: u64,

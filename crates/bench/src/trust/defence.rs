@@ -5,9 +5,9 @@ use super::course::Course;
 use super::kind::Kind;
 use super::ledger::{Fate, job};
 use super::population::{Group, MACHINES, part, people};
-use super::simulation::{Setting, run};
+use super::simulation::{Setting, deployed, run};
 use anyhow::Result;
-use coordinator::scheduler::{Diversity, SchedulerConfig};
+use coordinator::scheduler::Diversity;
 use serde::Serialize;
 use shared::job::Policy;
 use shared::vote::trust_odds;
@@ -109,7 +109,7 @@ pub(super) fn measure(attack: Attack, volunteers: u32, tasks: u32, seed: u64) ->
     let share = tasks.div_ceil(u32::from(SUBMITTERS));
     let jobs = (1..=SUBMITTERS).map(|submitter| job(submitter, share, TRUST, Policy::Balanced));
     let course = run(Setting {
-        scheduler: SchedulerConfig::for_deployment(if is_strict {
+        scheduler: deployed(if is_strict {
             Diversity::Strict
         } else {
             Diversity::Auto

@@ -1,12 +1,13 @@
 //! What the simulated hub and store know about sealed results: who signed them, which are in
 //! doubt, and which checks and disputes the scheduler must get (TRUST.md section 5).
 
+use crate::chance::Chance;
 use coordinator::scheduler::{Accepted, Check, Checked, Effect, Event, Rounds, Sealed};
-use shared::ids::{JobId, NodeKey};
+use shared::ids::{JobId, NodeKey, SubmitterKey};
 use shared::vote::cert::{Dissent, SeatVote};
 use shared::vote::outcome::Outcome;
 use shared::vote::tally::majority;
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 /// Unanswered checks of one job: the same limit as in the hub.
 const MAX_OPEN_CHECKS: usize = 8_192;
@@ -22,7 +23,8 @@ pub(super) struct Doubts {
 /// The results of one job.
 #[derive(Debug, Default)]
 struct Results {
-    stored: HashMap<u32, Stored>,
+    owner: Option<SubmitterKey>,
+    stored: BTreeMap<u32, Stored>,
     disputes: HashMap<u32, Vec<Dissent>>,
     /// Tasks with a late dissent that the scheduler has not been sent yet.
     late: BTreeSet<u32>,
@@ -40,6 +42,8 @@ struct Stored {
     sealed: Sealed,
     /// Votes that it needs: none if the referee has signed it.
     needed: u8,
+    /// Keys in `sealed.agree` that are refuted for the owner. A later vote can still convict them.
+    refuted: Vec<NodeKey>,
     is_committed: bool,
     /// Whether the current round has yet to check it.
     is_in_round: bool,
@@ -47,7 +51,12 @@ struct Stored {
 
 impl Stored {
     fn missing(&self) -> u8 {
-        let votes = u8::try_from(self.sealed.agree.len()).unwrap_or(u8::MAX);
+        let counted = self
+            .sealed
+            .agree
+            .iter()
+            .filter(|vote| !self.refuted.contains(&vote.node_key));
+        let votes = u8::try_from(counted.count()).unwrap_or(u8::MAX);
         self.needed.saturating_sub(votes)
     }
 
@@ -95,18 +104,21 @@ impl Doubts {
         self.jobs.entry(job).or_default()
     }
 
-    pub(super) fn seal(&mut self, accepted: &Accepted) {
+    pub(super) fn seal(&mut self, owner: SubmitterKey, accepted: &Accepted) {
+        self.job(accepted.job).owner = Some(owner);
         let stored = Stored {
             sealed: Sealed {
                 attempt: accepted.attempt,
                 outcome: accepted.outcome,
                 agree: Vec::new(),
+                signers: Vec::new(),
             },
             needed: if accepted.referee.is_some() {
                 0
             } else {
                 majority(accepted.chosen)
             },
+            refuted: Vec::new(),
             is_committed: false,
             is_in_round: false,
         };
@@ -144,6 +156,7 @@ impl Doubts {
                 results.rounds.has_voided = true;
             }
             Effect::Caught { key, job } => self.catch(*key, *job),
+            Effect::Refuted(refutation) => self.refute(refutation.key, refutation.owner),
             Effect::Checked(checked) => self.checked(checked),
             _ => {}
         }
@@ -168,6 +181,18 @@ impl Doubts {
         }
     }
 
+    fn refute(&mut self, key: NodeKey, owner: SubmitterKey) {
+        for (job, task) in self.signed.get(&key).cloned().unwrap_or_default() {
+            let results = self.job(job);
+            if results.owner == Some(owner)
+                && let Some(stored) = results.stored.get_mut(&task)
+            {
+                stored.refuted.push(key);
+                results.queue(task);
+            }
+        }
+    }
+
     fn checked(&mut self, checked: &Checked) {
         let (job, task) = (checked.job, checked.task);
         if self.outcome(job, task) == Some(checked.outcome) {
@@ -183,11 +208,12 @@ impl Doubts {
         let Some(stored) = self.jobs.entry(job).or_default().stored.get_mut(&task) else {
             return;
         };
-        let agree = &mut stored.sealed.agree;
+        let Sealed { agree, signers, .. } = &mut stored.sealed;
         for vote in votes {
             let key = vote.node_key;
-            if !self.caught.contains(&key) && agree.iter().all(|other| other.node_key != key) {
+            if !self.caught.contains(&key) && !signers.contains(&key) {
                 agree.push(*vote);
+                signers.push(key);
                 self.signed.entry(key).or_default().push((job, task));
             }
         }
@@ -221,16 +247,21 @@ impl Doubts {
     }
 
     /// Begins a round of checks if one is due, and returns whether it was.
-    pub(super) fn begin_round(&mut self, job: JobId) -> bool {
+    pub(super) fn begin_round(&mut self, job: JobId, chance: &mut Chance) -> bool {
         let results = self.job(job);
         if !results.rounds.is_due() {
             return false;
         }
         results.rounds.begun += 1;
         results.rounds.has_voided &= results.rounds.begun > 1 && results.rounds.begun % 2 == 1;
+        let one_in = results
+            .rounds
+            .one_in(u32::try_from(results.stored.len()).unwrap_or(u32::MAX));
         for (task, stored) in &mut results.stored {
-            stored.is_in_round = true;
-            results.queued.insert(*task);
+            if chance.part() * f64::from(one_in) < 1.0 {
+                stored.is_in_round = true;
+                results.queued.insert(*task);
+            }
         }
         true
     }

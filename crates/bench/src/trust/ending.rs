@@ -1,5 +1,5 @@
 //! Ends of jobs among volunteers that come, leave, vanish or are slow: when a job ends, and what
-//! early seats cost (measurement 4).
+//! it costs to give late seats out again (measurement 4).
 
 use super::kind::Kind;
 use super::ledger::job;
@@ -20,10 +20,10 @@ const CROWD: [Group; 4] = [
     Group::of(Kind::Slow, 20),
 ];
 
-/// Results of jobs with or without early seats.
+/// Results of jobs in which late seats are given out again, or are not.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub(crate) struct Ending {
-    /// Whether the last seats were opened early.
+    /// Whether late seats were given out again.
     pub(crate) tail: bool,
     /// Jobs, one after the other, each with other volunteers.
     pub(crate) jobs: u32,

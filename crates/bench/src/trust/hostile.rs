@@ -5,9 +5,9 @@ use super::conspiracy::{Conspiracy, HONEST_KEY, Means, Scheme};
 use super::kind::Kind;
 use super::ledger::{Fate, job};
 use super::population::{Group, MACHINES, part, people};
-use super::simulation::{Ended, Setting, begin_of_day, run_against};
+use super::simulation::{Ended, Setting, begin_of_day, deployed, run_against};
 use anyhow::{Result, ensure};
-use coordinator::scheduler::{Diversity, SchedulerConfig};
+use coordinator::scheduler::Diversity;
 use serde::Serialize;
 use shared::job::{Job, Policy};
 
@@ -134,7 +134,7 @@ impl Hostile {
         let hostile_job = |key| job(key, load, TRUST, conspiracy.policy());
         let mut jobs: Vec<Job> = scheme.keys().map(hostile_job).collect();
         let setting = |volunteers, jobs| Setting {
-            scheduler: SchedulerConfig::for_deployment(Diversity::Auto),
+            scheduler: deployed(Diversity::Auto),
             volunteers,
             jobs,
             task_ms: 5_000.0,

@@ -7,11 +7,11 @@ use super::course::Course;
 use super::kind::Kind;
 use super::ledger::{Fate, job};
 use super::population::{Group, MACHINES, part, people};
-use super::simulation::{Setting, run_on_day};
+use super::simulation::{Setting, deployed, run_on_day};
 use super::volunteer::who;
 use crate::chance::Chance;
 use anyhow::Result;
-use coordinator::scheduler::{Diversity, SchedulerConfig};
+use coordinator::scheduler::Diversity;
 use serde::Serialize;
 use shared::ids::NodeKey;
 use shared::job::Policy;
@@ -115,7 +115,7 @@ fn follow(
         let ended = run_on_day(
             day,
             Setting {
-                scheduler: SchedulerConfig::for_deployment(Diversity::Auto),
+                scheduler: deployed(Diversity::Auto),
                 volunteers: crowd,
                 jobs: jobs.collect(),
                 task_ms: 5_000.0,

@@ -107,7 +107,7 @@ impl Display for Ending {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         write!(
             f,
-            "early seats {:<5}  half ended within {:>6.0} s, nine of ten within {:>6.0} s; {:.2} runs for a task",
+            "second runs {:<5}  half ended within {:>6.0} s, nine of ten within {:>6.0} s; {:.2} runs for a task",
             on_or_off(self.tail),
             self.middle_s,
             self.late_s,

@@ -12,9 +12,10 @@ use super::kind::SharedAnswers;
 use super::ledger::{Fate, Ledger};
 use super::volunteer::{Volunteer, who};
 use crate::chance::Chance;
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result, bail, ensure};
 use coordinator::scheduler::{
-    CaseId, Checked, Decision, Effect, Event, JobPlan, NodeId, Scheduler, SchedulerConfig,
+    CaseId, Checked, Decision, Diversity, Effect, Event, JobPlan, NodeId, Refutation, Scheduler,
+    SchedulerConfig,
 };
 use shared::ids::{DAY_MS, JobId, SeatNonce, UnixMs};
 use shared::job::Job;
@@ -29,6 +30,9 @@ const TICK_MS: u64 = 500;
 const COMMIT_MS: u64 = 20;
 /// Time without a decision, ruling or check after which a task counts as lost.
 const STALLED_MS: u64 = 3_600_000;
+
+/// Tasks that the referee runs at once.
+const REFEREE_CORES: u16 = 4;
 
 /// Parameters of a simulation.
 #[derive(Debug)]
@@ -98,6 +102,13 @@ pub(super) struct Ended {
     pub(super) volunteers: Vec<Volunteer>,
     /// For each job the number of the decision that counts for each task.
     pub(super) decided: Vec<Vec<Option<usize>>>,
+}
+
+/// The settings of `manyhands serve` on the simulated server.
+pub(super) fn deployed(diversity: Diversity) -> SchedulerConfig {
+    let mut config = SchedulerConfig::for_deployment(diversity);
+    config.referee.cores = REFEREE_CORES;
+    config
 }
 
 /// Runs until every task of every job is decided, and none is in doubt.
@@ -303,7 +314,7 @@ impl Simulation {
             && self.scheduler.open_cases(job) == 0
             && self.scheduler.void_certificates(job) == 0
             && self.scheduler.open_checks(job) == 0;
-        if is_settled && !self.doubts.begin_round(job) {
+        if is_settled && !self.doubts.begin_round(job, &mut self.chance) {
             self.scheduled.remove(&job);
             self.tell(Event::JobEnded { job })?;
         }
@@ -357,7 +368,11 @@ impl Simulation {
                 let at = self.course.decisions.len();
                 let fate = self.ledger.record(at, &decision)?;
                 if let Decision::Accepted(accepted) = &decision {
-                    self.doubts.seal(accepted);
+                    let job = self
+                        .ledger
+                        .job(accepted.job)
+                        .context("there is no such job")?;
+                    self.doubts.seal(job.submitter_key, accepted);
                     if fate == Fate::Wrong {
                         let liars = accepted.agree.iter().map(|vote| vote.node_key);
                         self.course.liars.insert(at, liars.collect());
@@ -406,11 +421,12 @@ impl Simulation {
                 self.course.voids(decision)?;
                 self.clock.after(COMMIT_MS, Happening::Voided(job, task));
             }
-            Effect::Caught { key, .. } => {
+            Effect::Caught { key, .. } | Effect::Refuted(Refutation { key, .. }) => {
                 let caught = self.volunteers.get(who(&key) as usize);
                 let is_liar = caught.is_some_and(|one| !one.kind.is_honest());
                 ensure!(is_liar, "the votes of an honest node no longer count");
             }
+            Effect::Lifted(_) => bail!("the simulated referee never changes its mind"),
             Effect::Checked(checked) => self.checked(&checked),
             // `doubts` has the disputes, outputs come with the votes, and the rest informs people.
             Effect::Disputed { .. }

@@ -4,10 +4,10 @@
 use super::kind::Kind::{self, Cautious, Copying, Gambling, GamblingOnce, GamblingRarely, Lying};
 use super::ledger::{Fate, job};
 use super::population::{Group, MACHINES, part, people};
-use super::simulation::{Setting, begin_of_day, run_on_day};
+use super::simulation::{Setting, begin_of_day, deployed, run_on_day};
 use super::volunteer::{Habits, Volunteer};
 use anyhow::{Context as _, Result};
-use coordinator::scheduler::{Diversity, Reputation, SchedulerConfig, Source};
+use coordinator::scheduler::{Diversity, Reputation, Source};
 use serde::Serialize;
 use shared::ids::SubmitterKey;
 use shared::job::Policy;
@@ -121,7 +121,7 @@ pub(super) fn measure(strategy: Strategy, share: f64, size: Size, seed: u64) -> 
     for number in 0..jobs {
         let seed = seed.wrapping_add(u64::from(number));
         let setting = Setting {
-            scheduler: SchedulerConfig::for_deployment(Diversity::Auto),
+            scheduler: deployed(Diversity::Auto),
             volunteers: strategy.volunteers(volunteers, share, seed),
             jobs: vec![job(1, tasks, 3, Policy::Balanced)],
             task_ms: 5_000.0,
@@ -205,6 +205,7 @@ fn earned_record() -> Reputation {
 mod tests {
     use super::*;
     use crate::trust::simulation::Ended;
+    use coordinator::scheduler::SchedulerConfig;
 
     fn named(name: &str) -> Strategy {
         STRATEGIES.into_iter().find(|one| one.name == name).unwrap()
@@ -212,24 +213,20 @@ mod tests {
 
     /// Without defences, what happens depends only on the liars.
     fn undefended(name: &str, policy: Policy) -> Ended {
-        run(name, policy, SchedulerConfig::default())
+        run(name, policy, SchedulerConfig::default(), 1)
     }
 
     fn defended(name: &str) -> Ended {
-        run(
-            name,
-            Policy::Balanced,
-            SchedulerConfig::for_deployment(Diversity::Auto),
-        )
+        run(name, Policy::Balanced, deployed(Diversity::Auto), 1)
     }
 
-    fn run(name: &str, policy: Policy, scheduler: SchedulerConfig) -> Ended {
+    fn run(name: &str, policy: Policy, scheduler: SchedulerConfig, seed: u64) -> Ended {
         let setting = Setting {
             scheduler,
-            volunteers: named(name).volunteers(40, 0.5, 1),
+            volunteers: named(name).volunteers(40, 0.5, seed),
             jobs: vec![job(1, 100, 3, policy)],
             task_ms: 5_000.0,
-            seed: 1,
+            seed,
         };
         run_on_day(DAY, setting).unwrap()
     }
@@ -260,17 +257,25 @@ mod tests {
     }
 
     #[test]
-    fn without_liars_a_task_has_two_votes_and_the_referee_no_work() {
+    fn without_liars_a_task_has_two_votes_and_the_referee_runs_at_most_one() {
         let course = defended("no liars, very unequal machines").course;
-        assert_eq!((course.votes, course.refereed), (200, 0));
+        assert_eq!(course.votes, 200);
+        assert!(course.refereed <= 1);
     }
 
     #[test]
     fn checks_overturn_sealed_lies_and_harm_nobody_honest() {
-        let course = defended("unless watched").course;
-        assert!(course.count(Fate::Voided) > course.count(Fate::Wrong));
-        assert!(course.votes >= 300, "a round checks every task");
-        assert_eq!((course.paused.len(), course.banned(true)), (0, 0));
+        // Most lies are found before they are sealed, so one job may have none.
+        let (mut voided, mut wrong) = (0, 0);
+        for seed in 1..=6 {
+            let scheduler = deployed(Diversity::Auto);
+            let course = run("unless watched", Policy::Balanced, scheduler, seed).course;
+            voided += course.count(Fate::Voided);
+            wrong += course.count(Fate::Wrong);
+            assert!(course.votes >= 300, "a round checks every task");
+            assert_eq!((course.paused.len(), course.banned(true)), (0, 0));
+        }
+        assert!(voided > wrong, "{voided} voided, {wrong} wrong");
     }
 
     #[test]

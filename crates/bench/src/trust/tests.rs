@@ -64,7 +64,7 @@ fn half_of_all_nodes_from_five_networks_never_win_a_task_where_diversity_is_stri
 }
 
 #[test]
-fn jobs_end_sooner_among_restless_volunteers_when_their_last_seats_are_opened_early() {
+fn jobs_end_sooner_among_restless_volunteers_when_late_seats_get_a_second_run() {
     let [without, with] = [false, true].map(|tail| ending::measure(tail, TASKS, 1).unwrap());
     assert!(with.middle_s < without.middle_s, "{with:?} {without:?}");
 }

@@ -3,11 +3,11 @@
 
 use super::kind::Kind;
 use super::ledger::{Fate, job};
-use super::simulation::{Setting, run_in_turns};
+use super::simulation::{Setting, deployed, run_in_turns};
 use super::volunteer::Volunteer;
 use crate::chance::Chance;
 use anyhow::{Result, ensure};
-use coordinator::scheduler::{Diversity, Network, SchedulerConfig};
+use coordinator::scheduler::{Diversity, Network};
 use serde::Serialize;
 use shared::job::Policy;
 
@@ -60,7 +60,7 @@ pub(super) fn measure(
             Volunteer::new(number, kind, Network(u64::from(network).to_be_bytes()), 1.0)
         });
         let setting = Setting {
-            scheduler: SchedulerConfig::for_deployment(Diversity::Auto),
+            scheduler: deployed(Diversity::Auto),
             volunteers: visitors.collect(),
             jobs: vec![job(1, TASKS, 3, Policy::Balanced)],
             task_ms: 1_000.0,

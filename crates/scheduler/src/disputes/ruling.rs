@@ -5,7 +5,9 @@
 use super::Answer;
 use crate::effect::{Contradicted, Effect, Lie, NodeFact};
 use crate::event::{CaseId, Refereed, SeatRef};
-use crate::jobs::Task;
+use crate::index::TaskRef;
+use crate::jobs::{Job, Task};
+use crate::refutations::Refutation;
 use crate::reputation::Conduct;
 use crate::{Scheduler, bug};
 use shared::ids::{JobId, NodeKey};
@@ -16,35 +18,45 @@ use shared::vote::outcome::Status;
 impl Scheduler {
     /// Handles the referee's answer; `None` if it could not run the task.
     pub(crate) fn refereed(&mut self, id: CaseId, truth: Option<Refereed>) {
-        let Some(case) = self.referee.end(|case| case.id == id) else {
+        let Some(case) = self.referee.end(id) else {
             return; // its job has ended
         };
         let Some(job_at) = self.jobs.find(case.job) else {
             return bug("the job of a case has ended");
         };
-        let (number, attempt) = (case.task, case.attempt);
-        let Some(dispute) = self.dispute(job_at, number) else {
-            return; // the dissenter was caught elsewhere
+        if truth.is_some()
+            && let Some(job) = self.jobs.get_mut(job_at)
+        {
+            let ms = self.now.since(case.began_at);
+            job.clock.referee_took(ms.min(job.wall_ms.into()));
+        }
+        let task_at = job_at.task(case.task);
+        let attempt = case.attempt;
+        let Some(dispute) = self
+            .dispute(task_at)
+            .filter(|dispute| dispute.answer.is_none())
+        else {
+            return; // the run was for the clock, or the dissenter was caught elsewhere
         };
         match truth {
-            None => self.give_up(job_at, number),
+            None => self.give_up(task_at),
             // A Void needs a vote of the referee that names the certificate's attempt.
             Some(_) if dispute.sealed.is_some_and(|(sealed, _)| sealed != attempt) => {
-                self.ask_referee(job_at, number);
+                self.ask_referee(task_at);
             }
-            Some(truth) => self.apply_ruling(job_at, number, Answer { attempt, truth }),
+            Some(truth) => self.apply_ruling(task_at, Answer { attempt, truth }),
         }
-        self.to_tally.insert((job_at, number));
+        self.to_tally.insert(task_at);
     }
 
     /// Applies the referee's answer to a dispute, and again after each further vote.
-    pub(super) fn apply_ruling(&mut self, job_at: usize, number: u32, answer: Answer) {
-        let (Some(job), Some(dispute)) = (self.jobs.get(job_at), self.dispute(job_at, number))
-        else {
+    pub(super) fn apply_ruling(&mut self, task_at: TaskRef, answer: Answer) {
+        let (Some(job), Some(dispute)) = (self.jobs.get(task_at.job), self.dispute(task_at)) else {
             return bug("a ruling has no dispute");
         };
-        let (id, truth) = (job.id, answer.truth.outcome);
-        let is_undecided = job.task(number).is_some_and(Task::is_undecided);
+        let id = job.id;
+        let truth = answer.truth.outcome;
+        let is_undecided = job.task(task_at.number).is_some_and(Task::is_undecided);
         // A certificate alone is no backing: the referee or caught liars may have signed it.
         let is_backed = dispute.votes.iter().any(|vote| vote.outcome == truth);
         let is_confirmed = dispute.outcomes().any(|outcome| outcome == truth);
@@ -52,33 +64,40 @@ impl Scheduler {
         let is_void = dispute.sealed.is_some_and(|(_, outcome)| outcome != truth);
         let (right, wrong): (Vec<Dissent>, Vec<Dissent>) =
             dispute.votes.iter().partition(|vote| vote.outcome == truth);
-        self.change_dispute(job_at, number, |dispute| {
-            (dispute.answer, dispute.is_void) = (Some(answer), is_void);
+        let upheld: Vec<NodeKey> = right.iter().map(|one| one.vote.node_key).collect();
+        self.change_dispute(task_at, |dispute| {
+            dispute.answer = Some(answer);
+            dispute.is_void = is_void;
             dispute
                 .votes
                 .retain(|vote| !is_backed || vote.outcome == truth);
         });
-        if let Some(task) = self.jobs.task_mut(job_at, number) {
+        if let Some(task) = self.jobs.task_mut(task_at) {
             task.answer = Some(Box::new(answer));
             for one in &wrong {
                 task.former.bar(&one.vote.node_key);
             }
         }
         if is_confirmed {
-            self.strike_votes(job_at, number, |outcome| outcome != truth);
+            self.strike_votes(task_at, |outcome| outcome != truth);
         }
         if is_backed {
             self.reputations.pairs.count_lies(&wrong);
             for one in &wrong {
-                self.convict(one.vote.node_key, Box::new(lie((id, number), one, answer)));
+                self.convict(
+                    one.vote.node_key,
+                    Box::new(lie(id, task_at.number, one, answer)),
+                );
             }
+        } else {
+            self.refute_votes(task_at, &wrong);
         }
         if is_void && !was_void {
             if !is_backed {
                 // They are judged when the task is decided again, and the certificate is gone by then.
                 self.effects.push(Effect::Disputed {
                     job: id,
-                    task: number,
+                    task: task_at.number,
                     votes: wrong,
                 });
             }
@@ -88,14 +107,44 @@ impl Scheduler {
                 .filter(|one| !self.reputations.is_banned(&one.vote.node_key, self.now));
             self.effects.push(Effect::Void(Box::new(Contradicted {
                 job: id,
-                task: number,
+                task: task_at.number,
                 reason: VoidReason::Referee,
                 votes: unbanned.take(1).collect(),
                 truth: answer.truth,
             })));
-            self.end_check(job_at, number, false);
+            self.end_check(task_at, false);
         } else if !is_void && !is_undecided {
-            self.resolve(job_at, number);
+            self.resolve(task_at);
+        }
+        // A referee that was repaired upholds what it had refuted.
+        for key in upheld {
+            self.uphold(key, id, task_at.number);
+        }
+    }
+
+    /// Refutes the keys of votes that only the referee contradicts, once for each vote.
+    fn refute_votes(&mut self, task_at: TaskRef, wrong: &[Dissent]) {
+        let Some(job) = self.jobs.get(task_at.job) else {
+            return bug("a ruling has no job");
+        };
+        let Job {
+            id,
+            submitter_key: owner,
+            ..
+        } = *job;
+        for Dissent { vote, .. } in wrong {
+            if self
+                .dispute(task_at)
+                .is_some_and(|dispute| !dispute.refuted.contains(&vote.nonce))
+            {
+                self.change_dispute(task_at, |dispute| dispute.refuted.push(vote.nonce));
+                self.refute(Refutation {
+                    key: vote.node_key,
+                    owner,
+                    job: id,
+                    task: task_at.number,
+                });
+            }
         }
     }
 
@@ -119,12 +168,13 @@ impl Scheduler {
     pub(crate) fn catch(&mut self, key: NodeKey, job: JobId) {
         self.reputations.set_caught(key);
         self.effects.push(Effect::Caught { key, job });
+        self.forget_refutations(&key);
         self.tally_unconfirmed(&key);
-        for job_at in 0..self.jobs.places() {
+        for job_at in self.jobs.indexes() {
             let disputed = self.jobs.get(job_at).map(|job| job.disputes.of_key(&key));
             for number in disputed.unwrap_or_default() {
-                self.forget_caught_votes(job_at, number);
-                self.to_tally.insert((job_at, number));
+                self.forget_caught_votes(job_at.task(number));
+                self.to_tally.insert(job_at.task(number));
             }
         }
     }
@@ -134,9 +184,9 @@ impl Scheduler {
         let Some(job_at) = self.jobs.find(id) else {
             return;
         };
-        self.drop_checks(job_at, number);
+        self.drop_checks(job_at.task(number));
         let (mut sealed, mut answer) = (None, None);
-        self.change_dispute(job_at, number, |dispute| {
+        self.change_dispute(job_at.task(number), |dispute| {
             (sealed, answer) = (dispute.sealed.take(), dispute.answer);
             dispute.is_void = false;
         });
@@ -151,7 +201,7 @@ impl Scheduler {
             job.open_restored(number, job.new_task());
         }
         if let Some(answer) = answer {
-            self.apply_ruling(job_at, number, answer);
+            self.apply_ruling(job_at.task(number), answer);
         }
         self.jobs.enlist(job_at);
         self.assign_job(job_at);
@@ -159,7 +209,8 @@ impl Scheduler {
     }
 }
 
-fn lie((job, task): (JobId, u32), Dissent { vote, outcome }: &Dissent, answer: Answer) -> Lie {
+fn lie(job: JobId, task: u32, dissent: &Dissent, answer: Answer) -> Lie {
+    let Dissent { vote, outcome } = dissent;
     Lie {
         seat: SeatRef {
             nonce: vote.nonce,
@@ -167,7 +218,6 @@ fn lie((job, task): (JobId, u32), Dissent { vote, outcome }: &Dissent, answer: A
             task,
             attempt: vote.attempt,
             seat: vote.seat,
-            is_shadow: false,
         },
         outcome: *outcome,
         signature: vote.signature,

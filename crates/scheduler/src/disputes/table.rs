@@ -2,13 +2,14 @@
 
 use super::Answer;
 use crate::jobs::Task;
-use shared::ids::NodeKey;
+use crate::nodes::Node;
+use shared::ids::{NodeKey, SeatNonce, UnixMs};
 use shared::vote::cert::Dissent;
 use shared::vote::outcome::Outcome;
 use shared::vote::tally::majority;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-/// With this many disputes without a ruling, a job begins no tasks. Hardly any could be decided.
+/// With this many disputes without a ruling, the referee has fallen behind a job.
 const BACKLOG: usize = 32;
 
 #[derive(Debug, Default)]
@@ -16,6 +17,8 @@ pub(crate) struct Disputes {
     by_task: BTreeMap<u32, Dispute>,
     /// Number of disputes without a ruling.
     unruled: usize,
+    /// Since when there are at least [`BACKLOG`] of them.
+    backlog_since: Option<UnixMs>,
     /// The keys that have voted in those, each with these tasks.
     by_key: HashMap<NodeKey, BTreeSet<u32>>,
     /// Other tasks whose majority needs such a key.
@@ -33,6 +36,8 @@ pub(super) struct Dispute {
     pub(super) answer: Option<Answer>,
     /// Whether the certificate is being declared void.
     pub(super) is_void: bool,
+    /// The votes for which their keys were refuted. An admin may have lifted that since.
+    pub(super) refuted: Vec<SeatNonce>,
 }
 
 impl Dispute {
@@ -54,8 +59,10 @@ impl Dispute {
 
     /// The keys that are in doubt until the ruling.
     fn disputed_keys(&self) -> Vec<NodeKey> {
-        let votes = self.votes.iter().filter(|_| self.answer.is_none());
-        votes.map(|one| one.vote.node_key).collect()
+        if self.answer.is_some() {
+            return Vec::new();
+        }
+        self.votes.iter().map(|one| one.vote.node_key).collect()
     }
 }
 
@@ -85,12 +92,29 @@ impl Disputes {
     }
 
     pub(crate) const fn is_backlogged(&self) -> bool {
-        self.unruled >= BACKLOG
+        self.backlog_since.is_some()
+    }
+
+    /// Whether a key must wait because it has appeared since the referee fell behind. Otherwise a
+    /// liar with ever new keys could make disputes faster than they are settled.
+    pub(crate) fn holds_back(&self, node: &Node) -> bool {
+        self.backlog_since
+            .is_some_and(|since| !node.proven && node.known_since >= since)
     }
 
     /// The disputes without a ruling in which a key has voted.
     pub(super) fn of_key(&self, key: &NodeKey) -> BTreeSet<u32> {
         self.by_key.get(key).cloned().unwrap_or_default()
+    }
+
+    /// The tasks on which the referee has contradicted a vote of this key.
+    pub(crate) fn ruled_against(&self, key: NodeKey) -> impl Iterator<Item = u32> {
+        self.by_task.iter().filter_map(move |(task, dispute)| {
+            let truth = dispute.answer?.truth.outcome;
+            let mut votes = dispute.votes.iter();
+            let is_wrong = votes.any(|one| one.vote.node_key == key && one.outcome != truth);
+            is_wrong.then_some(*task)
+        })
     }
 
     /// A disputed key, if the outcome has no majority without such keys. An outcome that the referee
@@ -103,10 +127,10 @@ impl Disputes {
         let keys = agreeing.map(|vote| vote.holder.key);
         let (disputed, others): (Vec<_>, Vec<_>) =
             keys.partition(|key| self.by_key.contains_key(key));
-        disputed
-            .first()
-            .copied()
-            .filter(|_| others.len() < usize::from(majority(task.chosen)))
+        if others.len() >= usize::from(majority(task.chosen)) {
+            return None;
+        }
+        disputed.first().copied()
     }
 
     /// Holds a task back until a key is in no dispute.
@@ -117,6 +141,7 @@ impl Disputes {
     /// Begins, changes or ends the dispute about a task. Returns the held tasks that may go on.
     pub(super) fn update(
         &mut self,
+        now: UnixMs,
         task: u32,
         change: impl FnOnce(&mut Option<Dispute>),
     ) -> Vec<u32> {
@@ -133,6 +158,11 @@ impl Disputes {
             .unwrap_or_default();
         self.by_task.extend(dispute.map(|dispute| (task, dispute)));
         self.unruled += usize::from(self.awaits_ruling(task));
+        if self.unruled < BACKLOG {
+            self.backlog_since = None;
+        } else {
+            self.backlog_since.get_or_insert(now);
+        }
         for key in &after {
             self.by_key.entry(*key).or_default().insert(task);
         }

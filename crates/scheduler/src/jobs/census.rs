@@ -5,8 +5,10 @@
 //! If few of many nodes qualify, a tick counts them all, for one job at a time.
 
 use super::job::Job;
+use crate::bounds::{SAMPLE, SCANNED, SEARCHED};
 use crate::config::Diversity;
 use crate::draw::Draw;
+use crate::index::NodeIndex;
 use crate::nodes::{Node, Roster};
 use crate::seats::{JobRule, is_welcome, job_rule};
 use shared::api::jobs::Lacking;
@@ -14,14 +16,6 @@ use shared::job::{MAX_TRUST, Policy};
 use shared::vote::tally::majority;
 use std::collections::HashSet;
 
-/// Up to this many connected nodes, every join and leave recounts the jobs.
-const FEW_NODES: usize = 256;
-/// Up to this many jobs, all are recounted at once. With more, each tick recounts some.
-pub(super) const FEW_JOBS: usize = 64;
-/// Nodes examined for one count, unless a tick examines all.
-const LOOKED_AT: usize = 1024;
-/// Nodes examined to say what keeps them from a job.
-pub(crate) const ASKED_WHY: usize = 256;
 /// No rule needs more nodes, networks or proven nodes than a task has seats.
 const ENOUGH: usize = MAX_TRUST as usize;
 
@@ -80,7 +74,7 @@ impl Census {
     /// Counts the nodes at `places` that are `fit`. Examines at most `most` nodes.
     fn of(
         roster: &Roster,
-        places: impl Iterator<Item = usize>,
+        places: impl Iterator<Item = NodeIndex>,
         most: usize,
         fit: impl Fn(&Node) -> bool,
     ) -> Self {
@@ -109,7 +103,7 @@ impl Census {
             let has_enough = census.eligible >= ENOUGH
                 && networks.len() >= roster.networks().min(ENOUGH)
                 && census.proven >= roster.proven().min(ENOUGH);
-            if has_enough && roster.len() > FEW_NODES {
+            if has_enough && roster.len() > SCANNED {
                 // Assume that the nodes not examined are like these.
                 census.eligible = census.eligible * roster.len() / seen;
                 break;
@@ -123,15 +117,15 @@ impl Census {
 /// Whether the job's nodes must be counted one by one. In a large network resting nodes and joined
 /// devices do not matter, because enough others are left.
 fn needs_own_count(job: &Job, roster: &Roster) -> bool {
-    (roster.resting() + roster.with_siblings > 0 && roster.len() <= FEW_NODES)
-        || roster.has_owner(&job.submitter_key)
+    (roster.resting() + roster.with_siblings > 0 && roster.len() <= SCANNED)
+        || roster.excludes_some_for(&job.submitter_key)
         || roster.takers(job).is_some()
         || roster.least_memory() < job.memory_pages
         || matches!(job.policy, Policy::Proven | Policy::Pool(_))
 }
 
 /// Counts the nodes that may vote on the job. Examines at most `most` nodes, from place `from` on.
-fn count(job: &Job, roster: &Roster, from: usize, most: usize) -> Census {
+fn count(job: &Job, roster: &Roster, from: NodeIndex, most: usize) -> Census {
     let fit = |node: &Node| node.may_work() && job_rule(node, job) == JobRule::May;
     if let Policy::Pool(name) = &job.policy {
         let members = roster.pool(name).into_iter().flatten().copied();
@@ -143,21 +137,36 @@ fn count(job: &Job, roster: &Roster, from: usize, most: usize) -> Census {
         let eligible = census.eligible.min(takers.len());
         return Census { eligible, ..census };
     }
-    let places = (from..roster.places()).chain(0..from.min(roster.places()));
+    let places = roster
+        .indexes()
+        .skip(from.0)
+        .chain(roster.indexes().take(from.0));
     Census::of(roster, places, most, fit)
 }
 
 /// What the nodes lack that could otherwise vote on the job. Examines the same few each time, so
 /// that the answer does not change by chance.
 fn lacking(job: &Job, roster: &Roster) -> Option<Lacking> {
-    let places: Box<dyn Iterator<Item = usize> + '_> = match &job.policy {
+    let places: Box<dyn Iterator<Item = NodeIndex> + '_> = match &job.policy {
         Policy::Pool(name) => Box::new(roster.pool(name)?.iter().copied()),
         Policy::Proven => Box::new(roster.proven_nodes().iter().copied()),
-        _ => Box::new(0..roster.places()),
+        _ => Box::new(roster.indexes()),
     };
-    let nodes = places.filter_map(|at| roster.get(at)).take(ASKED_WHY);
-    job.needs
-        .lacking(nodes.filter(|node| node.has_reported && is_welcome(node, job)))
+    let nodes: Vec<&Node> = places
+        .filter_map(|at| roster.get(at))
+        .take(SCANNED)
+        .collect();
+    let welcome = nodes
+        .iter()
+        .copied()
+        .filter(|node| node.has_reported && is_welcome(node, job));
+    let lacking = Lacking {
+        refuted: nodes
+            .iter()
+            .any(|node| node.refuted_for.contains(&job.submitter_key)),
+        ..job.needs.lacking(welcome).unwrap_or_default()
+    };
+    (lacking != Lacking::default()).then_some(lacking)
 }
 
 /// Tells which censuses are outdated.
@@ -184,7 +193,7 @@ impl Recounts {
         self.version += 1;
         let crowd = Crowd::of(roster);
         let is_the_same = crowd == std::mem::replace(&mut self.crowd, crowd);
-        jobs <= FEW_JOBS && !(is_the_same && roster.len() > FEW_NODES)
+        jobs <= SAMPLE && !(is_the_same && roster.len() > SCANNED)
     }
 
     /// How to take the job's census again; `None` if it still holds.
@@ -199,21 +208,22 @@ impl Recounts {
     pub(crate) fn recount(
         &self,
         job: &mut Job,
-        (roster, draw): (&Roster, &mut Draw),
+        roster: &Roster,
+        draw: &mut Draw,
         diversity: Diversity,
         effort: Effort,
     ) {
         let most = match effort {
-            Effort::Some => LOOKED_AT,
+            Effort::Some => SEARCHED,
             Effort::All => usize::MAX,
         };
         let needed = usize::from(majority(job.trust));
         let before = job.census;
         let mut census = if needs_own_count(job, roster) {
             let from = if roster.len() > most {
-                draw.below(roster.places())
+                roster.random_index(draw)
             } else {
-                0
+                NodeIndex(0)
             };
             count(job, roster, from, most)
         } else {
@@ -232,7 +242,9 @@ impl Recounts {
         }
         census.takers = roster.takers(job).map(|takers| takers.count);
         census.excluded = roster.takers(job).map_or(0, |takers| takers.excluded);
-        let may_wait = census.takers.is_some() && census.eligible < ENOUGH;
+        let are_some_left_out =
+            census.takers.is_some() || roster.excludes_some_for(&job.submitter_key);
+        let may_wait = are_some_left_out && census.eligible < ENOUGH;
         census.lacking = may_wait.then(|| lacking(job, roster)).flatten();
         census.version = self.version;
         job.census = census;

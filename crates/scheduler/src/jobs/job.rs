@@ -7,13 +7,16 @@ use super::pool::{Pool, PoolPlace, Wants};
 use super::selection::Selection;
 use super::shortage::Shortage;
 use super::task::{Phase, Seating, Task, TaskQueue};
+use crate::bounds::SAMPLE;
 use crate::bug;
-use crate::disputes::{Answer, Disputes};
+use crate::clock::Clock;
+use crate::disputes::Disputes;
 use crate::draw::Draw;
 use crate::event::Check;
 use crate::lone_votes::LoneVotes;
 use crate::lots::JobLots;
 use crate::nodes::{Runs, Speed};
+use crate::seal_order::SealOrder;
 use crate::seats::Leavers;
 use rustc_hash::FxHashMap;
 use shared::api::jobs::{Hold, Priority, TaskCounts, WaitingReason};
@@ -22,13 +25,6 @@ use shared::job::Policy;
 use shared::vote::outcome::Status;
 use shared::vote::trust_odds::SMALL_JOB;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-
-/// Tasks examined in a row if no random one fits the node.
-const IN_A_ROW: usize = 64;
-/// With fewer tasks left, a job is at its end (TRUST.md section 2).
-const LAST_TASKS: u32 = 20;
-/// Share of decided tasks, in percent, from which a job is at its end too.
-const MOSTLY_DECIDED: u64 = 85;
 
 #[derive(Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
@@ -71,19 +67,17 @@ pub(crate) struct Job {
     pub(crate) prefers_stayers: bool,
     /// Whether it has so few tasks that each fills all its seats.
     pub(crate) is_small: bool,
+    pub(crate) clock: Clock,
     pub(crate) lots: JobLots,
+    pub(crate) seal_order: SealOrder,
     pub(crate) lone: LoneVotes,
     pub(crate) disputes: Disputes,
     /// Checks that have not begun.
     pub(crate) checks: VecDeque<Check>,
     /// How many of the open tasks are checks.
     begun_checks: usize,
-    /// Only in a replay: tasks whose shadow seat waits for a node.
-    pub(crate) shadows: VecDeque<u32>,
     /// Whether the referee may settle its tasks.
     pub(crate) may_referee: bool,
-    /// Only in a replay: the referee's results for tasks that must be decided again.
-    pub(crate) answers: BTreeMap<u32, Answer>,
     pub(crate) leavers: Leavers,
     pub(crate) census: Census,
     pub(super) shortage: Shortage,
@@ -95,7 +89,7 @@ pub(crate) struct Job {
     failed: u32,
     voted: u32,
     running: u32,
-    /// Number of seats that are assigned.
+    /// Number of runs of its tasks.
     assigned: usize,
 }
 
@@ -152,7 +146,9 @@ impl Job {
             needs_trust: false,
             prefers_stayers: false,
             is_small: plan.undecided.len() + plan.accepted + plan.failed < SMALL_JOB,
+            clock: Clock::default(),
             lots: JobLots::default(),
+            seal_order: SealOrder::default(),
             lone: LoneVotes::default(),
             disputes: Disputes::default(),
             checks: VecDeque::new(),
@@ -163,9 +159,7 @@ impl Job {
             stuck: BTreeSet::new(),
             timed_out: BTreeMap::new(),
             unsaved: BTreeSet::new(),
-            shadows: VecDeque::new(),
             may_referee: plan.referee,
-            answers: BTreeMap::new(),
             leavers: Leavers::default(),
             census: Census::default(),
             shortage: Shortage::default(),
@@ -197,11 +191,7 @@ impl Job {
 
     /// Whether a node may find work here: a seat to assign or a task to open.
     pub(crate) fn has_work(&self) -> bool {
-        !self.is_throttled()
-            && (!self.pool.is_empty()
-                || !self.shadows.is_empty()
-                || self.may_begin_check()
-                || self.may_open())
+        !self.is_throttled() && (!self.pool.is_empty() || self.may_begin_check() || self.may_open())
     }
 
     /// Whether it has a task left to open, and the nodes for that.
@@ -211,15 +201,15 @@ impl Job {
             && !self.unopened.is_empty()
     }
 
-    /// Whether it begins nothing, because too many seats wait for their nodes or too many disputes
-    /// for the referee.
+    /// Whether it begins nothing, because too many seats wait for their nodes.
     pub(crate) const fn is_throttled(&self) -> bool {
-        self.lots.is_full() || self.disputes.is_backlogged()
+        self.lots.is_full()
     }
 
-    /// A check that needs no vote would be skipped while the volunteers are away, so it waits.
+    /// The checks of a round wait while no node can begin anything in the job.
     pub(crate) fn may_begin_check(&self) -> bool {
-        let is_ready = |check: &Check| check.missing > 0 || self.census.may_start;
+        let has_nodes = self.census.may_start || self.lone.are_collected;
+        let is_ready = |check: &Check| check.missing > 0 || has_nodes;
         self.checks.front().is_some_and(is_ready) && self.hold.is_none() && !self.is_throttled()
     }
 
@@ -270,7 +260,7 @@ impl Job {
     }
 
     /// Whether a node is running one of its tasks, or was drawn for one.
-    pub(crate) const fn is_fully_assigned(&self) -> bool {
+    pub(crate) const fn has_seats_underway(&self) -> bool {
         self.assigned + self.lots.waiting > 0
     }
 
@@ -293,14 +283,10 @@ impl Job {
         self.unopened.is_empty()
     }
 
-    /// Whether so few tasks are left that idle nodes should run them too.
-    pub(crate) fn is_at_its_end(&self) -> bool {
-        let counts = self.counts();
-        let decided =
-            u64::from(counts.voted) + u64::from(counts.accepted) + u64::from(counts.failed);
-        let open = u64::from(counts.waiting) + u64::from(counts.running);
-        self.is_all_open()
-            && (open < u64::from(LAST_TASKS) || decided * 100 >= (decided + open) * MOSTLY_DECIDED)
+    /// Whether it only waits for the tasks and checks that are open.
+    pub(crate) fn has_nothing_to_begin(&self, max_open_tasks: usize) -> bool {
+        let may_open = self.may_open() && self.open.len() < max_open_tasks;
+        self.hold.is_none() && !may_open && self.checks.is_empty()
     }
 
     pub(crate) const fn pool(&self) -> &Pool {
@@ -333,7 +319,8 @@ impl Job {
         depth: Depth,
         search_order: SearchOrder,
         may: impl Fn(&Self, &Task) -> bool,
-        (best, suits): (u8, impl Fn(&Self, &Task) -> u8),
+        best: u8,
+        suits: impl Fn(&Self, &Task) -> u8,
     ) -> SearchResult {
         if self.is_throttled() {
             return SearchResult::NoWork;
@@ -364,7 +351,7 @@ impl Job {
         }
         // The node may be allowed very few of these tasks, so examine a longer row of them.
         let wants = (search_order == SearchOrder::ForAnyone).then_some(Wants::Anyone);
-        let mut in_a_row = self.pool.some(draw, wants, IN_A_ROW).into_iter();
+        let mut in_a_row = self.pool.some(draw, wants, SAMPLE).into_iter();
         let fits = |task: &u32| self.open.get(task).is_some_and(|task| may(self, task));
         let found = in_a_row.find(fits);
         found.map_or(SearchResult::NotForThisNode, SearchResult::Task)
@@ -375,9 +362,7 @@ impl Job {
             return None;
         }
         let task = self.unopened.pop_first()?;
-        let mut opened = self.new_task();
-        opened.answer = self.answers.remove(&task).map(Box::new);
-        self.open.insert(task, Box::new(opened));
+        self.open.insert(task, Box::new(self.new_task()));
         self.refile(task);
         Some(task)
     }
@@ -404,14 +389,14 @@ impl Job {
         let is_running = task.is_running() && task.check.is_none();
         self.running = self.running + u32::from(is_running) - u32::from(task.counted_running);
         task.counted_running = is_running;
-        let assigned = task.assigned();
+        let assigned = task.runs().count();
         self.assigned =
             self.assigned + assigned - std::mem::replace(&mut task.counted_assigned, assigned);
         let drawn = task.drawn();
         self.lots.waiting =
             self.lots.waiting + drawn - std::mem::replace(&mut task.counted_drawn, drawn);
         let place = task.place;
-        let wants = task.looks_for_nodes().then(|| task.wants());
+        let wants = task.wanted().map(|_| task.wants());
         match (place, wants) {
             (TaskQueue::Pool(at), Some(wants)) if at.wants == wants => return,
             (TaskQueue::Nowhere, None) => return,

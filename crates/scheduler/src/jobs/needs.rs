@@ -1,5 +1,6 @@
 //! Needs of a job: what a node must offer to take its tasks, and how much time they get.
 
+use super::job::Job;
 use crate::nodes::Node;
 use crate::projects::ProjectId;
 use serde::{Deserialize, Serialize};
@@ -18,6 +19,9 @@ const LIGHT_BYTES: u64 = 16 * MIB;
 /// Smaller files are fetched so fast that it does not matter who holds them.
 const WORTH_HOLDING_BYTES: u64 = MIB;
 
+/// Speed of an ordinary line. [`slow_fetch_ms`] assumes 1 Mbit/s.
+const USUAL_LINE_MBIT: u64 = 20;
+
 /// What each task of a job needs from a node. Every node that is not paused meets the default.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Needs {
@@ -30,8 +34,7 @@ pub struct Needs {
     pub wall_ms: u32,
     /// Whether the job is missing from the public list.
     pub is_private: bool,
-    /// Only [`crate::Event::JobPublished`] may set this: released event logs have no such field.
-    #[serde(skip)]
+    /// Set by [`crate::Event::JobPublished`].
     pub project: Option<ProjectId>,
 }
 
@@ -96,11 +99,7 @@ impl Needs {
 
     /// Whether a node may need minutes for a seat, to run the task or to get ready for it.
     pub fn is_heavy(&self) -> bool {
-        self.is_long() || self.has_large_download()
-    }
-
-    pub(crate) fn has_large_download(&self) -> bool {
-        self.download_bytes() > LIGHT_BYTES
+        self.is_long() || self.download_bytes() > LIGHT_BYTES
     }
 
     fn download_bytes(&self) -> u64 {
@@ -118,6 +117,11 @@ impl Needs {
         slow_fetch_ms(bytes.saturating_add(self.module_bytes))
     }
 
+    /// The part of that time which a node on an ordinary line needs.
+    pub(crate) fn usual_download_ms(&self) -> u64 {
+        self.preparation_ms() / USUAL_LINE_MBIT
+    }
+
     /// Extra time in which a node may reconnect.
     pub(crate) const fn resume_ms(&self) -> u64 {
         if self.is_long() { RESUME_MS } else { 0 }
@@ -127,5 +131,13 @@ impl Needs {
     pub(crate) fn list_worth_holding(&self) -> Option<Digest> {
         let files = self.files?;
         (files.bytes >= WORTH_HOLDING_BYTES).then_some(files.list)
+    }
+}
+
+impl Job {
+    /// The most memory that the referee needs for one of its tasks.
+    pub(crate) fn referee_memory_bytes(&self) -> u64 {
+        let guest_bytes = u64::from(self.memory_pages) * MIB / u64::from(PAGES_PER_MIB);
+        guest_bytes.saturating_add(self.needs.module_bytes)
     }
 }

@@ -3,18 +3,11 @@
 //! Tasks with no seat left for newcomers are kept apart. Proven nodes find them first, and
 //! newcomers do not search them in vain.
 
+use crate::bounds::{COMPARED, FEW, TRIES};
 use crate::draw::Draw;
-use serde::{Deserialize, Serialize};
-
-/// Up to this many tasks, all are examined. With more, random ones are tried.
-const FEW: usize = 16;
-/// Random tasks that are tried.
-const TRIES: usize = 8;
-/// Suitable tasks that are enough to choose from.
-const COMPARED: usize = 4;
 
 /// Which nodes a task may still take.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Wants {
     Anyone,
     /// Newcomers have all the seats that they may have where they are limited.

@@ -1,7 +1,6 @@
 //! Selection: the state of a job whose policy is a program (TRUST.md section 3).
 
 use super::job::Job;
-use crate::released::JobSeats;
 use shared::api::jobs::PolicyWait;
 use shared::ids::SubmitterKey;
 use shared::job::Policy;
@@ -14,8 +13,6 @@ pub(crate) struct Selection {
     pub(crate) top_weight: u16,
     /// Why there are no weights yet; `None` once there are.
     pub(super) wait: Option<PolicyWait>,
-    /// Only in a replay: recent seats of newcomers in this job.
-    pub(crate) seats: JobSeats,
 }
 
 impl Selection {
@@ -25,7 +22,6 @@ impl Selection {
             weights: Weights::from_fn(|_| 0),
             top_weight: 0,
             wait: Some(PolicyWait::Starting),
-            seats: JobSeats::default(),
         })
     }
 }

@@ -1,9 +1,10 @@
 //! Detects that a job is slowed by too few proven nodes. Only its waiting reason depends on this.
 
-use super::census::ASKED_WHY;
 use super::job::Job;
 use crate::Scheduler;
+use crate::bounds::SCANNED;
 use crate::config::Diversity;
+use crate::index::JobIndex;
 use crate::nodes::{Node, Roster};
 use crate::seats::{JobRule, job_rule, limits_newcomers};
 use shared::ids::UnixMs;
@@ -22,10 +23,9 @@ pub(crate) struct Shortage {
 }
 
 impl Scheduler {
-    pub(super) fn sample_shortage(&mut self, at: usize) {
+    pub(super) fn sample_shortage(&mut self, at: JobIndex) {
         if let Some(job) = self.jobs.get_mut(at)
             && job.shortage.next_sample <= self.now
-            && !self.config.is_released()
         {
             let is_seen = is_short(job, &self.roster, self.config.diversity);
             if is_seen == std::mem::replace(&mut job.shortage.was_seen, is_seen) {
@@ -51,7 +51,7 @@ fn is_short(job: &Job, roster: &Roster, diversity: Diversity) -> bool {
         rule => rule == JobRule::May,
     };
     let places = (0..roster.candidates(job)).map(|nth| roster.candidate(job, nth));
-    let nodes = places.filter_map(|at| roster.get(at)).take(ASKED_WHY);
+    let nodes = places.filter_map(|at| roster.get(at)).take(SCANNED);
     let (mut slots, mut idle) = (0, 0);
     for node in nodes.filter(|node| node.is_present()).filter(could_run) {
         slots += usize::from(node.slots);

@@ -1,13 +1,13 @@
 //! Job table: all jobs by index and by id, and whose turn it is.
-//!
-//! Indexes are reused. Code that keeps one for later also keeps the job's id, or checks what it
-//! finds there.
 
 use super::job::Job;
 use super::needs::Needs;
 use super::plan::JobPlan;
 use super::task::Task;
-use super::turns::{Offer, Turn, Turns};
+use super::turns::{Turn, Turns};
+use crate::bounds::SCANNED;
+use crate::draw::Draw;
+use crate::index::{JobIndex, TaskRef};
 use shared::api::jobs::Priority;
 use shared::ids::JobId;
 use slab::Slab;
@@ -18,7 +18,7 @@ use std::collections::HashMap;
 pub(crate) struct Jobs {
     slab: Slab<Job>,
     places: usize,
-    by_id: HashMap<JobId, usize>,
+    by_id: HashMap<JobId, JobIndex>,
     turns: Turns,
     /// Where the next round of [`Jobs::next_round`] begins.
     next: usize,
@@ -26,24 +26,24 @@ pub(crate) struct Jobs {
 
 impl Jobs {
     /// Adds a job and returns its index. The job must not be there yet.
-    pub(crate) fn insert(&mut self, plan: JobPlan, needs: Needs) -> usize {
+    pub(crate) fn insert(&mut self, plan: JobPlan, needs: Needs) -> JobIndex {
         let id = plan.id;
         let submitter = self.turns.register(plan.submitter_key);
-        let at = self.slab.insert(Job::new(plan, submitter, needs));
-        self.places = self.places.max(at + 1);
+        let at = JobIndex(self.slab.insert(Job::new(plan, submitter, needs)));
+        self.places = self.places.max(at.0 + 1);
         self.by_id.insert(id, at);
         at
     }
 
     pub(crate) fn remove(&mut self, id: JobId) -> Option<Job> {
         let at = self.by_id.remove(&id)?;
-        let job = self.slab.try_remove(at)?;
+        let job = self.slab.try_remove(at.0)?;
         self.turns.forget(job.submitter, at);
         Some(job)
     }
 
     /// Index of a job; `None` if it is not scheduled here, or no longer.
-    pub(crate) fn find(&self, id: JobId) -> Option<usize> {
+    pub(crate) fn find(&self, id: JobId) -> Option<JobIndex> {
         self.by_id.get(&id).copied()
     }
 
@@ -51,76 +51,85 @@ impl Jobs {
         self.get(self.find(id)?)
     }
 
-    pub(crate) fn get(&self, at: usize) -> Option<&Job> {
-        self.slab.get(at)
+    pub(crate) fn get(&self, at: JobIndex) -> Option<&Job> {
+        self.slab.get(at.0)
     }
 
-    pub(crate) fn get_mut(&mut self, at: usize) -> Option<&mut Job> {
-        self.slab.get_mut(at)
+    pub(crate) fn get_mut(&mut self, at: JobIndex) -> Option<&mut Job> {
+        self.slab.get_mut(at.0)
     }
 
     /// An open task.
-    pub(crate) fn task(&self, at: usize, number: u32) -> Option<&Task> {
-        self.get(at)?.task(number)
+    pub(crate) fn task(&self, at: TaskRef) -> Option<&Task> {
+        self.get(at.job)?.task(at.number)
     }
 
     /// An open task. Call [`Job::refile`] after a change of its seats or phase.
-    pub(crate) fn task_mut(&mut self, at: usize, number: u32) -> Option<&mut Task> {
-        self.get_mut(at)?.task_mut(number)
+    pub(crate) fn task_mut(&mut self, at: TaskRef) -> Option<&mut Task> {
+        self.get_mut(at.job)?.task_mut(at.number)
     }
 
     /// An open task with the id of its job.
-    pub(crate) fn open_task(&mut self, at: usize, number: u32) -> Option<(JobId, &mut Task)> {
-        let job = self.get_mut(at)?;
-        Some((job.id, job.task_mut(number)?))
+    pub(crate) fn open_task(&mut self, at: TaskRef) -> Option<(JobId, &mut Task)> {
+        let job = self.get_mut(at.job)?;
+        Some((job.id, job.task_mut(at.number)?))
+    }
+
+    /// An open task with its job.
+    pub(crate) fn job_and_task(&self, at: TaskRef) -> Option<(&Job, &Task)> {
+        let job = self.get(at.job)?;
+        Some((job, job.task(at.number)?))
     }
 
     pub(crate) fn len(&self) -> usize {
         self.slab.len()
     }
 
-    /// One more than the highest index ever used. Some indexes below it have no job.
-    pub(crate) fn places(&self) -> usize {
-        self.places
+    /// All indexes that were ever used. Some of them have no job.
+    pub(crate) fn indexes(&self) -> impl Iterator<Item = JobIndex> + Clone + use<> {
+        (0..self.places).map(JobIndex)
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = &Job> {
         self.slab.iter().map(|(_, job)| job)
     }
 
-    pub(crate) fn iter_mut(&mut self) -> impl Iterator<Item = (usize, &mut Job)> {
-        self.slab.iter_mut()
+    pub(crate) fn iter_mut(&mut self) -> impl Iterator<Item = (JobIndex, &mut Job)> {
+        self.slab.iter_mut().map(|(at, job)| (JobIndex(at), job))
     }
 
-    /// Indexes of at most `most` jobs. The next round goes on where this one ends.
-    pub(crate) fn next_round(
-        &mut self,
-        most: usize,
-    ) -> impl Iterator<Item = usize> + Clone + use<> {
-        let places = self.places();
-        let jobs = (0..places).cycle().skip(self.next.min(places));
-        self.next = (self.next + most) % places.max(1);
-        jobs.take(places.min(most))
+    /// The jobs for one tick. The next round goes on where this one ends.
+    pub(crate) fn next_round(&mut self) -> impl Iterator<Item = JobIndex> + Clone + use<> {
+        let first = self.next;
+        self.next = (first + SCANNED) % self.places.max(1);
+        self.round_from(first)
+    }
+
+    /// As many jobs, from a random one on.
+    pub(crate) fn random_round(&self, draw: &mut Draw) -> impl Iterator<Item = JobIndex> + use<> {
+        self.round_from(draw.below(self.places))
+    }
+
+    fn round_from(&self, first: usize) -> impl Iterator<Item = JobIndex> + Clone + use<> {
+        let places = self.places;
+        (0..places.min(SCANNED)).map(move |nth| JobIndex((first + nth) % places))
     }
 
     /// Adds a job to the turns if it has something to assign.
-    pub(crate) fn enlist(&mut self, at: usize) {
-        let Some(job) = self.slab.get_mut(at) else {
+    pub(crate) fn enlist(&mut self, at: JobIndex) {
+        let Some(job) = self.slab.get_mut(at.0) else {
             return;
         };
         if !job.enlisted && job.has_work() {
             job.enlisted = true;
             self.turns.enlist(job.submitter, at, job.priority);
         }
-        if !job.shadows.is_empty() {
-            self.turns.note_shadow(job.submitter, at);
-        }
     }
 
     /// Changes which of a submitter's jobs get its turns. Seats that are assigned stay so.
     pub(crate) fn set_priority(&mut self, id: JobId, priority: Priority) {
         if let Some(at) = self.find(id)
-            && let Some(job) = self.slab.get_mut(at)
+            && let Some(job) = self.slab.get_mut(at.0)
             && job.priority != priority
         {
             job.priority = priority;
@@ -133,14 +142,15 @@ impl Jobs {
     /// The jobs at these indexes, in the order in which to release them: the first one takes all
     /// free nodes. The jobs of each submitter are sorted by priority, within the positions that
     /// they have. So no submitter moves ahead of another.
-    pub(crate) fn by_priority(&self, places: impl Iterator<Item = usize>) -> Vec<usize> {
-        let jobs: Vec<(usize, &Job)> = places.filter_map(|at| Some((at, self.get(at)?))).collect();
+    pub(crate) fn by_priority(&self, places: impl Iterator<Item = JobIndex>) -> Vec<JobIndex> {
+        let jobs: Vec<(JobIndex, &Job)> =
+            places.filter_map(|at| Some((at, self.get(at)?))).collect();
         let mut sorted: Vec<_> = jobs.iter().collect();
         sorted.sort_by_key(|(_, job)| (job.submitter, Reverse(job.priority)));
         let mut positions: Vec<_> = jobs.iter().enumerate().collect();
         positions.sort_by_key(|(_, (_, job))| job.submitter);
         let order = positions.into_iter().zip(sorted);
-        let mut order: Vec<(usize, usize)> = order
+        let mut order: Vec<(usize, JobIndex)> = order
             .map(|((position, _), (at, _))| (position, *at))
             .collect();
         order.sort_unstable();
@@ -153,20 +163,18 @@ impl Jobs {
     }
 
     /// Offers the turn to one job after another until one takes it. A job that answers
-    /// [`Offer::AnySeat`] with [`Turn::NoWork`] leaves the turns until it is enlisted again.
+    /// with [`Turn::NoWork`] leaves the turns until it is enlisted again.
     pub(crate) fn offer_turn<T>(
         &mut self,
-        mut visit: impl FnMut(usize, &mut Job, Offer) -> Turn<T>,
+        mut visit: impl FnMut(JobIndex, &mut Job) -> Turn<T>,
     ) -> Option<T> {
         let slab = &mut self.slab;
-        self.turns.offer(|at, offer| {
-            let Some(job) = slab.get_mut(at) else {
+        self.turns.offer(|at| {
+            let Some(job) = slab.get_mut(at.0) else {
                 return Turn::NoWork;
             };
-            let turn = visit(at, job, offer);
-            if offer == Offer::AnySeat {
-                job.enlisted = !matches!(turn, Turn::NoWork);
-            }
+            let turn = visit(at, job);
+            job.enlisted = !matches!(turn, Turn::NoWork);
             turn
         })
     }

@@ -5,7 +5,7 @@ use crate::bug;
 use crate::checks::OpenCheck;
 use crate::disputes::Answer;
 use crate::event::SeatRef;
-use crate::released::{Shadow, TieBreak};
+use crate::seal_order::FirstVote;
 use crate::seats::Former;
 use crate::votes::{CountedVote, Holder, SeatedVote};
 use shared::ids::{Digest, NodeKey, SeatNonce, UnixMs};
@@ -24,8 +24,6 @@ pub(crate) struct Task {
     /// index there.
     pub(crate) chosen: u8,
     pub(crate) seating: Seating,
-    /// Whether an early seat was opened beside the first, and neither has voted.
-    pub(crate) has_two_firsts: bool,
     /// Whether the rules on networks and newcomers are off, because no connected node could take it
     /// otherwise.
     pub(crate) is_relaxed: bool,
@@ -33,7 +31,7 @@ pub(crate) struct Task {
     pub(crate) had_lone_vote: bool,
     /// Whether the job counts it as running.
     pub(crate) counted_running: bool,
-    /// How many of its seats the job counts as assigned.
+    /// How many of its runs the job has counted.
     pub(crate) counted_assigned: usize,
     /// How many of its seats the job counts as waiting for their nodes.
     pub(crate) counted_drawn: usize,
@@ -41,16 +39,12 @@ pub(crate) struct Task {
     pub(crate) place: TaskQueue,
     /// `Some` if the task is committed, and its seats only check that result.
     pub(crate) check: Option<Box<OpenCheck>>,
-    /// Only in a replay, or in a long task that version 0.4.0 has saved.
-    pub(crate) shadow: Option<Box<Shadow>>,
     /// The last result of the referee.
     pub(crate) answer: Option<Box<Answer>>,
     pub(crate) phase: Phase,
+    /// `None` unless its other seats are drawn.
+    pub(crate) first_vote: Option<FirstVote>,
     pub(crate) former: Former,
-    /// Until when its majority waits for the votes of extra seats.
-    pub(crate) extra_until: Option<UnixMs>,
-    /// The node whose seat is only there in case another is lost.
-    pub(crate) spare: Option<NodeKey>,
     /// Votes that were removed because of a ban or a ruling.
     pub(crate) struck: Vec<SeatedVote>,
     /// Hashes of the outputs whose bytes are in hand.
@@ -63,14 +57,10 @@ pub(crate) struct Task {
     pub(crate) unfetched_since: Option<UnixMs>,
     /// The random number below 1000 that decides whether it gets an extra seat.
     pub(crate) shadow_draw: Option<usize>,
-    /// Whether the referee was asked because no majority was possible.
-    pub(crate) was_refereed: bool,
     /// Whether the referee could not run it.
     pub(crate) is_beyond_referee: bool,
     /// Assignments that were cancelled at the verdict.
     pub(crate) cancelled: Vec<SeatNonce>,
-    /// Only in a replay.
-    pub(crate) tie_break: Option<TieBreak>,
 }
 
 /// How the next seats of a task find their nodes (TRUST.md section 3).
@@ -102,6 +92,42 @@ pub(crate) struct Seat {
     /// The attempt that opened it.
     pub(crate) attempt: u16,
     pub(crate) state: SeatState,
+    /// Earlier holders that are late but still running. The first vote takes the seat.
+    pub(crate) late: Vec<Holder>,
+}
+
+impl Seat {
+    pub(crate) const fn new(attempt: u16, state: SeatState) -> Self {
+        Self {
+            attempt,
+            state,
+            late: Vec::new(),
+        }
+    }
+
+    /// Whether this assignment holds the seat, and is not late.
+    pub(crate) fn is_run_by(&self, nonce: SeatNonce) -> bool {
+        matches!(self.state, SeatState::Assigned(holder) if holder.nonce == nonce)
+    }
+
+    /// The nodes that are computing it, late or not.
+    pub(crate) fn runs(&self) -> impl Iterator<Item = &Holder> {
+        let current = match &self.state {
+            SeatState::Assigned(holder) => Some(holder),
+            _ => None,
+        };
+        self.late.iter().chain(current)
+    }
+
+    /// Removes a run, and returns its node.
+    pub(crate) fn take_run(&mut self, nonce: SeatNonce) -> Option<Holder> {
+        let holder = *self.runs().find(|holder| holder.nonce == nonce)?;
+        if self.is_run_by(nonce) {
+            self.state = SeatState::Empty;
+        }
+        self.late.retain(|late| late.nonce != nonce);
+        Some(holder)
+    }
 }
 
 #[derive(Debug)]
@@ -124,8 +150,8 @@ pub(crate) enum Phase {
     /// An outcome has a majority. Its voters are asked for the bytes.
     Output(OutputWait),
     /// An outcome has a majority and its bytes are in hand. The task is held back, because some of
-    /// these voters are in a dispute.
-    Held(Outcome),
+    /// these voters are in a dispute, or have earlier votes that wait for confirmation.
+    Held,
     /// Further votes would not help. The task waits for the referee.
     Disputed,
     /// Decided but not committed; `None` if the task failed.
@@ -165,23 +191,25 @@ impl Task {
     pub(crate) fn want(&mut self, more: u8) -> u8 {
         let mut underway = self.underway();
         for seat in &mut self.seats {
-            match seat.state {
-                SeatState::Empty if underway < more => {
-                    seat.state = SeatState::Wanted;
-                    underway += 1;
-                }
-                SeatState::Wanted if underway > more => {
-                    seat.state = SeatState::Empty;
-                    underway -= 1;
-                }
-                _ => {}
+            if underway > more && matches!(seat.state, SeatState::Wanted) {
+                seat.state = SeatState::Empty;
+                underway -= 1;
             }
+        }
+        // A late run must share its seat with its replacement, or the two could confirm each other.
+        while underway < more
+            && let Some(seat) = self
+                .seats
+                .iter_mut()
+                .filter(|seat| matches!(seat.state, SeatState::Empty))
+                .min_by_key(|seat| seat.late.is_empty())
+        {
+            seat.state = SeatState::Wanted;
+            underway += 1;
         }
         let mut opened = 0;
         while underway < more && self.seats.len() < usize::from(self.chosen) {
-            let attempt = self.attempt;
-            let state = SeatState::Wanted;
-            self.seats.push(Seat { attempt, state });
+            self.seats.push(Seat::new(self.attempt, SeatState::Wanted));
             underway += 1;
             opened += 1;
         }
@@ -192,7 +220,7 @@ impl Task {
         self.answer.as_deref().copied()
     }
 
-    /// Number of votes that are on their way.
+    /// Number of votes that are on their way, and not late.
     pub(crate) fn underway(&self) -> u8 {
         let is_underway =
             |seat: &Seat| !matches!(seat.state, SeatState::Empty | SeatState::Voted(_));
@@ -217,9 +245,24 @@ impl Task {
         self.seats.iter().position(is_wanted)
     }
 
-    /// The longest time that one of its voters needed; `None` before the first timed vote.
-    pub(crate) fn longest_run_ms(&self) -> Option<u64> {
-        self.counted_votes().filter_map(|vote| vote.ran_ms).max()
+    /// Number of seats that have a vote, or a node that is not late.
+    pub(crate) fn taken_seats(&self) -> usize {
+        let is_taken = |seat: &&Seat| !matches!(seat.state, SeatState::Empty | SeatState::Wanted);
+        self.seats.iter().filter(is_taken).count()
+    }
+
+    /// Frees the seat of a run that is late. The run goes on.
+    pub(crate) fn mark_late(&mut self, nonce: SeatNonce) {
+        for seat in &mut self.seats {
+            if let Some(holder) = seat.take_run(nonce) {
+                seat.late.push(holder);
+            }
+        }
+    }
+
+    /// Whether it is a check of a result that lacks no vote.
+    pub(crate) fn is_round_check(&self) -> bool {
+        self.check.as_ref().is_some_and(|check| check.missing == 0)
     }
 
     /// Whether its votes differ from each other, or from the result that they check.
@@ -252,11 +295,6 @@ impl Task {
         self.seats.iter().filter(is_wanted).count()
     }
 
-    /// Whether any node may ask for its next seat, because that does not wait for a certain node.
-    pub(crate) fn looks_for_nodes(&self) -> bool {
-        self.wanted().is_some() && self.tie_break.is_none()
-    }
-
     /// Whether its votes are for a verdict that it does not have yet.
     pub(crate) const fn is_undecided(&self) -> bool {
         self.check.is_none() && !matches!(self.phase, Phase::Decided(_))
@@ -267,30 +305,9 @@ impl Task {
         !matches!(self.phase, Phase::Decided(_)) && self.holders().next().is_some()
     }
 
-    /// Opens an extra seat. The caller must assign it at once.
-    pub(crate) fn open_early(&mut self) {
-        let (attempt, state) = (self.attempt, SeatState::Wanted);
-        self.seats.push(Seat { attempt, state });
-    }
-
-    /// Number of its seats that are assigned, including the shadow seat.
-    pub(crate) fn assigned(&self) -> usize {
-        let is_assigned = |state: &&SeatState| matches!(state, SeatState::Assigned(_));
-        self.states().filter(is_assigned).count()
-    }
-
-    /// All its seats, including the shadow seat.
-    pub(crate) fn states(&self) -> impl Iterator<Item = &SeatState> {
-        let shadow = self.shadow.iter().map(|shadow| &shadow.state);
-        self.seats.iter().map(|seat| &seat.state).chain(shadow)
-    }
-
-    pub(crate) fn states_mut(&mut self) -> impl Iterator<Item = &mut SeatState> {
-        let shadow = self.shadow.iter_mut().map(|shadow| &mut shadow.state);
-        self.seats
-            .iter_mut()
-            .map(|seat| &mut seat.state)
-            .chain(shadow)
+    /// The nodes that are computing it.
+    pub(crate) fn runs(&self) -> impl Iterator<Item = &Holder> {
+        self.seats.iter().flat_map(Seat::runs)
     }
 
     pub(crate) fn counted_votes(&self) -> impl Iterator<Item = &CountedVote> + Clone {
@@ -300,29 +317,27 @@ impl Task {
         })
     }
 
-    /// Nodes that were drawn for a seat, hold one or have voted.
+    /// Nodes that were drawn for a seat, run one or have voted.
     pub(crate) fn holders(&self) -> impl Iterator<Item = &Holder> {
-        self.seats.iter().filter_map(|seat| match &seat.state {
-            SeatState::Voted(counted) => Some(&counted.holder),
-            SeatState::Drawn(holder) | SeatState::Assigned(holder) => Some(holder),
-            _ => None,
+        self.seats.iter().flat_map(|seat| {
+            let current = match &seat.state {
+                SeatState::Voted(counted) => Some(&counted.holder),
+                SeatState::Drawn(holder) | SeatState::Assigned(holder) => Some(holder),
+                SeatState::Empty | SeatState::Wanted => None,
+            };
+            current.into_iter().chain(&seat.late)
         })
     }
 
     pub(crate) fn counted_mut(&mut self, seat: &SeatRef) -> Option<&mut CountedVote> {
-        let state = if seat.is_shadow {
-            &mut self.shadow.as_mut()?.state
-        } else {
-            &mut self.seats.get_mut(usize::from(seat.seat))?.state
-        };
-        match state {
+        match &mut self.seats.get_mut(usize::from(seat.seat))?.state {
             SeatState::Voted(counted) => Some(counted),
             _ => None,
         }
     }
 
     pub(crate) fn is_held_by(&self, key: &NodeKey) -> bool {
-        self.holders().any(|holder| holder.key == *key) || self.is_shadowed_by(key)
+        self.holders().any(|holder| holder.key == *key)
     }
 
     /// Empties a seat. `former` says whether its node may have another.
@@ -331,12 +346,6 @@ impl Task {
             return bug("a seat is emptied that the task does not have");
         };
         seat.state = SeatState::Empty;
-    }
-
-    /// Removes a vote that must not count. Its node never gets another seat of this task.
-    pub(crate) fn strike(&mut self, seat: usize, key: &NodeKey) {
-        self.vacate(seat);
-        self.former.bar(key);
     }
 
     /// Records that a node could not run it. Each node counts once.

@@ -3,22 +3,13 @@
 //! A submitter with a thousand jobs gets as many turns as one with a single job.
 //! A submitter's turn goes to the jobs of the highest priority that have work for the node.
 
-use crate::{bug, released::offer_shadows};
+use crate::bounds::SAMPLE;
+use crate::bug;
+use crate::index::JobIndex;
 use shared::api::jobs::Priority;
 use shared::ids::SubmitterKey;
 use slab::Slab;
-use std::collections::{BTreeSet, HashMap};
-
-/// Jobs that have nothing for a node before its search ends.
-const IN_VAIN: usize = 64;
-
-/// What a job may use its turn for.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Offer {
-    AnySeat,
-    /// Only in a replay, where shadow seats come before the jobs of a higher priority.
-    ShadowSeat,
-}
+use std::collections::HashMap;
 
 /// A job's answer when it is offered a turn.
 #[derive(Debug)]
@@ -48,14 +39,12 @@ struct Round {
     known: usize,
     /// Its jobs in the round, highest priority first.
     levels: [Level; 3],
-    /// Jobs that may have a shadow seat to assign.
-    with_shadows: BTreeSet<usize>,
 }
 
 /// Jobs of one submitter and one priority. `next` is the index of the one whose turn it is.
 #[derive(Debug, Default)]
 struct Level {
-    jobs: Vec<usize>,
+    jobs: Vec<JobIndex>,
     next: usize,
 }
 
@@ -67,7 +56,6 @@ impl Turns {
                 key,
                 known: 0,
                 levels: Default::default(),
-                with_shadows: BTreeSet::new(),
             })
         });
         if let Some(round) = self.submitters.get_mut(at) {
@@ -77,12 +65,11 @@ impl Turns {
     }
 
     /// Removes a job that has ended.
-    pub(crate) fn forget(&mut self, submitter: usize, job: usize) {
+    pub(crate) fn forget(&mut self, submitter: usize, job: JobIndex) {
         let Some(round) = self.submitters.get_mut(submitter) else {
             return bug("a job ends whose submitter is unknown");
         };
         round.remove(job);
-        round.with_shadows.remove(&job);
         round.known = round.known.saturating_sub(1);
         let (is_unknown, is_empty, key) = (round.known == 0, round.is_empty(), round.key);
         if is_empty {
@@ -95,7 +82,7 @@ impl Turns {
     }
 
     /// Adds a job to the round. It must not be in it already.
-    pub(crate) fn enlist(&mut self, submitter: usize, job: usize, priority: Priority) {
+    pub(crate) fn enlist(&mut self, submitter: usize, job: JobIndex, priority: Priority) {
         let Some(round) = self.submitters.get_mut(submitter) else {
             return bug("a job is enlisted whose submitter is unknown");
         };
@@ -106,19 +93,12 @@ impl Turns {
     }
 
     /// Moves a job that is in the round to another priority. Its submitter keeps its place.
-    pub(crate) fn set_priority(&mut self, submitter: usize, job: usize, priority: Priority) {
+    pub(crate) fn set_priority(&mut self, submitter: usize, job: JobIndex, priority: Priority) {
         let Some(round) = self.submitters.get_mut(submitter) else {
             return bug("a job gets a priority whose submitter is unknown");
         };
         round.remove(job);
         round.add(job, priority);
-    }
-
-    /// Notes that a job in the round has a shadow seat to assign.
-    pub(crate) fn note_shadow(&mut self, submitter: usize, job: usize) {
-        if let Some(round) = self.submitters.get_mut(submitter) {
-            round.with_shadows.insert(job);
-        }
     }
 
     /// Whether the round has no jobs.
@@ -127,9 +107,9 @@ impl Turns {
     }
 
     /// Offers the turn to one job after another until one takes it. Removes jobs that answer
-    /// [`Offer::AnySeat`] with [`Turn::NoWork`].
-    pub(crate) fn offer<T>(&mut self, mut visit: impl FnMut(usize, Offer) -> Turn<T>) -> Option<T> {
-        let (mut left, mut in_vain) = (self.active.len(), IN_VAIN);
+    /// with [`Turn::NoWork`].
+    pub(crate) fn offer<T>(&mut self, mut visit: impl FnMut(JobIndex) -> Turn<T>) -> Option<T> {
+        let (mut left, mut in_vain) = (self.active.len(), SAMPLE);
         while left > 0 && in_vain > 0 {
             left -= 1;
             if self.next >= self.active.len() {
@@ -152,7 +132,7 @@ impl Turns {
 }
 
 impl Round {
-    fn add(&mut self, job: usize, priority: Priority) {
+    fn add(&mut self, job: JobIndex, priority: Priority) {
         let [high, normal, low] = &mut self.levels;
         let level = match priority {
             Priority::High => high,
@@ -162,7 +142,7 @@ impl Round {
         level.jobs.push(job);
     }
 
-    fn remove(&mut self, job: usize) {
+    fn remove(&mut self, job: JobIndex) {
         for level in &mut self.levels {
             level.jobs.retain(|other| *other != job);
         }
@@ -176,16 +156,10 @@ impl Round {
     /// hide all jobs of a lower priority.
     fn offer<T>(
         &mut self,
-        visit: &mut impl FnMut(usize, Offer) -> Turn<T>,
+        visit: &mut impl FnMut(JobIndex) -> Turn<T>,
         in_vain: &mut usize,
     ) -> Option<T> {
         let most = *in_vain;
-        let used = self.levels.iter().filter(|level| !level.jobs.is_empty());
-        if used.count() > 1
-            && let Some(taken) = offer_shadows(&mut self.with_shadows, visit, most)
-        {
-            return Some(taken);
-        }
         self.levels.iter_mut().find_map(|level| {
             let mut left = most;
             let taken = level.offer(visit, &mut left);
@@ -198,7 +172,7 @@ impl Round {
 impl Level {
     fn offer<T>(
         &mut self,
-        visit: &mut impl FnMut(usize, Offer) -> Turn<T>,
+        visit: &mut impl FnMut(JobIndex) -> Turn<T>,
         in_vain: &mut usize,
     ) -> Option<T> {
         let mut left = self.jobs.len();
@@ -208,7 +182,7 @@ impl Level {
                 self.next = 0;
             }
             let job = *self.jobs.get(self.next)?;
-            match visit(job, Offer::AnySeat) {
+            match visit(job) {
                 Turn::Taken(value) => {
                     self.next += 1;
                     return Some(value);
@@ -235,14 +209,14 @@ mod tests {
         let mut turns = Turns::default();
         for (submitter, job, priority) in jobs {
             let at = turns.register(SubmitterKey([*submitter; 32]));
-            turns.enlist(at, *job, *priority);
+            turns.enlist(at, JobIndex(*job), *priority);
         }
         turns
     }
 
     /// The jobs that get the next turns, if all take them.
     fn next(turns: &mut Turns, count: usize) -> Vec<usize> {
-        let take = |_| turns.offer(|job, _| Turn::Taken(job)).unwrap();
+        let take = |_| turns.offer(|job| Turn::Taken(job.0)).unwrap();
         (0..count).map(take).collect()
     }
 
@@ -257,17 +231,17 @@ mod tests {
     fn priorities_order_the_jobs_of_a_submitter_and_gain_it_no_turns() {
         let mut turns = turns(&[(1, 10, Normal), (1, 11, High), (1, 12, High), (2, 20, Low)]);
         assert_eq!(next(&mut turns, 6), [11, 20, 12, 20, 11, 20]);
-        turns.set_priority(0, 11, Low);
-        turns.set_priority(0, 12, Low);
-        turns.set_priority(1, 20, High);
+        turns.set_priority(0, JobIndex(11), Low);
+        turns.set_priority(0, JobIndex(12), Low);
+        turns.set_priority(1, JobIndex(20), High);
         assert_eq!(next(&mut turns, 4), [10, 20, 10, 20]);
     }
 
     #[test]
     fn no_number_of_jobs_that_are_not_for_this_node_hides_one_of_a_lower_priority() {
-        let mut jobs: Vec<_> = (1..=2 * IN_VAIN).map(|job| (1, job, High)).collect();
+        let mut jobs: Vec<_> = (1..=2 * SAMPLE).map(|job| (1, job, High)).collect();
         jobs.push((1, 0, Low));
-        let visit = |job: usize, _: Offer| match job {
+        let visit = |JobIndex(job)| match job {
             0 => Turn::Taken(job),
             _ => Turn::NotForThisNode,
         };
@@ -277,14 +251,14 @@ mod tests {
     #[test]
     fn a_job_without_work_leaves_the_round() {
         let mut turns = turns(&[(1, 10, High), (1, 11, Low), (2, 20, Normal)]);
-        assert!(turns.offer(|_, _| Turn::<()>::NoWork).is_none());
+        assert!(turns.offer(|_| Turn::<()>::NoWork).is_none());
         assert!(turns.is_empty());
     }
 
     #[test]
     fn a_job_that_is_not_for_this_node_keeps_its_place() {
         let mut turns = turns(&[(1, 10, Normal), (1, 20, Normal)]);
-        let visit = |job: usize, _: Offer| match job {
+        let visit = |JobIndex(job)| match job {
             10 => Turn::NotForThisNode,
             _ => Turn::Taken(job),
         };

@@ -3,6 +3,7 @@
 use super::census::Census;
 use super::job::Job;
 use super::task::{SeatState, Task};
+use crate::bounds::SCANNED;
 use crate::bug;
 use crate::config::Diversity;
 use crate::draw::Draw;
@@ -14,28 +15,23 @@ use shared::job::Policy;
 use shared::volunteer::protocol::IdleReason;
 use shared::vote::tally::majority;
 
-/// Nodes that are checked for a task before it counts as stuck.
-const NODES_SEARCHED: usize = 256;
-
 /// Whether some connected node may take a seat of the task, now or after a pause. In a large
 /// network only some nodes are checked. Under `auto`, drops the rules on networks and newcomers for
 /// a task that only they block.
 pub(super) fn has_candidate(
     job: &mut Job,
     number: u32,
-    (roster, draw, rules): (&Roster, &mut Draw, Rules),
+    roster: &Roster,
+    draw: &mut Draw,
+    rules: Rules,
 ) -> bool {
     let Some(task) = job.task(number) else {
         return bug("a task waits for nodes that is not open");
     };
-    // The node that runs the copy of a seat is a candidate after its vote.
-    if matches!(task.early_copy(), Some(SeatState::Assigned(_))) {
-        return true;
-    }
     let nodes = roster.candidates(job);
     let from = draw.below(nodes);
     let is_for_some = |rules: Rules| {
-        let mut nodes = (from..nodes).chain(0..from).take(NODES_SEARCHED);
+        let mut nodes = (from..nodes).chain(0..from).take(SCANNED);
         nodes.any(|nth| {
             let node = roster
                 .get(roster.candidate(job, nth))
@@ -46,7 +42,7 @@ pub(super) fn has_candidate(
     if is_for_some(rules) {
         return true;
     }
-    let may_relax = rules.diversity == Diversity::Auto && nodes <= NODES_SEARCHED;
+    let may_relax = rules.diversity == Diversity::Auto && nodes <= SCANNED;
     let is_relaxed = may_relax && is_for_some(rules.relaxed());
     if let Some(task) = job.task_mut(number) {
         task.is_relaxed = is_relaxed;
@@ -57,18 +53,13 @@ pub(super) fn has_candidate(
     is_relaxed
 }
 
-/// `cases` returns the number of open questions to the referee about the job.
-pub(super) fn waiting_reason(
-    job: &Job,
-    diversity: Diversity,
-    cases: impl Fn() -> usize,
-) -> Option<WaitingReason> {
+pub(super) fn waiting_reason(job: &Job, diversity: Diversity) -> Option<WaitingReason> {
     let count = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
     let for_referee = || {
-        let tasks = count(cases());
+        let tasks = count(job.disputes.unruled());
         (tasks > 0).then_some(WaitingReason::Referee { tasks })
     };
-    if job.is_done() || job.disputes.is_backlogged() {
+    if job.is_done() || (job.disputes.is_backlogged() && !job.has_seats_underway()) {
         return for_referee();
     }
     let Census {
@@ -127,12 +118,12 @@ pub(super) fn waiting_reason(
     }
     let counts = job.counts();
     if !job.has_work()
-        && !job.is_fully_assigned()
+        && !job.has_seats_underway()
         && let Some(reason) = for_referee()
     {
         return Some(reason);
     }
-    let is_only_stuck = !job.has_work() && counts.voted == 0 && !job.is_fully_assigned();
+    let is_only_stuck = !job.has_work() && counts.voted == 0 && !job.has_seats_underway();
     if is_only_stuck && let Some(task) = job.stuck().first().and_then(|task| job.task(*task)) {
         return Some(stuck_reason(job, task, diversity));
     }
@@ -145,7 +136,7 @@ pub(super) fn waiting_reason(
             trust: u32::from(job.trust),
         });
     }
-    let is_waiting = job.has_work() && counts.voted == 0 && !job.is_fully_assigned();
+    let is_waiting = job.has_work() && counts.voted == 0 && !job.has_seats_underway();
     is_waiting.then_some(WaitingReason::BUSY)
 }
 

@@ -1,6 +1,8 @@
 //! Free nodes: those that can take an assignment, by load and by whether they are proven.
 
+use crate::bounds::{COMPARED, FEW, SAMPLE, TRIES};
 use crate::draw::Draw;
+use crate::index::NodeIndex;
 use shared::selection::Class;
 
 /// Load of a node that can take an assignment.
@@ -17,6 +19,8 @@ pub(crate) enum Load {
 impl Load {
     /// From idle to busy.
     pub(crate) const ALL: [Self; 3] = [Self::Nothing, Self::Slot, Self::Ahead];
+    /// Those with which a node can begin a task at once.
+    pub(crate) const WITH_SLOT: [Self; 2] = [Self::Nothing, Self::Slot];
 }
 
 /// Position of a node in [`Free`].
@@ -29,22 +33,13 @@ pub(crate) struct FreeIndex {
 
 /// The index of a node, and a copy of its class. On a busy server, most free nodes are those that
 /// policy programs exclude. With the copy, a search skips them without a cache miss for each.
-type Entry = (usize, Class);
+type Entry = (NodeIndex, Class);
 
 #[derive(Debug, Default)]
 pub(crate) struct Free {
     proven: [Vec<Entry>; 3],
     others: [Vec<Entry>; 3],
 }
-
-/// Up to this many free nodes, all are examined. With more, random ones are tried.
-const FEW: usize = 16;
-/// Random nodes that are tried.
-const TRIES: usize = 32;
-/// Nodes examined in a row if no random one fits.
-const IN_A_ROW: usize = 64;
-/// Suitable nodes that are enough to choose from.
-const COMPARED: usize = 8;
 
 impl Free {
     fn list(&mut self, load: Load, proven: bool) -> &mut Vec<Entry> {
@@ -77,7 +72,7 @@ impl Free {
     }
 
     /// Removes a node. Returns the node that moved to its position, if any.
-    pub(crate) fn take(&mut self, place: FreeIndex) -> Option<usize> {
+    pub(crate) fn take(&mut self, place: FreeIndex) -> Option<NodeIndex> {
         let list = self.list(place.load, place.proven);
         if place.at < list.len() {
             list.swap_remove(place.at);
@@ -111,7 +106,7 @@ impl Free {
     }
 
     /// At most `most` nodes with this load, from a random one on.
-    pub(crate) fn some(&self, draw: &mut Draw, load: Load, most: usize) -> Vec<usize> {
+    pub(crate) fn some(&self, draw: &mut Draw, load: Load, most: usize) -> Vec<NodeIndex> {
         let len = self.len(load, false);
         let from = draw.below(len);
         let places = (from..len).chain(0..from).take(most);
@@ -127,8 +122,8 @@ impl Free {
         draw: &mut Draw,
         load: Load,
         only_proven: bool,
-        may: impl Fn(usize, Class) -> bool,
-    ) -> Vec<usize> {
+        may: impl Fn(NodeIndex, Class) -> bool,
+    ) -> Vec<NodeIndex> {
         let len = self.len(load, only_proven);
         let suitable = |at: usize| {
             let (node, class) = self.get(load, at)?;
@@ -150,7 +145,7 @@ impl Free {
         }
         if found.is_empty() {
             let from = draw.below(len);
-            found.extend(in_a_row(from).take(IN_A_ROW).find_map(suitable));
+            found.extend(in_a_row(from).take(SAMPLE).find_map(suitable));
         }
         found
     }

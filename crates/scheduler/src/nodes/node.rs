@@ -4,9 +4,9 @@ use super::free::{FreeIndex, Load};
 use super::speed::{Pace, Speeds};
 use crate::devices::Siblings;
 use crate::event::{Network, NodeId};
+use crate::index::TaskRef;
 use crate::lots::Lot;
 use crate::projects::ProjectId;
-use crate::released::RecentSeats;
 use crate::seats::SettledVote;
 use shared::ids::{Digest, NodeKey, SeatNonce, SubmitterKey, UnixMs};
 use shared::selection::Class;
@@ -24,6 +24,8 @@ const REMEMBERED: usize = 8;
 pub(crate) struct Node {
     /// Submitter keys of its owner.
     pub(crate) owners: Vec<SubmitterKey>,
+    /// Submitters in whose jobs the referee has refuted it.
+    pub(crate) refuted_for: Vec<SubmitterKey>,
     /// Maximum memory that a task may use on it, in pages of 64 KiB.
     pub(crate) memory_pages: u32,
     pub(crate) slots: u16,
@@ -70,8 +72,6 @@ pub(crate) struct Node {
     pub(crate) has_reported: bool,
     /// Whether the roster counts it as booked.
     pub(super) counted_booked: bool,
-    /// Whether it counts among the newcomers that share the recent seats.
-    pub(crate) counted_at_work: bool,
     pub(crate) streak: u32,
     /// Oldest first.
     pub(super) settled: VecDeque<SettledVote>,
@@ -82,18 +82,20 @@ pub(crate) struct Node {
     /// Private groups that it belongs to.
     pub(crate) pools: Vec<String>,
     pub(crate) joined_at: UnixMs,
-    /// Only in a replay: seats that it got as a newcomer.
-    pub(crate) lately: RecentSeats,
+    /// When its key had its first vote accepted, or else when it joined.
+    pub(crate) known_since: UnixMs,
 }
 
 /// An assignment that a node holds.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct HeldSeat {
     pub(crate) nonce: SeatNonce,
+    pub(crate) task_at: TaskRef,
+    pub(crate) given_at: UnixMs,
     /// When it had a free slot for it, as far as the coordinator can tell; `None` while it is
     /// queued.
-    pub(super) begun: Option<UnixMs>,
-    pub(super) is_long: bool,
+    pub(crate) begun: Option<UnixMs>,
+    pub(crate) is_long: bool,
 }
 
 impl Node {

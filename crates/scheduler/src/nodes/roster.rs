@@ -8,10 +8,11 @@ use super::speed::{Pace, Speed, Speeds};
 use super::takers::{Takers, TakersTable};
 use crate::bug;
 use crate::devices::Siblings;
+use crate::draw::Draw;
 use crate::event::{Network, NodeId, NodeInfo};
+use crate::index::NodeIndex;
 use crate::jobs::Job;
 use crate::projects::ProjectId;
-use crate::released::{RecentSeats, Seats};
 use crate::reputation::Rank;
 use rustc_hash::FxHashMap;
 use shared::ids::{Digest, NodeKey, SeatNonce, SubmitterKey, UnixMs};
@@ -24,7 +25,7 @@ use std::hash::BuildHasher as _;
 
 /// Maximum number of assignments that a node may hold, whatever it reports. With more, one node
 /// could take a job's tasks away from others.
-const MAX_WINDOW: u16 = 256;
+pub(crate) const MAX_WINDOW: u16 = 256;
 
 /// Nodes can claim any number of slots, so totals count no more than this of each.
 const COUNTED_SLOTS: u16 = 8;
@@ -41,22 +42,23 @@ struct Crowd {
 pub(crate) struct Roster {
     nodes: Slab<Node>,
     places: usize,
-    by_id: FxHashMap<NodeId, usize>,
-    by_key: HashMap<NodeKey, usize>,
+    by_id: FxHashMap<NodeId, NodeIndex>,
+    by_key: HashMap<NodeKey, NodeIndex>,
     free: Free,
     /// Indexes in `crowds`.
     networks: HashMap<Network, usize>,
     crowds: Slab<Crowd>,
     /// Assignments that the newcomers of one network may hold together.
     network_window: usize,
-    owners: HashMap<SubmitterKey, usize>,
-    pools: HashMap<String, BTreeSet<usize>>,
+    /// For each submitter, the number of nodes that it owns or that are refuted for it.
+    excluded: HashMap<SubmitterKey, usize>,
+    pools: HashMap<String, BTreeSet<NodeIndex>>,
     memory: BTreeMap<u32, usize>,
     takers: TakersTable,
     /// Nodes that some job has begun or stopped to admit in the current event.
-    reclassified: Vec<usize>,
+    reclassified: Vec<NodeIndex>,
     pub(crate) file_voters: FileVoters,
-    proven: BTreeSet<usize>,
+    proven: BTreeSet<NodeIndex>,
     /// Nodes that an admin trusts.
     trusted: usize,
     /// Slots of all nodes, at most [`COUNTED_SLOTS`] of each.
@@ -67,10 +69,8 @@ pub(crate) struct Roster {
     resting: usize,
     /// Nodes that are joined to other devices.
     pub(crate) with_siblings: usize,
-    /// Only in a replay.
-    pub(crate) seats: Seats,
     /// When to check the leases of each node that holds assignments.
-    leases: BinaryHeap<Reverse<(UnixMs, usize)>>,
+    leases: BinaryHeap<Reverse<(UnixMs, NodeIndex)>>,
 }
 
 impl Roster {
@@ -81,7 +81,7 @@ impl Roster {
         }
     }
 
-    pub(crate) fn join(&mut self, info: NodeInfo, prefetch: u16) -> usize {
+    pub(crate) fn join(&mut self, info: NodeInfo, prefetch: u16) -> NodeIndex {
         let crowds = &mut self.crowds;
         let network = self.networks.entry(info.network);
         let crowd = *network.or_insert_with(|| crowds.insert(Crowd::default()));
@@ -89,18 +89,20 @@ impl Roster {
             crowd.nodes += 1;
         }
         for owner in &info.owners {
-            *self.owners.entry(*owner).or_default() += 1;
+            *self.excluded.entry(*owner).or_default() += 1;
         }
         *self.memory.entry(info.memory_pages).or_default() += 1;
         let (id, key, pools) = (info.id, info.key, info.pools.clone());
         self.slots += usize::from(info.slots.min(COUNTED_SLOTS));
         let class = first_facts(&info).class();
         self.places = self.places.max(self.nodes.vacant_key() + 1);
-        let at = self.nodes.insert(Node {
+        let at = NodeIndex(self.nodes.vacant_key());
+        self.nodes.insert(Node {
             id,
             key,
             key_hash: self.hash_of(&key),
             owners: info.owners,
+            refuted_for: Vec::new(),
             network: info.network,
             slots: info.slots,
             memory_pages: info.memory_pages,
@@ -124,19 +126,18 @@ impl Roster {
             long_seats: 0,
             counted_booked: false,
             joined_at: UnixMs(0),
+            known_since: UnixMs(0),
             leases_until: UnixMs(u64::MAX),
             idle: None,
             speeds: Speeds::default(),
             pace: Pace::default(),
             class,
             crowd,
-            lately: RecentSeats::default(),
             counted_held: 0,
-            counted_at_work: false,
             settled: VecDeque::new(),
             place: None,
         });
-        if let Some(node) = self.nodes.get(at) {
+        if let Some(node) = self.nodes.get(at.0) {
             self.takers.add(at, node);
         }
         self.by_id.insert(id, at);
@@ -147,16 +148,21 @@ impl Roster {
         at
     }
 
-    pub(crate) fn set_capacity(&mut self, at: usize, capacity: Capacity, file_lists: Vec<Digest>) {
+    pub(crate) fn set_capacity(
+        &mut self,
+        at: NodeIndex,
+        capacity: Capacity,
+        file_lists: Vec<Digest>,
+    ) {
         self.takers.remove(at, &self.nodes);
-        let Some(node) = self.nodes.get_mut(at) else {
+        let Some(node) = self.nodes.get_mut(at.0) else {
             return bug("a node changes that is not connected");
         };
         (node.capacity, node.file_lists) = (Some(capacity), file_lists);
         self.takers.add(at, node);
     }
 
-    pub(crate) fn set_only_project(&mut self, at: usize, project: Option<ProjectId>) {
+    pub(crate) fn set_only_project(&mut self, at: NodeIndex, project: Option<ProjectId>) {
         if self
             .get(at)
             .is_some_and(|node| node.only_project == project)
@@ -164,7 +170,7 @@ impl Roster {
             return;
         }
         self.takers.remove(at, &self.nodes);
-        let Some(node) = self.nodes.get_mut(at) else {
+        let Some(node) = self.nodes.get_mut(at.0) else {
             return bug("a node changes that is not connected");
         };
         node.only_project = project;
@@ -172,8 +178,26 @@ impl Roster {
         self.reclassified.push(at);
     }
 
-    pub(crate) fn set_siblings(&mut self, at: usize, siblings: Option<Siblings>) {
-        if let Some(node) = self.nodes.get_mut(at) {
+    /// Replaces the submitters for which a node is refuted.
+    pub(crate) fn set_refuted(&mut self, at: NodeIndex, owners: Vec<SubmitterKey>) {
+        let Some(node) = self
+            .nodes
+            .get_mut(at.0)
+            .filter(|node| node.refuted_for != owners)
+        else {
+            return;
+        };
+        for owner in &owners {
+            *self.excluded.entry(*owner).or_default() += 1;
+        }
+        for owner in std::mem::replace(&mut node.refuted_for, owners) {
+            drop_one(&mut self.excluded, &owner);
+        }
+        self.reclassified.push(at);
+    }
+
+    pub(crate) fn set_siblings(&mut self, at: NodeIndex, siblings: Option<Siblings>) {
+        if let Some(node) = self.nodes.get_mut(at.0) {
             self.with_siblings -= usize::from(node.siblings.is_some());
             self.with_siblings += usize::from(siblings.is_some());
             node.siblings = siblings;
@@ -182,8 +206,8 @@ impl Roster {
 
     /// Notes that a node has reported slots. Returns true if that shows for the first time that it
     /// cannot take some job.
-    pub(crate) fn note_report(&mut self, at: usize) -> bool {
-        let node = self.nodes.get_mut(at);
+    pub(crate) fn note_report(&mut self, at: NodeIndex) -> bool {
+        let node = self.nodes.get_mut(at.0);
         node.is_some_and(|node| {
             !std::mem::replace(&mut node.has_reported, true) && !self.takers.are_all_met_by(node)
         })
@@ -207,24 +231,24 @@ impl Roster {
     }
 
     /// Indexes of the nodes that take a job; `None` if all do, or many.
-    pub(crate) fn few_takers(&self, job: &Job) -> Option<&[usize]> {
+    pub(crate) fn few_takers(&self, job: &Job) -> Option<&[NodeIndex]> {
         self.takers(job)?.listed.as_deref()
     }
 
     /// Number of places at which to search for a node that can take a job.
     pub(crate) fn candidates(&self, job: &Job) -> usize {
-        self.few_takers(job).map_or(self.places, <[usize]>::len)
+        self.few_takers(job).map_or(self.places, <[NodeIndex]>::len)
     }
 
     /// The index of one of these places. It may have no node, or one that cannot take the job.
-    pub(crate) fn candidate(&self, job: &Job, nth: usize) -> usize {
+    pub(crate) fn candidate(&self, job: &Job, nth: usize) -> NodeIndex {
         let taker = self.few_takers(job).and_then(|takers| takers.get(nth));
-        taker.copied().unwrap_or(nth)
+        taker.copied().unwrap_or(NodeIndex(nth))
     }
 
     /// Replaces the private groups of a node.
-    pub(crate) fn regroup(&mut self, at: usize, pools: Vec<String>) {
-        let Some(node) = self.nodes.get_mut(at) else {
+    pub(crate) fn regroup(&mut self, at: NodeIndex, pools: Vec<String>) {
+        let Some(node) = self.nodes.get_mut(at.0) else {
             return bug("a node changes that is not connected");
         };
         let before = std::mem::replace(&mut node.pools, pools.clone());
@@ -234,7 +258,7 @@ impl Roster {
         }
     }
 
-    fn leave_pools(&mut self, at: usize, pools: &[String]) {
+    fn leave_pools(&mut self, at: NodeIndex, pools: &[String]) {
         for pool in pools {
             if let Some(members) = self.pools.get_mut(pool) {
                 members.remove(&at);
@@ -245,11 +269,11 @@ impl Roster {
         }
     }
 
-    pub(crate) fn leave(&mut self, at: usize) -> Option<Node> {
+    pub(crate) fn leave(&mut self, at: NodeIndex) -> Option<Node> {
         self.told_free(at, 0);
         self.takers.remove(at, &self.nodes);
         self.file_voters.remove_node(at);
-        let node = self.nodes.try_remove(at)?;
+        let node = self.nodes.try_remove(at.0)?;
         self.by_id.remove(&node.id);
         if self.by_key.get(&node.key) == Some(&at) {
             self.by_key.remove(&node.key);
@@ -262,11 +286,8 @@ impl Roster {
                 self.networks.remove(&node.network);
             }
         }
-        if node.counted_at_work {
-            self.seats.count_at_work(false);
-        }
-        for owner in &node.owners {
-            drop_one(&mut self.owners, owner);
+        for owner in node.owners.iter().chain(&node.refuted_for) {
+            drop_one(&mut self.excluded, owner);
         }
         self.leave_pools(at, &node.pools);
         if let Some(count) = self.memory.get_mut(&node.memory_pages) {
@@ -283,7 +304,7 @@ impl Roster {
         Some(node)
     }
 
-    pub(crate) fn find(&self, id: NodeId) -> Option<usize> {
+    pub(crate) fn find(&self, id: NodeId) -> Option<NodeIndex> {
         self.by_id.get(&id).copied()
     }
 
@@ -292,31 +313,44 @@ impl Roster {
         self.by_key.hasher().hash_one(key)
     }
 
-    pub(crate) fn find_key(&self, key: &NodeKey) -> Option<usize> {
+    pub(crate) fn find_key(&self, key: &NodeKey) -> Option<NodeIndex> {
         self.by_key.get(key).copied()
     }
 
-    pub(crate) fn get(&self, at: usize) -> Option<&Node> {
-        self.nodes.get(at)
+    pub(crate) fn get(&self, at: NodeIndex) -> Option<&Node> {
+        self.nodes.get(at.0)
     }
 
     /// The node, unless the newcomers of its network hold as much as they may.
-    pub(crate) fn able(&self, at: usize) -> Option<&Node> {
-        let node = self.nodes.get(at)?;
+    pub(crate) fn able(&self, at: NodeIndex) -> Option<&Node> {
+        let node = self.nodes.get(at.0)?;
         (node.proven || self.crowds.get(node.crowd)?.held < self.network_window).then_some(node)
     }
 
-    pub(crate) fn get_mut(&mut self, at: usize) -> Option<&mut Node> {
-        self.nodes.get_mut(at)
+    pub(crate) fn get_mut(&mut self, at: NodeIndex) -> Option<&mut Node> {
+        self.nodes.get_mut(at.0)
     }
 
     pub(crate) fn by_id(&self, id: NodeId) -> Option<&Node> {
-        self.nodes.get(self.find(id)?)
+        self.get(self.find(id)?)
     }
 
-    /// One more than the highest index of a node.
-    pub(crate) fn places(&self) -> usize {
-        self.places
+    /// All indexes that were ever used. Some of them have no node.
+    pub(crate) fn indexes(&self) -> impl Iterator<Item = NodeIndex> + use<> {
+        (0..self.places).map(NodeIndex)
+    }
+
+    /// One of those indexes.
+    pub(crate) fn random_index(&self, draw: &mut Draw) -> NodeIndex {
+        NodeIndex(draw.below(self.places))
+    }
+
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (NodeIndex, &Node)> + Clone {
+        self.nodes.iter().map(|(at, node)| (NodeIndex(at), node))
+    }
+
+    pub(crate) fn nodes(&self) -> impl Iterator<Item = &Node> + Clone {
+        self.iter().map(|(_, node)| node)
     }
 
     pub(crate) fn len(&self) -> usize {
@@ -332,7 +366,7 @@ impl Roster {
         self.proven.len()
     }
 
-    pub(crate) const fn proven_nodes(&self) -> &BTreeSet<usize> {
+    pub(crate) const fn proven_nodes(&self) -> &BTreeSet<NodeIndex> {
         &self.proven
     }
 
@@ -350,7 +384,7 @@ impl Roster {
     }
 
     /// Connected members of a private group.
-    pub(crate) fn pool(&self, name: &str) -> Option<&BTreeSet<usize>> {
+    pub(crate) fn pool(&self, name: &str) -> Option<&BTreeSet<NodeIndex>> {
         self.pools.get(name)
     }
 
@@ -358,9 +392,9 @@ impl Roster {
         &self.free
     }
 
-    /// Whether a node of this owner is connected.
-    pub(crate) fn has_owner(&self, owner: &SubmitterKey) -> bool {
-        self.owners.contains_key(owner)
+    /// Whether a connected node may not work for this submitter.
+    pub(crate) fn excludes_some_for(&self, owner: &SubmitterKey) -> bool {
+        self.excluded.contains_key(owner)
     }
 
     /// Least memory that a connected node offers.
@@ -370,9 +404,9 @@ impl Roster {
 
     /// Updates what a node may do. Returns whether it became proven or unproven, or began or
     /// ended a rest, because that changes who may vote on what.
-    pub(crate) fn set_rank(&mut self, at: usize, rank: Rank) -> bool {
+    pub(crate) fn set_rank(&mut self, at: NodeIndex, rank: Rank) -> bool {
         let (proven, trusted) = (rank.proven, rank.trusted);
-        let Some(node) = self.nodes.get_mut(at) else {
+        let Some(node) = self.nodes.get_mut(at.0) else {
             return bug("a node changes that is not connected");
         };
         let (was_proven, could_work) = (node.proven, node.may_work());
@@ -394,12 +428,12 @@ impl Roster {
     /// Records the speed of a node's run. `usual` is that of the job's earlier runs.
     pub(crate) fn learn_speed(
         &mut self,
-        at: usize,
+        at: NodeIndex,
         module: &Digest,
         run: Speed,
         usual: Option<Speed>,
     ) {
-        let Some(node) = self.nodes.get_mut(at) else {
+        let Some(node) = self.nodes.get_mut(at.0) else {
             return bug("a node changes that is not connected");
         };
         node.speeds.learn(module, run);
@@ -410,8 +444,8 @@ impl Roster {
     }
 
     /// Updates the class of a node. Call it after every change of its facts.
-    fn reclassify(&mut self, at: usize) {
-        let Some(node) = self.nodes.get_mut(at) else {
+    fn reclassify(&mut self, at: NodeIndex) {
+        let Some(node) = self.nodes.get_mut(at.0) else {
             return bug("a node changes that is not connected");
         };
         let class = node.facts().class();
@@ -429,12 +463,12 @@ impl Roster {
 
     /// Nodes that some job has begun or stopped to admit since the last call. They may
     /// have left since.
-    pub(crate) fn take_reclassified(&mut self) -> Vec<usize> {
+    pub(crate) fn take_reclassified(&mut self) -> Vec<NodeIndex> {
         std::mem::take(&mut self.reclassified)
     }
 
-    pub(crate) fn told_free(&mut self, at: usize, free: u16) {
-        let Some(node) = self.nodes.get_mut(at) else {
+    pub(crate) fn told_free(&mut self, at: NodeIndex, free: u16) {
+        let Some(node) = self.nodes.get_mut(at.0) else {
             return bug("a node changes that is not connected");
         };
         node.told_free = free;
@@ -442,28 +476,18 @@ impl Roster {
     }
 
     /// Records that a node got an assignment.
-    pub(crate) fn given(
-        &mut self,
-        at: usize,
-        nonce: SeatNonce,
-        is_long: bool,
-        now: UnixMs,
-        lease_until: UnixMs,
-    ) {
-        let Some(node) = self.nodes.get_mut(at) else {
+    pub(crate) fn given(&mut self, at: NodeIndex, mut held: HeldSeat, lease_until: UnixMs) {
+        let Some(node) = self.nodes.get_mut(at.0) else {
             return bug("a seat is given to a node that is not connected");
         };
         if node.in_flight.is_empty() {
-            node.moved_at = now;
+            node.moved_at = held.given_at;
         }
-        let has_slot = node.in_flight.len() < usize::from(node.slots);
-        let begun = has_slot.then_some(now);
-        node.in_flight.push(HeldSeat {
-            nonce,
-            begun,
-            is_long,
-        });
-        node.long_seats += u16::from(is_long);
+        if node.in_flight.len() < usize::from(node.slots) {
+            held.begun = Some(held.given_at);
+        }
+        node.in_flight.push(held);
+        node.long_seats += u16::from(held.is_long);
         node.told_free = node.told_free.saturating_sub(1);
         node.idle = None;
         if lease_until < node.leases_until {
@@ -474,8 +498,13 @@ impl Roster {
     }
 
     /// Removes an assignment from a node. Returns when the node began to run it.
-    pub(crate) fn returned(&mut self, at: usize, nonce: SeatNonce, now: UnixMs) -> Option<UnixMs> {
-        let node = self.nodes.get_mut(at)?;
+    pub(crate) fn returned(
+        &mut self,
+        at: NodeIndex,
+        nonce: SeatNonce,
+        now: UnixMs,
+    ) -> Option<UnixMs> {
+        let node = self.nodes.get_mut(at.0)?;
         let held = node
             .in_flight
             .iter()
@@ -493,14 +522,14 @@ impl Roster {
     }
 
     /// Finds a node whose leases must be checked.
-    pub(crate) fn next_lease(&mut self, now: UnixMs) -> Option<usize> {
+    pub(crate) fn next_lease(&mut self, now: UnixMs) -> Option<NodeIndex> {
         while let Some(Reverse((until, at))) = self.leases.peek().copied()
             && until <= now
         {
             self.leases.pop();
             if self
                 .nodes
-                .get(at)
+                .get(at.0)
                 .is_some_and(|node| node.leases_until == until)
             {
                 return Some(at);
@@ -510,8 +539,8 @@ impl Roster {
     }
 
     /// Sets when to check the leases of a node next: none of them ends before `until`.
-    pub(crate) fn look_again(&mut self, at: usize, until: UnixMs) {
-        let Some(node) = self.nodes.get_mut(at) else {
+    pub(crate) fn look_again(&mut self, at: NodeIndex, until: UnixMs) {
+        let Some(node) = self.nodes.get_mut(at.0) else {
             return bug("leases are checked of a node that is not connected");
         };
         node.leases_until = until;
@@ -521,8 +550,8 @@ impl Roster {
     }
 
     /// Updates the position of a node among the free ones and the totals of its network.
-    fn refile(&mut self, at: usize) {
-        let Some(node) = self.nodes.get_mut(at) else {
+    fn refile(&mut self, at: NodeIndex) {
+        let Some(node) = self.nodes.get_mut(at.0) else {
             return bug("a node changes that is not connected");
         };
         let (load, proven, is_booked) = (node.load(), node.proven, node.is_booked());
@@ -535,7 +564,6 @@ impl Roster {
         {
             crowd.held = crowd.held + held - before;
         }
-        self.seats.note_held(node, held);
         let old = node.place;
         if old.map(|place| (place.load, place.proven)) == load.map(|load| (load, proven)) {
             return;
@@ -543,7 +571,7 @@ impl Roster {
         node.place = load.map(|load| self.free.file((at, node.class), load, proven));
         if let Some(old) = old
             && let Some(moved) = self.free.take(old)
-            && let Some(node) = self.nodes.get_mut(moved)
+            && let Some(node) = self.nodes.get_mut(moved.0)
         {
             node.place = Some(old);
         }

@@ -96,8 +96,6 @@ impl Pace {
 pub(crate) struct Runs {
     fuel: u64,
     ms: u64,
-    /// `None` before the first run. Slow starts count too, because the next node needs one as well.
-    pub(crate) longest_ms: Option<u64>,
     /// Fuel and time of the slowest runs of each node.
     starts: BTreeMap<NodeId, Vec<(u64, u64)>>,
 }

@@ -4,14 +4,14 @@
 //! listed while they are few. Jobs with equal needs and weights share one entry.
 
 use super::node::Node;
+use crate::bounds::SCANNED;
+use crate::index::NodeIndex;
 use crate::jobs::Needs;
 use shared::selection::{Class, Weights};
 use slab::Slab;
 
-/// Up to this many takers are listed. A list that was dropped is made again at half of this, so
-/// that a node that comes and goes does not cause a search each time.
-const LISTED: usize = 256;
-
+/// A list that has grown beyond [`SCANNED`] is dropped, and made again at half of that, so that a
+/// node that comes and goes does not cause a search each time.
 #[derive(Debug, Default)]
 pub(super) struct TakersTable(Slab<Takers>);
 
@@ -26,7 +26,7 @@ pub(crate) struct Takers {
     /// Number of connected nodes with the weight 0.
     pub(crate) excluded: usize,
     /// Indexes of all takers; `None` while they are many.
-    pub(super) listed: Option<Vec<usize>>,
+    pub(super) listed: Option<Vec<NodeIndex>>,
 }
 
 impl TakersTable {
@@ -52,7 +52,7 @@ impl TakersTable {
             listed: Some(Vec::new()),
         };
         for (at, node) in nodes {
-            takers.add(at, node, node.class);
+            takers.add(NodeIndex(at), node, node.class);
         }
         self.0.insert(takers)
     }
@@ -72,15 +72,15 @@ impl TakersTable {
     }
 
     /// Counts a node that has joined, or has a new capacity.
-    pub(super) fn add(&mut self, at: usize, node: &Node) {
+    pub(super) fn add(&mut self, at: NodeIndex, node: &Node) {
         for (_, takers) in &mut self.0 {
             takers.add(at, node, node.class);
         }
     }
 
     /// Takes back [`TakersTable::add`]. The node's capacity must not have changed since.
-    pub(super) fn remove(&mut self, at: usize, nodes: &Slab<Node>) {
-        let Some(node) = nodes.get(at) else {
+    pub(super) fn remove(&mut self, at: NodeIndex, nodes: &Slab<Node>) {
+        let Some(node) = nodes.get(at.0) else {
             return;
         };
         for (_, takers) in &mut self.0 {
@@ -90,8 +90,8 @@ impl TakersTable {
 
     /// Moves a node from the class `before` to its new one. Returns whether some policy program
     /// admits it in only one of them.
-    pub(super) fn reclassify(&mut self, at: usize, before: Class, nodes: &Slab<Node>) -> bool {
-        let Some(node) = nodes.get(at) else {
+    pub(super) fn reclassify(&mut self, at: NodeIndex, before: Class, nodes: &Slab<Node>) -> bool {
+        let Some(node) = nodes.get(at.0) else {
             return false;
         };
         let mut has_changed = false;
@@ -118,12 +118,12 @@ impl Takers {
         weights.is_none_or(|weights| weights.of(class) > 0)
     }
 
-    fn add(&mut self, at: usize, node: &Node, class: Class) {
+    fn add(&mut self, at: NodeIndex, node: &Node, class: Class) {
         if !self.admits(class) {
             self.excluded += 1;
         } else if self.needs.are_met_by(node) {
             self.count += 1;
-            if self.count > LISTED {
+            if self.count > SCANNED {
                 self.listed = None;
             } else if let Some(listed) = &mut self.listed {
                 listed.push(at);
@@ -131,12 +131,12 @@ impl Takers {
         }
     }
 
-    fn remove(&mut self, at: usize, node: &Node, class: Class, nodes: &Slab<Node>) {
+    fn remove(&mut self, at: NodeIndex, node: &Node, class: Class, nodes: &Slab<Node>) {
         if !self.admits(class) {
             self.excluded -= 1;
         } else if self.needs.are_met_by(node) {
             self.count -= 1;
-            if self.listed.is_none() && self.count <= LISTED / 2 {
+            if self.listed.is_none() && self.count <= SCANNED / 2 {
                 self.listed = Some(self.search(nodes));
             }
             if let Some(listed) = &mut self.listed {
@@ -145,9 +145,9 @@ impl Takers {
         }
     }
 
-    fn search(&self, nodes: &Slab<Node>) -> Vec<usize> {
+    fn search(&self, nodes: &Slab<Node>) -> Vec<NodeIndex> {
         let is_taker = |node: &Node| self.admits(node.class) && self.needs.are_met_by(node);
         let takers = nodes.iter().filter(|(_, node)| is_taker(node));
-        takers.map(|(at, _)| at).collect()
+        takers.map(|(at, _)| NodeIndex(at)).collect()
     }
 }

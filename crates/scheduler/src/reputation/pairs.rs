@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 const MAX_PAIRS: usize = 10_000;
 
 #[derive(Debug, Default)]
-pub(crate) struct Pairs(pub(crate) BTreeMap<(NodeKey, NodeKey), u32>);
+pub(crate) struct Pairs(BTreeMap<(NodeKey, NodeKey), u32>);
 
 impl Pairs {
     pub(super) fn iter(&self) -> impl Iterator<Item = (&NodeKey, &NodeKey, u32)> {
@@ -45,7 +45,7 @@ impl Pairs {
     }
 }
 
-pub(crate) fn pairs_against<'a>(
+fn pairs_against<'a>(
     counted_votes: impl Iterator<Item = &'a CountedVote>,
     outcome: &Outcome,
 ) -> Vec<(NodeKey, NodeKey)> {

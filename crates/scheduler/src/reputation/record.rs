@@ -5,6 +5,7 @@
 
 use super::trust::{self, Trust};
 use crate::key_prefix;
+use crate::nodes::MAX_WINDOW;
 use serde::{Deserialize, Serialize};
 use shared::ids::{DAY_MS, SubmitterKey, UnixMs};
 use smallvec::SmallVec;
@@ -12,7 +13,7 @@ use smallvec::SmallVec;
 /// Streak from which a node is proven.
 const PROVEN: u32 = 10;
 /// Number of different sources that a proven node's streak needs.
-pub(crate) const PROVEN_SOURCES: usize = 2;
+const PROVEN_SOURCES: usize = 2;
 /// Shortest time between the first accepted vote of a node and its being proven.
 const KNOWN_MS: u64 = 10 * 60 * 1000;
 /// Votes of one source that can add to the streak in a day.
@@ -21,16 +22,12 @@ const COUNTED_A_DAY: u8 = 3;
 const SOURCES_A_DAY: usize = 32;
 /// Number of valid votes after which the quota doubles.
 const DOUBLING: u8 = 10;
-/// Highest quota: tasks in flight.
-const MAX_QUOTA: u16 = 256;
 /// Recent assignments that tell how often a node is unable.
 const LOOKED_BACK: u32 = 20;
 /// Share of them, in percent, above which the quota is halved.
 const TOO_OFTEN_UNABLE: u32 = 30;
 /// Length of the first rest after a wrong vote. Each further one is twice as long.
 const REST_MS: u64 = 10 * 60 * 1000;
-/// Penalties remembered in case a wrong vote was right after all.
-const MAX_LOSSES: usize = 16;
 /// Length of the first ban. Each further one is twice as long.
 const BAN_MS: u64 = 30 * DAY_MS;
 /// Number of doublings after which rests and bans get no longer. A rest then lasts a week.
@@ -65,46 +62,33 @@ impl Source<'_> {
 #[serde(default)]
 pub struct Reputation {
     /// In fixed point, as of `day`.
-    pub(crate) streak: u64,
+    streak: u64,
     /// Days since 1970.
     day: u32,
     /// Sources of the votes in the streak, no more than a proven node needs.
-    pub(crate) sources: SmallVec<[u64; PROVEN_SOURCES]>,
+    sources: SmallVec<[u64; PROVEN_SOURCES]>,
     /// Number of votes that each source added on `day`.
     today: SmallVec<[(u64, u8); 4]>,
     /// When its first vote was accepted; 0 before that.
     known_since: UnixMs,
     valid_votes: u32,
-    pub(crate) wrong_votes: u32,
-    pub(crate) quota: u16,
+    wrong_votes: u32,
+    quota: u16,
     /// Valid votes since the last doubling of the quota or wrong vote.
     towards_doubling: u8,
     /// The last assignments, the newest in the lowest bit: 1 if the node was unable to run it.
     unable: u32,
     /// How many assignments `unable` covers.
     looked_back: u8,
-    pub(crate) rests_until: UnixMs,
+    rests_until: UnixMs,
     /// How many rests it has had.
-    pub(crate) rests: u8,
-    /// What each wrong vote since yesterday cost, the newest last. Only a replay refunds it.
-    pub(crate) losses: Vec<Loss>,
+    rests: u8,
     #[serde(with = "trust")]
     trusted: Trust,
     /// 0 if it was never banned or an admin lifted the ban.
     banned_until: UnixMs,
     /// How many bans it got for lies.
     bans: u8,
-}
-
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Loss {
-    /// Days since 1970.
-    day: u32,
-    pub(crate) streak: u64,
-    pub(crate) sources: SmallVec<[u64; PROVEN_SOURCES]>,
-    pub(crate) quota: u16,
-    /// End of the rest that it already had.
-    pub(crate) rests_until: UnixMs,
 }
 
 impl Default for Reputation {
@@ -123,7 +107,6 @@ impl Default for Reputation {
             looked_back: 0,
             rests_until: UnixMs(0),
             rests: 0,
-            losses: Vec::new(),
             trusted: Trust::None,
             banned_until: UnixMs(0),
             bans: 0,
@@ -169,6 +152,11 @@ impl Reputation {
     pub fn proven_from(&self, now: UnixMs) -> Option<UnixMs> {
         let is_known = self.known_since != UnixMs(0) && !self.is_trusted(now);
         is_known.then(|| self.known_since.plus(KNOWN_MS))
+    }
+
+    /// When the node's first vote was accepted.
+    pub(crate) fn known_since(&self) -> Option<UnixMs> {
+        (self.known_since != UnixMs(0)).then_some(self.known_since)
     }
 
     /// How many tasks the node may hold, at most `window`; 0 while it rests or is banned.
@@ -233,7 +221,7 @@ impl Reputation {
         self.towards_doubling += 1;
         if self.towards_doubling >= DOUBLING {
             self.towards_doubling = 0;
-            let most = window.clamp(1, MAX_QUOTA).max(self.quota);
+            let most = window.clamp(1, MAX_WINDOW).max(self.quota);
             self.quota = self.quota.saturating_mul(2).min(most);
         }
         self.apply_decay(now);
@@ -266,16 +254,7 @@ impl Reputation {
     pub fn wrong(&mut self, now: UnixMs) {
         self.apply_decay(now);
         self.wrong_votes = self.wrong_votes.saturating_add(1);
-        let sources = std::mem::take(&mut self.sources);
-        if self.losses.len() < MAX_LOSSES {
-            self.losses.push(Loss {
-                day: self.day,
-                streak: self.streak,
-                sources,
-                quota: self.quota,
-                rests_until: self.rests_until,
-            });
-        }
+        self.sources.clear();
         self.streak = 0;
         self.quota = 1;
         self.towards_doubling = 0;
@@ -314,7 +293,13 @@ impl Reputation {
         }
     }
 
-    /// Sets the end of a ban. 0 lifts the ban, and the highest [`UnixMs`] makes it permanent.
+    /// Lifts the ban, and ends the rest that came with it.
+    pub const fn unban(&mut self) {
+        self.banned_until = UnixMs(0);
+        self.rests_until = UnixMs(0);
+    }
+
+    /// Sets the end of a ban. The highest [`UnixMs`] makes it permanent.
     pub const fn ban_until(&mut self, until: UnixMs) {
         self.banned_until = until;
     }
@@ -337,7 +322,6 @@ impl Reputation {
             self.streak = self.streak_at(now);
             self.day = today;
             self.today.clear();
-            self.losses.retain(|loss| loss.day + 1 >= today);
         }
     }
 }

@@ -6,7 +6,6 @@
 use super::bans::Bans;
 use super::pairs::Pairs;
 use super::record::{Reputation, Source};
-use crate::released::RecentSeats;
 use shared::ids::{NodeKey, UnixMs};
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap, HashMap, VecDeque};
@@ -40,8 +39,6 @@ struct KnownNode {
     unsettled: u32,
     /// When to forget it; `None` while it is connected.
     forget_at: Option<UnixMs>,
-    /// Seats that it got as a newcomer before it left.
-    lately: RecentSeats,
 }
 
 /// What the reputation of a node allows it now.
@@ -64,8 +61,6 @@ pub(crate) enum Conduct<'a> {
     RanLong { votes: u8 },
     /// Its vote was wrong.
     Wrong,
-    /// Only in a replay: a vote that cost it was right after all.
-    Cleared,
     /// It lacked time or memory for a task.
     Unable,
 }
@@ -118,20 +113,19 @@ impl Reputations {
     }
 
     /// Adds a node that joins. `stored` is its reputation in the store, which may be older than
-    /// what is known here. Also returns the seats that it got lately.
+    /// what is known here.
     pub(crate) fn join(
         &mut self,
         now: UnixMs,
         key: NodeKey,
         stored: Reputation,
         window: u16,
-    ) -> (Rank, RecentSeats) {
+    ) -> Rank {
         let node = self.nodes.entry(key).or_insert_with(|| KnownNode {
             reputation: stored,
             window,
             unsettled: 0,
             forget_at: None,
-            lately: RecentSeats::default(),
         });
         (node.window, node.forget_at) = (window, None);
         if let Some(until) = self.bans.until(&key, now) {
@@ -139,18 +133,17 @@ impl Reputations {
         }
         let end = node.reputation.trusted_until(now);
         self.trust_ends.extend(end.map(|end| (end, key)));
-        let lately = node.lately;
-        (self.rank(now, &key).unwrap_or(Rank::NONE), lately)
+        self.rank(now, &key).unwrap_or(Rank::NONE)
     }
 
     /// Keeps the reputation of a node that left, until it is stored and votes can no longer change
     /// it.
-    pub(crate) fn leave(&mut self, now: UnixMs, key: NodeKey, lately: RecentSeats) {
+    pub(crate) fn leave(&mut self, now: UnixMs, key: NodeKey) {
         if !self.is_on {
             self.nodes.remove(&key);
         } else if let Some(node) = self.nodes.get_mut(&key) {
             let forget_at = now.plus(KEPT_MS);
-            (node.window, node.lately) = (1, lately);
+            node.window = 1;
             node.forget_at = Some(forget_at);
             self.leaving.push_back((forget_at, key));
         }
@@ -197,7 +190,6 @@ impl Reputations {
             Conduct::Right(source) => reputation.accepted(now, source, window),
             Conduct::RanLong { votes } => reputation.ran_long(votes),
             Conduct::Wrong => reputation.wrong(now),
-            Conduct::Cleared => reputation.cleared(),
             Conduct::Unable => reputation.unable(),
         })
     }

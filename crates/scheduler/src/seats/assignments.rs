@@ -1,6 +1,7 @@
 //! Assignments by nonce: which node holds which seat, until when, and what became of its vote.
 
 use crate::event::{NodeId, SeatRef};
+use crate::index::{JobIndex, NodeIndex, TaskRef};
 use crate::nodes::HeldSeat;
 use rustc_hash::FxHashMap;
 use shared::ids::{NodeKey, SeatNonce, Signature, SubmitterKey, UnixMs};
@@ -17,9 +18,15 @@ pub(crate) struct Assignment {
     pub(crate) seat: SeatRef,
     /// The node that got the seat.
     pub(crate) key: NodeKey,
-    /// Index of the job. May be outdated once the assignment is cancelled or settled.
-    pub(crate) job: usize,
+    /// May be outdated once the assignment is cancelled or settled.
+    pub(crate) job: JobIndex,
     pub(crate) state: AssignmentState,
+}
+
+impl Assignment {
+    pub(crate) const fn task_at(&self) -> TaskRef {
+        self.job.task(self.seat.task)
+    }
 }
 
 #[derive(Debug)]
@@ -27,15 +34,14 @@ pub(crate) enum AssignmentState {
     Assigned(Lease),
     /// The vote is counted and waits for the verdict.
     Voted,
-    /// The verdict came before the vote.
+    /// The run is no longer needed: the task is decided, or another run has its seat.
     Cancelled(Box<Cancelled>),
 }
 
 /// A seat stays assigned while its node sends heartbeats, up to a limit.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Lease {
-    /// Index of the node.
-    pub(crate) node: usize,
+    pub(crate) node: NodeIndex,
     pub(crate) given_at: UnixMs,
     pub(crate) until: UnixMs,
     /// Time from a heartbeat to the end of the lease.
@@ -128,7 +134,7 @@ impl Assignments {
     }
 
     /// Extends the lease of an assignment that a node still holds.
-    pub(crate) fn renew(&mut self, node: usize, nonce: SeatNonce, now: UnixMs) {
+    pub(crate) fn renew(&mut self, node: NodeIndex, nonce: SeatNonce, now: UnixMs) {
         if let Some(assignment) = self.get_mut(nonce)
             && let AssignmentState::Assigned(lease) = &mut assignment.state
             && lease.node == node
@@ -151,7 +157,7 @@ impl Assignments {
     }
 
     /// Cancels an assignment that waits for its vote. Returns the index of its node.
-    pub(crate) fn cancel(&mut self, nonce: SeatNonce, cancelled: Cancelled) -> Option<usize> {
+    pub(crate) fn cancel(&mut self, nonce: SeatNonce, cancelled: Cancelled) -> Option<NodeIndex> {
         self.cancelled.push_back((cancelled.kept_until, nonce));
         let assignment = self.get_mut(nonce)?;
         let cancelled = AssignmentState::Cancelled(Box::new(cancelled));

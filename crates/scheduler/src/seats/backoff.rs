@@ -3,6 +3,7 @@
 //! Each pause is longer than the last, and other nodes come first. A node that leaves to get a
 //! better task therefore sees no more tasks than one that computes (ADR 19).
 
+use crate::bounds::{SAMPLE, SCANNED, SEARCHED};
 use crate::jobs::Job;
 use crate::nodes::Node;
 use rustc_hash::FxHashMap;
@@ -14,20 +15,11 @@ use std::collections::BinaryHeap;
 const FIRST_MS: u64 = 1_000;
 /// Longest pause in a job, unless the job's wall-clock limit for a task is longer. Then that
 /// applies.
-const LONGEST_MS: u64 = 60_000;
-/// Longest pause in a job for a node that could not run one of its tasks: a day.
-const LONGEST_UNABLE_MS: u64 = DAY_MS;
+pub(crate) const LONGEST_PAUSE_MS: u64 = 60_000;
 /// Losses in one job that cost no pause there, because people reload pages and routers restart.
 const FREE_LOSSES: u8 = 2;
-/// Nodes remembered for each task; the oldest is dropped first. Dropping one is safe:
-/// `Task::is_held_by` makes sure that a node has only one counted vote.
-const MAX_FORMER: usize = 256;
-/// Up to this many leavers of a job, none is forgotten.
-const MANY_LEAVERS: usize = 1024;
 /// A leaver is remembered at least this long.
 const REMEMBERED_MS: u64 = 60 * 60 * 1000;
-/// Tasks examined to find the end of a node's pause.
-const LOOKED_AT: usize = 64;
 
 /// A pause of a node in a job: for one of its tasks, or for all (`None`).
 type Pause = (NodeKey, JobId, Option<u32>);
@@ -69,7 +61,7 @@ impl Former {
     fn entry(&mut self, key: &NodeKey) -> &mut FormerHolder {
         let at = self.0.iter().position(|former| former.key == *key);
         let at = at.unwrap_or_else(|| {
-            if self.0.len() >= MAX_FORMER {
+            if self.0.len() >= SCANNED {
                 self.0.remove(0);
             }
             self.0.push(FormerHolder {
@@ -193,7 +185,7 @@ impl Leavers {
 
     /// Forgets old losses. Runs each time the number of nodes has doubled, so that it costs little.
     fn forget_old(&mut self, now: UnixMs) {
-        if self.nodes.len() >= self.most.max(MANY_LEAVERS) {
+        if self.nodes.len() >= self.most.max(SEARCHED) {
             self.nodes.retain(|_, leaver| {
                 leaver.again_at > now || leaver.lost_at.plus(REMEMBERED_MS) > now
             });
@@ -210,7 +202,7 @@ impl Pauses {
     /// Begins the pauses of a node that lost a seat of this task without a vote: one for the task
     /// and, after several losses, one for the whole job.
     pub(crate) fn begin(&mut self, now: UnixMs, job: &mut Job, number: u32, loss: Loss) {
-        let longest = u64::from(job.wall_ms).max(LONGEST_MS);
+        let longest = u64::from(job.wall_ms).max(LONGEST_PAUSE_MS);
         let mut of_task = None;
         if let Some(task) = job.task_mut(number) {
             if loss.may_return {
@@ -219,11 +211,7 @@ impl Pauses {
                 task.former.bar(&loss.key);
             }
         }
-        let longest = if loss.may_return {
-            longest
-        } else {
-            LONGEST_UNABLE_MS
-        };
+        let longest = if loss.may_return { longest } else { DAY_MS };
         let of_job = job.leavers.record_loss(loss, now, longest, of_task);
         let id = job.id;
         let of_task = of_task.map(|until| (until, Some(number)));
@@ -262,7 +250,7 @@ impl Job {
             if !self.leavers.waits(node, now) {
                 return None;
             }
-            let tasks = self.pool().first(LOOKED_AT);
+            let tasks = self.pool().first(SAMPLE);
             let tasks = tasks.filter_map(|number| self.task(number));
             tasks
                 .filter_map(|task| task.former.pause(&node.key, now))

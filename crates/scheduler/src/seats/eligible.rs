@@ -3,7 +3,6 @@
 use crate::config::Diversity;
 use crate::jobs::{Job, SearchOrder, Seating, Task, Wants};
 use crate::nodes::Node;
-use crate::released::Share;
 use shared::ids::UnixMs;
 use shared::job::Policy;
 use shared::vote::tally::majority;
@@ -12,22 +11,22 @@ use shared::vote::tally::majority;
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Rules {
     pub(crate) diversity: Diversity,
-    /// Limits nobody outside a replay.
-    pub(crate) share: Share,
     pub(crate) now: UnixMs,
     /// Whether long tasks may take all slots of one more node.
     pub(crate) may_book: bool,
+    /// Whether new keys wait for a referee that has fallen behind.
+    pub(crate) holds_new_keys: bool,
 }
 
 impl Rules {
-    /// Rules without temporary limits: all pauses count as over, and recent seats do not matter.
-    /// They tell whether a node can take a seat now or later.
+    /// Rules without temporary limits: all pauses count as over. They tell whether a node can take
+    /// a seat now or later.
     pub(crate) const fn lasting(diversity: Diversity) -> Self {
         Self {
             diversity,
-            share: Share::ANY,
             now: UnixMs(u64::MAX),
             may_book: true,
+            holds_new_keys: false,
         }
     }
 
@@ -39,7 +38,9 @@ impl Rules {
 
     /// Whether a node may have seats of a job now.
     pub(crate) fn admit(self, node: &Node, job: &Job) -> bool {
-        job_rule(node, job) == JobRule::May && job.leavers.pause(node, self.now).is_none()
+        job_rule(node, job) == JobRule::May
+            && job.leavers.pause(node, self.now).is_none()
+            && !(self.holds_new_keys && job.disputes.holds_back(node))
     }
 
     /// Whether this job must leave the node's last slot to short tasks.
@@ -53,9 +54,7 @@ impl Rules {
 
     /// Whether the node may take a seat only where newcomers with it are not a majority.
     fn limits(self, node: &Node, job: &Job, chosen: u8) -> bool {
-        !node.proven
-            && (limits_newcomers(self.diversity, job, chosen)
-                || (self.diversity != Diversity::Off && self.exceeds_share(node, job)))
+        !node.proven && limits_newcomers(self.diversity, job, chosen)
     }
 }
 
@@ -65,7 +64,7 @@ pub(crate) enum JobRule {
     May,
     /// The node belongs to the job's submitter.
     Own,
-    /// The node does not meet the job's needs, or its policy excludes it.
+    /// The node does not meet the job's needs, is refuted for its owner, or its policy excludes it.
     Unfit,
 }
 
@@ -94,6 +93,9 @@ pub(super) fn program_weight(node: &Node, job: &Job) -> u16 {
 }
 
 fn is_admitted(node: &Node, job: &Job) -> bool {
+    if node.refuted_for.contains(&job.submitter_key) {
+        return false;
+    }
     match &job.policy {
         Policy::Program(_) => program_weight(node, job) > 0,
         Policy::Proven => node.proven,
@@ -110,17 +112,27 @@ pub(crate) fn may_take(rules: Rules, node: &Node, job: &Job, task: &Task) -> boo
         rules
     };
     let needs_other_network = keeps_networks_apart(rules.diversity, job, task.chosen)
-        || (task.had_lone_vote && job.lone.need_other_network);
+        || (job.lone.need_other_network && (task.had_lone_vote || task.is_round_check()));
     !task.is_held_by(&node.key)
         && !node.has_sibling_in(task)
+        && may_check(node, job, task)
         && (job.hold().is_none() || task.holders().next().is_some())
         && task.former.admits(&node.key, rules.now)
         && (!needs_other_network || is_in_other_network(node, task))
         && (!rules.limits(node, job, task.chosen) || admits_newcomer(rules, task))
         // A drawn seat waits for the slot instead.
- && (task.seating == Seating::ByLot || !rules.keep_last_slot(node, job))
+        && (task.seating == Seating::ByLot || !rules.keep_last_slot(node, job))
         // A stranger may have joined since the job's nodes were counted.
         && (task.seating != Seating::Together || node.trusted || !job.needs_trust)
+}
+
+/// No signer checks its own result. A round waits for every node that may check, so one late node
+/// would hold up each of its tasks.
+fn may_check(node: &Node, job: &Job, task: &Task) -> bool {
+    task.check.as_ref().is_none_or(|check| {
+        let is_in_time = !task.is_round_check() || !job.clock.was_late(node);
+        is_in_time && !check.sealed.signers.contains(&node.key)
+    })
 }
 
 fn is_in_other_network(node: &Node, task: &Task) -> bool {
@@ -157,7 +169,7 @@ pub(crate) fn search_order(rules: Rules, node: &Node, job: &Job) -> SearchOrder 
 }
 
 /// Whether one network may have only one seat of a task with `chosen` seats.
-pub(crate) fn keeps_networks_apart(diversity: Diversity, job: &Job, chosen: u8) -> bool {
+fn keeps_networks_apart(diversity: Diversity, job: &Job, chosen: u8) -> bool {
     match diversity {
         Diversity::Strict => true,
         Diversity::Auto => job.census.networks >= usize::from(chosen),
@@ -170,7 +182,7 @@ pub(crate) fn limits_newcomers(diversity: Diversity, job: &Job, chosen: u8) -> b
     let enough_proven = usize::from(chosen - majority(chosen)) + 1;
     match diversity {
         Diversity::Strict => true,
-        Diversity::Auto => job.census.proven >= enough_proven,
+        Diversity::Auto => job.census.proven >= enough_proven && !job.clock.are_proven_late(),
         Diversity::Off => false,
     }
 }

@@ -54,20 +54,13 @@ impl Network {
                     self.accepted.insert(task, certificate);
                     self.tell(Event::Committed { job, task });
                 }
-                Effect::Referee {
-                    job, task, case, ..
-                } => {
+                Effect::Referee { case, .. } => {
                     let result = Some(Refereed {
                         nonce: SeatNonce([0; SeatNonce::LEN]),
                         outcome: truth(),
                         signature: signature(),
                     });
-                    self.tell(Event::Refereed {
-                        job,
-                        task,
-                        case,
-                        result,
-                    });
+                    self.tell(Event::Refereed { case, result });
                 }
                 Effect::Void(void) => {
                     let (job, task) = (void.job, void.task);

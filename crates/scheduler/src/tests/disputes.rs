@@ -122,17 +122,18 @@ fn one_ruling_ends_all_disputes_in_which_only_that_liar_differs() {
 }
 
 #[test]
-fn a_job_waits_while_the_referee_is_behind_and_no_dissent_is_dropped() {
+fn a_job_goes_on_while_the_referee_is_behind_and_no_dissent_is_dropped() {
     let mut world = World::defended();
     world.join((1..=3).map(newcomer), 1);
+    world.later(1);
     world.submit(job(100));
     let say = |node: NodeId, _| lie(node.0);
     world.work(say);
     world.later(500);
-    assert!(matches!(
+    assert_eq!(
         world.scheduler.waiting_reason(JOB),
-        Some(WaitingReason::Referee { tasks: 32..50 })
-    ));
+        Some(WaitingReason::Referee { tasks: 100 })
+    );
     assert_eq!(world.scheduler.jobs_behind_referee(), 1);
     for _ in 0..200 {
         world.referee(None);
@@ -212,9 +213,7 @@ fn a_late_dissent_is_reported_before_and_after_the_commit_and_the_end_of_the_job
         let mut world = World::with(SchedulerConfig::for_deployment(Diversity::Auto));
         world.join((1..=3).map(node), 1);
         world.submit(job(1));
-        world.later(1);
-        let slow = world.running[2];
-        world.work(|_, _| lie(0));
+        let slow = world.replace_late_run(lie(0));
         world.later(600_000);
         for event in &events[..passed] {
             world.tell(event.clone());

@@ -64,11 +64,9 @@ fn a_late_vote_earns_credit_but_no_record() {
     let mut world = defended(0);
     world.join((1..=3).map(node), 1);
     world.submit_weighted(program_job(1), everyone());
-    world.later(500);
-    let early = world.running[2];
-    world.work(|_, _| truth());
+    let late = world.replace_late_run(truth());
     world.commit(0);
-    world.send_vote(early, truth());
+    world.send_vote(late, truth());
     assert_eq!(world.scheduler.counters().late_votes, 1);
     assert!(!has_judged(&mut world));
 }
@@ -154,6 +152,6 @@ fn a_vote_under_a_policy_program_backs_no_claim_to_hold_files() {
         world.commit(0);
         assert_eq!(world.decisions().len(), 1);
         let voters = &world.scheduler.roster.file_voters;
-        assert_eq!(voters.contains(list, 0), is_backed);
+        assert_eq!(voters.contains(list, crate::index::NodeIndex(0)), is_backed);
     }
 }

@@ -1,4 +1,4 @@
-//! Idle slots: queued seats that move, spare seats, and slots that are kept for short jobs.
+//! Idle slots: queued seats that move, and slots that are kept for short jobs.
 
 use super::long_tasks::SIX_HOURS;
 use super::world::{JOB, World, job, last_task, lie, newcomer, node, truth};
@@ -23,17 +23,6 @@ fn seats_of(world: &World, node: u64) -> Vec<(NodeId, SeatRef)> {
     seats.filter(|(one, _)| one.0 == node).collect()
 }
 
-/// A long task with one vote. The drawn seat and then the spare one are running.
-fn with_drawn_spare() -> World {
-    let mut world = deployment(1);
-    world.join_capable((1..=3).map(newcomer), 1);
-    world.submit_with(last_task(), SIX_HOURS);
-    world.vote(world.running[0], truth());
-    world.compute_for(1);
-    assert_eq!(world.running.len(), 2);
-    world
-}
-
 #[test]
 fn queued_seats_move_to_nodes_that_join_later_at_no_cost_to_their_nodes() {
     for (kind, tasks, ms) in [(node as fn(u64) -> NodeInfo, 3, 1), (newcomer, 6, 1_000)] {
@@ -56,12 +45,12 @@ fn queued_seats_move_to_nodes_that_join_later_at_no_cost_to_their_nodes() {
 fn a_late_node_keeps_its_queue() {
     for (quiet_ms, kept) in [(1_000, 1), (10_000, 3)] {
         let mut world = deployment(1);
-        world.join((1..=2).map(newcomer), 3);
-        world.submit(job(6));
+        world.join((1..=2).map(node), 3);
+        world.submit(job(3));
         world.later(1_000);
         world.vote(seats_of(&world, 2)[0], truth());
         let held = seats_of(&world, 1);
-        world.join((3..=9).map(newcomer), 3);
+        world.join((3..=9).map(node), 3);
         world.later(quiet_ms);
         let running = held.iter().filter(|seat| world.running.contains(seat));
         assert_eq!(running.count(), kept);
@@ -104,7 +93,7 @@ fn a_queued_seat_that_was_drawn_does_not_move() {
 
 #[test]
 fn a_long_stay_wins_the_first_seat_of_a_long_task_but_no_lot() {
-    let (mut drawn, mut spare) = (0, 0);
+    let mut drawn = 0_u32;
     for seed in 0..100 {
         let mut world = deployment(seed);
         world.join_capable((1..=3).map(newcomer), 1);
@@ -115,74 +104,8 @@ fn a_long_stay_wins_the_first_seat_of_a_long_task_but_no_lot() {
         world.vote(world.running[0], truth());
         world.compute_for(1);
         drawn += u32::from(world.running[0].0.0 <= 3);
-        spare += u32::from(world.running[1].0.0 <= 3);
     }
-    assert!(
-        drawn.abs_diff(20) <= 10 && spare.abs_diff(20) <= 10,
-        "{drawn}, {spare}"
-    );
-}
-
-#[test]
-fn a_spare_first_seat_confirms_nothing_and_is_saved_only_once_it_is_needed() {
-    for leaves in [false, true] {
-        let mut world = deployment(1);
-        world.join_capable((1..=4).map(newcomer), 1);
-        world.submit_with(last_task(), SIX_HOURS);
-        world.compute_for(5);
-        let [first, spare] = world.running[..] else {
-            panic!("{:?}", world.running)
-        };
-        if leaves {
-            world.leave(first.0.0);
-        }
-        let saved = world.scheduler.take_unsaved().pop().unwrap().2.unwrap();
-        let saved: Vec<_> = saved.seats.iter().map(|one| (one.node, one.seat)).collect();
-        assert_eq!(saved, [if leaves { spare } else { first }]);
-        world.vote(spare, lie(0));
-        world.vote(first, lie(0));
-        assert!(world.decisions().is_empty());
-    }
-}
-
-#[test]
-fn a_drawn_spare_seat_decides_only_if_the_seat_before_it_is_lost_or_late() {
-    for leaves in [false, true] {
-        let mut world = with_drawn_spare();
-        world.vote(world.running[1], truth());
-        world.compute_for(350);
-        assert!(world.decisions().is_empty());
-        if leaves {
-            world.leave(world.running[0].0.0);
-        } else {
-            world.compute_for(10);
-        }
-        assert_eq!(world.decisions().len(), 1);
-    }
-}
-
-#[test]
-fn a_majority_does_not_wait_for_a_spare_seat() {
-    let mut world = with_drawn_spare();
-    world.vote(world.running[0], truth());
-    assert_eq!((world.decisions().len(), world.running.len()), (1, 0));
-}
-
-#[test]
-fn a_spare_seat_gives_way_to_another_job() {
-    let mut world = deployment(1);
-    world.join_capable((1..=3).map(node), 2);
-    world.submit_with(job(1), SIX_HOURS);
-    let needed = runners(&world, JOB);
-    world.compute_for(1);
-    assert_eq!(runners(&world, JOB), [1, 2, 3]);
-    world.submit(JobPlan {
-        id: OTHER,
-        ..job(1)
-    });
-    world.compute_for(1);
-    assert_eq!(runners(&world, JOB), needed);
-    assert_eq!(runners(&world, OTHER).len(), 1);
+    assert!(drawn.abs_diff(20) <= 10, "{drawn}");
 }
 
 #[test]
@@ -234,7 +157,7 @@ fn a_seat_that_was_drawn_for_a_reserved_slot_stays_there_and_comes_before_new_ta
         Some(())
     };
     let idle_with_lot = |world: &World| {
-        let mut nodes = (0..8).filter_map(|at| world.scheduler.roster.get(at));
+        let mut nodes = world.scheduler.roster.nodes();
         nodes.find_map(|node| {
             (node.in_flight.is_empty() && !node.lots.is_empty()).then_some(node.id.0)
         })
@@ -262,15 +185,4 @@ fn a_seat_that_was_drawn_for_a_reserved_slot_stays_there_and_comes_before_new_ta
         runners(&world, JOB).contains(&drawn)
     });
     assert!(is_served);
-}
-
-#[test]
-fn a_task_of_a_trusted_room_gets_a_new_spare_seat_after_a_node_has_left() {
-    let mut world = deployment(1);
-    world.join_capable((1..=4).map(node), 1);
-    world.submit_with(job(1), SIX_HOURS);
-    world.compute_for(1);
-    world.leave(world.running[0].0.0);
-    world.compute_for(1);
-    assert_eq!(world.running.len(), 3);
 }

@@ -1,7 +1,9 @@
-//! Long tasks: leases, prefetch, spare seats, extra seats, quotas and the referee.
+//! Long tasks: leases, prefetch, late seats, extra seats, quotas and the referee.
 
 use super::world::{JOB, World, job, last_task, lie, node, truth};
-use crate::{Defences, Effect, JobPlan, Needs, NodeId, NodeInfo, Reputation, SchedulerConfig};
+use crate::{
+    Defences, Diversity, Effect, JobPlan, Needs, NodeId, NodeInfo, Reputation, SchedulerConfig,
+};
 use shared::ids::JobId;
 use shared::volunteer::protocol::{LEASE_MS, RESUME_MS};
 
@@ -72,26 +74,25 @@ fn no_seat_of_a_short_task_waits_for_a_node_that_is_booked_with_long_ones() {
 }
 
 #[test]
-fn a_large_download_gets_an_early_seat_only_for_a_node_that_is_late() {
-    let mut world = World::with(SchedulerConfig {
-        tail: true,
-        ..SchedulerConfig::default()
-    });
-    world.join_capable((1..=3).map(node), 1);
+fn the_clock_of_a_job_with_a_large_download_starts_later_by_its_time() {
+    let mut world = World::with(SchedulerConfig::for_deployment(Diversity::Auto));
+    world.join_capable((1..=3).map(newcomer), 1);
+    // Twice 50 MiB take 42 s at 20 Mbit/s.
     world.submit_with(
-        job(1),
+        last_task(),
         Needs {
             module_bytes: 50 << 20,
             wall_ms: 120_000,
             ..SIX_HOURS
         },
     );
-    world.compute_for(2);
-    world.vote(world.running[0], truth());
-    world.compute_for(2);
-    assert_eq!(world.scheduler.counters().early_runs, 0);
-    world.compute_for(1);
-    assert_eq!(world.scheduler.counters().early_runs, 1);
+    world.vote(world.running[0], lie(0));
+    world.later(1_001);
+    world.referee(Some(truth()));
+    world.later(40_000);
+    assert_eq!(world.running.len(), 1);
+    world.later(2_000);
+    assert_eq!(world.running.len(), 2);
 }
 
 #[test]
@@ -116,9 +117,7 @@ fn a_first_vote_that_comes_at_once_does_not_make_the_drawn_seat_late() {
     world.submit_with(last_task(), SIX_HOURS);
     world.vote(world.running[0], lie(0));
     let drawn = world.running[0];
-    world.compute_for(60);
-    world.vote(world.running[1], lie(0));
-    world.compute_for(60);
+    world.compute_for(120);
     assert_eq!(world.running, [drawn]);
     assert!(world.decisions().is_empty());
 }

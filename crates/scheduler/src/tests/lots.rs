@@ -17,6 +17,12 @@ fn seeded(seed: u8) -> World {
     World::seeded(SchedulerConfig::default(), [seed; 32])
 }
 
+fn with_referee(seed: u8) -> World {
+    let mut config = SchedulerConfig::default();
+    config.defences.referee = true;
+    World::seeded(config, [seed; 32])
+}
+
 fn deployment(seed: u8) -> World {
     World::seeded(SchedulerConfig::for_deployment(Diversity::Auto), [seed; 32])
 }
@@ -39,13 +45,23 @@ fn runners(world: &World) -> Vec<u64> {
 
 /// Node 9 has voted on the only task. The lot has chosen node 1 or 2, which are busy.
 fn waiting(seed: u8) -> World {
-    let mut world = seeded(seed);
+    let mut world = with_referee(seed);
     join_busy(&mut world, 1..=2);
     world.join([newcomer(9)], 1);
-    world.submit(last_task());
+    world.submit(JobPlan {
+        wall_ms: 30_000,
+        ..last_task()
+    });
     world.vote_as(9, 0, truth());
     assert!(runners(&world).is_empty());
     world
+}
+
+/// Has the referee time a task, which takes it no time, and lets the late seats be found.
+fn start_clock(world: &mut World) {
+    world.later(1_001);
+    world.referee(Some(truth()));
+    world.later(1);
 }
 
 /// For each of 100 seeds, the node that is drawn after node 1 has voted.
@@ -204,13 +220,13 @@ fn a_seat_waits_for_its_node_while_others_are_idle() {
 }
 
 #[test]
-fn a_seat_is_drawn_again_when_its_node_leaves_or_is_stuck() {
+fn a_seat_is_drawn_again_when_its_node_leaves_or_is_late() {
     let ends: [fn(&mut World); 2] = [
         |world| {
             world.leave(1);
             world.leave(2);
         },
-        |world| world.later(15_000),
+        start_clock,
     ];
     for end in ends {
         let mut world = waiting(0);
@@ -221,17 +237,18 @@ fn a_seat_is_drawn_again_when_its_node_leaves_or_is_stuck() {
 }
 
 #[test]
-fn an_overdue_seat_is_drawn_again_among_busy_nodes_too() {
+fn a_late_seat_is_drawn_again_among_busy_nodes_too() {
     let is_assigned_at_once = |seed: &u8| {
         let mut world = waiting(*seed);
-        world.later(10_000);
+        world.later(1_001);
+        world.referee(Some(truth()));
         world.join((3..=5).map(newcomer), 1);
         world.submit(JobPlan {
             id: JobId([3; 32]),
             ..job(3)
         });
         world.join([newcomer(10)], 1);
-        world.later(5_000);
+        world.later(1);
         runners(&world) == [10]
     };
     // One of four is free: 25 of 100, with a standard deviation of 4.3.
@@ -294,21 +311,6 @@ fn quick_liars_do_not_have_every_run_of_the_only_honest_node_cancelled() {
 }
 
 #[test]
-fn one_stuck_node_among_many_holds_a_job_up_only_for_seconds() {
-    let mut world = deployment(0);
-    world.join((1..=6).map(proven), 1);
-    world.submit(JobPlan {
-        wall_ms: 120_000,
-        ..job(100)
-    });
-    for _ in 0..20 {
-        lie_at_once(&mut world, 5);
-        world.later(1000);
-    }
-    assert_eq!(world.decisions().len(), 100);
-}
-
-#[test]
 fn jobs_under_twenty_tasks_fill_all_seats_if_there_are_nodes_for_them() {
     for (tasks, nodes, votes) in [(19, 5, 3), (19, 2, 2), (20, 5, 2)] {
         let mut world = World::new();
@@ -325,7 +327,7 @@ fn jobs_under_twenty_tasks_fill_all_seats_if_there_are_nodes_for_them() {
 }
 
 #[test]
-fn a_majority_waits_for_the_last_seat_of_a_small_job_up_to_the_wall_clock_limit() {
+fn a_majority_waits_for_the_last_seat_of_a_small_job_until_it_is_late() {
     for is_in_time in [true, false] {
         let mut world = deployment(0);
         world.join((1..=3).map(newcomer), 1);
@@ -335,9 +337,12 @@ fn a_majority_waits_for_the_last_seat_of_a_small_job_up_to_the_wall_clock_limit(
         });
         world.vote(world.running[0], lie(0));
         world.vote(world.running[0], lie(0));
-        world.later(if is_in_time { 29_999 } else { 30_000 });
+        world.later(1_001);
+        world.later(2_000);
+        world.referee(Some(truth()));
+        // The clock starts after five times the referee's 2 s.
+        world.later(if is_in_time { 6_998 } else { 6_999 });
         world.work(|_, _| truth());
-        assert_eq!(world.asked().is_some(), is_in_time);
         assert_eq!(world.decisions().is_empty(), is_in_time);
     }
 }
@@ -420,27 +425,8 @@ fn shadows_and_audits_add_their_share_of_seats_and_default_to_none() {
 }
 
 #[test]
-fn an_early_seat_opens_only_beside_a_late_one_and_two_first_seats_do_not_confirm_each_other() {
-    let mut world = deployment(0);
-    world.join((1..=5).map(proven), 1);
-    world.submit(last_task());
-    world.later(5_000);
-    assert_eq!(world.running.len(), 1);
-    world.later(1);
-    let [first, early] = world.running.clone().try_into().unwrap();
-    world.vote(early, truth());
-    world.vote(first, truth());
-    assert!(world.decisions().is_empty());
-    world.slots(first.0, 1);
-    world.later(1_000);
-    assert_eq!(world.running.len(), 1);
-    world.later(1);
-    assert_eq!(world.running.len(), 2);
-}
-
-#[test]
 fn quick_liars_do_not_decide_a_small_job_while_the_others_are_deep_in_another() {
-    let mut world = deployment(0);
+    let mut world = World::defended();
     join_busy(&mut world, 3..=5);
     world.later(20_000);
     world.submit(JobPlan {
@@ -456,15 +442,56 @@ fn quick_liars_do_not_decide_a_small_job_while_the_others_are_deep_in_another() 
 }
 
 #[test]
-fn quick_liars_win_few_lots_on_a_large_server_before_the_others_have_answered() {
-    let mut world = World::new();
+fn quick_liars_have_few_lies_sealed_on_a_large_server_before_the_others_have_answered() {
+    let mut world = World::defended();
     world.join((1..=500).map(proven), 1);
-    world.submit(job(5000));
+    world.submit(JobPlan {
+        wall_ms: 30_000,
+        ..job(5000)
+    });
     for _ in 0..5 {
         lie_at_once(&mut world, 100);
         world.later(1000);
     }
-    // They would win one lot for every four of the 1,000 seats that can wait later.
+    // They win one lot for every four of the 1,000 seats that wait.
     let decided = world.decisions().len();
     assert!(decided < 50, "{decided}");
+}
+
+#[test]
+fn a_result_waits_for_the_earlier_first_vote_of_a_signer_until_that_is_confirmed_or_late() {
+    for is_confirmed in [true, false] {
+        let mut world = with_referee(0);
+        world.join(
+            [NodeInfo {
+                slots: 2,
+                ..newcomer(1)
+            }],
+            2,
+        );
+        world.join(
+            [NodeInfo {
+                slots: 2,
+                ..newcomer(2)
+            }],
+            0,
+        );
+        world.submit(JobPlan {
+            accepted: 99,
+            wall_ms: 30_000,
+            ..job(2)
+        });
+        world.slots(NodeId(2), 2);
+        world.vote_as(1, 0, truth());
+        world.vote_as(1, 1, truth());
+        world.vote_as(2, 1, truth());
+        assert!(world.decisions().is_empty());
+        if is_confirmed {
+            world.vote_as(2, 0, truth());
+        } else {
+            world.later(1_001);
+            start_clock(&mut world);
+        }
+        assert_eq!(world.decisions().len(), 1 + usize::from(is_confirmed));
+    }
 }

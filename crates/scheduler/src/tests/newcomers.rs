@@ -57,13 +57,3 @@ fn the_newcomers_of_one_network_hold_no_more_together_than_their_network_may() {
     world.later(500);
     assert_eq!(held(&world, 1..=10), 5, "others get what came free");
 }
-
-#[test]
-fn a_deployment_opens_the_last_seats_early() {
-    let mut world = World::with(SchedulerConfig::for_deployment(Diversity::Auto));
-    world.join((1..=3).map(node), 1);
-    world.submit(job(1));
-    assert_eq!(world.running.len(), 2);
-    world.later(500);
-    assert_eq!(world.running.len(), 3);
-}

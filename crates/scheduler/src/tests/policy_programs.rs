@@ -1,9 +1,10 @@
 //! Policy programs: which nodes their weights admit and prefer.
 
+use super::replay::replayed_effects;
 use super::world::{JOB, World, job, key, lie, newcomer, node, program_job, truth};
 use crate::{
-    Decision, Defences, Diversity, Effect, Event, EventLog, JobPlan, Network, NodeId, NodeInfo,
-    Replay, Reputation, Scheduler, SchedulerConfig,
+    Decision, Defences, Diversity, Effect, Event, JobPlan, Network, NodeId, NodeInfo, Reputation,
+    SchedulerConfig,
 };
 use shared::api::jobs::{PolicyWait, WaitingReason};
 use shared::api::programs::PolicyReach;
@@ -65,8 +66,8 @@ fn a_job_says_that_its_policy_is_starting_has_failed_or_excludes_volunteers() {
 }
 
 #[test]
-fn the_weight_0_excludes_from_lots_extra_seats_and_early_seats_too() {
-    let (mut check_runs, mut early_runs) = (0, 0);
+fn the_weight_0_excludes_from_lots_checks_and_late_seats_too() {
+    let (mut check_runs, mut late_runs) = (0, 0);
     // Seats begin together among trusted nodes, and are drawn among newcomers.
     let kinds: [fn(u64) -> NodeInfo; 2] = [node, newcomer];
     for kind in kinds {
@@ -92,9 +93,9 @@ fn the_weight_0_excludes_from_lots_extra_seats_and_early_seats_too() {
         }
         assert!(world.decisions().len() > 20);
         check_runs += world.scheduler.counters().check_runs;
-        early_runs += world.scheduler.counters().early_runs;
+        late_runs += world.scheduler.counters().late_runs;
     }
-    assert!(check_runs > 0 && early_runs > 0);
+    assert!(check_runs > 0 && late_runs > 0);
 }
 
 #[test]
@@ -269,9 +270,6 @@ fn the_reach_of_a_policy_leaves_out_own_and_resting_nodes() {
 
 #[test]
 fn a_log_with_the_weights_of_a_policy_replays() {
-    let (config, seed, now) = (SchedulerConfig::default(), [4; 32], UnixMs(1));
-    let (mut log, begin) = EventLog::begin(&config, seed);
-    let mut scheduler = Scheduler::new(config, seed);
     let mut events = vec![Event::JobAdded(program_job(5))];
     for info in [node(1), node(2), browser(node(3))] {
         let node = info.id;
@@ -279,15 +277,7 @@ fn a_log_with_the_weights_of_a_policy_replays() {
     }
     let runs = [None, Some(no_browsers())];
     events.extend(runs.map(|weights| Event::PolicyRun { job: JOB, weights }));
-    let (mut replay, mut seats) = (Replay::default(), 0);
-    replay.frame(&begin).unwrap();
-    for event in events {
-        replay.frame(&EventLog::event(now, event.clone())).unwrap();
-        scheduler.on_event(now, event);
-        let effects = scheduler.drain_effects().collect::<Vec<_>>();
-        assert_eq!(log.wanted(&effects), None);
-        let is_seat = |effect: &&Effect| matches!(effect, Effect::Assign { .. });
-        seats += effects.iter().filter(is_seat).count();
-    }
-    assert_eq!((seats, replay.frame(&log.mark())), (2, Ok(())));
+    let effects = replayed_effects(SchedulerConfig::default(), UnixMs(1), events);
+    let is_seat = |effect: &&Effect| matches!(effect, Effect::Assign { .. });
+    assert_eq!(effects.iter().filter(is_seat).count(), 2);
 }

@@ -114,28 +114,12 @@ fn a_wrong_vote_ends_the_streak_and_makes_the_node_rest_each_time_twice_as_long(
 }
 
 #[test]
-fn a_vote_that_was_right_after_all_gives_back_what_it_took() {
-    let before = proven();
-    let mut reputation = before.clone();
-    reputation.wrong(at(1));
-    reputation.cleared();
-    assert!(reputation.is_proven(at(1)));
-    assert_eq!(reputation.quota(at(1), 6), before.quota(at(1), 6));
-    assert_eq!(reputation.votes(), before.votes());
-}
-
-#[test]
-fn a_vote_that_was_right_after_all_gives_back_nothing_that_another_one_took() {
+fn an_unban_ends_the_rest_too() {
     let mut reputation = proven();
     reputation.wrong(at(1));
-    let rests_until = reputation.rests_until();
-    reputation.wrong(at(1));
-    reputation.cleared();
-    assert_eq!(reputation.streak(at(1)), 0);
-    assert_eq!(reputation.rests_until(), rests_until);
-    reputation.cleared();
-    assert!(reputation.is_proven(at(1)), "both were right");
-    assert_eq!(reputation.rests_until(), UnixMs(0));
+    reputation.lied(at(1));
+    reputation.unban();
+    assert_eq!(reputation.quota(at(1), 6), 1);
 }
 
 #[test]

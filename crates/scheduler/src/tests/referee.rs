@@ -1,7 +1,9 @@
 //! Referee: which tasks the coordinator runs itself, and what follows from the result.
 
-use super::world::{JOB, World, accepted, job, key, lie, node, truth};
-use crate::{Decision, Effect, JobPlan};
+use super::long_tasks::SIX_HOURS;
+use super::world::{JOB, World, accepted, finished, job, key, lie, newcomer, node, sealed, truth};
+use crate::{Decision, Defences, Effect, Event, JobPlan, RefereeBudget, Rounds, SchedulerConfig};
+use shared::ids::JobId;
 use shared::vote::cert::Relaxed;
 use shared::vote::fail::FailReason;
 
@@ -85,4 +87,74 @@ fn a_lie_that_the_referee_has_refuted_wins_no_majority_afterwards() {
     world.work(|_, _| truth());
     assert_eq!(accepted(&world.decisions()).outcome, truth());
     assert_eq!((world.liars().len(), world.questions().len()), (5, 1));
+}
+
+fn appeal(world: &mut World, job: JobId, tasks: std::ops::Range<u32>) {
+    for task in tasks {
+        world.tell(Event::Dispute {
+            job,
+            task,
+            votes: Vec::new(),
+            sealed: Some(sealed(truth(), &[1, 2])),
+        });
+    }
+}
+
+#[test]
+fn the_referee_runs_as_many_tasks_as_its_cores_and_memory_allow_and_one_of_each_length() {
+    let task_bytes = 100 << 16;
+    for (cores, memory_bytes, at_once) in [(4, u64::MAX, 4), (4, 3 * task_bytes, 3), (4, 1, 1)] {
+        let mut world = World::with(SchedulerConfig {
+            defences: Defences::FULL,
+            referee: RefereeBudget {
+                cores,
+                memory_bytes,
+            },
+            ..SchedulerConfig::default()
+        });
+        world.submit_with(finished(10), SIX_HOURS);
+        appeal(&mut world, JOB, 0..10);
+        assert_eq!(world.questions().len(), at_once);
+        world.referee(Some(truth()));
+        assert_eq!(world.questions().len(), at_once + 1);
+        let id = JobId([2; 32]);
+        world.take();
+        world.submit(JobPlan { id, ..finished(10) });
+        appeal(&mut world, id, 0..10);
+        assert_eq!(world.questions(), [id]);
+    }
+}
+
+#[test]
+fn while_the_referee_is_behind_only_new_keys_wait() {
+    let mut world = World::defended();
+    world.join((3..=4).map(newcomer), 0);
+    world.later(1);
+    let mut plan = job(100);
+    for task in 0..32 {
+        plan.undecided.remove(task);
+        plan.accepted += 1;
+    }
+    world.submit(plan);
+    appeal(&mut world, JOB, 0..32);
+    world.join([newcomer(5)], 1);
+    world.slots(crate::NodeId(3), 1);
+    let runners = |world: &World| world.running.iter().map(|at| at.0.0).collect::<Vec<_>>();
+    assert_eq!(runners(&world), [3]);
+    world.referee(Some(truth()));
+    world.later(1);
+    assert_eq!(runners(&world), [3, 5]);
+}
+
+#[test]
+fn two_faulty_machines_cost_a_huge_job_only_a_sample_unless_that_finds_a_lie() {
+    let rounds = |begun, has_voided| Rounds {
+        caught: 2,
+        begun,
+        has_voided,
+    };
+    assert_eq!(rounds(1, false).one_in(1_000_000), 50);
+    assert_eq!(rounds(1, false).one_in(20_000), 1);
+    assert!(!rounds(1, false).is_due() && rounds(1, true).is_due());
+    assert_eq!(rounds(2, false).one_in(1_000_000), 1);
 }

@@ -1,150 +1,135 @@
-//! Replay: a log gives the same schedule again.
+//! Replay: a log gives the same schedule again, and no other log does. The model test replays all
+//! its runs too.
 
-use super::world::{JOB, job, key, lie, proven, truth};
-use crate::{
-    Defences, Effect, Event, EventLog, JobPlan, Release, Replay, ReplayError, Scheduler,
-    SchedulerConfig,
-};
-use shared::ids::{Signature, UnixMs};
+use super::world::{job, key, proven};
+use crate::{Defences, Effect, Event, Recorder, Replay, Reputation, Scheduler, SchedulerConfig};
+use event_log::{Fact, Record, Start};
+use shared::ids::UnixMs;
 
-/// The first 105 events that a released coordinator logged, each frame after its length.
-const RELEASED: &[u8] = include_bytes!("released.log");
+const NOW: UnixMs = UnixMs(1_000_000);
 
-/// 120 tasks under the rules of 0.4.0, among 20 newcomers of which five lie quickly. The log has
-/// shadow seats, tie-breaks, newcomers above their share, five bans and three void certificates.
-const WITH_LIARS: &[u8] = include_bytes!("released-0.4.0.log");
-
-fn replayed(mut log: &[u8]) -> Replay {
-    let mut replay = Replay::default();
-    while let Some((len, rest)) = log.split_first_chunk() {
-        let (frame, rest) = rest.split_at(u32::from_be_bytes(*len) as usize);
-        replay.frame(frame).unwrap();
-        log = rest;
-    }
-    replay
+struct Recorded {
+    start: Start,
+    records: Vec<Record>,
+    effects: Vec<Effect>,
 }
 
-/// The frames of a run with lots and lies, and the number of its events.
-fn recorded() -> (Vec<Vec<u8>>, u64) {
-    let config = SchedulerConfig {
-        defences: Defences {
-            referee: false,
-            ..Defences::FULL
-        },
-        tail: true,
-        ..SchedulerConfig::default()
-    };
-    let seed = [4; 32];
-    let (mut log, begin) = EventLog::begin(&config, seed);
-    let mut scheduler = Scheduler::new(config, seed);
-    let (mut frames, mut events) = (vec![begin], 0);
-    let mut hear = |now, event: Event, running: &mut Vec<_>| {
-        frames.push(EventLog::event(now, event.clone()));
-        scheduler.on_event(now, event);
-        let effects = scheduler.drain_effects().collect::<Vec<_>>();
-        frames.extend(log.wanted(&effects));
-        events += 1;
-        for effect in effects {
-            if let Effect::Assign { node, seat } = effect {
-                running.push((node, seat));
-            }
+impl Recorded {
+    fn of(config: SchedulerConfig, now: UnixMs, events: Vec<Event>) -> Self {
+        let (mut recorder, start) = Recorder::begin(&config, [6; 32]);
+        let mut scheduler = Scheduler::new(config, start.seed);
+        let mut records = Vec::new();
+        let mut effects = Vec::new();
+        for event in events {
+            records.push(recorder.event(now, &event));
+            scheduler.on_event(now, event);
+            // Only the coordinator saves, a replay does not.
+            drop(scheduler.take_unsaved());
+            let new = scheduler.drain_effects();
+            records.extend(recorder.effects(now, new.as_slice()));
+            effects.extend(new);
         }
-        frames.len()
+        records.push(Record::End);
+        Self {
+            start,
+            records,
+            effects,
+        }
+    }
+
+    /// Three nodes join and get seats of a job. Then an admin bans the first.
+    fn short() -> Self {
+        let mut events = vec![Event::JobAdded(job(5))];
+        for info in (1..=3).map(proven) {
+            let node = info.id;
+            events.extend([Event::NodeJoined(info), Event::Slots { node, free: 1 }]);
+        }
+        let mut reputation = Reputation::default();
+        reputation.ban_until(NOW.plus(1));
+        let key = key(1);
+        events.push(Event::SetReputation { key, reputation });
+        let config = SchedulerConfig {
+            defences: Defences::FULL,
+            ..SchedulerConfig::default()
+        };
+        Self::of(config, NOW, events)
+    }
+
+    fn replays(&self) -> bool {
+        let mut replay = Replay::begin(&self.start).unwrap();
+        self.records.iter().all(|record| replay.reproduces(record))
+    }
+
+    fn facts(&mut self) -> impl Iterator<Item = &mut Fact> {
+        self.records.iter_mut().flat_map(|record| match record {
+            Record::Event { facts, .. } | Record::Effects { facts, .. } => facts.as_mut_slice(),
+            Record::End => &mut [],
+        })
+    }
+}
+
+/// The effects of these events. Checks that their log replays.
+pub(super) fn replayed_effects(
+    config: SchedulerConfig,
+    now: UnixMs,
+    events: Vec<Event>,
+) -> Vec<Effect> {
+    let recorded = Recorded::of(config, now, events);
+    assert!(recorded.replays());
+    recorded.effects
+}
+
+#[test]
+fn a_log_names_the_key_of_every_seat_and_every_ban() {
+    let mut log = Recorded::short();
+    assert!(log.replays());
+    let assigned = log.effects.iter().filter_map(|effect| match effect {
+        Effect::Assign { node, seat } => Some((key(node.0), seat.task, seat.nonce)),
+        _ => None,
+    });
+    let assigned: Vec<_> = assigned.collect();
+    let recorded = log.facts().filter_map(|fact| match fact {
+        Fact::Assigned(seat) => Some((seat.node, seat.task, seat.nonce)),
+        _ => None,
+    });
+    assert_eq!(recorded.collect::<Vec<_>>(), assigned);
+    assert_eq!(assigned.len(), 3);
+    let ban = Fact::BannedUntil {
+        node: key(1),
+        until: NOW.plus(1),
     };
-    let mut now = UnixMs(1_000_000);
-    let mut running = Vec::new();
-    for number in 1..=9 {
-        let info = proven(number);
-        let id = info.id;
-        hear(now, Event::NodeJoined(info), &mut running);
-        hear(now, Event::Slots { node: id, free: 3 }, &mut running);
+    assert!(log.facts().any(|fact| *fact == ban));
+}
+
+#[test]
+fn a_short_log_with_another_seed_does_not_replay() {
+    let mut log = Recorded::short();
+    log.start.seed[0] ^= 1;
+    assert!(!log.replays());
+}
+
+#[test]
+fn a_log_with_any_fact_changed_does_not_replay() {
+    for at in 0..Recorded::short().facts().count() {
+        let mut log = Recorded::short();
+        *log.facts().nth(at).unwrap() = Fact::NodeLeft { node: key(9) };
+        assert!(!log.replays(), "fact {at}");
     }
-    hear(
-        now,
-        Event::JobAdded(JobPlan {
-            trust: 5,
-            ..job(200)
-        }),
-        &mut running,
-    );
-    while let Some((node, seat)) = running.pop() {
-        now = now.plus(3);
-        let outcome = if (node.0 + u64::from(seat.task)) % 7 == 0 {
-            lie(0)
-        } else {
-            truth()
-        };
-        let vote = Event::Voted {
-            node,
-            nonce: seat.nonce,
-            outcome,
-            signature: Signature([1; 64]),
-            has_output: true,
-        };
-        hear(now, vote, &mut running);
-        hear(now, Event::Slots { node, free: 3 }, &mut running);
-        let committed = Event::Committed {
-            job: JOB,
-            task: seat.task,
-        };
-        hear(now, committed, &mut running);
-        hear(now, Event::Tick, &mut running);
+}
+
+#[test]
+fn a_log_with_any_effects_left_out_does_not_replay() {
+    let records = Recorded::short().records;
+    for (at, record) in records.iter().enumerate() {
+        let mut log = Recorded::short();
+        log.records.remove(at);
+        assert!(!matches!(record, Record::Effects { .. }) || !log.replays());
     }
-    let keys = vec![key(1), key(2)];
-    hear(now, Event::Refuted { keys }, &mut running);
-    frames.push(log.mark());
-    (frames, events)
 }
 
 #[test]
-fn a_log_gives_the_same_schedule_again() {
-    let (frames, events) = recorded();
-    assert!(events > 2000, "marks are part of it");
-    let mut replay = Replay::default();
-    for frame in &frames {
-        replay.frame(frame).unwrap();
-    }
-    assert_eq!(replay.counts().0, events);
-    assert!(replay.scheduler().unwrap().job_counts(JOB).is_some());
-}
-
-#[test]
-fn the_log_of_a_released_coordinator_can_be_read() {
-    let replay = replayed(RELEASED);
-    assert_eq!(replay.counts().0, 105);
-    let scheduler = replay.scheduler().unwrap();
-    assert_eq!(
-        (scheduler.nodes(), scheduler.config.release),
-        (6, Some(Release::V0_2))
-    );
-}
-
-#[test]
-fn a_log_with_the_defences_of_version_0_4_gives_the_same_schedule_again() {
-    let replay = replayed(WITH_LIARS);
-    assert_eq!(replay.counts().0, 994);
-    let scheduler = replay.scheduler().unwrap();
-    assert_eq!(scheduler.config.release, Some(Release::V0_4));
-    assert_eq!(scheduler.job_counts(JOB).unwrap().accepted, 120);
-}
-
-#[test]
-fn a_log_with_an_event_left_out_is_found_out_at_the_next_mark() {
-    let (mut frames, _) = recorded();
-    frames.remove(40);
-    let mut replay = Replay::default();
-    let error = frames.iter().find_map(|frame| replay.frame(frame).err());
-    assert!(matches!(error, Some(ReplayError::Differs { after }) if after < 1001));
-}
-
-#[test]
-fn what_is_no_log_is_refused() {
-    let (frames, _) = recorded();
-    let no_frame = Err(ReplayError::Frame { after: 0 });
-    assert_eq!(Replay::default().frame(&frames[1]), no_frame);
-    assert_eq!(Replay::default().frame(b"\xff\xff"), no_frame);
-    assert_eq!(
-        Replay::default().frame(&[&frames[0][..], b"x"].concat()),
-        no_frame
-    );
+fn the_log_of_another_version_is_not_replayed() {
+    let mut start = Recorded::short().start;
+    start.version = "99.0.0".to_owned();
+    assert!(Replay::begin(&start).is_none());
 }

@@ -299,20 +299,3 @@ fn nodes_that_give_the_same_wrong_answer_are_counted_as_a_pair() {
     assert_eq!(pairs, [(&key(1), &key(2), 1)]);
     assert_eq!(world.scheduler.job_counts(JOB).unwrap().accepted, 1);
 }
-
-#[test]
-fn each_vote_for_a_refuted_certificate_is_a_wrong_one() {
-    let mut world = guarded();
-    world.join((1..=5).map(node), 1);
-    let stranger = key(9);
-    let keys = vec![key(1), key(2), stranger, key(1)];
-    world.tell(Event::Refuted { keys });
-    let votes = |number| world.scheduler.reputation(&key(number)).unwrap().votes();
-    assert_eq!([1, 2, 3].map(votes), [(0, 2), (0, 1), (0, 0)]);
-    assert!(world.scheduler.reputation(&stranger).is_none());
-    // These nodes rest, and others get the work.
-    world.submit(job(10));
-    assert_eq!([1, 2].map(|number| held(&world, number)), [0, 0]);
-    assert!(held(&world, 3) > 0);
-    assert_eq!(written(&mut world, 2).unwrap().votes(), (0, 1));
-}

@@ -1,5 +1,6 @@
 //! Restarts: a new scheduler continues the long tasks that the last one has saved.
 
+use super::replay::replayed_effects;
 use super::revocation::{lab_job, member};
 use super::world::{
     JOB, World, accepted, job, key, last_task, lie, newcomer, node, program_job, signature, truth,
@@ -7,8 +8,8 @@ use super::world::{
 use crate::draw::Draw;
 use crate::timeouts::LAST_WAIT_MS;
 use crate::{
-    Decision, Defences, Effect, Event, EventLog, JobPlan, Needs, Network, NodeFact, NodeId,
-    NodeInfo, Replay, Reputation, SavedTask, Scheduler, SchedulerConfig,
+    Decision, Defences, Effect, Event, JobPlan, Needs, Network, NodeFact, NodeId, NodeInfo,
+    Reputation, SavedTask, SchedulerConfig,
 };
 use shared::api::jobs::Hold;
 use shared::ids::SeatNonce;
@@ -213,7 +214,7 @@ fn an_output_that_was_only_in_memory_is_requested_again() {
     assert_eq!(accepted(&one.world.decisions()).outcome, outcome);
 }
 
-/// Restores a task that version 0.4.0 has saved: two running seats, then a running shadow seat.
+/// Restores a task that version 0.4.0 has saved: two running seats, then a copy of one of them.
 fn upgraded() -> Deployment {
     let row = include_str!("saved-0.4.0.json");
     let mut one = Deployment::with(Defences::FULL, Vec::new(), last_task());
@@ -224,50 +225,45 @@ fn upgraded() -> Deployment {
     one.restart(0);
     one.report_slots();
     one.world.compute_for(10);
-    let shadows = one.world.running.iter().map(|(_, seat)| seat.is_shadow);
-    assert_eq!(shadows.collect::<Vec<_>>(), [false, false, true]);
+    assert_eq!(one.world.running.len(), 3);
     one
 }
 
 #[test]
-fn a_task_of_version_0_4_keeps_its_two_seats_and_waits_for_its_shadow_seat() {
-    for does_vote in [true, false] {
+fn a_task_of_version_0_4_keeps_its_runs_and_the_first_vote_takes_a_shared_seat() {
+    for turn in 0..3 {
         let mut one = upgraded();
-        let (mut nonces, shadow) = (one.nonces(), one.world.running[2]);
-        one.vote_next(truth());
-        one.vote_next(truth());
-        assert_eq!(one.world.running, [shadow]);
-        if does_vote {
-            one.vote_next(truth());
-        } else {
-            one.world.leave(shadow.0.0);
-        }
-        nonces.remove(&shadow.1.nonce);
-        assert_eq!(one.certified(), nonces);
-        one.world.commit(0);
-        let credit = NodeFact::Accepted { credit: 7 };
-        assert_eq!(one.world.facts(shadow.0.0).contains(&&credit), does_vote);
+        let nonces = one.nonces();
+        one.world.running.rotate_left(turn);
+        one.world.work(|_, _| truth());
+        let certified = one.certified();
+        assert!(certified.len() == 2 && certified.is_subset(&nonces));
     }
 }
 
 #[test]
-fn the_shadow_seat_of_version_0_4_stops_a_lie_whenever_it_votes() {
-    for turn in 0..3 {
+fn a_saved_copy_of_a_seat_that_has_a_vote_can_still_dissent() {
+    for has_copy_voted in [false, true] {
+        let mut row: serde_json::Value =
+            serde_json::from_str(include_str!("saved-0.4.0.json")).unwrap();
+        let vote =
+            |outcome| serde_json::json!({"Voted": {"outcome": outcome, "signature": signature()}});
+        let seats = row["seats"].as_array_mut().unwrap();
+        let copied = usize::try_from(seats[2]["seat"]["seat"].as_u64().unwrap()).unwrap();
+        seats[copied]["state"] = vote(lie(0));
+        if has_copy_voted {
+            seats[2]["state"] = vote(truth());
+        }
         let mut one = upgraded();
-        let mut seats = one.world.running.clone();
-        let liars = BTreeSet::from([key(seats[0].0.0), key(seats[1].0.0)]);
-        seats.rotate_left(turn);
-        for at in seats {
-            one.world
-                .vote(at, if at.1.is_shadow { truth() } else { lie(0) });
-            assert!(one.world.decisions().is_empty());
-            one.restart(0);
+        let runs = one.world.running.clone();
+        one.save();
+        one.rows.insert(0, row.to_string());
+        one.restart(0);
+        if !has_copy_voted {
+            one.world.vote(runs[2], truth());
         }
         one.world.referee(Some(truth()));
-        assert_eq!(one.world.liars(), Vec::from_iter(liars));
-        one.report_slots();
-        one.world.work(|_, _| truth());
-        assert_eq!(accepted(&one.world.decisions()).outcome, truth());
+        assert_eq!(one.world.liars(), [key(runs[copied].0.0)]);
     }
 }
 
@@ -455,22 +451,9 @@ fn a_log_with_a_restore_in_several_events_gives_the_same_schedule_again() {
         has_output: true,
     }));
 
-    let (now, seed) = (one.world.now, [6; 32]);
-    let (mut log, begin) = EventLog::begin(&one.config, seed);
-    let mut scheduler = Scheduler::new(one.config, seed);
-    let (mut replay, mut decided) = (Replay::default(), 0);
-    replay.frame(&begin).unwrap();
-    for event in events {
-        replay.frame(&EventLog::event(now, event.clone())).unwrap();
-        scheduler.on_event(now, event);
-        // A replay never saves.
-        drop(scheduler.take_unsaved());
-        let effects = scheduler.drain_effects().collect::<Vec<_>>();
-        assert_eq!(log.wanted(&effects), None);
-        let is_decision = |effect: &&Effect| matches!(effect, Effect::Decided(_));
-        decided += effects.iter().filter(is_decision).count();
-    }
-    assert_eq!((decided, replay.frame(&log.mark())), (2, Ok(())));
+    let effects = replayed_effects(one.config, one.world.now, events);
+    let is_decision = |effect: &&Effect| matches!(effect, Effect::Decided(_));
+    assert_eq!(effects.iter().filter(is_decision).count(), 2);
 }
 
 #[test]

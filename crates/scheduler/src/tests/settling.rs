@@ -190,8 +190,7 @@ fn a_node_that_still_runs_a_decided_task_is_called_back() {
     );
 }
 
-/// A decided task whose third seat was opened early, at the end of its job, and the node that still
-/// runs it.
+/// A decided task whose late run was cancelled, and that run.
 fn cancelled_late() -> (World, (NodeId, SeatRef)) {
     let mut world = World::with(SchedulerConfig {
         tail: true,
@@ -199,12 +198,7 @@ fn cancelled_late() -> (World, (NodeId, SeatRef)) {
     });
     world.join((1..=3).map(node), 1);
     world.submit(job(1));
-    world.later(1);
-    let [first, second, slow] = world.running[..] else {
-        panic!("expected three runs, found {:?}", world.running);
-    };
-    world.vote(first, truth());
-    world.vote(second, truth());
+    let slow = world.replace_late_run(truth());
     (world, slow)
 }
 

@@ -268,17 +268,20 @@ fn a_node_is_told_when_only_the_seat_rules_keep_it_from_work() {
 }
 
 #[test]
-fn no_seat_is_opened_early_unless_the_tail_is_on() {
+fn no_late_seat_is_given_out_again_unless_the_tail_is_on() {
     for (tail, runs) in [(false, 2), (true, 3)] {
         let mut world = World::with(SchedulerConfig {
             tail,
             ..SchedulerConfig::default()
         });
         world.join((1..=6).map(node), 1);
-        world.submit(job(1));
-        world.later(500);
+        world.submit(JobPlan {
+            wall_ms: 30_000,
+            ..job(1)
+        });
+        world.later(5_001);
         assert_eq!(world.running.len(), runs);
-        assert_eq!(world.scheduler.counters().early_runs, runs as u64 - 2);
+        assert_eq!(world.scheduler.counters().late_runs, runs as u64 - 2);
     }
 }
 

@@ -142,6 +142,7 @@ pub(super) fn sealed(outcome: Outcome, signers: &[u64]) -> Sealed {
         attempt: 1,
         outcome,
         agree: agree.collect(),
+        signers: signers.iter().copied().map(key).collect(),
     }
 }
 
@@ -294,6 +295,18 @@ impl World {
         }
     }
 
+    /// Decides the only task of three trusted nodes, one of which is late. Returns its run.
+    pub(super) fn replace_late_run(&mut self, outcome: Outcome) -> (NodeId, SeatRef) {
+        let [first, late] = self.running[..] else {
+            panic!("expected two runs, found {:?}", self.running)
+        };
+        self.vote(first, outcome);
+        self.later(1_001);
+        assert_eq!(self.running.len(), 2);
+        self.vote(self.running[1], outcome);
+        late
+    }
+
     /// All effects since the last call.
     pub(super) fn take(&mut self) -> Vec<Effect> {
         std::mem::take(&mut self.effects)
@@ -323,7 +336,11 @@ impl World {
 
     /// The referee answers the last question.
     pub(super) fn referee(&mut self, outcome: Option<Outcome>) {
-        let (task, case) = self.asked().expect("the referee is asked");
+        let (_, case) = self.asked().expect("the referee is asked");
+        self.answer(case, outcome);
+    }
+
+    pub(super) fn answer(&mut self, case: CaseId, outcome: Option<Outcome>) {
         let nonce = SeatNonce([7; SeatNonce::LEN]);
         let signature = Signature([7; 64]);
         let result = outcome.map(|outcome| Refereed {
@@ -331,12 +348,7 @@ impl World {
             outcome,
             signature,
         });
-        self.tell(Event::Refereed {
-            job: JOB,
-            task,
-            case,
-            result,
-        });
+        self.tell(Event::Refereed { case, result });
     }
 
     /// Nodes that were banned for a lie.

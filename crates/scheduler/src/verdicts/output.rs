@@ -58,7 +58,9 @@ impl OutputRequests {
         &mut self,
         now: UnixMs,
         wait_ms: u64,
-        (job, number, task): (JobId, u32, &mut Task),
+        job: JobId,
+        number: u32,
+        task: &mut Task,
         roster: &Roster,
     ) -> Search {
         let Phase::Output(mut wait) = task.phase else {

@@ -3,16 +3,14 @@
 use super::Vote;
 use crate::effect::Accepted;
 use crate::event::{Network, NodeId, SeatRef};
-use crate::jobs::{Seat, SeatState, Seating, Task};
+use crate::jobs::{SeatState, Seating, Task};
 use crate::nodes::Node;
 use shared::ids::{JobId, NodeKey, SeatNonce, Signature};
+use shared::job::MAX_TRUST;
 use shared::vote::cert::{Dissent, RefereeVote, Relaxed, SeatVote};
 use shared::vote::outcome::Outcome;
 use shared::vote::tally::majority;
 use smallvec::SmallVec;
-
-/// Struck votes that a task keeps, to show them with its verdict.
-const MAX_STRUCK: usize = 15;
 
 /// The node that holds a seat. `proven` is as of the time when the seat was assigned.
 #[derive(Debug, Clone, Copy)]
@@ -85,24 +83,7 @@ pub(crate) struct SeatedVote {
     pub(crate) counted: CountedVote,
 }
 
-impl SeatedVote {
-    pub(crate) const fn dissent(&self) -> Dissent {
-        self.counted.in_seat(self.seat.attempt, self.seat.seat)
-    }
-}
-
 impl Task {
-    /// Attempt and number of each seat that voted for `outcome`.
-    pub(crate) fn agreeing(&self, outcome: &Outcome) -> Vec<(u16, u8)> {
-        let votes = self.seats.iter().zip(0..);
-        let agrees =
-            |seat: &Seat| matches!(&seat.state, SeatState::Voted(vote) if vote.outcome == *outcome);
-        let agreeing = votes.filter(|(seat, _)| agrees(seat));
-        agreeing
-            .map(|(seat, number)| (seat.attempt, number))
-            .collect()
-    }
-
     /// The counted votes with their seats.
     pub(crate) fn casts(&self, job: JobId, task: u32) -> Vec<SeatedVote> {
         let seats = self.seats.iter().zip(0..);
@@ -114,7 +95,6 @@ impl Task {
                     task,
                     attempt: seat.attempt,
                     seat: number,
-                    is_shadow: false,
                 },
                 counted: *counted,
             }),
@@ -126,7 +106,8 @@ impl Task {
     /// Removes the votes that must not count, and returns them.
     pub(crate) fn strike_all(
         &mut self,
-        (job, number): (JobId, u32),
+        job: JobId,
+        number: u32,
         is_void: impl Fn(&CountedVote) -> bool,
     ) -> Vec<CountedVote> {
         if !self.counted_votes().any(&is_void) {
@@ -135,10 +116,10 @@ impl Task {
         let mut votes = self.casts(job, number);
         votes.retain(|vote| is_void(&vote.counted));
         for vote in &votes {
-            self.strike(usize::from(vote.seat.seat), &vote.counted.holder.key);
+            self.vacate(usize::from(vote.seat.seat));
         }
         self.struck.extend(&votes);
-        self.struck.truncate(MAX_STRUCK);
+        self.struck.truncate(MAX_TRUST.into());
         votes.iter().map(|vote| vote.counted).collect()
     }
 
@@ -172,7 +153,8 @@ impl Task {
     /// The certificate for an outcome that has a majority, or that the `referee` has settled.
     pub(crate) fn accept(
         &self,
-        (job, task): (JobId, u32),
+        job: JobId,
+        task: u32,
         outcome: Outcome,
         referee: Option<RefereeVote>,
     ) -> Accepted {

@@ -11,7 +11,7 @@ const LISTS: [Digest; 2] = [Digest([1; 32]), Digest([2; 32])];
 
 #[derive(Default)]
 pub(crate) struct Capacities {
-    /// Whether the run has needs and capacities at all. Those of the releases had none.
+    /// Whether the run has needs and capacities at all.
     pub(crate) are_used: bool,
     needs: BTreeMap<JobId, Needs>,
     nodes: BTreeMap<NodeId, (Capacity, Vec<Digest>)>,

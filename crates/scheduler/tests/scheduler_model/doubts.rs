@@ -82,6 +82,12 @@ impl World {
             Effect::Reputation { key, reputation } if reputation.quota(self.now, 1) == 0 => {
                 assert!(doubts.guilty.contains(key), "an honest node was paused");
             }
+            Effect::Refuted(refutation) => {
+                assert!(
+                    doubts.guilty.contains(&refutation.key),
+                    "an honest node was refuted"
+                );
+            }
             Effect::Void(void) => doubts.rounds.entry(void.job).or_default().has_voided = true,
             Effect::Checked(checked) => self.store_check(checked),
             _ => {}
@@ -118,12 +124,14 @@ impl World {
             );
         }
         let agree = accepted.agree.clone();
+        let signers = agree.iter().map(|vote| vote.node_key).collect();
         doubts.results.insert(
             task,
             Sealed {
                 attempt,
                 outcome,
                 agree,
+                signers,
             },
         );
     }
@@ -162,6 +170,7 @@ impl World {
                 "a node has checked itself"
             );
             result.agree.push(*vote);
+            result.signers.push(vote.node_key);
         }
     }
 
@@ -258,6 +267,10 @@ impl World {
             }];
             self.tell(Event::Checks { job, checks });
         }
+    }
+
+    pub(crate) fn is_disputed(&self, task: Task) -> bool {
+        self.doubts.disputes.contains_key(&task)
     }
 
     pub(crate) fn has_doubts(&self) -> bool {

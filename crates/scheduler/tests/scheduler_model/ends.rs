@@ -1,6 +1,7 @@
 //! Crashes of the coordinator, and the honest end of every run.
 
 use crate::judging::honest;
+use crate::logging::Log;
 use crate::world::{World, bytes, truth};
 use scheduler::{Effect, Event, NodeId, NodeInfo, Scheduler};
 use shared::volunteer::protocol::Capacity;
@@ -10,6 +11,9 @@ impl World {
     pub(crate) fn crash(&mut self) {
         let seed = bytes(self.chance.below(u64::MAX));
         self.scheduler = Scheduler::new(self.config.clone(), seed);
+        self.log = Log::begin(&self.config, seed);
+        let stored = Event::RefutationsStored(self.reference.refutations.clone());
+        self.log.tell(&mut self.scheduler, self.now, stored);
         self.reference.forget_flight();
         self.uncommitted.clear();
         self.forget_questions(None);
@@ -17,9 +21,8 @@ impl World {
         self.policies.forget_runs();
         let nodes = std::mem::take(&mut self.nodes);
         for plan in self.reference.jobs.values() {
-            self.scheduler
-                .on_event(self.now, self.capacities.job_added(plan.clone()));
-            let effects = self.scheduler.drain_effects().collect::<Vec<_>>();
+            let event = self.capacities.job_added(plan.clone());
+            let effects = self.log.tell(&mut self.scheduler, self.now, event);
             assert!(
                 !effects
                     .iter()
@@ -34,7 +37,7 @@ impl World {
         }
     }
 
-    /// One job among so many nodes that early seats open and tasks reach their last attempt.
+    /// One job among so many nodes that late seats are replaced and tasks reach their last attempt.
     pub(crate) fn crowded_day(&mut self) {
         for _ in 0..18 {
             let number = self.number();
@@ -62,6 +65,22 @@ impl World {
         while let Some(node) = self.nodes.keys().next().copied() {
             self.leave(node);
         }
+        self.join_honest_nodes();
+        assert!(
+            self.works(2000, |_| ()),
+            "tasks are left undecided though enough honest nodes stay"
+        );
+    }
+
+    /// Lets all nodes fall mute, and honest ones join them. Returns whether every task is decided
+    /// within this time.
+    pub(crate) fn finishes_beside_mute_nodes(&mut self, seconds: u32) -> bool {
+        self.mute = self.nodes.keys().copied().collect();
+        self.join_honest_nodes();
+        self.works(seconds * 2, |_| ())
+    }
+
+    fn join_honest_nodes(&mut self) {
         self.run_policies(0);
         for _ in 0..24 {
             let number = self.number();
@@ -74,16 +93,12 @@ impl World {
             stranger.reputation.set_trusted(false);
             self.join(stranger);
         }
-        assert!(
-            self.works(2000, |_| ()),
-            "tasks are left undecided though enough honest nodes stay"
-        );
     }
 
     /// All nodes work honestly, for at most this many half seconds. Returns whether every task is
     /// decided.
     pub(crate) fn works(&mut self, rounds: u32, check: impl Fn(&Self)) -> bool {
-        for _ in 0..rounds {
+        for round in 0..rounds {
             while let Some((node, nonce)) = self.running() {
                 let seat = self.reference.assignments[&nonce].seat;
                 self.vote_with(node, nonce, truth(seat.job, seat.task));
@@ -93,6 +108,14 @@ impl World {
                     .outputs
                     .insert((job, task, self.by_digest[&sha256]));
                 self.tell(Event::OutputArrived { job, task, sha256 });
+            }
+            for node in self.mute.clone() {
+                if round % 10 != 0 {
+                    break;
+                }
+                let running = self.reference.running(node);
+                self.tell(Event::Alive { node, running });
+                self.say_free(node, 10);
             }
             self.commit();
             self.answer(true);

@@ -70,16 +70,14 @@ impl World {
                 outcome,
                 signature: Signature([3; 64]),
             });
-            self.doubts.rulings.insert((job, task), can_run);
-            if can_run {
+            // A run for the job's clock is no ruling.
+            if self.is_disputed((job, task)) {
+                self.doubts.rulings.insert((job, task), can_run);
+            }
+            if can_run && self.is_disputed((job, task)) {
                 self.reference.refereed(job, task, outcome);
             }
-            self.tell(Event::Refereed {
-                job,
-                task,
-                case,
-                result,
-            });
+            self.tell(Event::Refereed { case, result });
         }
         for (job, task) in std::mem::take(&mut self.judging.void) {
             self.reference.voided(job, task);

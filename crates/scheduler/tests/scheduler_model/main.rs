@@ -13,33 +13,37 @@ mod chance;
 mod doubts;
 mod ends;
 mod judging;
+mod logging;
 mod outages;
 mod policies;
 mod reference;
 mod seen;
 mod world;
 
-use scheduler::{Diversity, Release};
+use scheduler::Diversity;
 use seen::EVERYTHING;
-use shared::ids::Digest;
 use std::collections::BTreeSet;
 use world::World;
 
-/// Seeds that have failed before.
-const KEPT: &[u64] = &[449];
+/// Seeds that have failed before, or that reach the rare case of a void certificate.
+const KEPT: &[u64] = &[139, 148, 449];
 /// Number of further seeds in each run of the test.
 const SEEDS: u64 = 100;
-/// Hash of the schedules of the first seeds in version 0.2.0. If it changes, the event logs of that
-/// version no longer replay.
-const SCHEDULES: &str = "9c5326327bba5a518865af8d921a292cac323f6e610db303a3adf6708f15b819";
 
-fn run(seed: u64, release: Option<Release>) -> World {
+fn run(seed: u64) -> World {
     println!("seed {seed}");
-    play(World::new(seed, release))
+    play(World::new(seed))
 }
 
 fn play(mut world: World) -> World {
-    if world.config.release.is_none() && world.chance.percent(30) {
+    wander(&mut world);
+    world.finish();
+    world
+}
+
+/// Brings a world into a random state.
+fn wander(world: &mut World) {
+    if world.chance.percent(30) {
         world.crowded_day();
     }
     if world.has_honest_nodes {
@@ -50,25 +54,22 @@ fn play(mut world: World) -> World {
     for _ in 0..400 {
         world.step();
     }
-    world.finish();
-    world
 }
 
-fn run_few(seed: u64, release: Option<Release>) -> World {
+fn run_few(seed: u64) {
     println!("seed {seed}");
-    let mut world = World::of_few(seed, release);
+    let mut world = World::of_few(seed);
     for _ in 0..200 {
         world.bad_day();
     }
     world.quiet_days();
-    world
 }
 
 #[test]
 fn whatever_happens_every_verdict_follows_from_the_votes_and_every_task_is_decided_in_the_end() {
     let mut seen = BTreeSet::new();
     for seed in KEPT.iter().copied().chain(0..SEEDS) {
-        seen.extend(run(seed, None).seen);
+        seen.extend(run(seed).seen);
     }
     assert_eq!(
         seen,
@@ -82,7 +83,7 @@ fn whatever_jobs_need_and_nodes_offer_nobody_gets_a_seat_that_it_cannot_take() {
     let mut seen = BTreeSet::new();
     for seed in 0..SEEDS / 3 {
         println!("seed {seed}");
-        let mut world = World::new(seed, None);
+        let mut world = World::new(seed);
         world.capacities.are_used = true;
         seen.extend(play(world).seen);
     }
@@ -99,7 +100,7 @@ fn whatever_policy_programs_admit_the_rules_hold_and_only_the_referee_lets_them_
     let mut seen = BTreeSet::new();
     for seed in 0..SEEDS / 3 {
         println!("seed {seed}");
-        let mut world = World::new(seed, None);
+        let mut world = World::new(seed);
         world.policies.are_used = true;
         seen.extend(play(world).seen);
     }
@@ -112,28 +113,32 @@ fn whatever_policy_programs_admit_the_rules_hold_and_only_the_referee_lets_them_
 }
 
 #[test]
-fn the_same_seeds_give_the_schedules_of_the_release() {
-    let schedules = (0..20).flat_map(|seed| {
-        [
-            run(seed, Some(Release::V0_2)),
-            run_few(seed, Some(Release::V0_2)),
-        ]
-    });
-    let schedules: Vec<u8> = schedules.flat_map(|world| world.schedule()).collect();
-    assert_eq!(Digest::of(&schedules).to_string(), SCHEDULES);
-}
-
-#[test]
 fn a_job_ends_whatever_leaves_and_returns_while_a_majority_of_honest_volunteers_is_there() {
     for seed in 0..3 * SEEDS {
-        run_few(seed, None);
+        run_few(seed);
+    }
+}
+
+/// Runs may have taken up to the limit of 10 s before, so the bound is 60 task lengths. It holds for
+/// up to five jobs with their disputes and rounds, even if mute nodes outnumber the honest ones.
+#[test]
+fn from_any_state_every_job_ends_within_ten_minutes_once_honest_nodes_stay_beside_mute_ones() {
+    for seed in 0..SEEDS / 4 {
+        println!("seed {seed}");
+        let mut world = World::configured(seed, |config| {
+            config.hold_factor = u32::MAX; // only the clock can replace a mute node
+            config.tail = true;
+            config.defences.referee = true;
+        });
+        wander(&mut world);
+        assert!(world.finishes_beside_mute_nodes(600));
     }
 }
 
 #[test]
 fn all_ways_of_diversity_the_tail_and_the_defences_are_part_of_the_model() {
     let configs: Vec<_> = (0..SEEDS)
-        .map(|seed| World::new(seed, None).config().clone())
+        .map(|seed| World::new(seed).config().clone())
         .collect();
     for diversity in [Diversity::Strict, Diversity::Auto, Diversity::Off] {
         assert!(configs.iter().any(|config| config.diversity == diversity));

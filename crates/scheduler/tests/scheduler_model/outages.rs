@@ -3,9 +3,7 @@
 
 use crate::judging::honest;
 use crate::world::{World, bytes, truth};
-use scheduler::{
-    Diversity, Event, JobPlan, Network, NodeId, NodeInfo, Release, Reputation, TaskSet,
-};
+use scheduler::{Diversity, Event, JobPlan, Network, NodeId, NodeInfo, Reputation, TaskSet};
 use shared::api::jobs::WaitingReason;
 use shared::ids::{Digest, JobId, SubmitterKey};
 use shared::job::Policy;
@@ -17,8 +15,8 @@ const SILENCE_MS: u64 = 70_000;
 
 impl World {
     /// One job, and at most two volunteers more than a majority needs. All of them are honest.
-    pub(crate) fn of_few(seed: u64, release: Option<Release>) -> Self {
-        let mut world = Self::new(seed, release);
+    pub(crate) fn of_few(seed: u64) -> Self {
+        let mut world = Self::new(seed);
         let trust = world.chance.pick(&[3, 3, 5, 7]).unwrap();
         let count = u64::from(majority(trust)) + world.chance.below(3);
         for _ in 0..count {

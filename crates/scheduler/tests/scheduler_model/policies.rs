@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 #[derive(Default)]
 pub(crate) struct Policies {
-    /// Whether the run has policy programs at all. Those of the releases had none.
+    /// Whether the run has policy programs at all.
     pub(crate) are_used: bool,
     /// For each job whose policy has run, a bit for each [`kind`] of node that it admits.
     admitted: BTreeMap<JobId, u64>,

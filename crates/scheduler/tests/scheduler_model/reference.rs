@@ -2,7 +2,8 @@
 //! logic with the scheduler.
 
 use scheduler::{
-    Accepted, Decision, Effect, Failed, JobPlan, Lie, Network, NodeId, NodeInfo, SeatRef,
+    Accepted, Decision, Effect, Failed, JobPlan, Lie, Network, NodeId, NodeInfo, Refutation,
+    SeatRef,
 };
 use shared::ids::{JobId, NodeKey, SeatNonce, UnixMs};
 use shared::job::Policy;
@@ -54,6 +55,8 @@ pub(crate) struct Reference {
     /// The referee's results.
     refereed: BTreeMap<(JobId, u32), Outcome>,
     banned: BTreeSet<NodeKey>,
+    /// The refutations that hold.
+    pub(crate) refutations: Vec<Refutation>,
     /// Accepted outcomes.
     certified: BTreeMap<(JobId, u32), Outcome>,
 }
@@ -114,6 +117,13 @@ impl Reference {
                 && !self.committed.contains(&task)
         };
         self.nonces.iter().filter(is_meant).copied().collect()
+    }
+
+    fn is_refuted(&self, key: NodeKey, job: JobId) -> bool {
+        let owner = self.jobs.get(&job).map(|plan| plan.submitter_key);
+        self.refutations
+            .iter()
+            .any(|one| one.key == key && Some(one.owner) == owner)
     }
 
     /// Records a result of the referee.
@@ -190,6 +200,9 @@ impl Reference {
                 self.lied(*key, lie);
                 self.banned.insert(*key);
             }
+            Effect::Refuted(refutation) => self.refutations.push(*refutation),
+            Effect::Lifted(lifted) => self.refutations.retain(|one| one != lifted),
+            Effect::Caught { key, .. } => self.refutations.retain(|one| one.key != *key),
             Effect::Checked(checked) => {
                 let was_open = self.checks.remove(&(checked.job, checked.task));
                 assert!(was_open, "a check was answered twice");
@@ -233,6 +246,10 @@ impl Reference {
             !self.banned.contains(&node.key),
             "a banned node was assigned a seat"
         );
+        assert!(
+            !self.is_refuted(node.key, seat.job),
+            "a refuted node was assigned a seat"
+        );
         let plan = &self.jobs[&seat.job];
         let task = (seat.job, seat.task);
         assert!(
@@ -263,8 +280,9 @@ impl Reference {
             .filter(|other| !other.is_void)
         {
             assert!(
-                other.seat.is_shadow || seat.is_shadow || other.seat.seat != seat.seat,
-                "one seat was assigned to two nodes"
+                other.seat.seat != seat.seat
+                    || (other.is_running && now.since(other.given_at) > 1000),
+                "a seat was assigned again before it was late"
             );
             assert_ne!(other.to.key, node.key, "one node has two seats of a task");
         }
@@ -298,6 +316,7 @@ impl Reference {
         assert!(self.decided.insert((job, task)), "a task was decided twice");
         assert!(!self.committed.contains(&(job, task)));
         let (mut counted, mut keys) = (Vec::new(), BTreeSet::new());
+        let mut seats = BTreeSet::new();
         for (vote, outcome) in votes {
             let assignment = &self.assignments[&vote.nonce];
             assert_eq!((assignment.seat.job, assignment.seat.task), (job, task));
@@ -313,17 +332,22 @@ impl Reference {
             );
             assert!(!assignment.is_void && vote.attempt <= attempt);
             assert!(
-                !assignment.seat.is_shadow,
-                "a shadow seat's vote was counted"
+                seats.insert(vote.seat),
+                "two votes for one seat were counted"
             );
+            let is_against_ruling = self
+                .refereed
+                .get(&(job, task))
+                .is_some_and(|truth| *truth != outcome);
+            assert!(is_against_ruling || !self.is_refuted(vote.node_key, job));
             assert!(!self.banned.contains(&vote.node_key));
             assert!(self.counted.insert(vote.nonce), "a nonce was counted twice");
             counted.push((assignment.to.network, assignment.was_proven));
             keys.insert(vote.node_key);
         }
-        let cast = self.of_task(job, task).filter(|assignment| {
-            !assignment.is_void && assignment.vote.is_some() && !assignment.seat.is_shadow
-        });
+        let cast = self
+            .of_task(job, task)
+            .filter(|assignment| !assignment.is_void && assignment.vote.is_some());
         assert_eq!(cast.count(), counted.len(), "a counted vote is not listed");
         assert_eq!(keys.len(), counted.len());
         counted
@@ -437,8 +461,7 @@ impl Reference {
             assignment.vote.is_some() && !assignment.is_void && !self.decided.contains(&task);
         let has_output = |outcome| self.outputs.contains(&(task.0, task.1, outcome));
         let is_told_early = match settlement {
-            Settlement::Superseded if is_open && assignment.seat.is_shadow => {
-                // Its node gets a real seat instead.
+            Settlement::Superseded if is_open && self.is_refuted(key, task.0) => {
                 self.stop(nonce, true);
                 false
             }

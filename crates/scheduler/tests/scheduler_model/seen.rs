@@ -6,7 +6,7 @@ use shared::vote::cert::Relaxed;
 use shared::vote::fail::FailReason;
 
 /// What the runs must reach at least once, all together.
-pub(crate) const EVERYTHING: [&str; 32] = [
+pub(crate) const EVERYTHING: [&str; 34] = [
     "accepted",
     "accepted after disputes",
     "dissent",
@@ -35,6 +35,8 @@ pub(crate) const EVERYTHING: [&str; 32] = [
     "check ends without a vote",
     "round",
     "caught",
+    "refuted",
+    "late seat",
     "referee asked",
     "settled by the referee",
     "lie",
@@ -91,6 +93,7 @@ pub(crate) fn name(effect: &Effect) -> Vec<&'static str> {
         Effect::LateDissent { .. } => vec!["late dissent"],
         Effect::Unresolved { .. } => vec!["unresolved"],
         Effect::Caught { .. } => vec!["caught"],
+        Effect::Refuted(_) => vec!["refuted"],
         Effect::Checked(checked) if checked.agree.is_empty() => vec!["check ends without a vote"],
         Effect::Checked(_) => vec!["check agrees"],
         Effect::Referee { .. } => vec!["referee asked"],
@@ -100,6 +103,7 @@ pub(crate) fn name(effect: &Effect) -> Vec<&'static str> {
         | Effect::Attempt { .. }
         | Effect::Reputation { .. }
         | Effect::Disputed { .. }
+        | Effect::Lifted(_)
         | Effect::Resolved { .. } => Vec::new(),
     }
 }

@@ -4,12 +4,13 @@ use crate::capacities::Capacities;
 use crate::chance::Chance;
 use crate::doubts::Doubts;
 use crate::judging::Judging;
+use crate::logging::Log;
 use crate::policies::Policies;
 use crate::reference::Reference;
 use crate::seen::name;
 use scheduler::{
-    Decision, Defences, Diversity, Effect, Event, EventLog, JobPlan, Network, NodeId, NodeInfo,
-    Release, Reputation, Scheduler, SchedulerConfig, SeatRef, TaskSet,
+    Decision, Defences, Diversity, Effect, Event, JobPlan, Network, NodeId, NodeInfo, Reputation,
+    Scheduler, SchedulerConfig, SeatRef, TaskSet,
 };
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, SubmitterKey, UnixMs};
 use shared::job::Policy;
@@ -32,6 +33,8 @@ pub(crate) struct World {
     pub(crate) nodes: BTreeMap<NodeId, NodeInfo>,
     /// Free slots that each node reported, less its assignments since.
     pub(crate) told: BTreeMap<NodeId, u16>,
+    /// Nodes that renew their leases and take seats, but never vote.
+    pub(crate) mute: BTreeSet<NodeId>,
     last_number: u64,
     /// Cancelled seats, on which a vote may be on its way.
     cancelled: Vec<(NodeId, SeatNonce)>,
@@ -39,8 +42,7 @@ pub(crate) struct World {
     pub(crate) by_digest: HashMap<Digest, Outcome>,
     /// Tasks that are decided but not committed, and whether they count as failed.
     pub(crate) uncommitted: Vec<(JobId, u32, bool)>,
-    /// Hashes the schedule.
-    log: EventLog,
+    pub(crate) log: Log,
     /// What the run has reached so far.
     pub(crate) seen: BTreeSet<&'static str>,
 }
@@ -71,7 +73,12 @@ fn is_large(task: u32) -> bool {
 }
 
 impl World {
-    pub(crate) fn new(seed: u64, release: Option<Release>) -> Self {
+    pub(crate) fn new(seed: u64) -> Self {
+        Self::configured(seed, |_| ())
+    }
+
+    /// The same world after `adjust` has changed its random settings.
+    pub(crate) fn configured(seed: u64, adjust: impl Fn(&mut SchedulerConfig)) -> Self {
         let mut chance = Chance::new(seed);
         let diversity = [
             Diversity::Strict,
@@ -79,7 +86,7 @@ impl World {
             Diversity::Auto,
             Diversity::Off,
         ];
-        let config = SchedulerConfig {
+        let mut config = SchedulerConfig {
             diversity: chance.pick(&diversity).unwrap(),
             tail: chance.percent(30),
             defences: Defences {
@@ -89,10 +96,10 @@ impl World {
                 referee: chance.percent(60),
             },
             max_open_tasks: chance.pick(&[4, 20, 1000]).unwrap(),
-            release,
             ..SchedulerConfig::default()
         };
-        let (log, _) = EventLog::begin(&config, bytes(seed));
+        adjust(&mut config);
+        let log = Log::begin(&config, bytes(seed));
         Self {
             scheduler: Scheduler::new(config.clone(), bytes(seed)),
             chance,
@@ -101,11 +108,12 @@ impl World {
             reference: Reference::default(),
             judging: Judging::default(),
             doubts: Doubts::default(),
-            has_honest_nodes: release.is_none() && seed.is_multiple_of(2),
+            has_honest_nodes: seed.is_multiple_of(2),
             capacities: Capacities::default(),
             policies: Policies::default(),
             nodes: BTreeMap::new(),
             told: BTreeMap::new(),
+            mute: BTreeSet::new(),
             last_number: 0,
             cancelled: Vec::new(),
             wanted_outputs: Vec::new(),
@@ -116,35 +124,33 @@ impl World {
         }
     }
 
-    /// The mark of an event log with all effects so far.
-    pub(crate) fn schedule(&self) -> Vec<u8> {
-        self.log.mark()
-    }
-
     pub(crate) fn config(&self) -> &SchedulerConfig {
         &self.config
     }
 
     pub(crate) fn tell(&mut self, event: Event) {
         let must_not_judge = self.must_not_judge(&event);
-        self.scheduler.on_event(self.now, event);
-        let effects = self.scheduler.drain_effects().collect::<Vec<_>>();
+        let effects = self.log.tell(&mut self.scheduler, self.now, event);
         if must_not_judge {
             self.check_not_judged(&effects);
         }
-        let _ = self.log.wanted(&effects);
         for effect in &effects {
             self.reference.check(&self.nodes, effect, self.now);
             self.judged(effect);
-            if self.config.release.is_none() {
-                self.store(effect);
-            }
+            self.store(effect);
             self.seen.extend(name(effect));
             match effect {
                 Effect::Assign { node, seat } => {
                     self.check_capacity(*node, *seat);
                     self.check_weight(*node, *seat);
                     self.check_order(*node, *seat);
+                    let mut runs = self.reference.of_task(seat.job, seat.task);
+                    if runs.any(|run| {
+                        run.is_running && run.seat.seat == seat.seat && run.seat != *seat
+                    }) {
+                        self.seen.insert("late seat");
+                    }
+                    drop(runs);
                     let told = self.told.get_mut(node).unwrap();
                     *told = told
                         .checked_sub(1)
@@ -194,8 +200,7 @@ impl World {
 
     /// Checks that a stranger gets a further seat only after a vote, or beside late seats.
     fn check_order(&mut self, node: NodeId, seat: SeatRef) {
-        if self.config.release.is_some()
-            || self.nodes[&node].reputation.is_trusted(self.now)
+        if self.nodes[&node].reputation.is_trusted(self.now)
             || self.reference.assignments[&seat.nonce].is_check
             || matches!(
                 self.reference.jobs[&seat.job].policy,
@@ -226,22 +231,20 @@ impl World {
         if self.policies.are_used && self.chance.percent(20) {
             self.run_policies(20);
         }
-        if self.config.release.is_none() {
-            match self.chance.below(100) {
-                0..6 => {
-                    let can_run = self.chance.percent(80);
-                    self.answer(can_run);
-                }
-                6..12 => self.review(),
-                12 => self.appeal(),
-                16..20 => self.check_random(),
-                20..30 => self.vote_after_cancel(),
-                13..16 => {
-                    self.now = self.now.plus(1_500);
-                    self.tell(Event::Tick);
-                }
-                _ => {}
+        match self.chance.below(100) {
+            0..6 => {
+                let can_run = self.chance.percent(80);
+                self.answer(can_run);
             }
+            6..12 => self.review(),
+            12 => self.appeal(),
+            16..20 => self.check_random(),
+            20..30 => self.vote_after_cancel(),
+            13..16 => {
+                self.now = self.now.plus(1_500);
+                self.tell(Event::Tick);
+            }
+            _ => {}
         }
         match self.chance.below(100) {
             0..5 => self.join_random(),
@@ -307,7 +310,7 @@ impl World {
         self.join(info);
     }
 
-    fn say_free(&mut self, node: NodeId, free: u16) {
+    pub(crate) fn say_free(&mut self, node: NodeId, free: u16) {
         self.told.insert(node, free);
         self.tell(Event::Slots { node, free });
     }
@@ -323,7 +326,7 @@ impl World {
             .nodes
             .keys()
             .copied()
-            .filter(|node| self.reference.outstanding(*node) > 0)
+            .filter(|node| self.reference.outstanding(*node) > 0 && !self.mute.contains(node))
             .collect();
         let node = self.chance.pick(&busy)?;
         Some((node, self.chance.pick(&self.reference.running(node))?))
@@ -449,9 +452,7 @@ impl World {
         self.reference.stop(nonce, false);
         self.reference.assignments.get_mut(&nonce).unwrap().vote = Some(outcome);
         self.send(node, nonce, outcome);
-        if self.config.release.is_none() {
-            self.check_dissent_is_stored(nonce);
-        }
+        self.check_dissent_is_stored(nonce);
         if self.nodes.contains_key(&node) {
             self.say_free(node, 10);
         }

@@ -2,11 +2,13 @@
 
 use crate::text::plural::counted_as;
 use serde::{Deserialize, Serialize};
+use std::fmt::Write as _;
 
 /// What a job needs and some connected volunteers do not offer.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Lacking {
     /// Whether some are older than version 0.3.0, which the job needs.
     pub version: bool,
@@ -25,9 +27,12 @@ pub struct Lacking {
     /// How many of these pause because they run on battery.
     pub on_battery: u32,
     /// Whether some help a project that the job is not in (`volunteer --project`).
-    // Omitted if false, because released event logs hold a hash of these fields.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub other_project: bool,
+    /// Whether some have given this job's owner a result that the referee contradicts. They get
+    /// none of the owner's jobs.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub refuted: bool,
 }
 
 impl Lacking {
@@ -64,15 +69,25 @@ impl std::fmt::Display for Lacking {
                 .then(|| "consent to jobs outside their project".to_owned()),
         ];
         let needs: Vec<String> = needs.into_iter().flatten().collect();
+        let mut reasons = Vec::new();
         if self.paused > 0 {
-            write!(
-                f,
+            let mut paused = format!(
                 "{} paused",
                 counted_as(self.paused, "other is", "others are")
-            )?;
+            );
             if self.on_battery > 0 {
-                write!(f, ", {} on battery", self.on_battery)?;
+                write!(paused, ", {} on battery", self.on_battery)?;
             }
+            reasons.push(paused);
+        }
+        if self.refuted {
+            reasons.push(
+                "others are left out, because the referee has contradicted their results"
+                    .to_owned(),
+            );
+        }
+        f.write_str(&reasons.join("; "))?;
+        if !reasons.is_empty() {
             if needs.is_empty() {
                 return Ok(());
             }

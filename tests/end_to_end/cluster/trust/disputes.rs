@@ -63,7 +63,7 @@ impl Contradicted {
         let (job, right) = post(cluster, "whale", 1, &[SEATS_TOGETHER]);
         let mut slow = join(cluster, 1).await;
         let seat = next_assignment(&mut slow).await;
-        // Mallory gets an early seat, and the verdict cancels the slow volunteer's seat.
+        // Mallory gets the slow volunteer's seat once that is late, and its vote cancels that run.
         cluster.spawn_volunteer("mallory", "127.0.9.1", &LYING);
         next(&mut slow, |message| {
             matches!(message, ToNode::Cancel { .. }).then_some(())

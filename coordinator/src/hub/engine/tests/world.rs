@@ -7,7 +7,7 @@ use crate::hub::handshake::Joined;
 use crate::hub::job_context::TaskInput;
 use crate::hub::verify::Verified;
 use crate::hub::{Hub, HubConfig};
-use crate::referee::{ReadChunk, RefereeResult, RefereeTask};
+use crate::referee::{IdleProcesses, ReadChunk, RefereeResult, RefereeTask};
 use crate::store::fixture::TestStore;
 use crate::store::{DecisionRecord, JobRecord, JobStage, Lease, Store};
 use futures_util::future::BoxFuture;
@@ -66,6 +66,7 @@ fn run_task(
     request: RefereeTask,
     _: Duration,
     _: ReadChunk,
+    _: IdleProcesses,
 ) -> BoxFuture<'static, anyhow::Result<RefereeResult>> {
     Box::pin(async move {
         let output = if request.is_policy {

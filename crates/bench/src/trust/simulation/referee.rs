@@ -24,7 +24,9 @@ impl Simulation {
         } = *question;
         self.course.refereed += 1;
         self.progress_ms = self.clock.now_ms();
-        self.shared_answers.refereed(job, task);
+        if self.doubts.is_disputed(job, task) {
+            self.shared_answers.refereed(job, task);
+        }
         let mut nonce = [0; SeatNonce::LEN];
         if let Some(front) = nonce.first_chunk_mut() {
             *front = case.0.to_be_bytes();
@@ -48,12 +50,7 @@ impl Simulation {
             outcome,
             signature,
         });
-        self.tell(Event::Refereed {
-            job,
-            task,
-            case,
-            result,
-        })
+        self.tell(Event::Refereed { case, result })
     }
 
     /// Disconnects the node of a refuted lie.
