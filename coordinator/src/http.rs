@@ -40,6 +40,7 @@ mod status;
 mod sums;
 mod teams;
 mod token;
+mod verdict;
 
 pub use client_downloads::{DownloadFolder, DownloadFolderError};
 pub use follower::{Follower, FollowerConfig};
@@ -79,6 +80,7 @@ use shared::api::problem::ProblemCode;
 use shared::api::public::PublicJob;
 use shared::api::quotas::Quota;
 use shared::api::status::{DayCounts, Operator, ServerLimits, Submitters};
+use shared::api::verdict::Level;
 use shared::crypto::SecretKey;
 use shared::ids::{ChainId, Digest, JobId, LeaderKey};
 use std::path::PathBuf;
@@ -105,6 +107,8 @@ const PAGE_CACHE_BYTES: u64 = 64 << 20;
 const MAX_PICTURES: u64 = 16;
 /// Pages of the public list that are kept. Each may have a hundred jobs.
 const MAX_PUBLIC_PAGES: u64 = 16;
+/// Jobs and versions whose verdict is kept for the headers of answers.
+const MAX_LEVELS: u64 = 1024;
 /// Views of projects that are kept. Each may take 250 kB.
 const MAX_PROJECTS: u64 = 64;
 /// Memory for request bodies, MiB: room for eight of the largest jobs (57 MiB each), and for two
@@ -202,6 +206,8 @@ pub struct Api {
     public_jobs: RecentAnswers<String, Option<Page<PublicJob>>>,
     projects: RecentAnswers<String, Bytes>,
     last_day: RecentAnswers<(), DayCounts>,
+    levels: RecentAnswers<Digest, Option<Level>>,
+    surveys: verdict::Surveys,
     shares: PublicShares,
     standing_events: Notifier,
     room: Room,
@@ -259,6 +265,8 @@ impl Api {
             public_jobs: RecentAnswers::new(MAX_PUBLIC_PAGES),
             projects: RecentAnswers::new(MAX_PROJECTS),
             last_day: RecentAnswers::new(1),
+            levels: RecentAnswers::new(MAX_LEVELS),
+            surveys: verdict::Surveys::default(),
             shares: PublicShares::default(),
             standing_events: Notifier::default(),
             accounts: Accounts::default(),

@@ -36,6 +36,12 @@ pub(crate) trait Admission {
     /// Queues a standing job for the ledger if its common file is there.
     async fn begin_standing(&self, standing: &StandingJobRecord) -> Result<(), ApiError>;
     async fn may_read(&self, source: &str, key: SubmitterKey) -> Result<bool, ApiError>;
+    /// Fails if the version is known to be wrong, unless the standing job accepts that.
+    async fn check_input(
+        &self,
+        standing: &StandingJobRecord,
+        version: Option<SourceId>,
+    ) -> Result<(), ApiError>;
     /// Checks and records a run over this version.
     async fn record_run(
         &self,

@@ -77,6 +77,7 @@ pub use invitation::InvitationUse;
 pub use job::blobs::{BlobRole, BlobUse};
 pub use job::helpers::Helpers;
 pub use job::listing::{ListingRecord, PublicFilter};
+pub use job::stage_links::StageLink;
 pub use job::{JobAdded, JobClosed, JobEnd, JobRecord, JobStage, NewJob, SubsetRecord};
 pub use lease::Lease;
 pub use ledger::{

@@ -4,6 +4,7 @@ use super::print::plain_lines;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use serde_json::json;
 use shared::api::problem::{Problem, ProblemCode};
+use shared::api::verdict::{Reason, Verdict};
 use shared::job::input::InputProblem;
 use shared::submitter::verified_job::VerifyError;
 use std::process::ExitCode;
@@ -49,6 +50,7 @@ fn tell_json(exit: Exit, words: &str, problem: Option<&Problem>, bad: Option<&Ba
     if let (Some(bad), Some(fields)) = (bad, error.as_object_mut()) {
         fields.insert("cause".to_owned(), json!(bad.cause));
         fields.insert("tasks".to_owned(), json!(bad.tasks));
+        fields.insert("verdict".to_owned(), json!(bad.verdict));
     }
     eprintln!("{}", json!({ "error": error }));
 }
@@ -57,11 +59,28 @@ fn tell_json(exit: Exit, words: &str, problem: Option<&Problem>, bad: Option<&Ba
 #[derive(Debug, thiserror::Error)]
 #[error("{message}")]
 pub(super) struct BadResults {
-    /// `difference`, `caught_liars` or `revoked`.
+    /// `difference`, `caught_liars`, `revoked` or `input`.
     pub(super) cause: &'static str,
     /// All affected tasks, in ascending order.
     pub(super) tasks: Vec<u32>,
+    pub(super) verdict: Option<Box<Verdict>>,
     pub(super) message: String,
+}
+
+impl BadResults {
+    pub(super) fn of(verdict: &Verdict, tasks: Vec<u32>, message: String) -> Self {
+        Self {
+            cause: match verdict.reason {
+                Some(Reason::OnlyLiars) => "caught_liars",
+                Some(Reason::Void) => "revoked",
+                Some(Reason::InputCorrected | Reason::InputWrong) => "input",
+                _ => "difference",
+            },
+            tasks,
+            verdict: Some(Box::new(verdict.clone())),
+            message,
+        }
+    }
 }
 
 /// Exit code of the first cause that has one.
@@ -191,6 +210,7 @@ fn of_client(error: &ClientError) -> Exit {
         | ClientError::PlainToken { .. } => Exit::Auth,
         ClientError::Refused(problem) if problem.lost => Exit::Lost,
         ClientError::Refused(problem) => match (problem.code, problem.status) {
+            (ProblemCode::InputWrong, _) => Exit::VerificationFailed,
             (ProblemCode::UnknownProgram, _) | (_, 404 | 410) => Exit::NotFound,
             (_, 401 | 403) => Exit::Auth,
             (_, 409) => Exit::Conflict,

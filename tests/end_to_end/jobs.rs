@@ -3,6 +3,7 @@
 
 mod answers;
 pub(crate) mod auto_rerun;
+mod compute_here;
 mod guests;
 mod input_from;
 pub(crate) mod job_files;
@@ -13,3 +14,4 @@ mod rerun;
 mod results;
 pub(crate) mod staged;
 mod streaming;
+mod verdicts;

@@ -73,6 +73,12 @@ impl Running {
         }
     }
 
+    /// Its exit code, once it has ended.
+    pub fn exit_code(&mut self) -> Option<i32> {
+        let ended = self.process.try_wait().expect("our own process")?;
+        Some(ended.code().expect("no signal has ended it"))
+    }
+
     /// What it has written to standard error.
     pub fn messages(&self) -> String {
         std::fs::read_to_string(&self.log).unwrap_or_default()

@@ -411,6 +411,8 @@ impl JobBuilder {
             leaves: self.leaves.clone(),
             title: self.title.clone(),
             priority: None,
+            input_from: Vec::new(),
+            accept_doubt: None,
         }
     }
 }

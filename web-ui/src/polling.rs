@@ -7,19 +7,62 @@
 
 use crate::api::Remote;
 use crate::browser;
-use gloo_timers::callback::Interval;
+use gloo_timers::callback::{Interval, Timeout};
 use gloo_timers::future::TimeoutFuture;
+use js_sys::{Function, Promise};
 use std::cell::Cell;
 use std::future::poll_fn;
 use std::pin::Pin;
 use std::rc::Rc;
 use std::task::Poll;
-use wasm_bindgen_futures::spawn_local;
+use wasm_bindgen::prelude::*;
+use wasm_bindgen_futures::{JsFuture, spawn_local};
 use yew::prelude::*;
 
 const EVERY_MS: u32 = 3_000;
 /// Pause before a failed request is repeated, ms.
 const RETRY_MS: u32 = 5_000;
+
+/// Events at the window when the user leaves the page or returns to it. The first one bubbles up
+/// from the document (HTML Standard, "Page visibility").
+const ATTENTION_EVENTS: [&str; 2] = ["visibilitychange", "focus"];
+
+/// Listens to [`ATTENTION_EVENTS`] until it is dropped.
+pub(crate) struct AttentionListener(Closure<dyn Fn()>);
+
+impl AttentionListener {
+    pub(crate) fn new(on_change: impl Fn() + 'static) -> Self {
+        let listener = Closure::<dyn Fn()>::new(on_change);
+        for event in ATTENTION_EVENTS {
+            // Neither adding nor removing can fail: the names are constants.
+            let _ = browser::window()
+                .add_event_listener_with_callback(event, listener.as_ref().unchecked_ref());
+        }
+        Self(listener)
+    }
+}
+
+impl Drop for AttentionListener {
+    fn drop(&mut self) {
+        for event in ATTENTION_EVENTS {
+            let _ = browser::window()
+                .remove_event_listener_with_callback(event, self.0.as_ref().unchecked_ref());
+        }
+    }
+}
+
+/// Waits before the next request: for `ms`, or until the user returns to the page.
+pub(crate) async fn pause(ms: u32) {
+    let mut wakers = None;
+    let woken = Promise::new(&mut |resolve: Function, _| {
+        // Resolving a promise does not fail.
+        let wake = move || drop(resolve.call0(&JsValue::UNDEFINED));
+        wakers = Some((Timeout::new(ms, wake.clone()), AttentionListener::new(wake)));
+    });
+    // This promise is never rejected.
+    let _ = JsFuture::from(woken).await;
+    drop(wakers);
+}
 
 /// Runs `task` in the background, and returns the cleanup function for an effect. After the cleanup,
 /// the task never continues past the `await` at which it is waiting.
@@ -69,7 +112,7 @@ pub(crate) async fn refresh<T: Clone>(
                 None => Remote::Failed(newest.clone()),
             });
         }
-        TimeoutFuture::new(every_ms).await;
+        pause(every_ms).await;
     }
 }
 
@@ -105,7 +148,7 @@ where
                 {
                     setter.set(Some(answer));
                 }
-                TimeoutFuture::new(every_ms).await;
+                pause(every_ms).await;
             }
         }))
     });

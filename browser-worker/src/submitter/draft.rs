@@ -36,7 +36,9 @@ impl Snapshot {
         let draft = &self.draft;
         let mut used = self.files.clone();
         used.0.retain(|kind, _| match kind {
-            Kind::Input | Kind::InputTable => matches!(draft.input, InputDraft::Files { .. }),
+            Kind::Input | Kind::InputTable | Kind::InputOrigin => {
+                matches!(draft.input, InputDraft::Files { .. })
+            }
             Kind::Common => draft.own_function().is_none(),
             Kind::Task => !draft.task_files.is_empty(),
             Kind::Sweep => draft.sweep_file.is_some(),
@@ -52,6 +54,8 @@ pub(super) enum Kind {
     Input,
     /// The input as a table, if it is the result of a job.
     InputTable,
+    /// Which job that is.
+    InputOrigin,
     Common,
     /// Files for every task.
     Task,
@@ -62,9 +66,10 @@ pub(super) enum Kind {
 }
 
 impl Kind {
-    const ALL: [Self; 6] = [
+    const ALL: [Self; 7] = [
         Self::Input,
         Self::InputTable,
+        Self::InputOrigin,
         Self::Common,
         Self::Task,
         Self::Sweep,
@@ -76,6 +81,7 @@ impl Kind {
         match self {
             Self::Input => "files",
             Self::InputTable => "tables",
+            Self::InputOrigin => "origin",
             Self::Common => "common",
             Self::Task => "task-files",
             Self::Sweep => "sweep",
@@ -111,7 +117,9 @@ impl DraftFiles {
         let mut storable = self.clone();
         storable.0.retain(|kind, _| match kind {
             // A result must not come back without its table.
-            Kind::Input | Kind::InputTable => fits(Kind::Input) && fits(Kind::InputTable),
+            Kind::Input | Kind::InputTable | Kind::InputOrigin => {
+                fits(Kind::Input) && fits(Kind::InputTable)
+            }
             _ => fits(*kind),
         });
         storable

@@ -11,7 +11,7 @@ use shared::api::jobs::TaskResult;
 use shared::ids::Digest;
 use shared::submitter::folding::Piece as FoldingPiece;
 use shared::submitter::folding::joining::{Joining, Part, is_open_text};
-use shared::submitter::verified_job::{Verdict, VerifiedJob, VerifyError};
+use shared::submitter::verified_job::{Decision, VerifiedJob, VerifyError};
 use std::borrow::Cow;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -63,11 +63,11 @@ impl Host for Outputs {
     async fn check(
         job: &Arc<VerifiedJob>,
         results: Vec<TaskResult>,
-    ) -> Result<Vec<(TaskResult, Verdict)>, VerifyError> {
+    ) -> Result<Vec<(TaskResult, Decision)>, VerifyError> {
         let mut checked = Vec::with_capacity(results.len());
         for result in results {
-            let verdict = job.check(&result)?;
-            checked.push((result, verdict));
+            let decision = job.check(&result)?;
+            checked.push((result, decision));
             if checked.len().is_multiple_of(YIELD_EVERY) {
                 TimeoutFuture::new(0).await;
             }

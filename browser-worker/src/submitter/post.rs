@@ -67,6 +67,7 @@ impl Posting {
         let signing = JobUpload::sign(api, job, leaves, prepared.title.clone(), common);
         let priority = prepared.draft.priority.unless_normal();
         let upload = signing.await?.with_priority(priority);
+        let upload = upload.with_origin(api, prepared.input_from().await?, false);
         let listing = if prepared.listing == ListingDraft::default() {
             None
         } else {

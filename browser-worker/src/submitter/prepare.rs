@@ -18,6 +18,7 @@ use page_protocol::submit::{
     Cause, Draft, ErrorCode, InputDraft, LimitsDraft, ListingDraft, PageError, SplitFacts,
     TaskEstimate,
 };
+use shared::api::jobs::EarlierResult;
 use shared::api::status::Status;
 use shared::ids::{Digest, JobId, JobNonce, SubmitterKey, UnixMs};
 use shared::job::input::{InputNotes, Remark, SHARED_FILE, note_unchanged};
@@ -62,6 +63,9 @@ pub(super) struct Material {
     /// What a program that reads a table gets instead, if the files are the result of a job.
     /// An empty file stands for a result that is no table.
     pub(super) tables: Vec<Blob>,
+    /// The job whose result the files are: an [`EarlierResult`] as JSON. It is a file, so that it
+    /// is stored and restored together with them.
+    pub(super) origin: Option<Blob>,
     pub(super) common: Option<Blob>,
     pub(super) task_files: ChosenFiles,
     pub(super) sweep_file: Option<Blob>,
@@ -76,6 +80,7 @@ impl Material {
             program: None,
             files: files.get(Kind::Input).to_vec(),
             tables: files.get(Kind::InputTable).to_vec(),
+            origin: files.get(Kind::InputOrigin).first().cloned(),
             common: files.get(Kind::Common).first().cloned(),
             task_files: ChosenFiles::new(files.get(Kind::Task).to_vec()),
             sweep_file: files.get(Kind::Sweep).first().cloned(),
@@ -83,10 +88,17 @@ impl Material {
         }
     }
 
+    pub(super) fn set_origin(&mut self, earlier: &EarlierResult) -> Result<(), PageError> {
+        let json = serde_json::to_vec(earlier).map_err(|error| unreadable_origin(&error))?;
+        self.origin = Some(chunks::blob_of(&json)?);
+        Ok(())
+    }
+
     pub(super) fn snapshot(&self, draft: &Draft) -> Snapshot {
         let mut files = DraftFiles::default();
         files.set(Kind::Input, self.files.clone());
         files.set(Kind::InputTable, self.tables.clone());
+        files.set(Kind::InputOrigin, self.origin.iter().cloned().collect());
         files.set(Kind::Common, self.common.iter().cloned().collect());
         files.set(Kind::Task, self.task_files.all());
         files.set(Kind::Sweep, self.sweep_file.iter().cloned().collect());
@@ -96,7 +108,22 @@ impl Material {
     }
 }
 
+fn unreadable_origin(error: &serde_json::Error) -> PageError {
+    PageError::new(ErrorCode::InputChanged, error.to_string())
+}
+
 impl Prepared {
+    /// The earlier results that the input was made from.
+    pub(super) async fn input_from(&self) -> Result<Vec<EarlierResult>, PageError> {
+        let (InputDraft::Files { .. }, Some(origin)) = (&self.draft.input, &self.material.origin)
+        else {
+            return Ok(Vec::new());
+        };
+        let json = chunks::whole(origin, chunks::len(origin)).await?;
+        let earlier = serde_json::from_slice(&json).map_err(|error| unreadable_origin(&error))?;
+        Ok(vec![earlier])
+    }
+
     /// Checks the draft, then splits and hashes the input. `on_progress` gets the bytes done and
     /// the total, and returns whether to continue.
     pub(super) async fn make(

@@ -28,8 +28,8 @@ use std::pin::pin;
 use submitter::collection::Host as _;
 use submitter::error::ClientError;
 use submitter::log::entry_check::{check_under, newest_with};
+use submitter::reader::{Accept, AcceptedVersion};
 use submitter::reduction::Reduction;
-use submitter::sources::VerifiedSource;
 use web_sys::Blob;
 
 /// Parallel downloads.
@@ -39,7 +39,7 @@ const FETCHES_AT_ONCE: usize = 6;
 #[derive(Debug)]
 pub(super) struct PublishedResult {
     view: SourceView,
-    version: VerifiedSource,
+    version: AcceptedVersion,
     job: Job,
     manifest: Manifest,
     /// Exit codes with which the reduce stage succeeds.
@@ -146,17 +146,20 @@ impl PublishedResult {
     }
 }
 
-/// Finds a version by `NAME@VERSION`. Its owner has signed it, or it is on the ledger.
+/// Finds a version by `NAME@VERSION`. Its owner has signed it, or it is on the ledger. Fails if it
+/// is known to be wrong.
 pub(super) async fn trusted_version(
     api: &Api,
     pinned: &Pinned,
     wanted: &str,
-) -> Result<(SourceView, VerifiedSource), PageError> {
+) -> Result<(SourceView, AcceptedVersion), PageError> {
     let (view, version) = api.find_version(wanted).await?;
     let signed = &view.version.source;
     if api.signed_source(signed)?.publication().is_some() {
         check_on_ledger(pinned, signed, view.version.index).await?;
     }
+    let accepting = api.accept_version(&version, Some(&view), Accept::Nothing);
+    let version = accepting.await?;
     Ok((view, version))
 }
 

@@ -77,7 +77,11 @@ impl Session {
             ToSubmitter::CloseJob => self.job.close(),
             ToSubmitter::RetryNow => self.job.with_open(|open| open.notifier.notify()),
             ToSubmitter::FoldPartial => self.job.with_open(OpenJob::fold_partial),
-            ToSubmitter::ComputeHere => self.job.with_open(OpenJob::compute_here),
+            ToSubmitter::ComputeHere { is_wanted } => {
+                self.job.with_open(|open| open.compute_here(is_wanted));
+            }
+            ToSubmitter::AcceptDoubt => self.job.with_open(OpenJob::accept_doubt),
+            ToSubmitter::Recheck { number } => self.job.with_open(|open| open.recheck(number)),
             ToSubmitter::SkipSample => self.job.with_open(OpenJob::skip_sample),
             ToSubmitter::SaveProof => self.job.with_open(OpenJob::save_proof),
             ToSubmitter::Head { number, check } => self.pinned.handle_message(number, check),
@@ -144,18 +148,15 @@ impl Session {
             ToSubmitter::Programs => self.form.list_programs().await?,
             ToSubmitter::ChooseProgram { name } => self.form.choose_program(&name).await?,
             ToSubmitter::CheckModule => self.form.check_module(&files).await?,
-            ToSubmitter::InputFiles => self.form.take_files(files, Vec::new()),
-            ToSubmitter::InputResult => self.form.take_result(files),
+            ToSubmitter::InputFiles => self.form.take_files(files),
+            ToSubmitter::InputResult(earlier) => self.form.take_result(&earlier, files)?,
             ToSubmitter::CommonFile => self.form.take_common(&files),
             ToSubmitter::TaskFiles { kept } => self.form.take_task_files(&kept, files),
             ToSubmitter::SweepFile => self.form.take_sweep_file(&files),
             ToSubmitter::LoadDraft { remembered } => self.form.load_draft(remembered).await?,
             ToSubmitter::DiscardDraft => self.form.tab.save(None).await,
             ToSubmitter::Submit => self.form.submit(&self.job, &self.pinned).await?,
-            ToSubmitter::Jobs => {
-                let (jobs, truncated) = self.account.api().await?.newest_jobs().await?;
-                self.port.post(&FromSubmitter::Jobs { jobs, truncated });
-            }
+            ToSubmitter::Jobs => self.list_jobs().await?,
             ToSubmitter::Tasks {
                 failed_only,
                 page_token,
@@ -200,7 +201,9 @@ impl Session {
             | ToSubmitter::CloseJob
             | ToSubmitter::RetryNow
             | ToSubmitter::FoldPartial
-            | ToSubmitter::ComputeHere
+            | ToSubmitter::ComputeHere { .. }
+            | ToSubmitter::AcceptDoubt
+            | ToSubmitter::Recheck { .. }
             | ToSubmitter::SkipSample
             | ToSubmitter::SaveProof
             | ToSubmitter::Head { .. }
@@ -213,6 +216,12 @@ impl Session {
             | ToSubmitter::ReadSheet { .. }
             | ToSubmitter::Hidden { .. } => {}
         }
+        Ok(())
+    }
+
+    async fn list_jobs(&self) -> Result<(), PageError> {
+        let (jobs, truncated) = self.account.api().await?.newest_jobs().await?;
+        self.port.post(&FromSubmitter::Jobs { jobs, truncated });
         Ok(())
     }
 
@@ -288,12 +297,12 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
         | ToSubmitter::LoadDraft { .. }
         | ToSubmitter::DiscardDraft
         | ToSubmitter::InputFiles
-        | ToSubmitter::InputResult
+        | ToSubmitter::InputResult(_)
         | ToSubmitter::TaskFiles { .. }
         | ToSubmitter::SweepFile
         | ToSubmitter::CommonFile => RequestKind::Program,
         ToSubmitter::TryFirst { .. }
-        | ToSubmitter::ComputeHere
+        | ToSubmitter::ComputeHere { .. }
         | ToSubmitter::StopRun
         | ToSubmitter::StopTrial
         | ToSubmitter::Prepare { .. } => RequestKind::Try,
@@ -310,6 +319,8 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
         | ToSubmitter::Hidden { .. }
         | ToSubmitter::FoldPartial
         | ToSubmitter::SkipSample
+        | ToSubmitter::AcceptDoubt
+        | ToSubmitter::Recheck { .. }
         | ToSubmitter::Head { .. } => RequestKind::Job,
         ToSubmitter::Rows(_) => RequestKind::Rows,
         ToSubmitter::OutputFiles { .. } => RequestKind::OutputFiles,

@@ -13,7 +13,7 @@ use shared::source::next_version::Changes;
 use shared::source::{Reach, Source};
 use shared::standing_job::PublishedAs;
 use shared::submitter::job_request::JobRequest;
-use submitter::standing_jobs::{Bounds, RenewError, Renewal, request_of};
+use submitter::standing_jobs::{Bounds, RenewError, Renewal, RunOptions, request_of};
 
 /// Begins a standing job that repeats a job of this key.
 pub(super) async fn begin(api: &Api, draft: &StandingJobDraft) -> Result<(), PageError> {
@@ -33,8 +33,12 @@ pub(super) async fn begin(api: &Api, draft: &StandingJobDraft) -> Result<(), Pag
     let bounds = resolve(api, draft.bounds, &newest.source);
     let standing =
         api.standing_job_over(&request, (newest.id, &newest.source), bounds, publishes)?;
-    let priority = view.priority.unless_normal();
-    api.post_standing(&standing, view.title, priority, common.as_deref())
+    let options = RunOptions {
+        priority: view.priority.unless_normal(),
+        title: view.title,
+        accepts_doubt: false,
+    };
+    api.post_standing(&standing, options, common.as_deref())
         .await?;
     Ok(())
 }

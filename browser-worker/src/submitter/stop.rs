@@ -67,7 +67,7 @@ impl Stop {
 /// Notifies a waiting task that something may have changed.
 #[derive(Debug, Default)]
 pub(super) struct Notifier {
-    /// Notified while no task was waiting.
+    /// Stays set until a wait ends because of it. A wait may be dropped before that.
     is_notified: Cell<bool>,
     wake: RefCell<Option<Function>>,
 }
@@ -75,12 +75,10 @@ pub(super) struct Notifier {
 impl Notifier {
     /// Wakes the waiting task, or the next one that waits.
     pub(super) fn notify(&self) {
-        match self.wake.take() {
-            Some(wake) => {
-                // Resolving a promise does not fail.
-                let _ = wake.call0(&JsValue::UNDEFINED);
-            }
-            None => self.is_notified.set(true),
+        self.is_notified.set(true);
+        if let Some(wake) = self.wake.take() {
+            // Resolving a promise does not fail.
+            let _ = wake.call0(&JsValue::UNDEFINED);
         }
     }
 
@@ -100,5 +98,6 @@ impl Notifier {
         // This promise is never rejected.
         let _ = JsFuture::from(woken).await;
         self.wake.take();
+        self.is_notified.set(false);
     }
 }

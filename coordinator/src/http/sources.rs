@@ -30,6 +30,7 @@ fn view(record: SourceRecord) -> SourceView {
         behind: None,
         written_by: None,
         doubts: None,
+        verdict: None,
     }
 }
 

@@ -41,9 +41,12 @@ impl Hub {
         for group in &counts {
             doubts.results += group.results;
             doubts.only_liars += group.only_liars;
-            if group.state.is_contradicted() {
-                doubts.contradicted += group.results;
-            }
+            doubts.disproved += group.disproved;
+            doubts.contradicted += if group.state.is_contradicted() {
+                group.results
+            } else {
+                group.disproved
+            };
         }
         let mut repairs = obstacles(store, &counts, self.has_referee, now).await?;
         let is_decided = record.ended_at_ms.is_some() || record.counts().waiting == 0;

@@ -161,6 +161,8 @@ pub(super) async fn obstacles(
     for group in counts {
         let obstacle = match group.state {
             state if state.is_contradicted() && !has_referee => Some(Obstacle::RefereeOff),
+            ReviewState::Disproved if has_referee => Some(Obstacle::AppealLimit),
+            ReviewState::Disproved => Some(Obstacle::RefereeOff),
             ReviewState::BeyondReferee => Some(Obstacle::RefereeUnable),
             ReviewState::BeyondVolunteers => Some(Obstacle::VolunteersUnable),
             // The referee reads the inputs of the newer job.

@@ -159,6 +159,12 @@ async fn publish_run(
             detail,
         }));
     }
+    if let Err(error) = cx.admission.check_input(standing, run.job.source).await {
+        let detail = words(error)?;
+        return Ok(Published::Failed(StandingJobProblem::NotPublished {
+            detail,
+        }));
+    }
     let outputs = cx.admission.outputs(run.job.id).await?;
     match attempt(cx, standing, signed, run, &outputs, attempts.refused).await {
         Ok(None) => Ok(Published::Settled),
@@ -279,6 +285,12 @@ async fn settle(
     version: Option<&VersionRecord>,
     root: Digest,
 ) -> Result<(), ApiError> {
+    let equal = version.filter(|version| version.source.root == root);
+    if let Some(made_by) = equal.and_then(|version| version.source.made_by)
+        && made_by != run.job.id
+    {
+        cx.store.outputs_confirm(made_by, root, run.job.id).await?;
+    }
     let published = PublishedRun {
         job: run.job.id,
         version: version.map_or(0, |version| version.source.version),

@@ -25,7 +25,7 @@ const FIRST: &str = "SELECT j.id AS job, c.task, e.id AS earlier_job, c.earlier_
 const NUM: &str = "SELECT num FROM jobs WHERE id = $1";
 const DELETE: &str =
     "DELETE FROM contradictions WHERE job = $1 AND task = $2 RETURNING earlier_job, earlier_task";
-const COMPARED: &str = "UPDATE reviews SET state = CASE WHEN missing > 0 THEN 5 ELSE 0 END \
+const COMPARED: &str = "UPDATE reviews SET state = CASE WHEN missing > 0 THEN 5 WHEN is_disproved = 1 THEN 7 ELSE 0 END \
      WHERE job = $1 AND task = $2 AND state = 1";
 
 impl Store {

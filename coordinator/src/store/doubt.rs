@@ -18,17 +18,19 @@ macro_rules! concerns_job {
 }
 
 /// Whether the certificate with the job and task of `$table` is in doubt, or may turn out to be.
+/// While one of the job's results is disproved, any other may have the same signers.
 macro_rules! is_doubtful {
     ($table:literal) => {
         concat!(
             "(EXISTS (SELECT 1 FROM reviews v WHERE v.job = ", $table, ".job AND v.task = ", $table,
             ".task AND v.state BETWEEN 1 AND 5) OR EXISTS (SELECT 1 FROM vote_searches s WHERE s.job = ",
-            $table, ".job))"
+            $table, ".job) OR EXISTS (SELECT 1 FROM reviews v WHERE v.job = ", $table, ".job AND v.is_disproved = 1))"
         )
     };
 }
 pub(super) use is_doubtful;
 
+pub(super) mod appeal;
 pub(super) mod caught;
 pub(super) mod reading;
 pub(super) mod refuted;
@@ -57,6 +59,8 @@ pub enum ReviewState {
     Disputed = 4,
     LacksVotes = 5,
     InRound = 6,
+    /// Only its owner's word speaks against it, and the referee has not been asked.
+    Disproved = 7,
 }
 
 /// Something that has become known about a task.
@@ -64,6 +68,8 @@ pub enum ReviewState {
 pub enum ReviewChange {
     /// Opens a dispute, or adds votes to it. An appeal has none.
     Disputed(Vec<Dissent>),
+    /// The job's owner has computed another outcome.
+    Disproved,
     Resolved,
     /// The referee cannot settle the dispute.
     Unresolved,
@@ -96,6 +102,7 @@ pub struct Review {
     caught: Vec<NodeKey>,
     checks: Vec<SeatVote>,
     pub dissent: Vec<Dissent>,
+    is_disproved: bool,
 }
 
 static LOAD: LazyLock<Batch> = LazyLock::new(|| {
@@ -103,17 +110,18 @@ static LOAD: LazyLock<Batch> = LazyLock::new(|| {
         "WITH wanted (id, task) AS (",
         2,
         ") SELECT j.id, j.num, w.task, d.kind, CASE WHEN d.kind = 0 AND d.of_job IS NULL THEN d.entry END AS entry, \
-         r.state, r.caught, r.checks, r.dissent FROM wanted w CROSS JOIN jobs j \
+         r.state, r.caught, r.checks, r.dissent, r.is_disproved FROM wanted w CROSS JOIN jobs j \
          LEFT JOIN decisions d ON d.job = j.num AND d.task = w.task \
          LEFT JOIN reviews r ON r.job = j.num AND r.task = w.task WHERE j.id = w.id",
     )
 });
 static SAVE: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
-        "INSERT INTO reviews (job, task, state, missing, only_liars, caught, checks, dissent)",
-        8,
+        "INSERT INTO reviews (job, task, state, missing, only_liars, caught, checks, dissent, is_disproved)",
+        9,
         "ON CONFLICT (job, task) DO UPDATE SET state = excluded.state, missing = excluded.missing, \
-         only_liars = excluded.only_liars, caught = excluded.caught, checks = excluded.checks, dissent = excluded.dissent",
+         only_liars = excluded.only_liars, caught = excluded.caught, checks = excluded.checks, dissent = excluded.dissent, \
+         is_disproved = excluded.is_disproved",
     )
 });
 /// `job_helpers` tells which jobs must be searched when a key is caught.
@@ -127,7 +135,8 @@ static ADD_CHECKERS: LazyLock<Batch> = LazyLock::new(|| {
 /// A dispute stays open, because its votes may still convict somebody.
 const RESET: &str = "INSERT INTO reviews (job, task, state) VALUES ($1, $2, 0) ON CONFLICT (job, task) DO UPDATE \
      SET state = CASE WHEN reviews.state = 4 THEN 4 ELSE 0 END, dissent = CASE WHEN reviews.state = 4 THEN reviews.dissent END, \
-     missing = 0, only_liars = 0, caught = NULL, checks = NULL";
+     missing = 0, only_liars = 0, caught = NULL, checks = NULL, is_disproved = 0";
+const SET_VOID: &str = "UPDATE reviews SET was_void = $3 WHERE job = $1 AND task = $2";
 const CONTRADICT: &str = "INSERT INTO reviews (job, task, state) VALUES ($1, $2, $3) ON CONFLICT (job, task) DO UPDATE \
      SET state = excluded.state WHERE excluded.state <> 1 OR reviews.state NOT IN (2, 4)";
 
@@ -142,6 +151,7 @@ impl ReviewState {
             Some(4) => Self::Disputed,
             Some(5) => Self::LacksVotes,
             Some(6) => Self::InRound,
+            Some(7) => Self::Disproved,
             Some(_) => return Err(StoreError::Corrupt("reviews.state")),
         })
     }
@@ -187,7 +197,11 @@ impl Review {
                     }
                 }
             }
+            ReviewChange::Disproved => self.is_disproved = self.cert.is_some(),
             ReviewChange::Resolved if self.state == ReviewState::Disputed => {
+                // A dispute with votes also ends without a ruling, once their keys are caught. The
+                // owner's next read then appeals again.
+                self.is_disproved &= !self.dissent.is_empty();
                 self.dissent.clear();
                 self.state = self.settled_or(ReviewState::LacksVotes);
             }
@@ -218,6 +232,16 @@ impl Review {
                     });
                 }
             }
+        }
+    }
+
+    /// The state to store. A disproved result is never settled.
+    const fn stored_state(&self) -> ReviewState {
+        match self.state {
+            ReviewState::Settled | ReviewState::InRound if self.is_disproved => {
+                ReviewState::Disproved
+            }
+            state => state,
         }
     }
 
@@ -276,6 +300,7 @@ impl Review {
             caught: row.json_or_null("caught")?.unwrap_or_default(),
             checks: row.json_or_null("checks")?.unwrap_or_default(),
             dissent: row.json_or_null("dissent")?.unwrap_or_default(),
+            is_disproved: row.signed_or_null("is_disproved")? == Some(1),
         })
     }
 }
@@ -307,6 +332,14 @@ pub(super) async fn apply(tx: &mut Tx, changes: &[(JobId, u32, ReviewChange)]) -
 pub(super) async fn reset(tx: &mut Tx, job: i64, task: u32) -> Result<()> {
     sql!(RESET, job, task).execute(tx.conn()).await?;
     repair::note_change(tx, job).await
+}
+
+/// Records whether a result that readers could get is void. The task must have a review.
+pub(super) async fn set_void(tx: &mut Tx, job: i64, task: u32, is_void: bool) -> Result<()> {
+    sql!(SET_VOID, job, task, is_void)
+        .execute(tx.conn())
+        .await?;
+    Ok(())
 }
 
 /// Puts a certificate in doubt without a vote against it. A comparison does not replace a dispute.
@@ -348,7 +381,7 @@ async fn save(tx: &mut Tx, reviews: BTreeMap<(JobId, u32), Review>) -> Result<()
                 query,
                 one.job,
                 one.task,
-                one.state as u8,
+                one.stored_state() as u8,
                 missing,
                 only_liars
             );
@@ -356,7 +389,8 @@ async fn save(tx: &mut Tx, reviews: BTreeMap<(JobId, u32), Review>) -> Result<()
                 query,
                 json(&one.caught),
                 json(&one.checks),
-                json(&one.dissent)
+                json(&one.dissent),
+                one.is_disproved
             );
             jobs.insert(one.job);
         }

@@ -7,6 +7,7 @@ pub(super) mod helpers;
 pub(super) mod listing;
 mod read;
 mod stage;
+pub(super) mod stage_links;
 
 use super::column::text;
 use super::ledger::{self, EntryKind};

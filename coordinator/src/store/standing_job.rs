@@ -22,7 +22,7 @@ macro_rules! select_standing_jobs {
         concat!(
             "SELECT o.num, o.id, o.submitter_key, o.signed, o.title, o.program, o.reads, o.publishes, o.version, \
              o.created_at_ms, o.state, o.problem, o.end_reason, o.published_job, o.published_version, o.published_root, \
-             o.published_taken_back, o.priority, o.stored_runs + (SELECT COUNT(*) FROM jobs j \
+             o.published_taken_back, o.priority, o.refuses_wrong_input, o.stored_runs + (SELECT COUNT(*) FROM jobs j \
              WHERE j.order_id = o.id AND j.idx IS NULL AND j.state IN ('recording', 'closing')) AS runs, \
              COALESCE((SELECT v.version FROM jobs j JOIN source_versions v ON v.id = j.source \
              WHERE j.order_id >= o.id AND j.order_id <= o.id AND (j.idx IS NOT NULL OR j.state IN ('recording', 'closing')) \
@@ -67,6 +67,8 @@ pub struct NewStandingJob {
     pub created_at_ms: UnixMs,
     /// The priority with which its runs begin.
     pub priority: Priority,
+    /// Whether it waits while its input is known to be wrong.
+    pub refuses_wrong_input: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -133,7 +135,8 @@ impl StandingJobStage {
 }
 
 const ADD: &str = "INSERT INTO orders (id, submitter_key, signed, title, program, reads, publishes, version, \
-     created_at_ms, priority, state) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, 'uploading') \
+     created_at_ms, priority, refuses_wrong_input, state) \
+     VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, 'uploading') \
      ON CONFLICT (id) DO NOTHING";
 const ADD_BLOBS: &str = with_digests!(
     "INSERT INTO order_blobs (order_num, sha256) SELECT o.num, d.sha256 FROM orders o, digests d WHERE o.id = $3 \
@@ -153,6 +156,9 @@ const UPLOADING: &str = "SELECT num, signed FROM orders WHERE id = $1 AND state 
 const BEGIN_AGAIN: &str = "UPDATE orders SET state = 'recording' WHERE id = $1 AND state = 'uploading' \
      RETURNING num, signed";
 const SET_PROBLEM: &str = "UPDATE orders SET problem = $2 WHERE id = $1";
+const CONFIRM: &str = "INSERT INTO confirming_runs (made_by, root, job_id) VALUES ($1, $2, $3) \
+     ON CONFLICT (made_by, root) DO UPDATE SET job_id = excluded.job_id";
+const CONFIRMING: &str = "SELECT job_id FROM confirming_runs WHERE made_by = $1 AND root = $2";
 const SET_PUBLISHED: &str = "UPDATE orders SET published_job = $2, published_version = $3, published_root = $4, \
      published_taken_back = $5 WHERE id = $1";
 /// Only a standing job that is on the ledger, or on its way there, can have a Done. One that ended
@@ -237,6 +243,21 @@ impl Store {
         let set = sql!(SET_PROBLEM, id, problem.map(json));
         set.execute(tx.conn()).await?;
         tx.commit().await
+    }
+
+    /// Records that a later `run` has the outputs with this root, which `made_by` has published.
+    pub async fn outputs_confirm(&self, made_by: JobId, root: Digest, run: JobId) -> Result<()> {
+        let mut tx = self.tx("outputs_confirm").await?;
+        sql!(CONFIRM, made_by, root, run).execute(tx.conn()).await?;
+        tx.commit().await
+    }
+
+    /// The newest run that has confirmed these outputs.
+    pub async fn confirming_run(&self, made_by: JobId, root: Digest) -> Result<Option<JobId>> {
+        let row = sql!(CONFIRMING, made_by, root)
+            .fetch_optional(&self.reader)
+            .await?;
+        row.map(|row| row.id("job_id")).transpose()
     }
 
     /// Records the outputs that were published last.
@@ -368,7 +389,8 @@ async fn add(tx: &mut Tx, standing: &NewStandingJob, blobs: &[Digest]) -> Result
         standing.publishes.as_deref().map(text),
         standing.version,
         standing.created_at_ms,
-        standing.priority.as_str()
+        standing.priority.as_str(),
+        standing.refuses_wrong_input
     );
     add.execute(tx.conn()).await?;
     if !blobs.is_empty() {
@@ -426,6 +448,7 @@ fn record(row: &AnyRow) -> Result<StandingJobRecord> {
             version: row.number("version")?,
             created_at_ms: row.time("created_at_ms")?,
             priority: priority.ok_or(StoreError::Corrupt("orders.priority"))?,
+            refuses_wrong_input: row.flag("refuses_wrong_input")?,
         },
         num: row.signed("num")?,
         stage: stage.ok_or(StoreError::Corrupt("orders.state"))?,

@@ -52,6 +52,7 @@ macro_rules! migrations_in {
                 "0025_devices.sql",
                 "0026_revocations.sql",
                 "0027_refutations.sql",
+                "0028_verdicts.sql",
             ]
         })
     };

@@ -150,6 +150,8 @@ fn request(program: &ProgramView, trust: u8, reuse: ReuseMode) -> JobRequest {
 
 async fn post(client: &ApiClient, request: JobRequest, input: SubmissionInput) -> Result<JobId> {
     let submission = Submission {
+        input_from: Vec::new(),
+        accepts_doubt: false,
         request,
         common: None,
         files: None,

@@ -6,12 +6,12 @@
 
 mod chart;
 mod command;
-mod doubt;
 mod draft;
 mod job_updates;
 mod ledger;
 mod output_files;
 mod policy;
+mod repair;
 mod reuse;
 mod sheet;
 mod source;
@@ -24,7 +24,6 @@ mod trial;
 
 pub use chart::{Chart, ChartChoice, ChartKind};
 pub use command::command_line;
-pub use doubt::{Doubt, Recomputed};
 pub use draft::{
     ArgFacts, ArgKindFacts, DEFAULT_POLICY, Draft, DraftId, DraftNotice, InputDraft, LimitsDraft,
     ListingDraft, POOL_POLICY, PUBLISHED_POLICY, PreviewTask, ProgramChoice, ProgramFacts,
@@ -35,6 +34,7 @@ pub use job_updates::{JobDeletion, JobReader, JobUpdate, ResultState, SubsetUpda
 pub use ledger::{BundleCheck, BundleFacts, Fault, HeadCheck, OnLedger};
 pub use output_files::{FILES_PER_PAGE, FilePreview, FilesPage, ListedFile};
 pub use policy::{CheckedPolicy, PolicyFacts, PolicyLine, PolicyRequest, PolicySource};
+pub use repair::{Recomputed, Repair};
 pub use reuse::{ReuseAnswer, ReuseRequest, TaskRun};
 pub use shared::submitter::cause::Cause;
 pub use shared::submitter::page_error::{ErrorCode, PageError};
@@ -53,6 +53,7 @@ pub use trial::{ErrorPlace, Findings, TryReport, function_file};
 use super::ledger::{Answer, PinnedLedger, Question, VerificationProgress};
 use super::volunteer::KeyStorage;
 use serde::{Deserialize, Serialize};
+use shared::api::jobs::EarlierResult;
 use shared::api::jobs::{JobView, Priority, TaskLog, TaskView};
 use shared::api::keys::PostingRight;
 use shared::api::projects::ChangeProject;
@@ -102,7 +103,7 @@ pub enum ToSubmitter {
     InputFiles,
     /// Use the result that comes with this message as the input. A second file is the same result
     /// for programs that read a table.
-    InputResult,
+    InputResult(EarlierResult),
     /// Convert the input files to UTF-8 from the encoding with this label.
     ConvertInput { encoding: String },
     /// Draw the picture of the prepared draft in a small size.
@@ -162,8 +163,16 @@ pub enum ToSubmitter {
     Hidden { hidden: bool },
     /// Reduce the outputs that the open job has, although tasks are missing.
     FoldPartial,
-    /// Run the open job's tasks that have no output in this browser, without a vote.
-    ComputeHere,
+    /// Start or stop computing those tasks of the open job in this browser that are missing, in
+    /// doubt or wrong. These runs cast no vote.
+    ComputeHere { is_wanted: bool },
+    /// Show the result of the open job even if it is known to be wrong.
+    AcceptDoubt,
+    /// Ask the server now whether the verdict on the open job still holds.
+    Recheck {
+        /// Repeated in [`FromSubmitter::Rechecked`].
+        number: u32,
+    },
     /// Stop recomputing the open job's sample, and go on to its result.
     SkipSample,
     /// Convert the rows of the open job's result.
@@ -391,6 +400,12 @@ pub enum FromSubmitter {
         view: Box<TaskView>,
         /// What its guests wrote, unverified.
         log: Option<TaskLog>,
+    },
+    /// The answer to [`ToSubmitter::Recheck`]. An update with the news has come before it.
+    Rechecked {
+        number: u32,
+        /// Whether the result is the same, and its verdict no worse.
+        still_holds: bool,
     },
     /// A copy of the open job is the draft of this tab.
     Duplicated,

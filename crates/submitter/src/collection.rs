@@ -1,4 +1,7 @@
 //! Collects the results of a job and its subset jobs. Each is verified before it counts.
+//!
+//! Other crates can see how many results a collection has, but not its outputs. They get those from
+//! a [`Reader`](crate::reader::Reader).
 
 mod entry_checklist;
 mod part;
@@ -19,15 +22,17 @@ use shared::ids::{Digest, JobId};
 use shared::submitter::backing::Backing;
 use shared::submitter::equal_runs::Answer;
 use shared::submitter::folding::Piece;
-use shared::submitter::job_results::{Decisions, TaskFate, Votes};
+use shared::submitter::job_results::{Decisions, Incomplete, TaskFate, Votes, incomplete};
 use shared::submitter::output_tree::{StoredOutput, is_plain_text};
 use shared::submitter::raising::Overruns;
 use shared::submitter::reports::Checked;
 use shared::submitter::subset::{FailureCounts, MAX_SUBSETS, failed, merge_by_leaf, rank};
 use shared::submitter::verified_job::{
-    Verdict, VerifiedJob, VerifyError, check_received, must_fetch_output,
+    Decision, VerifiedJob, VerifyError, check_received, must_fetch_output,
 };
 use shared::vote::cert::Cert;
+use shared::vote::outcome::Outcome;
+use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::sync::Arc;
 
@@ -57,16 +62,17 @@ pub trait Host: Debug {
     fn check(
         job: &Arc<VerifiedJob>,
         results: Vec<TaskResult>,
-    ) -> impl Future<Output = Result<Vec<(TaskResult, Verdict)>, VerifyError>>;
+    ) -> impl Future<Output = Result<Vec<(TaskResult, Decision)>, VerifyError>>;
 }
 
 /// A decided task, with its output if that was received.
 #[derive(Debug)]
-pub struct Received {
+#[cfg(not(target_family = "wasm"))]
+pub(crate) struct Received {
     /// The coordinator's statement, and the ledger entry that proves it.
-    pub result: TaskResult,
+    pub(crate) result: TaskResult,
     /// The unchecked output. `None` if it was not fetched.
-    pub output: Option<Vec<u8>>,
+    pub(crate) output: Option<Vec<u8>>,
 }
 
 /// The certificate that counts for a task.
@@ -76,11 +82,24 @@ pub struct CountedResult<'a> {
     pub job: &'a Arc<VerifiedJob>,
     /// The task's number in that job.
     pub task: u32,
+    /// The index of its entry on the ledger. 0 in an export.
+    pub index: u64,
     pub backing: &'a Backing,
 }
 
+/// What the reader's own machine has computed for a task.
+#[derive(Debug, Clone)]
+pub(crate) struct OwnResult<P> {
+    pub(crate) outcome: Outcome,
+    /// `None` if the guest has failed.
+    pub(crate) output: Option<StoredOutput<P>>,
+}
+
 /// Gets a copy of each verified task.
-pub trait Recorder: Debug + Send {
+pub(crate) trait Recorder: Debug + Send {
+    /// Forgets all tasks, because they are read again.
+    fn clear(&mut self) -> Result<(), ClientError>;
+
     /// `output` is `None` if it was not fetched.
     fn record(
         &mut self,
@@ -95,11 +114,15 @@ pub trait Recorder: Debug + Send {
 pub struct Collection<H: Host> {
     /// The job itself, then its subset jobs, oldest first.
     parts: Vec<Part<H::Piece>>,
-    /// Merged tasks of all parts. Not used if there is only one.
-    merged: Vec<TaskFate<H::Piece>>,
+    task_count: u32,
+    /// Results of this machine. They replace those of all parts.
+    computed: BTreeMap<u32, OwnResult<H::Piece>>,
+    /// Merged tasks of all parts and of this machine. `None` if only the job itself has any.
+    merged: Option<Vec<TaskFate<H::Piece>>>,
     success: SuccessCodes,
     /// Ledger entries that the result depends on.
     used: EntryChecklist,
+    publication: Option<Publication>,
     host: H,
     recorder: Option<Box<dyn Recorder>>,
     checked: Checked,
@@ -111,10 +134,13 @@ impl<H: Host> Collection<H> {
     /// An empty collection. `host` stores the outputs.
     pub fn on(host: H, job: Arc<VerifiedJob>) -> Self {
         Self {
+            task_count: job.job().task_count,
             parts: vec![Part::new(job)],
-            merged: Vec::new(),
+            computed: BTreeMap::new(),
+            merged: None,
             success: SuccessCodes::default(),
             used: EntryChecklist::default(),
+            publication: None,
             host,
             recorder: None,
             checked: Checked::default(),
@@ -128,6 +154,50 @@ impl<H: Host> Collection<H> {
         self.success = success;
     }
 
+    /// Sets the publication of a program whose notes say which exit codes are answers.
+    pub fn set_publication(&mut self, publication: Publication) {
+        self.used.set_publication(publication.clone());
+        self.publication = Some(publication);
+    }
+
+    /// Forgets all results and subset jobs, to read them again.
+    pub(crate) fn clear(&mut self) -> Result<(), ClientError> {
+        self.parts = vec![Part::new(Arc::clone(self.job()))];
+        self.computed.clear();
+        self.used = EntryChecklist::default();
+        if let Some(publication) = self.publication.clone() {
+            self.used.set_publication(publication);
+        }
+        self.checked = Checked::default();
+        self.merge();
+        self.recorder
+            .as_mut()
+            .map_or(Ok(()), |recorder| recorder.clear())
+    }
+
+    /// Sets the results of this machine that count instead of those of volunteers.
+    pub(crate) fn set_computed(&mut self, computed: BTreeMap<u32, OwnResult<H::Piece>>) {
+        self.computed = computed;
+        self.merge();
+    }
+
+    /// The tasks whose result this machine has computed, ascending.
+    pub fn computed_here(&self) -> impl ExactSizeIterator<Item = u32> {
+        self.computed.keys().copied()
+    }
+
+    pub fn is_computed_here(&self, task: u32) -> bool {
+        self.computed.contains_key(&task)
+    }
+
+    /// The outcome that counts for a task, whoever has computed it.
+    pub fn outcome_of(&self, task: u32) -> Option<Outcome> {
+        match self.computed.get(&task) {
+            Some(own) => Some(own.outcome),
+            None => Some(self.result_of(task)?.backing.outcome),
+        }
+    }
+
     /// The exit codes that count as answers.
     pub const fn success(&self) -> &SuccessCodes {
         &self.success
@@ -139,7 +209,7 @@ impl<H: Host> Collection<H> {
     }
 
     /// Adds a subset job, which must be newer than the others. Does nothing if it was added before.
-    pub fn add_subset(&mut self, job: Arc<VerifiedJob>) {
+    pub(crate) fn add_subset(&mut self, job: Arc<VerifiedJob>) {
         if !self.counts(job.id()) {
             self.parts.push(Part::new(job));
             self.merge();
@@ -148,7 +218,7 @@ impl<H: Host> Collection<H> {
 
     /// Fetches, verifies and adds the subset jobs that `view`, the job itself, lists. `on_added`
     /// gets each new one.
-    pub async fn add_subsets_of<T: Transport>(
+    pub(crate) async fn add_subsets_of<T: Transport>(
         &mut self,
         client: &Client<T>,
         view: &JobView,
@@ -193,15 +263,39 @@ impl<H: Host> Collection<H> {
 
     /// State of each task, in task order. The newest good answer of the job and its subset jobs
     /// counts. Its piece is the standard output.
-    pub fn tasks(&self) -> &[TaskFate<H::Piece>] {
-        match self.parts.as_slice() {
-            [own] => own.results.tasks(),
-            _ => &self.merged,
-        }
+    pub(crate) fn tasks(&self) -> &[TaskFate<H::Piece>] {
+        self.merged.as_deref().unwrap_or(self.own().results.tasks())
     }
 
-    /// The certificate behind an entry of [`tasks`](Self::tasks). `None` if the task is open, or
-    /// no outcome was accepted.
+    /// State of each task, without its output.
+    pub fn fates(&self) -> Vec<TaskFate<()>> {
+        let fates = self.tasks().iter().map(|fate| match fate {
+            TaskFate::Open => TaskFate::Open,
+            TaskFate::Ok(_) => TaskFate::Ok(()),
+            TaskFate::NotOk(outcome) => TaskFate::NotOk(*outcome),
+            TaskFate::Failed(reason) => TaskFate::Failed(*reason),
+        });
+        fates.collect()
+    }
+
+    /// `None` if every task has an output.
+    pub fn incomplete(&self) -> Option<Incomplete> {
+        incomplete(self.tasks())
+    }
+
+    /// Number of tasks that are not decided, or not fetched.
+    pub const fn open(&self) -> u32 {
+        let Checked {
+            good,
+            not_good,
+            failed,
+            ..
+        } = self.checked;
+        self.task_count.saturating_sub(good + not_good + failed)
+    }
+
+    /// The volunteers' certificate that counts for a task. `None` if the task is open, or no outcome
+    /// was accepted.
     pub fn result_of(&self, task: u32) -> Option<CountedResult<'_>> {
         let candidates = self.parts.iter().filter_map(|part| {
             let at = if part.job.id() == self.job().id() {
@@ -212,11 +306,12 @@ impl<H: Host> Collection<H> {
             let Decisions { fates, indexes } = part.results.decisions();
             Some(((rank(fates.get(at)?), *indexes.get(at)?), part, at))
         });
-        let (_, part, at) = candidates.max_by_key(|(order, ..)| *order)?;
+        let ((_, index), part, at) = candidates.max_by_key(|(order, ..)| *order)?;
         let task = u32::try_from(at).ok()?;
         Some(CountedResult {
             job: &part.job,
             task,
+            index,
             backing: part.backings.get(&task)?,
         })
     }
@@ -226,8 +321,20 @@ impl<H: Host> Collection<H> {
         (0..self.job().job().task_count).filter_map(|task| Some((task, self.result_of(task)?)))
     }
 
+    /// The first task for which a rerun has an output that the job itself has not, and whether the
+    /// job has another one.
+    pub fn first_changed_by_rerun(&self) -> Option<(u32, bool)> {
+        let own = self.own();
+        self.results().find_map(|(task, counted)| {
+            let has_output = matches!(own.results.tasks().get(task as usize)?, TaskFate::Ok(_));
+            let output = own.backings.get(&task).map(|own| own.outcome.output_sha256);
+            let is_same = has_output && output == Some(counted.backing.outcome.output_sha256);
+            (counted.job.id() != own.job.id() && !is_same).then_some((task, has_output))
+        })
+    }
+
     /// The good answers among [`tasks`](Self::tasks), with their labels and files.
-    pub fn outputs(&self) -> Vec<StoredOutput<H::Piece>> {
+    pub(crate) fn outputs(&self) -> Vec<StoredOutput<H::Piece>> {
         let fates: Vec<_> = self.parts.iter().map(Part::outputs).collect();
         let mut parts = self.parts.iter().zip(&fates).map(|(part, fates)| {
             let indexes = part.results.decisions().indexes;
@@ -235,9 +342,10 @@ impl<H: Host> Collection<H> {
         });
         let (_, own) = parts.next().expect("the job itself is the first part");
         let merged = merge_by_leaf(&own, parts).into_iter().zip(0..);
-        let outputs = merged.filter_map(|(fate, task)| match fate {
-            TaskFate::Ok(output) => Some(StoredOutput { task, ..output }),
-            _ => None,
+        let outputs = merged.filter_map(|(fate, task)| match (self.computed.get(&task), fate) {
+            (Some(own), _) => own.output.clone(),
+            (None, TaskFate::Ok(output)) => Some(StoredOutput { task, ..output }),
+            (None, _) => None,
         });
         outputs.collect()
     }
@@ -254,29 +362,40 @@ impl<H: Host> Collection<H> {
     }
 
     fn unpacked(&self) -> impl Iterator<Item = &StoredOutput<H::Piece>> {
-        self.parts.iter().flat_map(|part| part.unpacked.values())
+        let voted = self.parts.iter().flat_map(|part| part.unpacked.values());
+        let computed = self.computed.values();
+        computed.filter_map(|own| own.output.as_ref()).chain(voted)
     }
 
     /// Updates [`tasks`](Self::tasks) and everything that is counted after results were taken.
-    pub fn merge(&mut self) {
+    pub(crate) fn merge(&mut self) {
+        self.merged = None;
         if let Some((own, subsets)) = self.parts.split_first()
-            && !subsets.is_empty()
+            && !(subsets.is_empty() && self.computed.is_empty())
         {
             let subsets = subsets
                 .iter()
                 .map(|part| (part.job.parent_tasks(), part.results.decisions()));
-            self.merged = merge_by_leaf(&own.results.decisions(), subsets);
+            let mut merged = merge_by_leaf(&own.results.decisions(), subsets);
+            for (task, own) in &self.computed {
+                if let Some(fate) = merged.get_mut(*task as usize) {
+                    *fate = match &own.output {
+                        Some(output) => TaskFate::Ok(output.stdout.clone()),
+                        None => TaskFate::NotOk(own.outcome),
+                    };
+                }
+            }
+            self.merged = Some(merged);
         }
         self.checked = Checked {
             folded: self.checked.folded,
-            ..part::count(&self.parts, self.tasks())
+            ..part::count(&self.parts, self.merged.as_deref())
         };
         self.lacking = FailureCounts::of(self.tasks());
         self.failed = failed(self.tasks()).into();
     }
 
-    /// Numbers of verified tasks. Up to date after [`merge`](Self::merge), and without subset jobs
-    /// also after each page of results.
+    /// Numbers of verified tasks. While a job with subset jobs is fetched, they may lag behind.
     pub const fn checked(&self) -> &Checked {
         &self.checked
     }
@@ -334,22 +453,26 @@ impl<H: Host> Collection<H> {
         &self.used
     }
 
-    pub const fn used_mut(&mut self) -> &mut EntryChecklist {
+    pub(crate) const fn used_mut(&mut self) -> &mut EntryChecklist {
         &mut self.used
     }
 
     /// Copies every task that is verified from now on to `recorder`.
-    pub fn copy_to(&mut self, recorder: Box<dyn Recorder>) {
+    #[cfg(not(target_family = "wasm"))]
+    pub(crate) fn copy_to(&mut self, recorder: Box<dyn Recorder>) {
         self.recorder = Some(recorder);
     }
 
     /// Where the outputs are stored.
-    pub const fn host(&mut self) -> &mut H {
+    pub(crate) const fn host(&mut self) -> &mut H {
         &mut self.host
     }
 
     /// Fetches, verifies and stores all new results.
-    pub async fn fetch<T: Transport>(&mut self, client: &Client<T>) -> Result<(), CollectError> {
+    pub(crate) async fn fetch<T: Transport>(
+        &mut self,
+        client: &Client<T>,
+    ) -> Result<(), CollectError> {
         let open = self.parts.iter().filter(|part| !part.is_complete());
         let open: Vec<JobId> = open.map(|part| part.job.id()).collect();
         for id in open {
@@ -364,7 +487,7 @@ impl<H: Host> Collection<H> {
     }
 
     /// The task after which the next new results of a job may come.
-    pub fn asked_after(&self, id: JobId) -> Option<u32> {
+    pub(crate) fn asked_after(&self, id: JobId) -> Option<u32> {
         let part = self.parts.iter().find(|part| part.job.id() == id);
         part.and_then(|part| part.results.asked_after())
     }
@@ -372,7 +495,7 @@ impl<H: Host> Collection<H> {
     /// Fetches, verifies and stores the results of one job after the task `after`, which is then
     /// the last one that was read. Returns whether there may be more. Call [`merge`](Self::merge)
     /// after the last page.
-    pub async fn fetch_page<T: Transport>(
+    pub(crate) async fn fetch_page<T: Transport>(
         &mut self,
         client: &Client<T>,
         id: JobId,
@@ -381,10 +504,10 @@ impl<H: Host> Collection<H> {
     ) -> Result<bool, CollectError> {
         let page = client.results(id, *after, page_size).await?;
         self.take_fetched(client, id, page.results).await?;
-        if let [own] = self.parts.as_slice() {
+        if self.merged.is_none() {
             self.checked = Checked {
                 folded: self.checked.folded,
-                ..own.checked.clone()
+                ..self.own().checked.clone()
             };
         }
         if page.more && page.last_task <= *after {
@@ -407,36 +530,41 @@ impl<H: Host> Collection<H> {
         };
         // Skip results that are not on the ledger yet. They may still change.
         results.retain(|result| result.index.is_some() && part.results.is_open(result.task));
-        let verdicts = H::check(&part.job, results).await?;
+        let decisions = H::check(&part.job, results).await?;
         // A later reader of the record may accept other exit codes, so fetch the outputs of all.
         let wanted = match self.recorder {
             Some(_) => &SuccessCodes::Any,
             None => &self.success.clone(),
         };
-        let outputs = futures_util::stream::iter(verdicts)
-            .map(|(mut result, verdict)| async move {
-                let output = match (result.output.take(), &verdict) {
+        let outputs = futures_util::stream::iter(decisions)
+            .map(|(mut result, decision)| async move {
+                let output = match (result.output.take(), &decision) {
                     (Some(output), _) => Some(output),
-                    (None, Verdict::Accepted(cert)) if must_fetch_output(cert, wanted) => {
+                    (None, Decision::Accepted(cert)) if must_fetch_output(cert, wanted) => {
                         let outcome = &cert.outcome;
                         let blob = client.blob(id, outcome.output_sha256, outcome.output_len);
                         Some(blob.await?.to_vec())
                     }
                     (None, _) => None,
                 };
-                Ok::<_, ClientError>((result, verdict, output))
+                Ok::<_, ClientError>((result, decision, output))
             })
             .buffered(FETCHES_AT_ONCE);
         let mut outputs = std::pin::pin!(outputs);
-        while let Some((result, verdict, output)) = outputs.try_next().await? {
-            self.keep(at, &result, &verdict, output.as_deref())?;
+        while let Some((result, decision, output)) = outputs.try_next().await? {
+            self.keep(at, &result, &decision, output.as_deref())?;
         }
         Ok(())
     }
 
     /// Verifies and stores results that were not fetched from the coordinator. Call
     /// [`merge`](Self::merge) after the last ones.
-    pub async fn take(&mut self, id: JobId, received: Vec<Received>) -> Result<(), CollectError> {
+    #[cfg(not(target_family = "wasm"))]
+    pub(crate) async fn take(
+        &mut self,
+        id: JobId,
+        received: Vec<Received>,
+    ) -> Result<(), CollectError> {
         let found = self.parts.iter().position(|part| part.job.id() == id);
         let Some((at, part)) = found.and_then(|at| Some((at, self.parts.get(at)?))) else {
             return Ok(());
@@ -445,9 +573,9 @@ impl<H: Host> Collection<H> {
             .into_iter()
             .map(|one| (one.result, one.output))
             .unzip();
-        let verdicts = H::check(&part.job, results).await?;
-        for ((result, verdict), output) in verdicts.into_iter().zip(outputs) {
-            self.keep(at, &result, &verdict, output.as_deref())?;
+        let decisions = H::check(&part.job, results).await?;
+        for ((result, decision), output) in decisions.into_iter().zip(outputs) {
+            self.keep(at, &result, &decision, output.as_deref())?;
         }
         Ok(())
     }
@@ -456,21 +584,21 @@ impl<H: Host> Collection<H> {
         &mut self,
         at: usize,
         result: &TaskResult,
-        verdict: &Verdict,
+        decision: &Decision,
         output: Option<&[u8]>,
     ) -> Result<(), CollectError> {
-        if let Verdict::Accepted(cert) = verdict {
+        if let Decision::Accepted(cert) = decision {
             check_received(cert, output, &self.success)?;
         }
         let part = self.parts.get_mut(at);
-        let Some(part) = part.filter(|part| part.results.is_open(verdict.task())) else {
+        let Some(part) = part.filter(|part| part.results.is_open(decision.task())) else {
             return Ok(());
         };
         if let Some(recorder) = &mut self.recorder {
             recorder.record(part.job.id(), result, output)?;
         }
-        let piece = match verdict {
-            Verdict::Accepted(cert) if self.success.accept(&cert.outcome) => {
+        let piece = match decision {
+            Decision::Accepted(cert) if self.success.accept(&cert.outcome) => {
                 let sha256 = cert.outcome.output_sha256;
                 let (has_files, output) = (part.job.job().files, output.unwrap_or_default());
                 let stored = store_output(&mut self.host, has_files, cert.task, output, sha256)?;
@@ -484,14 +612,14 @@ impl<H: Host> Collection<H> {
         };
         if let Some(index) = result.index {
             let entry = (result.entry.as_slice(), index);
-            self.used.note(&part.job, verdict, piece.is_some(), entry);
+            self.used.note(&part.job, decision, piece.is_some(), entry);
         }
-        // The verdict of a reused result lacks the task number that its votes name.
+        // The decision of a reused result lacks the task number that its votes name.
         if let Ok((_, cert)) = Cert::decode(&result.entry) {
             part.backings
-                .insert(verdict.task(), Box::new(Backing::of(&cert)));
+                .insert(decision.task(), Box::new(Backing::of(&cert)));
         }
-        part.keep(verdict, piece, result.index);
+        part.keep(decision, piece, result.index);
         Ok(())
     }
 }

@@ -1,4 +1,4 @@
-//! Finds out which collected results are in doubt, and appeals against wrong ones.
+//! Asks the coordinator which collected results are in doubt, and appeals against wrong ones.
 
 #[cfg(test)]
 mod tests;
@@ -9,10 +9,13 @@ use crate::collection::{CollectError, Collection, Host};
 use crate::error::ClientError;
 use crate::transport::Transport;
 use form_urlencoded::byte_serialize;
-use shared::api::doubts::{Appeal, Doubts, DoubtsPage, MAX_APPEAL_TASKS, Obstacle, TaskReview};
+use shared::api::doubts::{
+    Appeal, Doubts, DoubtsPage, MAX_APPEAL_TASKS, MAX_REFEREED_TASKS, Obstacle, TaskReview,
+};
 use shared::api::problem::ProblemCode;
 use shared::api::routes;
-use shared::ids::JobId;
+use shared::api::verdict::{Check, Evidence};
+use shared::ids::{JobId, NodeKey};
 use shared::submitter::backing::Support;
 use shared::submitter::verified_job::{VerifiedJob, VerifyError};
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,32 +26,36 @@ const SEARCH_PAUSE: Duration = Duration::from_millis(50);
 /// Time for all pages of one job. Protects against a server whose list never ends.
 const LIST_TIME: Duration = Duration::from_mins(10);
 
-/// What has become known about the results of a collection since they were certified. Tasks have
-/// their numbers in the job itself, even if a subset job ran them.
+/// What the coordinator has learnt about the results of a collection since they were certified.
+/// Tasks have their numbers in the job itself, even if a subset job ran them.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Review {
+pub(crate) struct Review {
     /// False for storage nodes and older coordinators, which report no doubts.
-    pub is_known: bool,
-    pub in_doubt: BTreeSet<u32>,
-    /// Those of them that only caught liars have signed.
-    pub only_liars: BTreeSet<u32>,
+    pub(crate) is_known: bool,
+    pub(crate) in_doubt: BTreeSet<u32>,
+    /// Those of them that only caught or refuted volunteers have signed.
+    pub(crate) only_liars: BTreeSet<u32>,
+    /// Those of them for which the job's owner has computed another outcome.
+    pub(crate) disproved: BTreeSet<u32>,
+    /// Those of them that the server will repair.
+    pub(crate) repairable: BTreeSet<u32>,
     /// Tasks whose collected certificate is void. The job must be read again.
-    pub replaced: BTreeSet<u32>,
+    pub(crate) void: BTreeSet<u32>,
+    /// Volunteers who have signed a disproved result.
+    pub(crate) suspects: BTreeSet<NodeKey>,
     /// Why results in doubt are not being repaired.
-    pub obstacle: Option<Obstacle>,
-    /// Whether it is worth waiting for a repair or for further checks.
-    pub may_change: bool,
-    /// Jobs whose results are all being checked again, because several liars were caught in them.
-    pub rounds: BTreeSet<JobId>,
-    /// Tasks in doubt that the server will repair.
-    repairable: BTreeSet<u32>,
-    /// Whether the server is looking for wrong results among the others.
-    is_searching: bool,
+    pub(crate) obstacle: Option<Obstacle>,
+    /// What the server does to find wrong results among the others.
+    pub(crate) check: Option<Check>,
+    /// Whether that search goes on, so that it is worth waiting for.
+    pub(crate) is_searching: bool,
+    /// The evidence of the server's own verdict.
+    pub(crate) reported: Option<Evidence>,
 }
 
 impl Review {
     /// Asks about the results that the collection has now.
-    pub async fn fetch<T: Transport, H: Host>(
+    pub(crate) async fn fetch<T: Transport, H: Host>(
         client: &Client<T>,
         collection: &Collection<H>,
     ) -> Result<Self, CollectError> {
@@ -56,16 +63,7 @@ impl Review {
         for job in collection.jobs() {
             review.add_job(client, collection, job).await?;
         }
-        review.may_change = review.is_searching || !review.repairable.is_empty();
         Ok(review)
-    }
-
-    /// Ends the doubt about a task that this machine has recomputed with the same outcome.
-    pub fn confirm(&mut self, task: u32) {
-        self.in_doubt.remove(&task);
-        self.only_liars.remove(&task);
-        self.repairable.remove(&task);
-        self.may_change = self.is_searching || !self.repairable.is_empty();
     }
 
     async fn add_job<T: Transport, H: Host>(
@@ -77,7 +75,7 @@ impl Review {
         let transport = client.transport();
         let end = transport.elapsed() + LIST_TIME;
         let (mut token, mut in_doubt) = (String::new(), BTreeSet::new());
-        let summary = loop {
+        let last = loop {
             let page = match client.doubts(job.id(), &token).await {
                 Err(error) if !self.is_known && error.code() == Some(ProblemCode::NotFound) => {
                     return Ok(());
@@ -89,7 +87,7 @@ impl Review {
                 in_doubt.extend(self.add_task(collection, job, item)?);
             }
             if page.next_page_token.is_empty() {
-                break page.doubts.unwrap_or_default();
+                break page;
             }
             if transport.elapsed() > end {
                 return Err(client
@@ -101,7 +99,12 @@ impl Review {
             }
             token = page.next_page_token;
         };
-        self.rounds.extend(summary.round.then(|| job.id()));
+        self.suspects.extend(last.suspects);
+        if job.id() == collection.job().id() {
+            self.reported = last.verdict.map(|verdict| verdict.evidence);
+        }
+        self.check = self.check.or(Evidence::of_doubts(last.doubts).check);
+        let summary = last.doubts.unwrap_or_default();
         self.is_searching |= summary.counting || (summary.round && summary.is_repairing());
         if !in_doubt.is_empty() {
             self.obstacle = self.obstacle.or(summary.obstacle);
@@ -113,32 +116,41 @@ impl Review {
         Ok(())
     }
 
-    /// Returns the task's number in the collection, if its result counts and is in doubt.
+    /// Returns the task's number in the collection, if its result is in doubt because of this item.
     fn add_task<H: Host>(
         &mut self,
         collection: &Collection<H>,
         job: &VerifiedJob,
         item: &TaskReview,
     ) -> Result<Option<u32>, VerifyError> {
-        let task = *job
-            .parent_tasks()
-            .get(item.task as usize)
-            .unwrap_or(&item.task);
-        let result = collection.result_of(task);
-        let Some(result) = result.filter(|result| result.job.id() == job.id()) else {
+        // A page may also show a rerun by itself.
+        let is_rerun = job.id() != collection.job().id();
+        let task = match job.parent_tasks().get(item.task as usize) {
+            Some(of_parent) if is_rerun => *of_parent,
+            _ => item.task,
+        };
+        let Some(result) = collection.result_of(task) else {
             return Ok(None);
         };
+        // A rerun does not help if its volunteers sign the same outcome again.
+        let is_disproved = item.disproved && item.outcome == Some(result.backing.outcome);
+        if is_disproved {
+            self.disproved.insert(task);
+        }
+        if result.job.id() != job.id() {
+            return Ok(is_disproved.then_some(task));
+        }
         let support = result.backing.support(job, item);
         Ok(
             match support.map_err(|rule| VerifyError::Rule { task, rule })? {
-                Support::Enough => None,
+                Support::Enough => is_disproved.then_some(task),
                 Support::InDoubt => Some(task),
                 Support::OnlyLiars => {
                     self.only_liars.insert(task);
                     Some(task)
                 }
                 Support::Replaced => {
-                    self.replaced.insert(task);
+                    self.void.insert(task);
                     None
                 }
             },
@@ -146,30 +158,53 @@ impl Review {
     }
 }
 
-/// Asks the referee to run the first of these tasks, and returns what keeps it from doing so. A few
-/// are enough, because all results of a caught liar are checked.
-pub async fn appeal<T: Transport, H: Host>(
+/// Reports that the results of these tasks are wrong. Returns what keeps the referee from running
+/// them.
+pub(crate) async fn appeal<T: Transport, H: Host>(
     client: &Client<T>,
     collection: &Collection<H>,
-    tasks: &[u32],
+    tasks: &BTreeSet<u32>,
 ) -> Result<Option<Obstacle>, ClientError> {
-    let mut by_job = BTreeMap::<JobId, Vec<u32>>::new();
+    let is_recorded = client.status().limits.gives_verdicts;
+    let most = if is_recorded {
+        tasks.len()
+    } else {
+        MAX_REFEREED_TASKS
+    };
+    let mut by_job = BTreeMap::<JobId, Vec<(u32, u64)>>::new();
     let results = tasks.iter().filter_map(|task| collection.result_of(*task));
-    for result in results.take(MAX_APPEAL_TASKS) {
-        by_job.entry(result.job.id()).or_default().push(result.task);
+    for result in results.take(most) {
+        let of_job = by_job.entry(result.job.id()).or_default();
+        of_job.push((result.task, result.index));
     }
     let mut obstacle = None;
-    for (job, tasks) in by_job {
-        obstacle = obstacle.or(client.appeal(job, tasks).await?.obstacle);
+    for (job, results) in by_job {
+        for batch in results.chunks(MAX_APPEAL_TASKS) {
+            let (tasks, mut indexes): (Vec<_>, Vec<_>) = batch.iter().copied().unzip();
+            if !is_recorded {
+                indexes.clear();
+            }
+            obstacle = client.appeal(job, Appeal { tasks, indexes }).await?;
+        }
     }
     Ok(obstacle)
 }
 
 impl<T: Transport> Client<T> {
-    /// Asks the referee to run tasks of the submitter's job. Does not wait for the rate limit.
-    pub async fn appeal(&self, job: JobId, tasks: Vec<u32>) -> Result<Doubts, ClientError> {
-        let call = Call::of(Caller::Submitter, routes::appeal(job, &Appeal { tasks }));
-        self.sender().json_once(&call).await
+    /// Returns what keeps the referee from running the tasks.
+    pub(crate) async fn appeal(
+        &self,
+        job: JobId,
+        appeal: Appeal,
+    ) -> Result<Option<Obstacle>, ClientError> {
+        let call = Call::of(Caller::Submitter, routes::appeal(job, &appeal));
+        // An older server would let the caller wait for its limit on appeals, for up to an hour.
+        let doubts: Doubts = if appeal.indexes.is_empty() {
+            self.sender().json_once(&call).await?
+        } else {
+            self.json(&call).await?
+        };
+        Ok(doubts.obstacle)
     }
 
     async fn doubts(&self, job: JobId, token: &str) -> Result<DoubtsPage, ClientError> {

@@ -157,11 +157,11 @@ impl From<PageError> for ClientError {
 }
 
 /// What the page says about an error. It has its own text for each code.
-impl From<ClientError> for PageError {
-    fn from(error: ClientError) -> Self {
+impl From<&ClientError> for PageError {
+    fn from(error: &ClientError) -> Self {
         let code = match error {
-            ClientError::Browser(error) => return *error,
-            ClientError::Refused(problem) => return Self::of_problem(&problem),
+            ClientError::Browser(error) => return (**error).clone(),
+            ClientError::Refused(problem) => return Self::of_problem(problem),
             // Its reason is that of a browser, such as "Failed to fetch", and tells users nothing.
             ClientError::Unreachable { .. } => {
                 return Self::new(ErrorCode::Unreachable, "");
@@ -180,6 +180,12 @@ impl From<ClientError> for PageError {
             _ => ErrorCode::Refused,
         };
         Self::new(code, error.to_string())
+    }
+}
+
+impl From<ClientError> for PageError {
+    fn from(error: ClientError) -> Self {
+        Self::from(&error)
     }
 }
 

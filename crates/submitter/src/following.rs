@@ -14,7 +14,8 @@ mod sections;
 mod tests;
 mod waiting;
 
-pub use page_plan::{Fetch, MAX_PROOF_TASKS, ProofPlan};
+pub use page_plan::MAX_PROOF_TASKS;
+pub(crate) use page_plan::ProofPlan;
 pub use polling::Polling;
 pub(crate) use sections::section_len;
 pub use waiting::Waiting;
@@ -50,13 +51,17 @@ impl FollowedJobs {
         &self.subsets
     }
 
-    fn all(&self) -> impl Iterator<Item = &JobView> {
+    pub(crate) fn all(&self) -> impl Iterator<Item = &JobView> {
         std::iter::once(&self.view).chain(&self.subsets)
     }
 
     /// Whether the job and its subset jobs have ended.
     pub fn has_ended(&self) -> bool {
         self.all().all(|view| view.state.has_ended())
+    }
+
+    pub(crate) fn is_cancelled(&self) -> bool {
+        self.view.state == JobState::Cancelled
     }
 
     /// Whether the job or a subset job ends early, for example because it was cancelled.
@@ -89,9 +94,9 @@ impl FollowedJobs {
         })
     }
 
-    /// Whether the coordinator reports doubts about the job or one of its subset jobs.
-    pub fn has_doubts(&self) -> bool {
-        self.all().any(|view| view.doubts.is_some())
+    /// Whether the coordinator reports anything against the result.
+    pub(crate) fn has_doubts(&self) -> bool {
+        self.all().any(|view| view.doubts.is_some()) || self.view.verdict().is_doubted()
     }
 
     /// Takes a newer description of the job, or of a subset job.
@@ -105,7 +110,7 @@ impl FollowedJobs {
 
     /// Asks for the subset jobs that have not ended. New ones are verified and added to
     /// `collection`. Returns whether there are new ones.
-    pub async fn update_subsets<T: Transport, H: Host>(
+    pub(crate) async fn update_subsets<T: Transport, H: Host>(
         &mut self,
         client: &Client<T>,
         collection: &mut Collection<H>,
@@ -125,7 +130,7 @@ impl FollowedJobs {
     /// Jobs with enough new results to fetch. Each fetch reads again from the first open task on.
     /// So while a job runs, results are fetched only when `enough` are new: it gets the number of
     /// tasks. When a job has ended or stands still, one result is enough.
-    pub fn worth_fetching<H: Host>(
+    pub(crate) fn worth_fetching<H: Host>(
         &self,
         collection: &Collection<H>,
         enough: impl Fn(u32) -> u32,

@@ -61,11 +61,11 @@ pub trait PinnedLog {
 }
 
 /// A bundle, and what it proves.
-pub type Proven = (ProofBundle, VerifiedBundle);
+pub(crate) type Proven = (ProofBundle, VerifiedBundle);
 
 /// Looks for the entries of one result, while it is collected or afterwards.
 #[derive(Debug, Default)]
-pub struct JobProof {
+pub(crate) struct JobProof {
     /// The last checkpoint that was compared with the log that the reader has seen before.
     compared: Option<String>,
     /// Since when the newest checkpoint has been too old.
@@ -74,7 +74,7 @@ pub struct JobProof {
 
 /// Finds all entries of a result, page by page. Waits for storage nodes that are behind. Returns
 /// the smallest checkpoint under which some of them were found.
-pub async fn find_all<T: Transport, L: PinnedLog, H: Host>(
+pub(crate) async fn find_all<T: Transport, L: PinnedLog, H: Host>(
     client: &Client<T>,
     log: &L,
     collection: &mut Collection<H>,
@@ -96,7 +96,7 @@ pub async fn find_all<T: Transport, L: PinnedLog, H: Host>(
 
 /// Finds all entries of a result in one bundle, to save it. If the list of the job's inputs is
 /// known, it is part of that.
-pub async fn find_in_one<T: Transport, L: PinnedLog, H: Host>(
+pub(crate) async fn find_in_one<T: Transport, L: PinnedLog, H: Host>(
     client: &Client<T>,
     log: &L,
     collection: &mut Collection<H>,
@@ -107,14 +107,14 @@ pub async fn find_in_one<T: Transport, L: PinnedLog, H: Host>(
 
 impl JobProof {
     /// Whether it waits for a newer checkpoint.
-    pub const fn is_behind(&self) -> bool {
+    pub(crate) const fn is_behind(&self) -> bool {
         self.behind_since.is_some()
     }
 
     /// Finds the entries of these tasks, or of all, and those that no bundle contains. Returns
     /// `None` if the newest checkpoint is too old: try again a little later. The storage node that
     /// answered may be behind, but not for longer than two minutes.
-    pub async fn find<T: Transport, L: PinnedLog, H: Host>(
+    pub(crate) async fn find<T: Transport, L: PinnedLog, H: Host>(
         &mut self,
         client: &Client<T>,
         log: &L,
@@ -231,7 +231,7 @@ async fn fetch<T: Transport, L: PinnedLog, H: Host>(
 
 /// Downloads the bundle of these tasks, or of all, of at most `max` bytes. Nothing of it is
 /// verified. `policy` is the hash of the pinned policy's text.
-pub async fn download<T: Transport, H: Host>(
+async fn download<T: Transport, H: Host>(
     client: &Client<T>,
     policy: Digest,
     collection: &Collection<H>,

@@ -6,13 +6,13 @@
 //!
 //! Requests, sandboxes, files and the pinned ledger differ between the two. They are behind
 //! [`transport::Transport`], [`input::InputFile`], [`trial::Sandbox`], [`collection::Host`],
-//! [`reduction::Reducer`] and [`job_proof::PinnedLog`], whose native implementations are in
-//! `native`.
+//! [`reduction::Reducer`], [`reader::Machine`] and [`job_proof::PinnedLog`], whose native
+//! implementations are in `native`.
 
 pub mod call;
 pub mod client;
 pub mod collection;
-pub mod doubts;
+mod doubts;
 pub mod error;
 pub mod events;
 pub mod following;
@@ -26,6 +26,7 @@ pub mod policy;
 mod projects;
 pub mod public;
 pub mod publication;
+pub mod reader;
 pub mod recovery;
 pub mod reduction;
 mod request_sender;
@@ -44,6 +45,6 @@ pub mod upload;
 #[cfg(not(target_family = "wasm"))]
 pub use native::{
     connection, exported, guest_reducer, input_chunks, input_files, job_files, kept_sample,
-    key_store, ledger, local_trial, output_file, program_of, recomputer, source_data, spool,
-    submission,
+    key_store, ledger, local_trial, output_file, program_of, source_data, spool, submission,
+    this_machine,
 };

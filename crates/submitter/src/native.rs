@@ -13,7 +13,7 @@ pub mod ledger;
 pub mod local_trial;
 pub mod output_file;
 pub mod program_of;
-pub mod recomputer;
 pub mod source_data;
 pub mod spool;
 pub mod submission;
+pub mod this_machine;

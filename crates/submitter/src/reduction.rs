@@ -117,7 +117,10 @@ impl<P: Piece, R> Reduction<P, R> {
 
     /// Reduces full groups of consecutive outputs that have already arrived, if the program allows
     /// that. After an error it can be called again.
-    pub async fn advance<H>(&mut self, collection: &mut Collection<H>) -> Result<(), ReduceError>
+    pub(crate) async fn advance<H>(
+        &mut self,
+        collection: &mut Collection<H>,
+    ) -> Result<(), ReduceError>
     where
         H: Host<Piece = P>,
         R: Reducer<H>,
@@ -141,7 +144,7 @@ impl<P: Piece, R> Reduction<P, R> {
     /// Reduces all outputs to the result. Its pieces are joined as [`joining`](Self::joining) says.
     /// If a task has no output, this fails with [`ReduceError::Incomplete`], or leaves the task out
     /// if `partial` is set. The result of a sweep is its table, which needs no reducer.
-    pub async fn finish<H>(
+    pub(crate) async fn finish<H>(
         &self,
         collection: &mut Collection<H>,
         partial: bool,

@@ -66,6 +66,8 @@ pub async fn post_subset<T: Transport>(
         leaves,
         title,
         priority,
+        input_from: Vec::new(),
+        accept_doubt: None,
     };
     let verified = parent.subset(signed.id(), &request.job, &request.leaves)?;
     let submitted = submit(client, signed.id(), &request).await?;

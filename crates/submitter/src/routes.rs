@@ -296,7 +296,7 @@ impl<T: Transport> Client<T> {
     }
 
     /// At most `page_size` results of decided tasks after the task `after`.
-    pub async fn results(
+    pub(crate) async fn results(
         &self,
         job: JobId,
         after: Option<u32>,

@@ -64,6 +64,15 @@ pub fn request_of(job: &Job) -> JobRequest {
     }
 }
 
+/// What applies to the runs of a standing job without being signed.
+#[derive(Debug, Clone, Default)]
+pub struct RunOptions {
+    pub title: String,
+    pub priority: Option<Priority>,
+    /// Whether it runs even over a version that is known to be wrong.
+    pub accepts_doubt: bool,
+}
+
 impl<T: Transport> Client<T> {
     /// Fails unless the coordinator and all storage nodes know standing jobs.
     pub fn check_standing_jobs(&self) -> Result<(), SubmitError> {
@@ -132,12 +141,11 @@ impl<T: Transport> Client<T> {
     pub async fn post_standing(
         &self,
         standing: &StandingJob,
-        title: String,
-        priority: Option<Priority>,
+        options: RunOptions,
         common: Option<&[u8]>,
     ) -> Result<StandingJobPosted, SubmitError> {
         let gone = |_| std::future::ready(Err(SubmitError::FilesGone));
-        self.post_standing_with_files(standing, title, priority, common, gone, drop)
+        self.post_standing_with_files(standing, options, common, gone, drop)
             .await
     }
 
@@ -146,8 +154,7 @@ impl<T: Transport> Client<T> {
     pub async fn post_standing_with_files<F>(
         &self,
         standing: &StandingJob,
-        title: String,
-        priority: Option<Priority>,
+        options: RunOptions,
         common: Option<&[u8]>,
         read: impl Fn(usize) -> F,
         on_uploaded: impl Fn(u64),
@@ -161,10 +168,12 @@ impl<T: Transport> Client<T> {
         let signed = signed.ok_or(SubmitError::NoKey)?;
         // Fails if it is too large.
         let id = SignedStandingJob::read(&signed)?.id();
+        let gives_verdicts = self.status().limits.gives_verdicts;
         let request = PostStandingJob {
             standing: signed,
-            title,
-            priority,
+            title: options.title,
+            priority: options.priority,
+            accept_doubt: gives_verdicts.then_some(options.accepts_doubt),
         };
         if let Some(list) = common.filter(|_| standing.job.files) {
             self.put_blob(Digest::of(list), Bytes::copy_from_slice(list))

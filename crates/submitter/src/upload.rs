@@ -8,7 +8,7 @@ use crate::transport::Transport;
 use batches::Batches;
 use bytes::Bytes;
 use futures_util::{Stream, StreamExt as _, TryStreamExt as _, stream};
-use shared::api::jobs::{JobSubmitted, Priority, SubmitJob};
+use shared::api::jobs::{EarlierResult, JobSubmitted, Priority, SubmitJob};
 use shared::crypto::codec::{Canonical as _, DecodeError};
 use shared::guest::files::{FileList, FilesError};
 use shared::ids::{Digest, JobId, JobNonce, SubmitterKey};
@@ -161,6 +161,8 @@ impl JobUpload {
             leaves: encode_list(&chunks),
             title,
             priority: None,
+            input_from: Vec::new(),
+            accept_doubt: None,
         };
         let id = signed.id();
         Ok(Self {
@@ -188,6 +190,23 @@ impl JobUpload {
     #[must_use]
     pub fn with_priority(mut self, priority: Option<Priority>) -> Self {
         self.request.priority = priority;
+        self
+    }
+
+    /// Names the earlier results that the input was made from, and says whether the job is wanted
+    /// even if its input is known to be wrong. Older coordinators take neither.
+    #[must_use]
+    pub fn with_origin<T: Transport>(
+        mut self,
+        client: &Client<T>,
+        input_from: Vec<EarlierResult>,
+        accepts_doubt: bool,
+    ) -> Self {
+        let has_origin = !input_from.is_empty() || self.job().input.source().is_some();
+        if has_origin && client.status().limits.gives_verdicts {
+            self.request.input_from = input_from;
+            self.request.accept_doubt = Some(accepts_doubt);
+        }
         self
     }
 

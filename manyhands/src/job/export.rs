@@ -1,28 +1,23 @@
 //! `job export`: saves a job in a directory, to verify and reduce it offline.
 
-use super::doubt;
 use super::expired::explain_expired;
-use super::result::verified_job;
+use super::reading::{CheckArgs, OpenJob, Plan};
 use super::results::RETRY_TIME;
+use super::verdict;
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
 use crate::failure::{Exit, with_exit};
 use crate::selection_policy::shown;
 use crate::short_id::IdArg;
-use anyhow::{Context as _, Result};
+use anyhow::Result;
 use clap::Args;
 use serde_json::json;
 use shared::ids::JobId;
 use shared::program::manifest::{Manifest, Reduce};
 use shared::text::plural::counted;
 use std::path::PathBuf;
-use std::sync::Arc;
-use submitter::collection::Collection;
-use submitter::doubts::Review;
 use submitter::exported::ExportWriter;
 use submitter::job_files::FilesSource;
-use submitter::program_of::JobProgram;
-use submitter::spool::Spool;
 use terminal::progress::byte_bar;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
@@ -36,9 +31,8 @@ pub(crate) struct ExportArgs {
     /// Directory to create for the job
     #[arg(long, short, value_name = "DIR")]
     output: PathBuf,
-    /// Also export results that only volunteers who were caught lying have signed
-    #[arg(long)]
-    accept_doubt: bool,
+    #[command(flatten)]
+    checks: CheckArgs,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
@@ -56,18 +50,21 @@ impl ExportArgs {
             .coordinator
             .connect_with_retries(RETRY_TIME, console)
             .await?;
-        match self.export(&session, job, console).await {
-            Ok(()) => Ok(()),
-            Err(error) => Err(explain_expired(&session.client, job, error).await),
-        }
+        let Err(error) = Box::pin(self.export(&session, job, console)).await else {
+            return Ok(());
+        };
+        Err(explain_expired(&session.client, job, error).await)
     }
 
-    async fn export(&self, session: &Session, job: JobId, console: &Console) -> Result<()> {
+    async fn export(&self, session: &Session, id: JobId, console: &Console) -> Result<()> {
         let (client, directory) = (&session.client, self.output.display());
-        let view = client.job(job).await?;
-        let job = Arc::new(verified_job(client, &view).await?);
-        if job.lacks_list() {
-            let id = job.id();
+        let plan = Plan {
+            is_partial: true,
+            needs_module: true,
+            ..Plan::new(&self.checks)
+        };
+        let mut job = OpenJob::online(session, client.job(id).await?, plan).await?;
+        if job.collection().job().lacks_list() {
             // Offline, nobody else could say which input belongs to which task.
             return Err(with_exit(
                 Exit::Auth,
@@ -76,61 +73,56 @@ impl ExportArgs {
                 ),
             ));
         }
-        let program = JobProgram::fetch(client, &view.program, job.id(), job.job(), None).await?;
-        let mut collection = Collection::on(Spool::new(&session.scratch)?, Arc::clone(&job));
-        collection.add_subsets_of(client, &view, drop).await?;
-        let signed = shown::programs_of(collection.jobs().map(|job| job.job()));
-        let policies = Box::pin(shown::look_up(client, signed, Some(&view))).await?;
-        let origin = &client.status().origin;
-        let jobs = collection.jobs().map(AsRef::as_ref);
-        let writer = ExportWriter::begin(&self.output, job.id(), jobs, origin, &program)?;
+        let writer = ExportWriter::begin(&self.output, &mut job.reader, &job.program)?;
         console.set(format!(
             "{directory} is incomplete; remove it and export again."
         ));
+        let recomputed = match job.read(session).await.and_then(|()| job.check()) {
+            Ok(recomputed) => recomputed,
+            Err(error) => {
+                writer.discard(job.collection().jobs().skip(1).map(|rerun| rerun.id()));
+                return Err(error);
+            }
+        };
+        let signed = shown::programs_of(job.collection().jobs().map(|job| job.job()));
+        let policies = Box::pin(shown::look_up(client, signed, job.view())).await?;
         for policy in policies.iter().filter_map(|policy| policy.view.as_ref()) {
             writer.add_policy(policy)?;
         }
-        if job.job().files && Manifest::parse(&program.manifest)?.reduce != Reduce::None {
+        let signed = job.collection().job().job();
+        let tasks = signed.task_count;
+        if signed.files && Manifest::parse(&job.program.manifest)?.reduce != Reduce::None {
             let source = FilesSource::Server {
                 client,
-                job: job.id(),
+                job: id,
                 own: None,
             };
-            let list = source.list(job.job().common_sha256).await?;
+            let list = source.list(signed.common_sha256).await?;
             let bar = byte_bar(console, "fetching", list.bytes());
             writer
                 .add_files(source, &list, |bytes| bar.inc(bytes))
                 .await?;
             bar.finish_and_clear();
         }
-        collection.copy_to(Box::new(writer));
-        collection.fetch(client).await?;
-        let review = Box::pin(Review::fetch(client, &collection)).await?;
-        let unusable = || format!("remove {directory}");
-        doubt::refuse_void(&review).with_context(unusable)?;
-        if !self.accept_doubt {
-            let anyway = "To export them anyway, add --accept-doubt.";
-            doubt::refuse_lies(job.id(), &review, anyway).with_context(unusable)?;
-        }
-        doubt::warn(job.id(), &review, console);
-        let verdict = doubt::reservation(&review).unwrap_or_else(|| "all verified".to_owned());
-        let (decided, tasks) = (collection.decided(job.id()), job.job().task_count);
+        writer.finish(&job.outputs()?, &client.status().origin)?;
+        verdict::tell(&job.reader, console);
+        recomputed.tell(console);
         shown::tell(&policies, console);
+        let (verdict, decided) = (job.reader.verdict(), job.collection().decided(id));
         let summary = json!({
-            "job_id": job.id(),
+            "job_id": id,
             "directory": self.output,
             "task_count": tasks,
             "decided": decided,
-            "in_doubt": review.is_known.then_some(review.in_doubt.len()),
+            "verdict": verdict,
+            "in_doubt": (!verdict.evidence.is_offline).then_some(verdict.evidence.in_doubt),
+            "recomputed": recomputed,
             "complete": decided == tasks,
             "selection_policies": policies,
         });
         session.print.show(&summary, || {
-            format!(
-                "{decided} of {} of job {} written to {directory}, {verdict}",
-                counted(tasks, "task"),
-                job.id()
-            )
+            let (tasks, verdict) = (counted(tasks, "task"), verdict.headline().to_lowercase());
+            format!("{decided} of {tasks} of job {id} written to {directory}, {verdict}")
         })
     }
 }

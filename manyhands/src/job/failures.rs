@@ -1,7 +1,8 @@
 //! Why tasks of a job failed, with the last words of the program. `job failures` prints all of it.
 
 use super::args::JobArgs;
-use super::result::{has_files, verified_job};
+use super::reading::verified_job;
+use super::result::has_files;
 use crate::console::Console;
 use crate::coordinator_args::Session;
 use crate::own_function::{OwnFunction, with_file_names};

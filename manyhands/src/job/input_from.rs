@@ -9,6 +9,7 @@ use crate::own_function::OwnFunction;
 use crate::short_id::IdArg;
 use anyhow::{Context as _, Result};
 use clap::Args;
+use shared::api::jobs::{EarlierResult, MAX_EARLIER_RESULTS};
 use shared::api::programs::ProgramView;
 use shared::ids::JobId;
 use shared::program::function::{FunctionNeeds, runs_functions};
@@ -36,6 +37,8 @@ pub(super) struct InputFromArgs {
 #[derive(Debug)]
 pub(super) struct EarlierResults {
     pub(super) paths: Vec<PathBuf>,
+    /// What the server needs to pass doubt about them on to the new job.
+    pub(super) links: Vec<EarlierResult>,
     _folder: TempDir,
 }
 
@@ -57,6 +60,11 @@ impl InputFromArgs {
         }
         let console = &session.console;
         // The wait may take days, so mistakes are looked for first.
+        if self.input_from.len() > MAX_EARLIER_RESULTS {
+            return Err(usage(format!(
+                "--input-from takes at most {MAX_EARLIER_RESULTS} jobs"
+            )));
+        }
         let manifest = Manifest::parse(&program.manifest).context("the program cannot be used")?;
         let program_args = args.tool.args_for(&manifest)?;
         args.input.check_split(&manifest)?;
@@ -86,6 +94,7 @@ impl InputFromArgs {
         console.remove_on_interrupt(&private);
         platform::private_file::make_folder(&private)?;
         let mut paths = Vec::new();
+        let mut links = Vec::new();
         // Inputs are read in the order of their names. A name has no job id, because in a job with
         // files it is part of each task's input, and would keep results from being reused.
         let digits = jobs.len().to_string().len();
@@ -95,9 +104,15 @@ impl InputFromArgs {
             console.remove_on_interrupt(&path);
             let mut output = args.output.for_file(path.clone());
             output.next_table = next_table;
-            let reading = ResultsArgs::for_next_stage(job, output, args.coordinator.clone());
-            let written = Box::pin(reading.read(console)).await;
-            written.with_context(|| format!("--input-from {job}: nothing was submitted"))?;
+            let coordinator = args.coordinator.clone();
+            let link = Box::pin(ResultsArgs::read_as_input(
+                job,
+                output,
+                coordinator,
+                console,
+            ))
+            .await;
+            links.push(link.with_context(|| format!("--input-from {job}: nothing was submitted"))?);
             if std::fs::metadata(&path)?.len() == 0 {
                 console.say(&format!("The result of job {job} is empty."));
             } else {
@@ -109,6 +124,7 @@ impl InputFromArgs {
         }
         Ok(Some(EarlierResults {
             paths,
+            links,
             _folder: folder,
         }))
     }

@@ -1,8 +1,8 @@
 //! `job list`: the jobs of the submitter, all jobs for a user with a token and no key, or the
 //! public ones.
 
-use super::doubt::marked;
 use super::program_notice::program_notice;
+use super::verdict::marked;
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
 use crate::owners::Owners;
@@ -110,7 +110,7 @@ fn public_row(job: &PublicJob, ids: IdColumn) -> Vec<String> {
     let headline = Headline::of(job.state, job.tasks.failed, count).with_reason(job.waiting);
     vec![
         ids.text(&job.job_id),
-        marked(headline.words(), job.doubts),
+        marked(headline.words(), &job.verdict()),
         format!("{}/{count}", job.tasks.stored),
         job.helpers.to_string(),
         plain(&job.program),
@@ -133,7 +133,7 @@ fn row(job: &JobView, ids: IdColumn) -> Vec<String> {
     };
     vec![
         ids.text(&job.job_id),
-        marked(state, job.doubts),
+        marked(state, &job.verdict()),
         format!("{done}/{}", job.task_count),
         failed.to_string(),
         plain(&job.program),

@@ -1,61 +1,75 @@
 //! The outputs of a finished job, to publish them as a source.
 
-use super::doubt;
 use super::expired::explain_expired;
-use super::proof::compare;
-use super::result::verified_job;
+use super::reading::{CheckArgs, OpenJob, Plan};
+use super::result::has_files;
+use super::verdict;
 use crate::coordinator_args::Session;
 use crate::failure::{Exit, with_exit};
 use anyhow::Result;
+use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::JobId;
-use shared::submitter::job_results::incomplete;
 use shared::text::plural::counted_as;
-use std::sync::Arc;
-use submitter::collection::Collection;
-use submitter::doubts::Review;
 use submitter::source_data::JobOutputs;
-use submitter::spool::Spool;
 
-/// Fetches the outputs of a job, verifies them and compares them with the ledger. Fails unless each
-/// task has one. Reruns do not count, because the ledger compares only the job itself.
-pub(crate) async fn verified_outputs(session: &Session, id: JobId) -> Result<JobOutputs> {
-    match fetch(session, id).await {
+/// Reads a job to the end. Fails unless the job itself has a sound output for each task, because
+/// the storage nodes compare a version with that job's certificates.
+pub(crate) async fn outputs_to_publish(
+    session: &Session,
+    id: JobId,
+    checks: &CheckArgs,
+) -> Result<JobOutputs> {
+    match Box::pin(read(session, id, checks)).await {
         Ok(outputs) => Ok(outputs),
         Err(error) => Err(explain_expired(&session.client, id, error).await),
     }
 }
 
-async fn fetch(session: &Session, id: JobId) -> Result<JobOutputs> {
-    let client = &session.client;
-    let view = client.job(id).await?;
-    if !view.state.has_ended() {
+async fn read(session: &Session, id: JobId, checks: &CheckArgs) -> Result<JobOutputs> {
+    let view = session.client.job(id).await?;
+    // A job runs again while a wrong result is replaced. Its verdict says more then.
+    let is_running = !view.state.has_ended();
+    let still_runs = || {
         let words = format!("job {id} still runs; wait for it with: manyhands job watch {id}");
-        return Err(with_exit(Exit::Failed, words));
+        with_exit(Exit::Failed, words)
+    };
+    if is_running && !view.verdict().is_wrong() {
+        return Err(still_runs());
     }
-    let job = Arc::new(verified_job(client, &view).await?);
-    if job.job().files {
-        let words = format!(
-            "the outputs of a job with files cannot be published; publish its result instead: manyhands job results {id} --output FILE"
-        );
+    let instead = format!("publish its result instead: manyhands job results {id} --output FILE");
+    if has_files(&session.client, &view) {
+        let words = format!("the outputs of a job with files cannot be published; {instead}");
         return Err(with_exit(Exit::Usage, words));
     }
-    let mut collection = Collection::on(Spool::new(&session.scratch)?, job);
-    collection.fetch(client).await?;
-    if let Some(without) = incomplete(collection.tasks()) {
-        let missing = without.missing;
+    let plan = Plan {
+        success: Some(SuccessCodes::default()),
+        ..Plan::new(checks)
+    };
+    let mut job = OpenJob::online(session, view, plan).await?;
+    job.read(session).await?;
+    let recomputed = job.check()?;
+    if is_running {
+        return Err(still_runs());
+    }
+    let cannot = format!("the outputs of job {id} cannot be published");
+    if let Some(without) = job.collection().incomplete() {
+        let (missing, first, why) = (without.missing, without.first, without.why);
         let tasks = counted_as(without.task_count, "task has", "tasks have");
-        let (first, why) = (without.first, without.why);
-        let words = format!(
-            "the outputs of job {id} cannot be published: {missing} of {tasks} none (task {first} {why})"
-        );
+        let words = format!("{cannot}: {missing} of {tasks} none (task {first} {why})");
         return Err(with_exit(Exit::Failed, words));
     }
-    let review = Box::pin(Review::fetch(client, &collection)).await?;
-    doubt::refuse_void(&review)?;
-    let anyway =
-        "To publish the result anyway, write it to a file with `job results --accept-doubt`.";
-    doubt::refuse_lies(id, &review, anyway)?;
-    doubt::warn(id, &review, &session.console);
-    compare(session, &mut collection, None, "").await?;
-    Ok(JobOutputs::of(&mut collection)?)
+    if let Some((task, had_output)) = job.collection().first_changed_by_rerun() {
+        let (exit, why) = if had_output {
+            (Exit::VerificationFailed, "has corrected the output")
+        } else {
+            (Exit::Failed, "has the only output")
+        };
+        return Err(with_exit(
+            exit,
+            format!("{cannot}: a rerun {why} of task {task}. Post the job again, or {instead}"),
+        ));
+    }
+    verdict::tell(&job.reader, &session.console);
+    recomputed.tell(&session.console);
+    Ok(JobOutputs::of(&mut job.outputs()?)?)
 }

@@ -1,8 +1,9 @@
 //! `job submit --source`: a job whose tasks are the chunks of published data.
 
+use super::reading::CheckArgs;
 use crate::coordinator_args::Session;
-use crate::failure::{Exit, usage, with_exit};
-use crate::source::behind::{refuse_lies, warn_if_behind};
+use crate::failure::{Exit, exit_of, usage, with_exit};
+use crate::source::behind::{accept, warn_if_behind};
 use anyhow::Result;
 use clap::Args;
 use shared::api::sources::SourceView;
@@ -48,16 +49,19 @@ impl SourceArgs {
     pub(super) async fn find(
         &self,
         session: &Session,
-        accepts_doubt: bool,
+        checks: &CheckArgs,
+        is_standing: bool,
     ) -> Result<Option<VerifiedSource>> {
         let Some(wanted) = &self.source else {
             return Ok(None);
         };
-        let (mut view, version) = self.choose(session, wanted).await?;
-        if !accepts_doubt {
-            refuse_lies(session, &mut view).await?;
+        let (view, version) = self.choose(session, wanted).await?;
+        // Newer servers refuse a wrong input themselves, and a standing job waits for its correction.
+        if !session.client.status().limits.gives_verdicts && !is_standing {
+            accept(session, &version, Some(&view), checks.accept()).await?;
         }
-        if (self.is_name() && view.version.version == view.newest) || view.doubts.is_some() {
+        let is_doubted = view.verdict().is_some_and(|verdict| verdict.is_doubted());
+        if (self.is_name() && view.version.version == view.newest) || is_doubted {
             warn_if_behind(&session.console, &view);
         }
         Ok(Some(version))
@@ -113,4 +117,13 @@ pub(super) fn input_of(version: VerifiedSource, manifest: &Manifest) -> Result<S
         id: version.id,
         source: Box::new(version.source),
     })
+}
+
+/// Adds the way out to the server's refusal of an input that is known to be wrong.
+pub(super) fn explain_refusal(error: impl Into<anyhow::Error>) -> anyhow::Error {
+    let error = error.into();
+    if exit_of(&error) != Exit::VerificationFailed {
+        return error;
+    }
+    error.context("nothing was submitted (--accept-doubt would admit a wrong input)")
 }

@@ -1,7 +1,7 @@
 //! Progress of uploads and tasks on stderr: bars on a terminal, otherwise a line for each change.
 
-use super::doubt::RepairProgress;
 use super::reuse::reuse_words;
+use super::verdict::{VerdictLog, compute_here};
 use crate::console::Console;
 use indicatif::ProgressBar;
 use shared::api::jobs::{Activity, JobView, WaitingReason};
@@ -69,11 +69,13 @@ pub(super) struct TaskBar {
     reuse: Option<String>,
     /// Whether the warning about a task's time limit was printed.
     has_warned: bool,
-    doubt: RepairProgress,
+    /// Whether the user is still to be told how to get out of a standstill.
+    advises: bool,
+    verdicts: VerdictLog,
 }
 
 impl TaskBar {
-    pub(super) fn new(console: &Console, task_count: u32) -> Self {
+    pub(super) fn new(console: &Console, task_count: u32, advises: bool) -> Self {
         Self {
             console: console.clone(),
             bar: task_bar(console, "computing", task_count),
@@ -81,7 +83,8 @@ impl TaskBar {
             log: StatusLog::default(),
             reuse: None,
             has_warned: false,
-            doubt: RepairProgress::default(),
+            advises,
+            verdicts: VerdictLog::default(),
         }
     }
 
@@ -95,11 +98,11 @@ impl TaskBar {
                 self.console.say(words);
             }
         }
-        self.doubt.show(
-            job.job_id,
-            job.doubts.filter(|_| !job.state.has_ended()),
-            &self.console,
-        );
+        // The result of a rerun is part of its parent's.
+        let whole = job.parent.unwrap_or(job.job_id);
+        if !job.state.has_ended() {
+            self.verdicts.show(whole, &job.verdict(), &self.console);
+        }
         let mut activity = match job.activity {
             _ if job.state.has_ended() => Activity::default(),
             Some(activity) => activity,
@@ -117,13 +120,23 @@ impl TaskBar {
         } else if let Some(line) = self.log.line_if_due(&activity, self.began.elapsed()) {
             self.console.say(&format!("Job {}: {line}", job.job_id));
         }
+        if self.advises
+            && job
+                .waiting
+                .is_some_and(|reason| reason.can_be_finished_here())
+        {
+            self.advises = false;
+            self.console.say(&compute_here(whole));
+        }
     }
 
     pub(super) fn say(&self, message: &'static str) {
         self.bar.set_message(message);
     }
+}
 
-    pub(super) fn finish(&self) {
+impl Drop for TaskBar {
+    fn drop(&mut self) {
         self.bar.finish_and_clear();
     }
 }

@@ -1,6 +1,7 @@
 //! `job submit --rerun`: runs tasks of an earlier job again, with other limits.
 
 use super::odds::odds;
+use super::reading::SamplePlan;
 use super::result::ResultCollector;
 use super::submit::SubmitArgs;
 use super::task_time::NO_TIME;
@@ -14,10 +15,10 @@ use clap::Args;
 use serde_json::json;
 use shared::ids::JobId;
 use shared::submitter::job_request::{self, TasksArg};
-use shared::submitter::subset;
 use shared::submitter::verified_job::VerifiedJob;
 use shared::text::plural::counted;
 use std::sync::Arc;
+use submitter::reader::Wait;
 use submitter::rerun::{RerunOptions, rerun};
 
 #[derive(Debug, Default, Args)]
@@ -42,19 +43,25 @@ impl RerunArgs {
     }
 
     /// Posts the new job. Returns it, and the collector of the results of both jobs.
-    pub(super) async fn post(
+    pub(super) async fn post<'a>(
         &self,
         session: &Session,
         job: JobId,
-        args: &SubmitArgs,
+        args: &'a SubmitArgs,
         policy_file: Option<&PolicyFile>,
-    ) -> Result<(ResultCollector, Arc<VerifiedJob>)> {
-        let mut collecting = ResultCollector::begin(session, job, &args.output).await?;
+    ) -> Result<(ResultCollector<'a>, Arc<VerifiedJob>)> {
+        let sample = if args.wait {
+            SamplePlan::of_poster(None)
+        } else {
+            SamplePlan::none()
+        };
+        let mut collecting =
+            ResultCollector::begin(session, job, &args.output, sample, Wait::ForRepair).await?;
         let tasks = match &self.tasks {
             Some(TasksArg::Listed(tasks)) => tasks.clone(),
             Some(TasksArg::Failed) | None => failed(&mut collecting, session).await?,
         };
-        let parent = collecting.collection.job();
+        let parent = collecting.job.collection().job();
         let signed = parent.job();
         if let Some(beyond) = tasks.iter().find(|task| **task >= signed.task_count) {
             let last = signed.task_count.saturating_sub(1);
@@ -62,7 +69,7 @@ impl RerunArgs {
                 "job {job} has no task {beyond}; its tasks are 0 to {last}"
             )));
         }
-        let title = match (args.title.as_str(), collecting.view()) {
+        let title = match (args.title.as_str(), collecting.job.view()) {
             ("", Some(view)) => view.title.clone(),
             (title, _) => title.to_owned(),
         };
@@ -80,7 +87,6 @@ impl RerunArgs {
         // Measured speeds do not apply: these tasks may have exceeded their limits.
         session.console.say(NO_TIME);
         let posted = rerun(&session.client, parent, &tasks, otherwise).await?;
-        collecting.collection.add_subset(Arc::clone(&posted));
         let id = posted.id();
         session.console.set(format!(
             "Job {id} continues without this program; get the result later with: manyhands job results {job} --wait"
@@ -89,16 +95,20 @@ impl RerunArgs {
             "Job {id} runs {} of job {job} again",
             counted(tasks.len(), "task")
         ));
+        if args.wait {
+            // The reader finds the reruns in their order, this one among them.
+            collecting.job.reader.update(session.client.job(job).await?);
+        }
         Ok((collecting, posted))
     }
 }
 
 /// The decided tasks without an output, as verified on this machine.
-async fn failed(collecting: &mut ResultCollector, session: &Session) -> Result<Vec<u32>> {
-    collecting.fetch(session).await?;
-    let failed = subset::failed(collecting.collection.tasks());
+async fn failed(collecting: &mut ResultCollector<'_>, session: &Session) -> Result<Vec<u32>> {
+    collecting.job.reader.fetch(&session.client).await?;
+    let failed = collecting.job.collection().failed().to_vec();
     if failed.is_empty() {
-        let id = collecting.collection.job().id();
+        let id = collecting.job.id();
         return Err(with_exit(
             Exit::Failed,
             format!("no task of job {id} has failed; name the tasks: --tasks 0,4,7-9"),

@@ -3,9 +3,8 @@
 
 use super::expired::explain_expired;
 use super::program_notice::program_notice;
-use super::result::{
-    ClientSampleArgs, OutputArgs, Reading, ResultCollector, SamplePlan, TaskStream,
-};
+use super::reading::{ClientSampleArgs, SamplePlan};
+use super::result::{OutputArgs, ResultCollector, TaskStream};
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, SHORT_RETRY_TIME, Session};
 use crate::failure::usage;
@@ -15,17 +14,16 @@ use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;
 use serde_json::{Value, json};
+use shared::api::jobs::EarlierResult;
 use shared::api::problem::ProblemCode;
 use shared::ids::JobId;
 use shared::submitter::raising::LimitKind;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
-use submitter::collection::Collection;
 use submitter::error::ClientError;
 use submitter::exported::Exported;
-use submitter::recomputer::Origin;
-use submitter::spool::Spool;
+use submitter::reader::Wait;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands job results JOB --wait --output counts.tsv\n  \
@@ -33,6 +31,7 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands job results JOB --output-dir results\n  \
     manyhands job results JOB --wait --stream > tasks.jsonl\n  \
     manyhands job results JOB --recompute 50 --output counts.tsv\n  \
+    manyhands job results JOB --compute-here --output counts.tsv\n  \
     manyhands job results JOB --partial > so-far.tsv\n  \
     manyhands job results JOB --success-exit-codes 10,20 --output answers.txt\n  \
     manyhands job results --from exported --output counts.tsv\n  \
@@ -81,13 +80,14 @@ pub(crate) struct ResultsArgs {
 }
 
 impl ResultsArgs {
-    /// Waits for a job whose result is the input of a job that is not submitted yet.
-    pub(super) fn for_next_stage(
+    /// Waits for a job and writes its result, which is the input of a job that is not submitted yet.
+    pub(super) async fn read_as_input(
         job: JobId,
         output: OutputArgs,
         coordinator: CoordinatorArgs,
-    ) -> Self {
-        Self {
+        console: &Console,
+    ) -> Result<EarlierResult> {
+        let args = Self {
             job: Some(IdArg::Whole(job)),
             wait: true,
             keep_limit: Vec::new(),
@@ -101,7 +101,11 @@ impl ResultsArgs {
             on_interrupt: Some(format!(
                 "Nothing was submitted. Job {job} continues; run the same command again to use its result."
             )),
-        }
+        };
+        let (_, collector) = args
+            .read_from_coordinator(job, &args.output, console)
+            .await?;
+        Ok(collector.job.reader.as_earlier_result())
     }
 
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
@@ -117,7 +121,7 @@ impl ResultsArgs {
     }
 
     /// Writes the result, and returns its summary.
-    pub(super) async fn read(&self, console: &Console) -> Result<Value> {
+    async fn read(&self, console: &Console) -> Result<Value> {
         let print = self.coordinator.print();
         if self.with_input && !self.stream {
             return Err(usage("--with-input needs --stream"));
@@ -151,26 +155,26 @@ impl ResultsArgs {
                     job.find([verified.id()])?;
                 }
                 let scratch = self.coordinator.scratch()?;
-                let collection = Collection::on(Spool::new(&scratch)?, verified);
-                let mut collecting =
-                    ResultCollector::offline(&exported, collection, &output, console).await?;
-                collecting.own_files.read = read;
-                let plan = SamplePlan::of_reader(&self.sample, console);
-                let origin = Origin::Export(Box::new(exported));
-                let mut reading = collecting.start_reading(&output, plan, origin, scratch);
+                let sample = SamplePlan::of_reader(&self.sample, console);
+                let place = (scratch.as_path(), console);
+                let opening = ResultCollector::offline(exported, verified, &output, sample, place);
+                let mut collector = Box::pin(opening).await?;
+                collector.own_files.read = read;
                 let directory = directory.display();
-                reading.again = format!("manyhands job results --from {directory} --output FILE");
-                reading.stream = self.task_stream();
-                Box::pin(collecting.finish(reading, None, (print.is_json(), console))).await?
+                collector.again = format!("manyhands job results --from {directory} --output FILE");
+                collector.stream = self.task_stream();
+                Box::pin(collector.read(None, console)).await?;
+                Box::pin(collector.finish(None, (print.is_json(), console))).await?
             }
             (None, Some(job)) => {
                 let job = job.resolve(&self.coordinator, console).await?;
-                self.read_from_coordinator(job, &output, console).await?
+                self.read_from_coordinator(job, &output, console).await?.0
             }
             (None, None) => match &self.link {
                 Some(shared) => {
                     self.read_from_coordinator(shared.job, &output, console)
                         .await?
+                        .0
                 }
                 None => return Err(usage("give a JOB, --from DIR or --link URL")),
             },
@@ -182,17 +186,19 @@ impl ResultsArgs {
         self.stream.then(|| TaskStream::new(self.with_input))
     }
 
-    async fn read_from_coordinator(
+    /// Writes the result. Returns its summary, and what has read it.
+    async fn read_from_coordinator<'a>(
         &self,
         job: JobId,
-        output: &OutputArgs,
+        output: &'a OutputArgs,
         console: &Console,
-    ) -> Result<Value> {
+    ) -> Result<(Value, ResultCollector<'a>)> {
         let fetched = Box::pin(self.fetch(job, output, console)).await;
-        let (collecting, reading, session) =
+        let (mut collector, session) =
             fetched.inspect_err(|error| self.suggest_storage_node(job, error, console))?;
         let how = (self.coordinator.print().is_json(), console);
-        Box::pin(collecting.finish(reading, Some(&session), how)).await
+        let summary = Box::pin(collector.finish(Some(&session), how)).await?;
+        Ok((summary, collector))
     }
 
     /// If the coordinator is unreachable, suggests to ask a storage node.
@@ -218,7 +224,7 @@ impl ResultsArgs {
         job: JobId,
         output: &'a OutputArgs,
         console: &Console,
-    ) -> Result<(ResultCollector, Reading<'a>, Session)> {
+    ) -> Result<(ResultCollector<'a>, Session)> {
         let retry_time = if self.wait {
             RETRY_TIME
         } else {
@@ -242,7 +248,7 @@ impl ResultsArgs {
             )
         }));
         match self.collect(&session, job, output).await {
-            Ok((collecting, reading)) => Ok((collecting, reading, session)),
+            Ok(collector) => Ok((collector, session)),
             Err(error) => {
                 let error = explain_expired(&session.client, job, error).await;
                 if self.link.is_some() && is_unknown(&error) {
@@ -259,26 +265,25 @@ impl ResultsArgs {
         session: &Session,
         job: JobId,
         output: &'a OutputArgs,
-    ) -> Result<(ResultCollector, Reading<'a>)> {
-        let mut collecting = ResultCollector::begin(session, job, output).await?;
-        collecting.own_files.read = self.coordinator.read_files();
-        let plan = SamplePlan::of_reader(&self.sample, &session.console);
-        let origin = Origin::Server(Arc::clone(&session.client));
-        let mut reading = collecting.start_reading(output, plan, origin, session.scratch.clone());
-        reading.stream = self.task_stream();
-        reading.reruns.kept.clone_from(&self.keep_limit);
-        if let Some(stream) = &reading.stream {
-            stream.check_key(&session.client, collecting.collection.job())?;
+    ) -> Result<ResultCollector<'a>> {
+        let sample = SamplePlan::of_reader(&self.sample, &session.console);
+        let wait = if self.wait { Wait::ForRepair } else { Wait::No };
+        let mut collector = ResultCollector::begin(session, job, output, sample, wait).await?;
+        collector.own_files.read = self.coordinator.read_files();
+        collector.stream = self.task_stream();
+        collector.reruns.kept.clone_from(&self.keep_limit);
+        if let Some(stream) = &collector.stream {
+            stream.check_key(&session.client, collector.job.collection().job())?;
         }
         if self.link.is_some() {
             // Messages may be kept in a log, and the link is a secret.
-            reading.again = String::from("manyhands job results --link URL --output FILE");
+            collector.again = String::from("manyhands job results --link URL --output FILE");
         }
-        if let Some(notice) = collecting.view().and_then(program_notice) {
+        if let Some(notice) = collector.job.view().and_then(program_notice) {
             session.console.say(&notice);
         }
-        collecting.read(session, &mut reading, self.wait).await?;
-        Ok((collecting, reading))
+        Box::pin(collector.read(Some(session), &session.console)).await?;
+        Ok(collector)
     }
 }
 

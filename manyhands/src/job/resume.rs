@@ -57,6 +57,7 @@ pub(super) async fn earlier_job(
             && !view.outputs_expired
             && view.deleted_at_ms.is_none()
             && view.doubts.is_none()
+            && !view.verdict().is_doubted()
             && view.kept_until_ms.is_none_or(|end| end > needed_until)
             && kinds.all(|kind| kind.text(view.limits) == kind.text(job.limits))
     };

@@ -4,16 +4,11 @@ use super::result::has_files;
 use crate::console::Console;
 use crate::coordinator_args::Session;
 use crate::print::excerpt;
-use shared::crypto::codec::Canonical as _;
 use shared::guest::files::TaskOutput;
 use shared::ids::JobId;
-use shared::vote::cert::Cert;
-use submitter::connection::ApiClient;
 
 /// Number of lines that are shown.
 const LINES: usize = 5;
-/// Number of tasks among which an output is looked for.
-const TASKS: u32 = 16;
 
 /// Says what `readers` get of a job. `undo` is the command that ends it.
 pub(super) async fn say_what_readers_get(session: &Session, job: JobId, readers: &str, undo: &str) {
@@ -32,7 +27,7 @@ pub(super) async fn say_what_readers_get(session: &Session, job: JobId, readers:
             "They also get the names of its files and inputs. A link gives the content of --files too.",
         );
     }
-    if let Some(output) = first_output(client, job).await {
+    if let Some(output) = client.example_output(job).await {
         let stdout = TaskOutput::decode(&output).map_or(output.as_slice(), |output| output.stdout);
         say_first_lines(&session.console, "The outputs begin with:", stdout);
     }
@@ -48,18 +43,4 @@ pub(super) fn say_first_lines(console: &Console, heading: &str, output: &[u8]) {
             console.say(&format!("  {}", excerpt(&line.replace('\t', " "))));
         }
     }
-}
-
-/// The first output that is not empty. `None` if there is none yet, or if it cannot be read.
-async fn first_output(client: &ApiClient, job: JobId) -> Option<Vec<u8>> {
-    let page = client.results(job, None, TASKS).await.ok()?;
-    let (output, outcome) = page.results.into_iter().find_map(|result| {
-        let (_, cert) = Cert::decode(&result.entry).ok()?;
-        (cert.outcome.output_len > 0).then_some((result.output, cert.outcome))
-    })?;
-    if output.is_some() {
-        return output;
-    }
-    let blob = client.blob(job, outcome.output_sha256, outcome.output_len);
-    Some(blob.await.ok()?.to_vec())
 }

@@ -1,6 +1,6 @@
 //! `job show`: what a job is for, how far it is and who helps, for everybody who may see it.
 
-use super::doubt;
+use super::verdict;
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, SHORT_RETRY_TIME};
 use crate::expiry::until;
@@ -13,6 +13,7 @@ use anyhow::Result;
 use clap::Args;
 use serde::Serialize;
 use shared::api::jobs::Headline;
+use shared::api::jobs::JobView;
 use shared::api::problem::ProblemCode;
 use shared::api::public::{InputReaders, JobProgress};
 use shared::ids::{JobId, UnixMs};
@@ -76,8 +77,13 @@ impl ShowArgs {
             (None, None) => return Err(usage("give a JOB or --link URL")),
         };
         let progress = session.client.progress(job).await;
-        let progress = progress.map_err(|error| self.explain(job, error))?;
-        let policies = Box::pin(policies_of(&session.client, job)).await?;
+        let mut progress = progress.map_err(|error| self.explain(job, error))?;
+        let mut policies = None;
+        if let Some(view) = view_of(&session.client, job).await? {
+            policies = Some(Box::pin(policies_of(&session.client, &view)).await?);
+            // It is newer, and tells the owner which input is the cause.
+            progress.job.verdict = Some(view.verdict());
+        }
         let sharing = Box::pin(sharing_of(&session.client, job)).await?;
         let shown = Shown {
             progress: &progress,
@@ -122,22 +128,24 @@ async fn find(job: &IdArg<JobId>, client: &ApiClient) -> Result<JobId> {
     job.find_in(ids, "job", "manyhands job list --public")
 }
 
-/// The policy programs of a job and its reruns. `None` for a viewer who sees only its progress.
-async fn policies_of(client: &ApiClient, job: JobId) -> Result<Option<Vec<ShownPolicy>>> {
-    let view = match client.job(job).await {
-        Ok(view) => view,
-        Err(error) => {
-            return match error.code() {
-                Some(ProblemCode::NotFound | ProblemCode::Unauthenticated) => Ok(None),
-                _ => Err(error.into()),
-            };
-        }
-    };
-    let mut signed: BTreeSet<_> = client.signed_policy(&view)?.into_iter().collect();
+/// `None` if the viewer may see only the progress.
+async fn view_of(client: &ApiClient, job: JobId) -> Result<Option<JobView>> {
+    match client.job(job).await {
+        Ok(view) => Ok(Some(view)),
+        Err(error) => match error.code() {
+            Some(ProblemCode::NotFound | ProblemCode::Unauthenticated) => Ok(None),
+            _ => Err(error.into()),
+        },
+    }
+}
+
+/// The selection policies of a job and its reruns.
+async fn policies_of(client: &ApiClient, view: &JobView) -> Result<Vec<ShownPolicy>> {
+    let mut signed: BTreeSet<_> = client.signed_policy(view)?.into_iter().collect();
     for rerun in &view.subsets {
         signed.extend(client.signed_policy(&client.job(*rerun).await?)?);
     }
-    Ok(Some(look_up(client, signed, Some(&view)).await?))
+    Ok(look_up(client, signed, Some(view)).await?)
 }
 
 async fn sharing_of(client: &ApiClient, job: JobId) -> Result<Option<Sharing>> {
@@ -196,8 +204,18 @@ fn text(progress: &JobProgress, policies: &[ShownPolicy], sharing: Option<&Shari
             counted(count, "task")
         ),
     );
-    if let Some(words) = doubt::summary(job.doubts) {
-        add("doubt", &words);
+    let verdict = job.verdict();
+    if tasks.stored > 0 || verdict.is_doubted() {
+        add(
+            "verdict",
+            &verdict::advice(job.job_id, &verdict, &BTreeSet::new()),
+        );
+    }
+    if job
+        .waiting
+        .is_some_and(|reason| reason.can_be_finished_here())
+    {
+        add("remedy", &verdict::compute_here(job.job_id));
     }
     if let Some(reason) = &progress.reason {
         add("reason", &plain(reason));

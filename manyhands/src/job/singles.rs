@@ -5,7 +5,7 @@
 
 use super::args::JobArgs;
 use super::listing::post_listing;
-use super::result::verified_job;
+use super::reading::verified_job;
 use super::results::RETRY_TIME;
 use crate::console::Console;
 use crate::coordinator_args::Session;

@@ -6,11 +6,12 @@ use super::function_program;
 use super::input_from::InputFromArgs;
 use super::listing::ListingArgs;
 use super::odds::odds;
-use super::over_source::{SourceArgs, input_of};
+use super::over_source::{SourceArgs, explain_refusal, input_of};
 use super::priority::Level;
 use super::progress::UploadBars;
+use super::reading::{SamplePlan, kept_or_say};
 use super::rerun::{RerunArgs, summary};
-use super::result::{OutputArgs, ResultCollector, SamplePlan, kept_or_say};
+use super::result::{OutputArgs, ResultCollector};
 use super::results::RETRY_TIME;
 use super::resume::earlier_job;
 use super::reuse::{ReuseArgs, tell_reuse};
@@ -37,6 +38,7 @@ use serde_json::json;
 use shared::api::jobs::MAX_TITLE_CHARS;
 use shared::api::programs::ProgramView;
 use shared::api::status::ServerLimits;
+use shared::api::status::Status;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{DAY_MS, Digest, JobId, JobSeed, UnixMs};
 use shared::job::{BASE_MEMORY_PAGES, Limits, MAX_LASTS_MS, MIN_TRUST, Policy};
@@ -51,7 +53,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use submitter::kept_sample::KeptSample;
 use submitter::publication::{annotate, publish, publish_for_files};
-use submitter::recomputer::Origin;
+use submitter::reader::Wait;
 use submitter::sources::VerifiedSource;
 use submitter::submission::{PreparedJob, Progress, Submission, SubmissionInput};
 
@@ -204,7 +206,7 @@ impl SubmitArgs {
             let summary = summary(&posted, job);
             return session.print.show(&summary, || posted.id().to_string());
         }
-        self.take_result(&session, collecting, None).await
+        self.take_result(&session, collecting).await
     }
 
     async fn run_new(
@@ -229,29 +231,21 @@ impl SubmitArgs {
         let title = Box::pin(self.listing.title(&session.client, &self.title)).await?;
         self.check_limits(&session.client.status().limits)?;
         if let Some(plan) = &plan {
-            let status = session.client.status();
-            check_server(status)?;
-            let checked = status.limits.check_files(plan.bytes());
-            checked.map_err(|error| usage(format!("--files: {error}")))?;
+            check_files(session.client.status(), plan)?;
         }
-        if self.standing.is_given() {
+        let is_standing = self.standing.is_given();
+        if is_standing {
             session.client.check_standing_jobs()?;
         }
-        // A standing job runs again when its input is corrected.
-        let accepts_doubt = self.output.accept_doubt || self.standing.is_given();
-        let source = Box::pin(self.source.find(&session, accepts_doubt)).await?;
+        let source = Box::pin(self.source.find(&session, &self.output.checks, is_standing)).await?;
         let given = (self.policy.as_ref(), policy_file.as_ref());
         let policy = Box::pin(ChosenPolicy::find(&session, given, &Policy::Balanced)).await?;
         let found = match function {
             Some(function) => {
-                let engine = &self.output.engine;
-                Box::pin(function_program::prepare(
-                    function,
-                    plan.as_mut(),
-                    &session,
-                    engine,
-                ))
-                .await
+                let engine = &self.output.checks.engine;
+                let preparing =
+                    function_program::prepare(function, plan.as_mut(), &session, engine);
+                Box::pin(preparing).await
             }
             None => {
                 self.find_program(program, &session, local.as_ref(), plan.is_some())
@@ -278,7 +272,10 @@ impl SubmitArgs {
             )
             .await?;
         submission.title.clone_from(&title);
-        if !self.standing.is_given() {
+        if let Some(results) = &earlier {
+            submission.input_from.clone_from(&results.links);
+        }
+        if !is_standing {
             console.set("Nothing was submitted.");
         }
         let trial = try_job(&session, (&program, local), &mut submission, function, self).await?;
@@ -288,7 +285,7 @@ impl SubmitArgs {
         if self.tool.is_given() {
             console.say(ARGUMENTS_ARE_PUBLIC);
         }
-        if self.standing.is_given() {
+        if is_standing {
             let program = name(&program);
             return self.standing.post(&session, &program, &submission).await;
         }
@@ -310,9 +307,11 @@ impl SubmitArgs {
             tell_reuse(&session, &prepared).await;
             return Ok(());
         }
-        let mut collecting = ResultCollector::begin(&session, id, &self.output).await?;
+        let sample = SamplePlan::of_poster(kept);
+        let mut collecting =
+            ResultCollector::begin(&session, id, &self.output, sample, Wait::ForRepair).await?;
         collecting.own_files = OwnFiles::new(function, &prepared, read);
-        self.take_result(&session, collecting, kept).await
+        self.take_result(&session, collecting).await
     }
 
     /// The files that the command reads. Fails if the result or the proof would replace one.
@@ -349,7 +348,7 @@ impl SubmitArgs {
 
     /// Copies the inputs of the sample, if this command or the next one will recompute it.
     fn keep_sample(&self, session: &Session, job: &PreparedJob) -> Option<KeptSample> {
-        let choice = self.output.recompute.unwrap_or_default();
+        let choice = self.output.checks.recompute.unwrap_or_default();
         let (tasks, scratch) = (
             choice.budget(job.task_count(), true).tasks,
             &session.scratch,
@@ -371,16 +370,12 @@ impl SubmitArgs {
     async fn take_result(
         &self,
         session: &Session,
-        mut collecting: ResultCollector,
-        kept: Option<KeptSample>,
+        mut collecting: ResultCollector<'_>,
     ) -> Result<()> {
-        let (plan, scratch) = (SamplePlan::of_poster(kept), session.scratch.clone());
-        let origin = Origin::Server(Arc::clone(&session.client));
-        let mut reading = collecting.start_reading(&self.output, plan, origin, scratch);
-        reading.reruns.kept = self.limits.iter().map(|limit| limit.kind()).collect();
-        collecting.read(session, &mut reading, true).await?;
+        collecting.reruns.kept = self.limits.iter().map(|limit| limit.kind()).collect();
+        Box::pin(collecting.read(Some(session), &session.console)).await?;
         let how = (session.print.is_json(), &session.console);
-        let summary = Box::pin(collecting.finish(reading, Some(session), how)).await?;
+        let summary = Box::pin(collecting.finish(Some(session), how)).await?;
         if session.print.is_json() {
             return session.print.show(&summary, String::new);
         }
@@ -417,10 +412,15 @@ impl SubmitArgs {
             ));
         }
         let reads = self.wait || self.earlier.is_given() || self.keep_sample.is_some();
-        let accepts_results = self.output.accept_doubt && !self.source.is_given();
-        if !reads && (self.output.recompute.is_some() || accepts_results) {
+        let accepts_results = self.output.checks.accept_doubt && !self.source.is_given();
+        if !reads && (self.output.checks.recompute.is_some() || accepts_results) {
             return Err(usage(
                 "--recompute and --accept-doubt need --wait or --input-from; or give them when you read the result: manyhands job results",
+            ));
+        }
+        if self.output.compute_here && !self.wait && !self.earlier.is_given() {
+            return Err(usage(
+                "--compute-here needs --wait or --input-from; or give it when you read the result: manyhands job results",
             ));
         }
         let codes = &self.output.success_exit_codes;
@@ -547,6 +547,8 @@ impl SubmitArgs {
             input,
             title: self.title.clone(),
             priority: self.priority.map(Into::into),
+            input_from: Vec::new(),
+            accepts_doubt: self.output.checks.accept_doubt,
         })
     }
 
@@ -639,7 +641,7 @@ impl SubmitArgs {
             _ => times(session, program, &prepared, trial),
         };
         session.console.say(&notice);
-        let submitted = prepared.submit(client).await?;
+        let submitted = prepared.submit(client).await.map_err(explain_refusal)?;
         let id = prepared.id();
         session.console.set(format!(
             "Job {id} was submitted, but some of its inputs are missing. Cancel it with: manyhands job cancel {id}"
@@ -672,6 +674,13 @@ impl SubmitArgs {
         let checked = server.check_limits(&job_request::limits(none, &self.limits));
         checked.map_err(|error| usage(format!("--limit is too high: {error}")))
     }
+}
+
+/// Fails unless the server takes a job with these files.
+fn check_files(status: &Status, plan: &FilesPlan) -> Result<()> {
+    check_server(status)?;
+    let checked = status.limits.check_files(plan.bytes());
+    checked.map_err(|error| usage(format!("--files: {error}")))
 }
 
 fn name(program: &ProgramView) -> String {

@@ -17,6 +17,7 @@ use serde_json::{Value, json};
 use shared::api::programs::ProgramView;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::Digest;
+use shared::job::split::Counts;
 use shared::program::function::FunctionInput;
 use shared::program::local::LocalProgram;
 use shared::program::manifest::{Manifest, Reduce};
@@ -117,7 +118,7 @@ pub(super) async fn try_job(
         let Some(mut input) = submission.input.for_trial(&session.client).await? else {
             return anyhow::Ok(NOT_TRIED);
         };
-        let (sha256, cache) = (program.module_sha256, args.output.engine.cache());
+        let (sha256, cache) = (program.module_sha256, args.output.checks.engine.cache());
         let module = match local {
             Some(local) if Digest::of(&local.module) == sha256 => Bytes::from(local.module),
             _ => session.client.cached_module(sha256, cache).await?,
@@ -141,7 +142,8 @@ pub(super) async fn try_job(
         if args.input.for_function() == FunctionInput::Sweep {
             options.manifest.reduce = Reduce::None;
         }
-        let (engine, success) = (args.output.engine.clone(), success_codes(program, args));
+        let engine = args.output.checks.engine.clone();
+        let success = success_codes(program, args);
         let Submission {
             request,
             common,
@@ -170,17 +172,7 @@ pub(super) async fn try_job(
         });
         let choice = running.await.context("the trial has panicked")??;
         if let Some(units) = choice.counts {
-            match &mut submission.input {
-                SubmissionInput::Files(files) => Arc::make_mut(files).limit_count(units),
-                SubmissionInput::Range(range) => match units.list_range(*range) {
-                    Some(list) => {
-                        submission.input =
-                            SubmissionInput::Files(Arc::new(InputFiles::of_range_list(list)?));
-                    }
-                    None => range.chunk = units.first(),
-                },
-                SubmissionInput::Source { .. } => {}
-            }
+            cut(&mut submission.input, units)?;
         }
         Ok(TrialReport {
             task: choice.fuel,
@@ -309,4 +301,19 @@ impl TrialOptions {
         }
         sizing.choice
     }
+}
+
+/// Gives the tasks the sizes that the trial has chosen.
+fn cut(input: &mut SubmissionInput, units: Counts) -> Result<()> {
+    match input {
+        SubmissionInput::Files(files) => Arc::make_mut(files).limit_count(units),
+        SubmissionInput::Range(range) => match units.list_range(*range) {
+            Some(list) => {
+                *input = SubmissionInput::Files(Arc::new(InputFiles::of_range_list(list)?));
+            }
+            None => range.chunk = units.first(),
+        },
+        SubmissionInput::Source { .. } => {}
+    }
+    Ok(())
 }

@@ -4,10 +4,10 @@ mod command;
 mod notice;
 mod polling;
 
-use super::doubt;
 use super::failures::{OwnFiles, tell_failures};
 use super::program_notice::{notice_of_event, program_notice};
 use super::reuse::reuse_words;
+use super::verdict;
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, SHORT_RETRY_TIME};
 use crate::failure::{Exit, with_exit};
@@ -26,6 +26,7 @@ use shared::submitter::stall::LONG_STALL_MS;
 use shared::text::plural::counted_as;
 use shared::vote::cert::Cert;
 use shared::vote::outcome::Status;
+use std::collections::BTreeSet;
 use std::time::Duration;
 use submitter::connection::HttpTransport;
 use submitter::events::JobEvents;
@@ -158,8 +159,12 @@ impl WatchArgs {
         if let Some(words) = reuse_words(&ended).filter(|_| reuse.is_none()) {
             console.say(&words);
         }
-        if let Some(words) = doubt::summary(ended.doubts) {
-            console.say(&format!("Warning: {words}."));
+        let verdict = ended.verdict();
+        if verdict.is_doubted() {
+            let words = verdict::advice(job, &verdict, &BTreeSet::new());
+            console.say(&format!("Warning: {words}"));
+        } else if verdict.evidence.replaced > 0 {
+            console.say(&verdict::status(&verdict));
         }
         if ended.tasks.failed > ended.answers {
             tell_failures(&session, job, &OwnFiles::default()).await;

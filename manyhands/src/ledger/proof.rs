@@ -3,11 +3,11 @@
 
 use super::place::{LedgerSourceArgs, expect_file};
 use crate::failure::usage;
-use crate::job::doubt::UNKNOWN_OFFLINE;
 use crate::print::plain;
 use crate::selection_policy::shown::{ShownPolicy, programs_of};
 use anyhow::Result;
 use serde_json::{Value, json};
+use shared::api::verdict::UNKNOWN_OFFLINE;
 use shared::crypto::merkle::leaf_hash;
 use shared::ids::{ChainId, Digest};
 use shared::ledger::bundle::{CountedTask, MAX_BUNDLE_BYTES, ProofBundle, VerifiedBundle};
@@ -15,7 +15,7 @@ use shared::ledger::entry::{Entry, MAX_ENTRY_BYTES};
 use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::policy_text::QuorumPolicy;
 use shared::ledger::log::proof::TlogProof;
-use shared::submitter::verified_job::Verdict;
+use shared::submitter::verified_job::Decision;
 use shared::text::plural::counted;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -114,8 +114,8 @@ fn selection_policies(verified: &VerifiedBundle) -> Vec<ShownPolicy> {
 fn bundle_json(verified: &VerifiedBundle) -> Value {
     let tasks = verified.tasks.iter().map(|(task, counted)| {
         let outcome = match &counted.verdict {
-            Verdict::Accepted(cert) => json!(cert.outcome),
-            Verdict::Failed(_) => Value::Null,
+            Decision::Accepted(cert) => json!(cert.outcome),
+            Decision::Failed(_) => Value::Null,
         };
         json!({
             "task": task,
@@ -123,7 +123,7 @@ fn bundle_json(verified: &VerifiedBundle) -> Value {
             "index": counted.index,
             "same": counted.reuse,
             "outcome": outcome,
-            "failed": matches!(counted.verdict, Verdict::Failed(_)),
+            "failed": matches!(counted.verdict, Decision::Failed(_)),
             "signers": counted.signers(),
             "rules": counted.rules(),
         })
@@ -153,7 +153,7 @@ fn bundle_text(verified: &VerifiedBundle) -> String {
         plain(&checkpoint.origin),
         counted(checkpoint.size, "entry")
     );
-    let is_failed = |task: &&CountedTask| matches!(task.verdict, Verdict::Failed(_));
+    let is_failed = |task: &&CountedTask| matches!(task.verdict, Decision::Failed(_));
     let failed = verified.tasks.values().filter(is_failed).count();
     let decided = counted(verified.tasks.len(), "task");
     // Writing to a String does not fail.

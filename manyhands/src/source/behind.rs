@@ -1,50 +1,56 @@
-//! Tells the readers of a version what it is behind, and whether its outputs are in doubt.
+//! Tells the readers of a version what it is behind, and the verdict on its outputs.
 
 use crate::console::Console;
 use crate::coordinator_args::Session;
-use crate::failure::{Exit, with_exit};
-use crate::job::doubt;
+use crate::failure::BadResults;
+use crate::job::verdict;
 use crate::print::plain;
 use anyhow::Result;
 use shared::api::behind::{Behind, BehindCause};
 use shared::api::sources::SourceView;
-use std::time::Duration;
+use shared::api::verdict::{Remedy, Verdict};
+use submitter::reader::{Accept, AcceptedVersion, VersionError};
+use submitter::sources::VerifiedSource;
 
-/// Time between two questions while the server searches for a liar's votes.
-const COUNTING_PAUSE: Duration = Duration::from_millis(300);
-
-/// Fails if a version is made from a wrong output, or from one that only caught liars have signed.
-/// Updates the view until the server has counted them.
-pub(crate) async fn refuse_lies(session: &Session, view: &mut SourceView) -> Result<()> {
-    let label = format!("{}@{}", view.version.name, view.version.version);
-    let notice = session.console.notice();
-    while view.doubts.is_some_and(|doubts| doubts.counting) {
-        notice("Waiting while the server looks for the votes of a caught liar");
-        tokio::time::sleep(COUNTING_PAUSE).await;
-        let newer = session.client.source(&label).await?;
-        (view.doubts, view.behind) = (newer.doubts, newer.behind);
+/// Fails if a version is known to be wrong, unless the user accepts that. `view` is its description,
+/// if the caller has just read that.
+pub(crate) async fn accept(
+    session: &Session,
+    version: &VerifiedSource,
+    view: Option<&SourceView>,
+    accept: Accept,
+) -> Result<AcceptedVersion> {
+    match session.client.accept_version(version, view, accept).await {
+        Ok(accepted) => Ok(accepted),
+        Err(VersionError::Client(error)) => Err(error.into()),
+        Err(VersionError::Wrong(verdict)) => {
+            let words = verdict_on(&version.source.label(), &verdict);
+            let message = format!("{words}\nTo use it anyway, add --accept-doubt.");
+            Err(BadResults::of(&verdict, Vec::new(), message).into())
+        }
     }
-    let why = if view
-        .behind
-        .iter()
-        .flatten()
-        .any(|step| step.cause == BehindCause::Correction)
-    {
-        "has turned out to be wrong"
-    } else if view.doubts.is_some_and(|doubts| doubts.only_liars > 0) {
-        "only volunteers who were caught lying or contradicted by the referee have signed"
-    } else {
-        return Ok(());
-    };
-    warn_if_behind(&session.console, view);
-    let words =
-        format!("{label} is made from an output that {why}; to use it anyway, add --accept-doubt");
-    Err(with_exit(Exit::VerificationFailed, words))
+}
+
+/// The verdict on the version `label`, and how its input is renewed.
+pub(super) fn verdict_on(label: &str, verdict: &Verdict) -> String {
+    format!("{label}: {}", advice(verdict))
+}
+
+pub(super) fn advice(verdict: &Verdict) -> String {
+    let status = verdict::status(verdict);
+    if verdict.remedy != Some(Remedy::RenewInput) {
+        return status;
+    }
+    let renewal = verdict::renewal(verdict, "use the new version");
+    format!("{status} {renewal}")
 }
 
 /// Prints a warning for each step that is not up to date, and one for outputs in doubt.
 pub(crate) fn warn_if_behind(console: &Console, view: &SourceView) {
-    for sentence in sentences(view) {
+    let doubted = view.verdict().filter(Verdict::is_doubted);
+    let label = format!("{}@{}", view.version.name, view.version.version);
+    let doubt = doubted.map(|verdict| verdict_on(&label, &verdict));
+    for sentence in sentences(view).into_iter().chain(doubt) {
         console.say(&format!("Warning: {sentence}"));
     }
 }
@@ -60,14 +66,7 @@ pub(super) fn sentences(view: &SourceView) -> Vec<String> {
         };
         plain(&format!("{name}@{version} is {}.{why}", mark(name, behind)))
     };
-    let doubt =
-        doubt::summary(view.doubts).map(|words| plain(&format!("In {name}@{version}, {words}.")));
-    view.behind
-        .iter()
-        .flatten()
-        .map(sentence)
-        .chain(doubt)
-        .collect()
+    view.behind.iter().flatten().map(sentence).collect()
 }
 
 /// What the source `name` is behind.

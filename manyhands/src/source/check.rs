@@ -1,5 +1,6 @@
 //! `source check`: compares a file with a version, and replaces the chunks that differ.
 
+use super::behind::{accept, warn_if_behind};
 use super::chunk_numbers::ranges;
 use super::on_ledger::chunks_of;
 use crate::console::Console;
@@ -21,6 +22,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use submitter::input_chunks::{hash_leaves, or_empty};
 use submitter::input_files::{InputEncoding, InputFiles};
+use submitter::reader::Accept;
 use submitter::source_data::{CutFile, JoinedFile, repair};
 use submitter::submission::Progress;
 
@@ -57,6 +59,9 @@ pub(crate) struct CheckArgs {
     /// downloaded
     #[arg(long)]
     repair: bool,
+    /// With --repair: also take the data of a version that is known to be wrong
+    #[arg(long, requires = "repair")]
+    accept_doubt: bool,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
@@ -69,9 +74,14 @@ impl CheckArgs {
         let name = version.source.label();
         let split = version.source.split.parse::<SplitSpec>();
         let split = split.map_err(|error| usage(format!("{name} cannot be compared: {error}")))?;
-        if self.repair {
+        let accepted = if self.repair {
             self.check_repairable(&split)?;
-        }
+            let choice = Accept::of_flag(self.accept_doubt);
+            Some(accept(&session, &version, Some(&view), choice).await?)
+        } else {
+            None
+        };
+        warn_if_behind(console, &view);
         let joined = match self.input.as_slice() {
             [path] if path.is_file() && self.encoding.is_none() && self.header_row.is_none() => {
                 Some(path).zip(Assembly::new(&split))
@@ -114,8 +124,8 @@ impl CheckArgs {
             difference = Difference::default();
         }
         let is_equal = difference.is_empty();
-        let repaired = match file.filter(|_| !is_equal) {
-            Some(file) => {
+        let repaired = match file.zip(accepted).filter(|_| !is_equal) {
+            Some((file, version)) => {
                 bars.to_upload(version.source.bytes);
                 let on_chunk = |bytes| bars.uploaded(bytes);
                 Some(repair(client, &version, &chunks, &file, on_chunk).await?)

@@ -1,14 +1,14 @@
 //! `source follow`: keeps the newest versions of a source in a directory, and runs a command of the
 //! user's for each.
 
-use super::behind::warn_if_behind;
+use super::behind::{accept, warn_if_behind};
 use super::chunk_numbers::lacking;
 use super::history::{check_newest, check_next, drop_lost_versions};
 use super::name;
 use super::on_ledger::chunks_of;
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
-use crate::failure::{Exit, usage, with_exit};
+use crate::failure::{BadResults, Exit, usage, with_exit};
 use crate::print::{line, size, time};
 use anyhow::Result;
 use clap::Args;
@@ -16,6 +16,7 @@ use serde_json::json;
 use shared::api::behind::Behind;
 use shared::api::problem::ProblemCode;
 use shared::api::sources::{CopyView, SourceEvent, SourceView, VersionView};
+use shared::api::verdict::Reason;
 use shared::ids::SourceId;
 use shared::submitter::job_request;
 use std::io::stderr;
@@ -24,6 +25,7 @@ use std::process::Stdio;
 use std::time::Duration;
 use submitter::error::ClientError;
 use submitter::ledger::known::VerifiedAt;
+use submitter::reader::Accept;
 use submitter::source_data::{FolderEvent, KeptVersion, SourceFolder, room_for};
 use submitter::sources::{SourceEvents, VerifiedSource};
 use terminal::progress::byte_bar;
@@ -39,6 +41,8 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
 const RETRY_TIME: Duration = Duration::from_mins(10);
 /// Look for new versions this often even without events.
 const LONGEST_PAUSE: Duration = Duration::from_hours(1);
+/// The same if jobs have computed the data. No event says that it has turned out to be wrong.
+const COMPUTED_PAUSE: Duration = Duration::from_mins(1);
 /// Look this often while the source is taken down: it has no events then.
 const GONE_PAUSE: Duration = Duration::from_mins(1);
 
@@ -63,6 +67,10 @@ pub(crate) struct FollowArgs {
     /// Exit after fetching the newest version instead of waiting for the next one
     #[arg(long)]
     once: bool,
+    /// Also take versions that are known to be wrong. Otherwise they are not fetched, and --run does
+    /// not run for them
+    #[arg(long)]
+    accept_doubt: bool,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
@@ -83,7 +91,8 @@ impl FollowArgs {
         let mut mirror = SourceMirror {
             args: self,
             session: &session,
-            behind: None,
+            warned: (None, None),
+            is_computed: false,
             folder,
             on_ledger: None,
             told: 0,
@@ -112,7 +121,12 @@ impl FollowArgs {
                 mirror.go_on_after(error)?;
             }
             // The first answer says that the stream is open. Nothing that comes later is missed.
-            match timeout(LONGEST_PAUSE, events.next()).await {
+            let pause = if mirror.is_computed {
+                COMPUTED_PAUSE
+            } else {
+                LONGEST_PAUSE
+            };
+            match timeout(pause, events.next()).await {
                 Ok(Ok(batch)) => {
                     for event in &batch {
                         mirror.tell(event);
@@ -130,6 +144,10 @@ impl FollowArgs {
 
     fn room(&self) -> u64 {
         self.room.unwrap_or(u64::MAX)
+    }
+
+    const fn accept(&self) -> Accept {
+        Accept::of_flag(self.accept_doubt)
     }
 
     /// Prints what happens to old versions. `next` is the version that needs the room.
@@ -160,8 +178,10 @@ impl FollowArgs {
 struct SourceMirror<'a> {
     args: &'a FollowArgs,
     session: &'a Session,
-    /// What the source was behind at the last look.
-    behind: Option<Vec<Behind>>,
+    /// What the source was behind at the last look, and the reason against its newest version.
+    warned: (Option<Vec<Behind>>, Option<Reason>),
+    /// Whether jobs have computed its newest version.
+    is_computed: bool,
     folder: SourceFolder,
     /// The newest version on the ledger, and when that was verified.
     on_ledger: Option<(VerifiedAt, Option<(u64, SourceId)>)>,
@@ -177,6 +197,10 @@ impl SourceMirror<'_> {
 
     /// Prints an error that passes by itself, and returns any other.
     fn go_on_after(&self, error: anyhow::Error) -> Result<()> {
+        // The newest version is known to be wrong, and the user was warned. A correction may follow.
+        if error.is::<BadResults>() {
+            return Ok(());
+        }
         let is_temporary = error
             .downcast_ref::<ClientError>()
             .is_some_and(ClientError::is_temporary);
@@ -194,25 +218,35 @@ impl SourceMirror<'_> {
         // After a loss, the newest version that is left is told again.
         self.tell_new().await?;
         let (client, name) = (&self.session.client, &self.args.name);
-        if self.behind != view.behind {
+        let verdict = view.verdict();
+        self.is_computed = verdict.is_some();
+        let warning = (
+            view.behind.clone(),
+            verdict.and_then(|verdict| verdict.reason),
+        );
+        if self.warned != warning {
             warn_if_behind(&self.session.console, &view);
-            self.behind = view.behind;
+            self.warned = warning;
         }
-        let newest = view.version;
+        let newest = view.version.clone();
         let Some((seen, _)) = self.folder.newest() else {
-            return self.take(&newest).await;
+            return self.take(&newest, true).await;
         };
+        if newest.version == seen {
+            accept(self.session, &version, Some(&view), self.args.accept()).await?;
+        }
         // Only at the start: the user's command may move each version away.
         if is_start && newest.version == seen && newest.kept {
             return self.restore(&newest, &version).await;
         }
+        let last = newest.version;
         let versions = match newest.version.saturating_sub(seen) {
             0 => Vec::new(),
             1 => vec![newest],
             _ => client.source_versions_after(name, seen).await?,
         };
         for version in &versions {
-            self.take(version).await?;
+            self.take(version, version.version >= last).await?;
         }
         Ok(())
     }
@@ -259,7 +293,9 @@ impl SourceMirror<'_> {
         Ok(newest)
     }
 
-    async fn take(&mut self, view: &VersionView) -> Result<()> {
+    /// A version that is known to be wrong is skipped. If it `is_newest`, this fails instead, so that
+    /// the next look asks about it again.
+    async fn take(&mut self, view: &VersionView, is_newest: bool) -> Result<()> {
         let client = &self.session.client;
         let version = client.verified_source(&view.source)?;
         let source = &version.source;
@@ -278,6 +314,13 @@ impl SourceMirror<'_> {
         if view.kept {
             match self.fetch(view, &version).await {
                 Err(error) if is_gone(&error) => {}
+                Err(error) if error.is::<BadResults>() && !is_newest => {
+                    let name = version.source.label();
+                    self.say(&format!(
+                        "{name} is skipped, because it is known to be wrong"
+                    ));
+                    return Ok(self.folder.skip(&version)?);
+                }
                 fetched => return fetched,
             }
         }
@@ -289,6 +332,7 @@ impl SourceMirror<'_> {
     async fn fetch(&mut self, view: &VersionView, version: &VerifiedSource) -> Result<()> {
         let session = self.session;
         let client = &session.client;
+        let version = accept(session, version, None, self.args.accept()).await?;
         let (name, bytes) = (version.source.label(), version.source.bytes);
         let chunks = chunks_of(session, view).await?;
         let args = self.args;
@@ -312,7 +356,7 @@ impl SourceMirror<'_> {
         };
         let added = self
             .folder
-            .add(client, version, &chunks, room, &on_event)
+            .add(client, &version, &chunks, room, &on_event)
             .await;
         bar.finish_and_clear();
         added?;
@@ -322,6 +366,14 @@ impl SourceMirror<'_> {
     /// Prints the versions that are new in the folder, and runs the user's command for each.
     async fn tell_new(&mut self) -> Result<()> {
         while let Some(version) = self.folder.untold(self.told) {
+            if self.args.run.is_some() && self.is_refused(&version).await? {
+                let label = format!("{}@{}", self.args.name, version.version);
+                self.say(&format!(
+                    "The command is not run for {label}, because it is known to be wrong"
+                ));
+                self.told = version.version;
+                continue;
+            }
             self.told = version.version;
             let path = self.folder.path(&version);
             if self.session.print.is_json() {
@@ -344,6 +396,24 @@ impl SourceMirror<'_> {
             self.folder.set_told(version.version)?;
         }
         Ok(())
+    }
+
+    /// Whether a version has turned out to be wrong while it was fetched, or since an earlier start.
+    async fn is_refused(&self, kept: &KeptVersion) -> Result<bool> {
+        let session = self.session;
+        let (view, version) = match session
+            .client
+            .find_version(&kept.source_id.to_string())
+            .await
+        {
+            // A server that was restored from a backup may lack the version.
+            Err(error) if error.code() == Some(ProblemCode::NotFound) => return Ok(false),
+            found => found?,
+        };
+        match accept(session, &version, Some(&view), self.args.accept()).await {
+            Err(error) if error.is::<BadResults>() => Ok(true),
+            accepted => accepted.map(|_| false),
+        }
     }
 
     /// Runs the user's command, and returns whether it succeeded.

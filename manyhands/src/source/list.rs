@@ -3,6 +3,7 @@
 use super::reader_keys::key;
 use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
+use crate::job::verdict::marked;
 use crate::owners::Owners;
 use crate::print::{plain, size, time};
 use crate::short_id::IdArg;
@@ -54,8 +55,12 @@ impl ListArgs {
 
 fn row(source: &SourceView) -> Vec<String> {
     let version = &source.version;
+    let label = plain(&format!("{}@{}", version.name, version.version));
     vec![
-        plain(&format!("{}@{}", version.name, version.version)),
+        match source.verdict() {
+            Some(verdict) => marked(label, &verdict),
+            None => label,
+        },
         size(version.bytes),
         time(version.published_at_ms),
         source.jobs.to_string(),

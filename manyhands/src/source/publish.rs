@@ -6,8 +6,9 @@ use super::reader_keys::{key, whole_keys};
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
 use crate::failure::usage;
-use crate::job::outputs::verified_outputs;
+use crate::job::outputs::outputs_to_publish;
 use crate::job::progress::UploadBars;
+use crate::job::reading::CheckArgs;
 use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;
@@ -90,6 +91,8 @@ pub(crate) struct PublishArgs {
     /// Mark this source as a copy of another source, so that the two are compared from now on
     #[arg(long, value_name = "SOURCE")]
     copy_of: Option<String>,
+    #[command(flatten, next_help_heading = "Checks of --outputs-of")]
+    checks: CheckArgs,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
@@ -115,6 +118,11 @@ pub(crate) fn keep(text: &str) -> Result<u16, String> {
 
 impl PublishArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
+        if self.outputs_of.is_none()
+            && (self.checks.recompute.is_some() || self.checks.accept_doubt)
+        {
+            return Err(usage("--recompute and --accept-doubt need --outputs-of"));
+        }
         let job = match &self.outputs_of {
             Some(job) => Some(job.resolve(&self.coordinator, console).await?),
             None => None,
@@ -132,7 +140,7 @@ impl PublishArgs {
             None => None,
         };
         let data = match (job, &original) {
-            (Some(job), _) => outputs(&session, job).await?,
+            (Some(job), _) => outputs(&session, job, &self.checks).await?,
             (None, Some(original)) => self.copy(&session, original).await?,
             (None, None) => {
                 let last_split = earlier.and_then(Earlier::split);
@@ -309,8 +317,8 @@ impl PublishArgs {
 }
 
 /// The verified outputs of a job as chunks.
-async fn outputs(session: &Session, job: JobId) -> Result<Data> {
-    let outputs = verified_outputs(session, job).await?;
+async fn outputs(session: &Session, job: JobId, checks: &CheckArgs) -> Result<Data> {
+    let outputs = outputs_to_publish(session, job, checks).await?;
     let mut chunks = outputs.leaves();
     if chunks.is_empty() {
         chunks.push(empty_chunk());

@@ -1,13 +1,12 @@
 //! `source result`: reduces the outputs that a job has published to its result, as `job results`
 //! does for the submitter.
 
-use super::behind::{refuse_lies, warn_if_behind};
+use super::behind::{accept, sentences, verdict_on};
 use super::on_ledger::{check_on_ledger, chunks_of};
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
-use crate::engine_args::EngineArgs;
-use crate::failure::{Exit, usage, with_exit};
-use crate::job::result::read_notes;
+use crate::failure::{Exit, exit_of, usage, with_exit};
+use crate::job::reading::{CheckArgs, OpenJob, Plan, SampleReport, read_notes};
 use crate::output_check::{check_writable, write_error};
 use crate::print::size;
 use crate::reduce_warnings::tell_warnings;
@@ -16,14 +15,19 @@ use crate::selection_policy::shown;
 use anyhow::Result;
 use clap::Args;
 use serde_json::json;
+use shared::api::sources::SourceView;
+use shared::api::verdict::Verdict;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::program::notes::Notes;
 use shared::submitter::rows::Layout;
+use shared::submitter::sample::Recompute;
 use shared::text::plural::counted;
 use std::path::PathBuf;
 use submitter::output_file::Output;
 use submitter::program_of::JobProgram;
+use submitter::reader::Accept;
 use submitter::source_data::fetch_outputs;
+use submitter::sources::VerifiedSource;
 use submitter::spool::Spool;
 use terminal::progress::byte_bar;
 
@@ -41,11 +45,8 @@ pub(crate) struct ResultArgs {
     output: Option<PathBuf>,
     #[command(flatten)]
     format: FormatArgs,
-    /// Also use outputs that are wrong, or that only caught liars have signed
-    #[arg(long)]
-    accept_doubt: bool,
     #[command(flatten)]
-    engine: EngineArgs,
+    checks: CheckArgs,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
@@ -60,7 +61,7 @@ impl ResultArgs {
             .check(&Output::of(self.output.as_deref(), false), true)?;
         let session = self.coordinator.connect_as_submitter(console).await?;
         let client = &session.client;
-        let (mut view, version) = client.find_version(&self.source).await?;
+        let (view, version) = client.find_version(&self.source).await?;
         let label = version.source.label();
         let Some(job) = client.made_with(&view)? else {
             let name = &version.source.name;
@@ -68,12 +69,17 @@ impl ResultArgs {
                 "{label} has no outputs of a job; to get its data: manyhands source follow {name} --into DIR"
             )));
         };
-        if !self.accept_doubt {
-            refuse_lies(&session, &mut view).await?;
-        }
+        let sampled = Box::pin(self.sample(&session, &view, &version)).await?;
+        // The reader of the job has judged the same outputs, with more evidence.
+        let taken = sampled
+            .as_ref()
+            .map_or(self.checks.accept(), |_| Accept::Doubt);
+        let version = accept(&session, &version, Some(&view), taken).await?;
+        let (verdict, recomputed) = sampled.unzip();
+        let verdict = verdict.or_else(|| version.verdict().cloned());
         let chunks = chunks_of(&session, &view.version).await?;
         let policies = Box::pin(shown::look_up(client, shown::programs_of([&job]), None)).await?;
-        let cache = self.engine.cache();
+        let cache = self.checks.engine.cache();
         let Some(program) = JobProgram::of_source(client, &version, &job, cache).await? else {
             let words = format!("the program that made {label} was withdrawn");
             return Err(with_exit(Exit::NotFound, words));
@@ -81,11 +87,11 @@ impl ResultArgs {
         let notes = read_notes(&program, (client.chain(), &job), console);
         let layout = Layout::of(&notes, false, "en");
         let success = success_codes(&session, &program, notes).await?;
-        let reduction = program.reduction(&job, success, || self.engine.for_reducing())?;
+        let reduction = program.reduction(&job, success, || self.checks.engine.for_reducing())?;
         let mut spool = Spool::new(&session.scratch)?;
         let bar = byte_bar(console, "fetching", version.source.bytes);
         let on_chunk = |bytes| bar.inc(bytes);
-        let fetching = fetch_outputs(client, version.id, &chunks, &mut spool, on_chunk);
+        let fetching = fetch_outputs(client, &version, &chunks, &mut spool, on_chunk);
         let outputs = fetching.await;
         bar.finish_and_clear();
         let pieces = reduction.reduce_all(&mut spool, outputs?).await?;
@@ -112,7 +118,20 @@ impl ResultArgs {
         ));
         shown::tell(&policies, console);
         tell_warnings(console, reduction.reducer());
-        warn_if_behind(console, &view);
+        for sentence in sentences(&view) {
+            console.say(&format!("Warning: {sentence}"));
+        }
+        if let Some(verdict) = &verdict {
+            let warning = if verdict.is_doubted() {
+                "Warning: "
+            } else {
+                ""
+            };
+            console.say(&format!("{warning}{}", verdict_on(&label, verdict)));
+        }
+        if let Some(recomputed) = &recomputed {
+            recomputed.tell(console);
+        }
         if !session.print.is_json() {
             return Ok(());
         }
@@ -126,10 +145,67 @@ impl ResultArgs {
             "output_bytes": written.bytes,
             "output_sha256": written.sha256,
             "in_doubt": view.doubts.map_or(0, |doubts| doubts.results),
+            "verdict": verdict,
+            "recomputed": recomputed,
             "behind": view.behind,
             "selection_policies": policies,
         });
         session.print.show(&summary, String::new)
+    }
+
+    /// Reads the job that made the version, to recompute a sample of its outputs. `None` if the user
+    /// wants no sample, or has not asked for one and it cannot be taken.
+    async fn sample(
+        &self,
+        session: &Session,
+        view: &SourceView,
+        version: &VerifiedSource,
+    ) -> Result<Option<(Verdict, SampleReport)>> {
+        let is_owner = session.client.submitter_key() == Some(version.source.owner_key);
+        let is_required = match self.checks.recompute.unwrap_or_default() {
+            Recompute::Tasks(0) => return Ok(None),
+            Recompute::Default if !is_owner => return Ok(None),
+            choice => choice != Recompute::Default,
+        };
+        let job = match Box::pin(self.read_maker(session, view, version)).await {
+            Err(error) if matches!(exit_of(&error), Exit::NotFound | Exit::Auth) => None,
+            job => job?,
+        };
+        if let Some(mut job) = job {
+            let recomputed = job.check()?;
+            return Ok(Some((job.reader.verdict().clone(), recomputed)));
+        }
+        if !is_required {
+            return Ok(None);
+        }
+        accept(session, version, Some(view), self.checks.accept()).await?;
+        let label = version.source.label();
+        Err(with_exit(
+            Exit::Failed,
+            format!(
+                "--recompute: the job that made {label} is not shown to you, has expired, or has other outputs by now"
+            ),
+        ))
+    }
+
+    /// `None` unless the job's outputs are still those of the version.
+    async fn read_maker(
+        &self,
+        session: &Session,
+        view: &SourceView,
+        version: &VerifiedSource,
+    ) -> Result<Option<OpenJob>> {
+        let (Some(id), Some(verdict)) = (version.source.made_by, view.verdict()) else {
+            return Ok(None);
+        };
+        let maker = session.client.job(id).await?;
+        // A later run with the same outputs may have ended the doubt about this one.
+        if maker.outputs_expired || maker.verdict().level != verdict.level {
+            return Ok(None);
+        }
+        let mut job = OpenJob::online(session, maker, Plan::new(&self.checks)).await?;
+        job.read(session).await?;
+        Ok((job.reader.outputs_root() == version.source.root).then_some(job))
     }
 }
 

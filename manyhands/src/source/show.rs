@@ -1,6 +1,6 @@
 //! `source show`: one version, and what is known of its source.
 
-use super::behind::sentences;
+use super::behind::{advice, sentences};
 use super::chunk_numbers::lacking;
 use super::tree::chain_text;
 use crate::console::Console;
@@ -117,6 +117,9 @@ fn text(
     }
     if let Some(standing) = shown.source.written_by {
         add("written by", &format!("standing job {standing}"));
+    }
+    if let Some(verdict) = shown.source.verdict() {
+        add("verdict", &advice(&verdict));
     }
     for sentence in sentences(&shown.source) {
         add("warning", &sentence);

@@ -125,6 +125,7 @@ mod tests {
             priority: Priority::Normal,
             newest_runs: Vec::new(),
             standing: Vec::new(),
+            refuses_wrong_input: false,
         }
     }
 

@@ -2,6 +2,7 @@
 //! (docs/spec/SOURCES.md section 7).
 
 use super::standing_jobs::StandingJobStatus;
+use crate::source::Source;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -47,6 +48,15 @@ pub enum BehindCause {
     /// The chain is too long to check. Clients treat causes that they do not know in the same way.
     #[serde(other)]
     Unknown,
+}
+
+impl VersionName {
+    pub fn of(version: &Source) -> Self {
+        Self {
+            name: version.name.clone(),
+            version: version.version,
+        }
+    }
 }
 
 impl fmt::Display for VersionName {

@@ -1,24 +1,30 @@
 //! Results in doubt (TRUST.md): `jobs/{id}/doubts` and `jobs/{id}/appeals`.
 
+use super::verdict::Verdict;
 use crate::ids::{NodeKey, SeatNonce, Signature};
 use crate::vote::cert::SeatVote;
 use crate::vote::outcome::Outcome;
 use serde::{Deserialize, Serialize};
 
 /// Maximum number of tasks in one appeal.
-pub const MAX_APPEAL_TASKS: usize = 16;
+pub const MAX_APPEAL_TASKS: usize = 4096;
+/// How many of them go to the referee. A few are enough, because all results of a volunteer are
+/// checked once the referee has contradicted one.
+pub const MAX_REFEREED_TASKS: usize = 16;
 
 /// How many results of one job are in doubt, including those that it has reused.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(default)]
 pub struct Doubts {
-    /// Results that are contradicted, or have no majority without the votes of caught liars.
+    /// Results that are contradicted, or have no majority without caught or refuted volunteers.
     pub results: u32,
-    /// Those of them that only caught liars have signed.
+    /// Those of them that only such volunteers have signed.
     pub only_liars: u32,
     /// Those of them that a vote, another certificate or the job's owner contradicts.
     pub contradicted: u32,
+    /// Those of them that the job's owner has appealed against, until the referee upholds them.
+    pub disproved: u32,
     /// A liar was just caught, and the search for its votes is not finished. The numbers may be
     /// too low.
     pub counting: bool,
@@ -48,10 +54,14 @@ pub enum Obstacle {
     ProgramWithdrawn,
     /// The job that computed them was stopped by an admin.
     JobStopped,
+    /// They are void, and their job was cancelled or has expired. Only a verdict has this reason.
+    JobEnded,
     /// They are contradicted, and the server has no referee.
     RefereeOff,
     /// They are contradicted, and the referee could not settle that.
     RefereeUnable,
+    /// The owner has appealed against more tasks than the referee takes in an hour.
+    AppealLimit,
     /// Volunteers have tried, but could not run the tasks.
     VolunteersUnable,
     /// No other volunteer that may take the job is connected. Temporary.
@@ -76,8 +86,10 @@ impl Obstacle {
             Self::GrantRevoked => "the submitter may no longer read the source",
             Self::ProgramWithdrawn => "the program or the selection policy is withdrawn",
             Self::JobStopped => "the job that computed them was stopped by an admin",
+            Self::JobEnded => "the job has ended",
             Self::RefereeOff => "the server's referee is off",
             Self::RefereeUnable => "the referee could not settle the dispute",
+            Self::AppealLimit => "the key has used up its appeals to the referee for this hour",
             Self::VolunteersUnable => "other volunteers could not run the tasks",
             Self::NoVolunteers => "no other volunteer that may take the job is connected",
             Self::Held => "the job is held back by a pause, a quota or a full disk",
@@ -93,6 +105,14 @@ pub struct DoubtsPage {
     /// The summary for the whole job. Only the last page has it, and only if there is something to
     /// report.
     pub doubts: Option<Doubts>,
+    /// The server's verdict on the job and its reruns. Only the last page has it.
+    #[serde(default)]
+    pub verdict: Option<Verdict>,
+    /// Volunteers who have signed a disproved result of this job, of one of its reruns, or of a job
+    /// whose results it has reused. A result that has no majority without them is in doubt. Only
+    /// the last page has them.
+    #[serde(default)]
+    pub suspects: Vec<NodeKey>,
     /// Tasks in ascending order. A page may be empty although more follow.
     pub items: Vec<TaskReview>,
     /// Pass this as `page_token` to get the next page. Empty on the last page.
@@ -113,6 +133,9 @@ pub struct TaskReview {
     pub caught: Vec<NodeKey>,
     /// Whether the outcome is contradicted, and the referee has not confirmed it.
     pub disputed: bool,
+    /// Whether it is the job's owner who contradicts the outcome.
+    #[serde(default)]
+    pub disproved: bool,
     /// Further votes for the outcome, without those of caught liars. They name the job and task of
     /// the certificate, which are those of an earlier job if the result is reused.
     pub checks: Vec<CheckVote>,
@@ -158,12 +181,16 @@ impl From<CheckVote> for SeatVote {
     }
 }
 
-/// Request that the referee runs tasks whose results the job's owner could not reproduce.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+/// Report of tasks whose results the job's owner could not reproduce.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Appeal {
-    /// Indexes of 1 to 16 tasks.
-    #[cfg_attr(feature = "openapi", schema(min_items = 1, max_items = 16))]
+    /// Indexes of 1 to 4,096 tasks.
+    #[cfg_attr(feature = "openapi", schema(min_items = 1, max_items = 4096))]
     pub tasks: Vec<u32>,
+    /// For each task, the `index` of the result that was compared. A task that has another result
+    /// by now is skipped. If absent, the present results are meant.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub indexes: Vec<u64>,
 }

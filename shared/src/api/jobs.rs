@@ -1,6 +1,7 @@
 //! Jobs, their tasks and results: the `jobs` routes.
 
 mod activity;
+mod earlier_result;
 mod headline;
 mod lacking;
 mod policy_wait;
@@ -11,6 +12,7 @@ mod state;
 mod waiting_reason;
 
 pub use activity::Activity;
+pub use earlier_result::{EarlierResult, MAX_EARLIER_RESULTS, outputs_root};
 pub use headline::Headline;
 pub use lacking::Lacking;
 pub use policy_wait::PolicyWait;
@@ -22,6 +24,7 @@ pub use waiting_reason::WaitingReason;
 
 use super::disputes::Dispute;
 use super::doubts::Doubts;
+use super::verdict::Verdict;
 use super::{bytes64, json_text};
 use crate::ids::{Digest, JobId, NodeKey, StandingJobId, SubmitterKey, UnixMs};
 use crate::job::Limits;
@@ -35,7 +38,7 @@ pub const MAX_TITLE_CHARS: usize = 200;
 
 /// A job to submit. Submitting the same job again gives the same answer, with the blobs that are
 /// still missing.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SubmitJob {
@@ -56,6 +59,15 @@ pub struct SubmitJob {
     /// `normal`. As with the title, only the first submission counts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub priority: Option<Priority>,
+    /// The results of earlier jobs that the input was made from; at most 1,000. The job's verdict
+    /// then includes theirs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(max_items = 1000))]
+    pub input_from: Vec<EarlierResult>,
+    /// With `false`, the job is refused if its source or an earlier result is known to be wrong.
+    /// Otherwise it is admitted, and its verdict says so.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub accept_doubt: Option<bool>,
 }
 
 /// Answer to a submission.
@@ -181,6 +193,15 @@ pub struct JobView {
     /// Results in doubt. Absent if there is nothing to report.
     #[serde(default)]
     pub doubts: Option<Doubts>,
+    /// The server's verdict on the result of the job and its reruns. Storage nodes give none.
+    #[serde(default)]
+    pub verdict: Option<Verdict>,
+}
+
+impl JobView {
+    pub fn verdict(&self) -> Verdict {
+        Verdict::reported(self.verdict.as_ref(), self.doubts)
+    }
 }
 
 /// State of one task.

@@ -82,6 +82,8 @@ codes! {
     UnknownProgram = 422, "The program is not known";
     /// The signed job breaks a rule.
     JobInvalid = 422, "The job is not valid";
+    /// The job's input comes from a result that is known to be wrong, and `accept_doubt` is `false`.
+    InputWrong = 422, "The input is known to be wrong";
     /// The leaf list is not the one that the root of the job or of the version is made of.
     LeavesMismatch = 422, "The leaves do not match";
     /// The request needs something that this coordinator does not offer.

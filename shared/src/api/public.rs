@@ -3,6 +3,7 @@
 
 use super::doubts::Doubts;
 use super::jobs::{Activity, JobState, TaskCounts, WaitingReason};
+use super::verdict::Verdict;
 use super::{bytes64, json_text, whole_number};
 use crate::ids::{JobId, UnixMs};
 use crate::job::Shown;
@@ -56,6 +57,15 @@ pub struct PublicJob {
     /// Results in doubt. Absent if there is nothing to report.
     #[serde(default)]
     pub doubts: Option<Doubts>,
+    /// The server's verdict on the result of the job and its reruns.
+    #[serde(default)]
+    pub verdict: Option<Verdict>,
+}
+
+impl PublicJob {
+    pub fn verdict(&self) -> Verdict {
+        Verdict::reported(self.verdict.as_ref(), self.doubts)
+    }
 }
 
 /// Progress of one job. It is the same for all who may see it.
@@ -111,6 +121,15 @@ impl JobProgress {
         self.took_ms
             .or(ended.map(|at| at.since(self.job.created_at_ms)))
     }
+}
+
+/// The character in [`JobProgress::squares`] for so many `tasks`, of which some are `done`.
+pub fn square(done: usize, tasks: usize, has_failed: bool) -> char {
+    if has_failed {
+        return 'x';
+    }
+    let tenths = done * 10 / tasks.max(1);
+    "0123456789".chars().nth(tenths).unwrap_or('+')
 }
 
 /// A volunteer that helped with a job.

@@ -1,9 +1,10 @@
 //! Shared data: the `sources` routes (docs/spec/SOURCES.md).
 
-use super::behind::Behind;
+use super::behind::{Behind, BehindCause};
 use super::bytes64;
 use super::doubts::Doubts;
 use super::jobs::JobState;
+use super::verdict::{Evidence, InputEvidence, InputState, Verdict};
 use crate::ids::{Digest, JobId, SourceId, StandingJobId, SubmitterKey, UnixMs};
 use crate::source::Reach;
 use serde::{Deserialize, Serialize};
@@ -126,6 +127,30 @@ pub struct SourceView {
     /// Results in doubt of the job that made `version`. Absent in lists.
     #[serde(default)]
     pub doubts: Option<Doubts>,
+    /// The server's verdict on the outputs in `version`. Absent if no job has computed its data.
+    #[serde(default)]
+    pub verdict: Option<Verdict>,
+}
+
+impl SourceView {
+    /// `None` if no job has computed the data.
+    pub fn verdict(&self) -> Option<Verdict> {
+        let mut behind = self.behind.iter().flatten();
+        let is_corrected = behind.any(|step| step.cause == BehindCause::Correction);
+        let is_computed = self.version.made_by.is_some() || self.doubts.is_some() || is_corrected;
+        if self.verdict.is_some() || !is_computed {
+            return self.verdict.clone();
+        }
+        // Servers up to version 0.5.0 give no verdict.
+        let input = is_corrected.then_some(InputEvidence {
+            state: InputState::Corrected,
+            step: None,
+        });
+        Some(Verdict::of(Evidence {
+            input,
+            ..Evidence::of_doubts(self.doubts)
+        }))
+    }
 }
 
 /// A copy of a source, by its newest version.

@@ -26,6 +26,10 @@ pub struct PostStandingJob {
     /// Priority of its runs among the jobs of its key. If absent: `normal`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub priority: Option<Priority>,
+    /// With `false`, it starts no run over a version that is known to be wrong, and publishes no
+    /// outputs of such a run. Otherwise their verdicts say so.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub accept_doubt: Option<bool>,
 }
 
 /// Answer to a new standing job.
@@ -231,6 +235,9 @@ pub struct StandingJobView {
     /// The priority with which its runs begin.
     #[serde(default)]
     pub priority: Priority,
+    /// Whether it waits while its input is known to be wrong.
+    #[serde(default)]
+    pub refuses_wrong_input: bool,
     /// Its newest runs, the newest first; the first 20.
     pub newest_runs: Vec<RunView>,
     /// LEDGER.md's Order with its signature.

@@ -168,6 +168,10 @@ pub struct ServerLimits {
     /// Whether the server takes small blobs in batches (`POST blobs`).
     #[serde(default)]
     pub takes_batches: bool,
+    /// Whether the server gives verdicts. Only then does it take `input_from` and `accept_doubt`
+    /// with a job, and more than 16 tasks or their `indexes` in an appeal.
+    #[serde(default)]
+    pub gives_verdicts: bool,
 }
 
 /// A job or program asks for more than the operator allows.
@@ -286,6 +290,7 @@ impl Default for ServerLimits {
             memory_pages: MAX_MEMORY_PAGES,
             files_bytes: MAX_FILES_BYTES,
             takes_batches: true,
+            gives_verdicts: true,
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Who has signed a result, and whether that is still enough when some of them are liars.
 
-use crate::api::doubts::TaskReview;
+use crate::api::doubts::{CheckVote, TaskReview};
 use crate::crypto::Strict;
 use crate::ids::{Digest, JobId, NodeKey};
 use crate::submitter::verified_job::VerifiedJob;
@@ -9,6 +9,7 @@ use crate::vote::counted::Decided;
 use crate::vote::outcome::Outcome;
 use crate::vote::tally::majority;
 use std::collections::BTreeSet;
+use std::convert::Infallible;
 
 /// What a reader keeps of a verified certificate.
 #[derive(Debug, Clone)]
@@ -25,9 +26,9 @@ pub struct Backing {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Support {
     Enough,
-    /// It is disputed, or has no majority without caught liars.
+    /// It is disputed, or has no majority without caught or refuted volunteers.
     InDoubt,
-    /// Only caught liars have signed it.
+    /// Only caught or refuted volunteers have signed it.
     OnlyLiars,
     /// Its certificate is void.
     Replaced,
@@ -57,25 +58,41 @@ impl Backing {
     /// Counts the votes for a result of `job` again. Votes from checks are verified if they are
     /// needed. Who was caught is the server's word.
     pub fn support(&self, job: &VerifiedJob, review: &TaskReview) -> Result<Support, BrokenRule> {
+        let (job_id, task, input_sha256) = self.voted_on;
+        self.count(review, |check| {
+            let decided = Decided {
+                job_id,
+                task,
+                attempt: check.attempt,
+                input_sha256,
+                module_sha256: job.job().module_sha256,
+            };
+            let vote = SeatVote::from(*check);
+            let votes = std::iter::once((&vote, self.outcome));
+            decided.check_signatures(job.signed().chain(), votes, &Strict)
+        })
+    }
+
+    /// Like [`support`](Self::support), for the coordinator, which has verified the checks before.
+    pub fn stored_support(&self, review: &TaskReview) -> Support {
+        let Ok(support) = self.count(review, |_| Ok::<(), Infallible>(()));
+        support
+    }
+
+    fn count<E>(
+        &self,
+        review: &TaskReview,
+        verify: impl Fn(&CheckVote) -> Result<(), E>,
+    ) -> Result<Support, E> {
         if review.outcome != Some(self.outcome) {
             return Ok(Support::Replaced);
         }
         let signers = self.signers.iter().copied();
         let mut keys: BTreeSet<_> = signers.filter(|key| !review.caught.contains(key)).collect();
         let needed = usize::from(self.needed);
-        let (job_id, task, input_sha256) = self.voted_on;
         for check in &review.checks {
             if keys.len() < needed {
-                let decided = Decided {
-                    job_id,
-                    task,
-                    attempt: check.attempt,
-                    input_sha256,
-                    module_sha256: job.job().module_sha256,
-                };
-                let vote = SeatVote::from(*check);
-                let votes = std::iter::once((&vote, self.outcome));
-                decided.check_signatures(job.signed().chain(), votes, &Strict)?;
+                verify(check)?;
                 keys.insert(check.node_key);
             }
         }

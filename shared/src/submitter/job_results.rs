@@ -1,6 +1,6 @@
 //! Verified results of one job as they arrive: the state of each task, and which have no output.
 
-use crate::submitter::verified_job::Verdict;
+use crate::submitter::verified_job::Decision;
 use crate::text::plural::counted_as;
 use crate::vote::fail::FailReason;
 use crate::vote::outcome::Outcome;
@@ -21,13 +21,13 @@ pub enum TaskFate<P> {
 }
 
 impl<P> TaskFate<P> {
-    /// Converts a verdict. `piece` is the place of its output, or `None` if the output does not
+    /// Converts a decision. `piece` is the place of its output, or `None` if the output does not
     /// count.
-    pub fn of(verdict: &Verdict, piece: Option<P>) -> Self {
-        match (verdict, piece) {
-            (Verdict::Accepted(_), Some(piece)) => Self::Ok(piece),
-            (Verdict::Accepted(cert), None) => Self::NotOk(cert.outcome),
-            (Verdict::Failed(fail), _) => Self::Failed(fail.reason),
+    pub fn of(decision: &Decision, piece: Option<P>) -> Self {
+        match (decision, piece) {
+            (Decision::Accepted(_), Some(piece)) => Self::Ok(piece),
+            (Decision::Accepted(cert), None) => Self::NotOk(cert.outcome),
+            (Decision::Failed(fail), _) => Self::Failed(fail.reason),
         }
     }
 
@@ -117,7 +117,7 @@ pub struct Decisions<'a, P> {
     pub indexes: &'a [u64],
 }
 
-/// Results of one job. Callers must verify a verdict before they add it.
+/// Results of one job. Callers must verify a decision before they add it.
 #[derive(Debug, Clone)]
 pub struct JobResults<P> {
     tasks: Vec<TaskFate<P>>,
@@ -175,33 +175,33 @@ impl<P> JobResults<P> {
         u32::try_from(last).ok()
     }
 
-    /// Adds a verified verdict. `piece` is the place of its output, and `None` if the output does
+    /// Adds a verified decision. `piece` is the place of its output, and `None` if the output does
     /// not count. `index` is that of its entry on the ledger, if known. A task that is already
     /// decided stays as it is.
-    pub fn keep(&mut self, verdict: &Verdict, piece: Option<P>, index: Option<u64>) {
-        let at = usize::try_from(verdict.task()).unwrap_or(usize::MAX);
+    pub fn keep(&mut self, decision: &Decision, piece: Option<P>, index: Option<u64>) {
+        let at = usize::try_from(decision.task()).unwrap_or(usize::MAX);
         let Some(slot @ TaskFate::Open) = self.tasks.get_mut(at) else {
             return;
         };
-        *slot = TaskFate::of(verdict, piece);
+        *slot = TaskFate::of(decision, piece);
         if let Some(known) = self.indexes.get_mut(at) {
             *known = index.unwrap_or_default();
         }
         self.decided += 1;
-        self.count_votes(verdict);
+        self.count_votes(decision);
         let is_decided = |fate: &TaskFate<P>| !matches!(fate, TaskFate::Open);
         while self.tasks.get(self.frontier).is_some_and(is_decided) {
             self.frontier += 1;
         }
     }
 
-    fn count_votes(&mut self, verdict: &Verdict) {
-        match verdict {
-            Verdict::Accepted(cert) => {
+    fn count_votes(&mut self, decision: &Decision) {
+        match decision {
+            Decision::Accepted(cert) => {
                 self.votes.counted += (cert.agree.len() + cert.dissent.len()) as u64;
                 self.votes.outvoted += cert.dissent.len() as u64;
             }
-            Verdict::Failed(fail) => self.votes.counted += fail.votes.len() as u64,
+            Decision::Failed(fail) => self.votes.counted += fail.votes.len() as u64,
         }
     }
 }
@@ -212,8 +212,8 @@ mod tests {
     use crate::ids::{Digest, JobId};
     use crate::vote::fail::Fail;
 
-    fn failed(task: u32) -> Verdict {
-        Verdict::Failed(Fail {
+    fn failed(task: u32) -> Decision {
+        Decision::Failed(Fail {
             job_id: JobId([1; 32]),
             task,
             attempt: 1,

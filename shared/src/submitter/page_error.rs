@@ -82,6 +82,8 @@ pub enum ErrorCode {
     Rules,
     /// The input has changed since it was hashed.
     InputChanged,
+    /// The data comes from a result that is known to be wrong.
+    WrongData,
     /// A guest failed.
     Guest,
     /// It was stopped.
@@ -126,6 +128,7 @@ impl PageError {
             | ProblemCode::RateLimited
             | ProblemCode::NotLeader
             | ProblemCode::Draining => ErrorCode::Busy,
+            ProblemCode::InputWrong => ErrorCode::WrongData,
             ProblemCode::SumInvalid => ErrorCode::Rules,
             _ => ErrorCode::Refused,
         };

@@ -54,6 +54,11 @@ impl Recompute {
 }
 
 impl Budget {
+    /// Whether the user has chosen the number of tasks, so that the reader waits for all of them.
+    pub fn is_required(&self) -> bool {
+        self.grace == Duration::MAX
+    }
+
     /// When to stop, after `completed` tasks.
     pub fn time(&self, completed: u32) -> Duration {
         if completed == 0 {

@@ -44,14 +44,14 @@ enum Leaves {
 
 /// A decided task whose entry was checked.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Verdict {
+pub enum Decision {
     /// More than half of the chosen volunteers signed this outcome.
     Accepted(Cert),
     /// No outcome could reach a majority, or too many volunteers were unable to run the task.
     Failed(Fail),
 }
 
-impl Verdict {
+impl Decision {
     pub const fn task(&self) -> u32 {
         match self {
             Self::Accepted(cert) => cert.task,
@@ -198,7 +198,7 @@ impl VerifiedJob {
 
     /// Checks a decided task: encoding, ledger, task, and every rule of its certificate or failure.
     /// A result that was taken from an earlier job comes back as a Cert with the task's number.
-    pub fn check(&self, result: &TaskResult) -> Result<Verdict, VerifyError> {
+    pub fn check(&self, result: &TaskResult) -> Result<Decision, VerifyError> {
         if let Some(earlier) = &result.earlier_job {
             return self.taken(result, earlier);
         }
@@ -215,13 +215,13 @@ impl VerifiedJob {
             let input = input.unwrap_or(fail.input_sha256);
             fail.check(chain, self.id, self.job(), input)
                 .map_err(broken)?;
-            Verdict::Failed(fail)
+            Decision::Failed(fail)
         } else {
             let cert: Cert = self.decode(result)?;
             let input = input.unwrap_or(cert.input_sha256);
             cert.check_before_ledger(chain, self.id, self.job(), input, &Strict)
                 .map_err(broken)?;
-            Verdict::Accepted(cert)
+            Decision::Accepted(cert)
         };
         if verdict.task() != task {
             return Err(VerifyError::Task {
@@ -235,7 +235,7 @@ impl VerifiedJob {
     /// Checks a result of an earlier job. Its signature is not needed: the Cert names the job, and
     /// everything that matters must equal what the submitter has signed for this one. If the list
     /// of inputs is missing, only the ledger says that the task took this result.
-    fn taken(&self, result: &TaskResult, earlier: &[u8]) -> Result<Verdict, VerifyError> {
+    fn taken(&self, result: &TaskResult, earlier: &[u8]) -> Result<Decision, VerifyError> {
         let (task, task_count) = (result.task, self.job().task_count);
         let input = self.input_sha256(task);
         if task >= task_count || (input.is_none() && !self.lacks_list()) {
@@ -259,7 +259,7 @@ impl VerifiedJob {
             let why = NotReused::Failed;
             return Err(VerifyError::NotTheSame { task, why });
         }
-        Ok(Verdict::Accepted(Cert { task, ..cert }))
+        Ok(Decision::Accepted(Cert { task, ..cert }))
     }
 
     fn decode<T: Canonical>(&self, result: &TaskResult) -> Result<T, VerifyError> {

@@ -35,7 +35,7 @@ fn a_storage_node_gives_its_submitter_the_verified_result_when_the_coordinator_i
     browser.click("#open-job");
     assert!(browser.result_of(&job) == result, "the same result");
     browser.until_text("#verified", "tasks verified");
-    browser.until_text("#doubt-unknown", "caught cheating");
+    browser.until_text("#verdict", "caught cheating");
     browser.until_text("#on-ledger", "is signed by");
     browser.until_text("#from-storage", "Read from a storage node");
     browser.assert_is_in_order_in_both_languages("storage-node-job");

@@ -4,6 +4,7 @@ use super::notifications::{RECORD, until_shown};
 use super::volunteers::NO_REFEREE;
 use serde_json::json;
 use shared::api::jobs::JobState;
+use shared::api::verdict::Reason;
 use shared::ids::Digest;
 use std::sync::{Arc, Mutex};
 use tests::between::{Deed, between, recording};
@@ -46,7 +47,10 @@ fn a_task_that_differs_when_run_here_withdraws_the_claim_until_the_referee_has_h
     let browser = Browser::start();
     let job = post(&cluster, &browser, &cluster.url(), "0");
     browser.until_has(VERIFIED);
-    browser.until_text("#recomputed", "no random sample");
+    browser.until_text(
+        "#verdict",
+        "Agreed by volunteers. Nothing was recomputed here.",
+    );
     for name in LIARS {
         cluster.kill_volunteer(name);
     }
@@ -80,12 +84,12 @@ fn the_sample_finds_a_lie_and_without_a_referee_the_page_says_so_and_offers_a_re
     add_liars(&mut cluster, "wrong-fuel");
     browser.until_text("#doubt", "than the volunteers: 0, 1, 2.");
     browser.until_text("#repair", "not set up to run disputed tasks");
-    until_shown(&browser, "in doubt");
+    until_shown(&browser, "Known to be wrong.");
     browser.until_has("#show-anyway");
     assert!(!browser.has("#download, #preview, #verified") && !browser.title().contains('✓'));
     browser.assert_is_in_order_in_both_languages("job-differs");
     browser.click("#show-anyway");
-    browser.until_text("#result-ready", "3 results in doubt");
+    browser.until_text("#result-ready", "Known to be wrong");
     assert!(browser.has("#download") && !browser.has_had(VERIFIED));
 
     for name in LIARS {
@@ -123,7 +127,7 @@ fn a_ban_for_cheating_puts_a_finished_job_in_doubt_and_its_page_follows_the_repa
         browser.until_count("#volunteers .unban", banned);
     }
     browser.open(&format!("{}/jobs", cluster.url()));
-    browser.until_text("table.jobs", "3 results in doubt");
+    browser.until_text("table.jobs", "Known to be wrong");
     browser.assert_state_is_in_order("jobs-in-doubt");
     browser.watches_for("#verified");
     browser.open(&format!("{}/jobs/{job}", cluster.url()));
@@ -137,7 +141,125 @@ fn a_ban_for_cheating_puts_a_finished_job_in_doubt_and_its_page_follows_the_repa
     cluster.add_volunteers(&["ann", "bob"]);
     browser.until_has(VERIFIED);
     assert_eq!(browser.result_as(&job, "txt"), LINES.as_bytes());
+    browser.until_text("#verdict", "3 wrong results were replaced.");
     assert!(!browser.has("#doubt"));
+}
+
+/// Makes the page believe that it is hidden or visible, and sends it an event.
+fn set_hidden(browser: &Browser, is_hidden: bool, event: &str) {
+    let script =
+        "Object.defineProperty(document, 'hidden', {value: arguments[0], configurable: true});
+        window.dispatchEvent(new Event(arguments[1]))";
+    let _ = browser.script(script, &json!([is_hidden, event]));
+}
+
+/// Bans the liars, and waits until the server knows that a job's result is wrong.
+fn catch_liars(cluster: &Cluster, is_wrong: impl Fn() -> bool) {
+    for name in LIARS {
+        let key = cluster.node(name).unwrap().node_key.to_string();
+        let _ = cluster
+            .run_as_admin(&["node", "ban", &key, "--doubt"])
+            .ended(0);
+    }
+    cluster.until("the result is wrong", |_| is_wrong().then_some(()));
+}
+
+#[test]
+fn a_finished_page_asks_again_before_a_download_and_its_owner_computes_the_wrong_tasks() {
+    let mut cluster = Cluster::start(&[]);
+    add_liars(&mut cluster, "wrong-fuel");
+    let browser = Browser::start();
+    let job = post(&cluster, &browser, &cluster.url(), "0");
+    browser.until_has(VERIFIED);
+    let key = browser.key_file();
+    set_hidden(&browser, true, "visibilitychange");
+    catch_liars(&cluster, || cluster.job_of(&job, &key).verdict().is_wrong());
+    // A hidden page asks once more, after ten seconds. On a slow machine it knows by now.
+    let click =
+        "const button = document.querySelector('#download'); button?.click(); return !!button";
+    if browser.script(click, &json!([])) == true {
+        browser.until_text("#not-downloaded", "Nothing was downloaded");
+    }
+    browser.until_text("#doubt", "Known to be wrong");
+    assert!(!browser.has("#download, #verified"));
+    assert_eq!(
+        std::fs::read_dir(browser.downloads()).map_or(0, Iterator::count),
+        1,
+        "only the key"
+    );
+
+    set_hidden(&browser, false, "focus");
+    browser.assert_is_in_order_in_both_languages("job-wrong");
+    browser.click("#doubt #compute-here");
+    browser.until_text("#verdict", "Computed here.");
+    assert_eq!(
+        browser.result_of(&job),
+        cluster.local("wordcount", "input.txt")
+    );
+}
+
+#[test]
+fn the_next_stage_of_the_form_is_withheld_when_the_user_returns_after_its_input_was_corrected() {
+    let mut cluster = Cluster::start(&[]);
+    add_liars(&mut cluster, "wrong-output");
+    cluster.user.file("input.txt", LINES);
+    let options = "--program grep --arg pattern=whale --input input.txt --split lines:count=1";
+    let first = cluster.submit(&options.split(' ').collect::<Vec<_>>());
+    cluster.until("the job ends", |cluster| cluster.job(&first).ended_at_ms);
+    let publish = [
+        "source",
+        "publish",
+        "whales",
+        "--everybody",
+        "--recompute",
+        "0",
+        "--outputs-of",
+        &first,
+    ];
+    let _ = cluster.run(&publish).ended(0);
+    for name in LIARS {
+        cluster.kill_volunteer(name);
+    }
+    cluster.add_volunteers(&["ann", "bob"]);
+    // Without the inputs, the browser cannot find the lie.
+    let url = between(&cluster, |asked| {
+        if downloads_input(asked) {
+            Deed::Missing
+        } else {
+            Deed::Honest
+        }
+    });
+    let browser = Browser::start();
+    browser.expect_on_console("Failed to load resource");
+    browser.open(&format!("{url}/jobs/{first}"));
+    browser.upload(
+        "#load-submitter-key",
+        &cluster.user.data().join("submitter.key"),
+    );
+    browser.until_has(VERIFIED);
+    browser.open(&format!("{url}/jobs/new?from={first}"));
+    browser.until_text("#files-note", "result-");
+    browser.choose("#program", "wordcount");
+    let second = browser.agrees_and_submits();
+    browser.until_has(VERIFIED);
+
+    set_hidden(&browser, true, "visibilitychange");
+    catch_liars(&cluster, || {
+        cluster.job(&second).verdict().reason == Some(Reason::InputCorrected)
+    });
+    set_hidden(&browser, false, "focus");
+    browser.until_text(
+        "#doubt",
+        "It comes from a result that has since been corrected.",
+    );
+    browser.until_text("#renewal-line", &format!("--input-from {first}"));
+    assert!(!browser.has("#download, #compute-here"));
+    browser.assert_is_in_order_in_both_languages("job-input-corrected");
+
+    browser.open(&format!("{url}/data/whales"));
+    browser.until_text("#renewal-line", &format!("whales --outputs-of {first}"));
+    assert!(!browser.has("#download-source, #combine"));
+    browser.assert_is_in_order_in_both_languages("source-corrected");
 }
 
 #[test]
@@ -152,7 +274,7 @@ fn a_result_in_doubt_becomes_the_input_of_a_new_job_only_after_a_check_has_agree
         .run_as_admin(&["node", "ban", &bob, "--doubt", "--reason", "cheats"])
         .ended(0);
     browser.open(&format!("{}/jobs/new?from={job}", cluster.url()));
-    browser.until_text("#input-from-state", "3 results in doubt");
+    browser.until_text("#input-from-state", "In doubt. 3 results are");
     browser.fill("#recompute", "some");
     browser.until_text("#recompute-wrong", "whole number");
     browser.fill("#recompute", "2");
@@ -177,7 +299,7 @@ fn a_result_is_not_verified_until_its_round_of_checks_has_ended() {
     });
     let browser = Browser::start();
     let _ = post(&cluster, &browser, &url, "0");
-    browser.until_text("#result-ready", "being checked again");
+    browser.until_text("#doubt", "being checked again");
     assert!(!browser.has("#verified"));
     *deed.lock().unwrap() = Deed::Honest;
     browser.until_has(VERIFIED);
@@ -228,7 +350,7 @@ fn the_result_waits_for_the_sample_and_a_withheld_input_is_not_passed_over() {
     browser.until_has(VERIFIED);
     browser.assert_state_is_in_order("job-recomputed");
     browser.reload();
-    browser.until_text("#recomputed", "no random sample");
+    browser.until_text("#verdict", "Nothing was recomputed here.");
     browser.until_text("#recomputed", "could not run here");
 
     *deed.lock().unwrap() = Deed::Stalled;
@@ -237,7 +359,7 @@ fn the_result_waits_for_the_sample_and_a_withheld_input_is_not_passed_over() {
     assert!(!browser.has("#download"));
     browser.click("#skip-sample");
     browser.until_has("#download");
-    browser.until_text("#recomputed", "no random sample");
+    browser.until_text("#verdict", "Nothing was recomputed here.");
 }
 
 #[test]

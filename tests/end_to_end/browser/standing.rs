@@ -190,5 +190,8 @@ fn published_outputs_are_combined_by_a_reduce_stage_whose_exit_code_is_an_answer
     let _ = cluster
         .run_as_admin(&["node", "ban", &bob, "--doubt", "--reason", "cheats"])
         .ended(0);
-    browser.until_text("#doubt", "has 1 result in doubt");
+    browser.until_text(
+        "#doubt",
+        "1 result is contradicted or without a trusted majority",
+    );
 }

@@ -1,14 +1,9 @@
 //! `job results --from`: an exported job is verified and reduced offline, and every change in it is
 //! noticed.
 
-use crate::cli::signed::{MANIFEST, ORIGIN, SignedWork, output};
-use shared::ids::ChainId;
-use shared::submitter::verified_job::VerifiedJob;
+use crate::cli::signed::SignedWork;
 use std::fs;
 use std::path::PathBuf;
-use submitter::collection::Recorder as _;
-use submitter::exported::ExportWriter;
-use submitter::program_of::JobProgram;
 use tests::command_line::CommandLine;
 
 /// A user with an exported job in `exported`.
@@ -16,27 +11,7 @@ fn exported() -> (CommandLine, PathBuf) {
     let user = CommandLine::default();
     let directory = user.home().join("exported");
     let work = SignedWork::new();
-    let chain = ChainId::of_origin(ORIGIN);
-    let job = VerifiedJob::new(
-        chain,
-        work.job.id(),
-        &work.job.encode(),
-        &SignedWork::leaf_list(),
-    )
-    .unwrap();
-    let program = JobProgram {
-        manifest: MANIFEST.into(),
-        module: work.module.clone().into(),
-        common: None,
-        notes: None,
-    };
-    let mut writer = ExportWriter::begin(&directory, job.id(), [&job], ORIGIN, &program).unwrap();
-    for task in [0, 1] {
-        let result = work.result(task, &[10, 11]);
-        let output = output(usize::try_from(task).unwrap());
-        let output = Some(output.as_bytes());
-        writer.record(job.id(), &result, output).unwrap();
-    }
+    work.export(&directory, &[0, 1].map(|task| work.result(task, &[10, 11])));
     (user, directory)
 }
 

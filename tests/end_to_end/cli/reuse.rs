@@ -1,7 +1,7 @@
 //! Results of earlier jobs: which jobs ask for them, what is said about them, and forged ones.
 
 use crate::cli::fake::{Fake, run, status, status_with};
-use crate::cli::signed::{MANIFEST, ORIGIN, SignedWork, output};
+use crate::cli::signed::{ORIGIN, SignedWork};
 use serde_json::json;
 use shared::api::events::JobEvent;
 use shared::api::jobs::{JobState, JobView, ReuseView, SubmitJob, TaskCounts, TaskResult};
@@ -9,11 +9,7 @@ use shared::crypto::codec::Canonical as _;
 use shared::ids::{ChainId, UnixMs};
 use shared::job::{NotReused, ReuseMode, SignedJob};
 use shared::ledger::feature;
-use shared::submitter::verified_job::VerifiedJob;
 use std::fs;
-use submitter::collection::Recorder as _;
-use submitter::exported::ExportWriter;
-use submitter::program_of::JobProgram;
 use tests::command_line::CommandLine;
 
 const STATUS: &str = "/api/v1/status";
@@ -118,22 +114,7 @@ fn an_export_has_the_earlier_job_of_each_taken_result() {
         SignedWork::sharing(ReuseMode::Fresh, 2),
         SignedWork::sharing(ReuseMode::Full, 3),
     );
-    let (id, entry) = (taker.job.id(), taker.job.encode());
-    let job = VerifiedJob::new(taker.job.chain(), id, &entry, &SignedWork::leaf_list());
-    let job = job.expect("the job is valid");
-    let program = JobProgram {
-        manifest: MANIFEST.into(),
-        module: taker.module.clone().into(),
-        common: None,
-        notes: None,
-    };
-    let writer = ExportWriter::begin(&directory, id, [&job], ORIGIN, &program);
-    let mut writer = writer.expect("the home can be written");
-    for (at, result) in taken(&lender).iter().enumerate() {
-        let output = output(at);
-        let recorded = writer.record(id, result, Some(output.as_bytes()));
-        recorded.expect("the home can be written");
-    }
+    taker.export(&directory, &taken(&lender));
     let results = ["job", "results", "--from", "exported"];
     assert_eq!(user.run(&results).ended(0).text(), "ALPHA\nBETA\n");
     let other = taker.job.job().encode(taker.job.chain());

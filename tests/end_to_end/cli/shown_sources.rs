@@ -48,6 +48,7 @@ pub(crate) fn source_view(
         behind: None,
         written_by: None,
         doubts: None,
+        verdict: None,
     }
 }
 
@@ -70,5 +71,6 @@ pub(crate) fn standing_view(signed: &SignedStandingJob) -> StandingJobView {
         priority: Priority::Normal,
         newest_runs: Vec::new(),
         standing: signed.encode(),
+        refuses_wrong_input: false,
     }
 }

@@ -93,6 +93,39 @@ impl SignedWork {
         encode_list(&leaves())
     }
 
+    /// Writes the job with these results as every release has exported jobs.
+    pub(super) fn export(&self, directory: &std::path::Path, results: &[TaskResult]) {
+        let write = |name: &str, bytes: &[u8]| {
+            let path = directory.join(name);
+            std::fs::create_dir_all(path.parent().expect("it is in the directory")).unwrap();
+            std::fs::write(path, bytes).unwrap();
+        };
+        let about = serde_json::json!({
+            "manyhands_export": 1, "job_id": self.job.id(), "origin": ORIGIN, "subsets": [],
+        });
+        write("export.json", &serde_json::to_vec_pretty(&about).unwrap());
+        write("job.bin", &self.job.encode());
+        write("leaves.bin", &Self::leaf_list());
+        write("manifest.json", MANIFEST.as_ref());
+        write("module.wasm", &self.module);
+        for TaskResult {
+            task,
+            entry,
+            earlier_job,
+            ..
+        } in results
+        {
+            write(&format!("certs/{task}.cert"), entry);
+            write(
+                &format!("outputs/{task}"),
+                output(*task as usize).as_bytes(),
+            );
+            if let Some(job) = earlier_job {
+                write(&format!("certs/{task}.job"), job);
+            }
+        }
+    }
+
     /// The job as a coordinator shows it.
     pub(crate) fn view(&self, created_at_ms: UnixMs) -> JobView {
         let job = self.job.job();
@@ -136,6 +169,7 @@ impl SignedWork {
             doubts: None,
             job: self.job.encode(),
             leaves_sha256: Some(Digest::of(&Self::leaf_list())),
+            verdict: None,
         }
     }
 

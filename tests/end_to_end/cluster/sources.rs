@@ -214,6 +214,8 @@ async fn jobs_of_stranger(
             leaves: encode_list(&leaves),
             title: String::new(),
             priority: None,
+            input_from: Vec::new(),
+            accept_doubt: None,
         };
         ask(key, Method::POST, "jobs")
             .json(&body)

@@ -65,7 +65,11 @@ async fn a_ban_casts_doubt_only_on_request_and_readers_learn_why_there_is_no_rep
     let [liar, rude, _] = voters.keys();
     assert!(ban(&server, rude, true, false).await);
     assert!(!ban(&server, rude, false, true).await);
-    assert_eq!(page("").await, DoubtsPage::default());
+    let clean = page("").await;
+    assert!(
+        clean.items.is_empty() && clean.doubts.is_none(),
+        "{clean:?}"
+    );
     assert!(ban(&server, liar, true, true).await);
     let first = page("").await;
     assert_eq!(first.items[0].caught, [liar]);
@@ -110,10 +114,16 @@ async fn appeals_put_results_in_doubt_and_are_limited() {
     end(&server, id).await;
     let appeal = async |tasks: std::ops::Range<u32>| {
         let tasks = tasks.collect();
-        user.post(&format!("jobs/{id}/appeals"), &Appeal { tasks })
-            .await
+        user.post(
+            &format!("jobs/{id}/appeals"),
+            &Appeal {
+                tasks,
+                indexes: Vec::new(),
+            },
+        )
+        .await
     };
-    for invalid in [0..0, 0..17, 66..67] {
+    for invalid in [0..0, 66..67] {
         assert_eq!(appeal(invalid).await.code(), ProblemCode::InvalidRequest);
     }
     assert_eq!(appeal(65..66).await.ok::<Doubts>(), Doubts::default());
@@ -172,7 +182,10 @@ async fn published_results_inherit_the_doubts_of_their_inputs() {
     run_once(&server, &bob, &next, &[b"o", b"t"]).await;
 
     let run = nth_run(&bob, id, 1).await;
-    let appeal = Appeal { tasks: vec![1] };
+    let appeal = Appeal {
+        tasks: vec![1],
+        indexes: Vec::new(),
+    };
     let doubts: Doubts = bob.post(&format!("jobs/{run}/appeals"), &appeal).await.ok();
     assert_eq!(source("initials").await.doubts, Some(doubts));
 
@@ -191,6 +204,15 @@ async fn published_results_inherit_the_doubts_of_their_inputs() {
         None,
         "a later run confirms the outputs"
     );
+
+    // It still does so when a further run has published other outputs.
+    let second = first.next(&ann, &[b"oven", b"tea"]);
+    ann.publish_version(&second.next(&ann, &[b"sun", b"ice"]))
+        .await;
+    complete(&server, &bob, nth_run(&bob, id, 3).await, &[b"sun", b"ice"]).await;
+    until(&bob, id, "other outputs", |view| has_settled(view, 3)).await;
+    let verdict = source("letters@1").await.verdict.unwrap();
+    assert!(!verdict.is_doubted(), "{verdict:?}");
 }
 
 #[tokio::test]
@@ -226,6 +248,7 @@ async fn health_and_metrics_report_a_referee_that_cannot_keep_up() {
     for tasks in [0..16, 16..32] {
         let appeal = Appeal {
             tasks: tasks.collect(),
+            indexes: Vec::new(),
         };
         let _: Doubts = user.post(&format!("jobs/{id}/appeals"), &appeal).await.ok();
     }

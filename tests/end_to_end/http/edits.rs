@@ -15,13 +15,12 @@ use shared::program::local::LocalProgram;
 use shared::program::manifest::Manifest;
 use shared::submitter::folding::joining::Joining;
 use shared::submitter::job_request::{JobRequest, Tasks};
-use shared::submitter::verified_job::VerifiedJob;
+use shared::submitter::verified_job::{Decision, VerifiedJob};
 use shared::volunteer::protocol::Capacity;
 use std::net::IpAddr;
 use std::path::Path;
-use std::sync::Arc;
 use std::time::Duration;
-use submitter::collection::{Collection, Received};
+use submitter::collection::Host as _;
 use submitter::program_of::JobProgram;
 use submitter::spool::Spool;
 use tests::programs::{self, Program};
@@ -202,26 +201,31 @@ impl Computation {
             leaves: Vec::new(),
             title: String::new(),
             priority: None,
+            input_from: Vec::new(),
+            accept_doubt: None,
         };
         let _: JobSubmitted = user.post("jobs", &posted).await.ok();
         let record = until_complete(server, id).await;
 
         let results = format!("jobs/{id}/results?page_size=500");
         let results: ResultsPage = user.get(&results).await.ok();
-        let received = results.results.into_iter().map(|mut result| Received {
-            output: result.output.take(),
-            result,
-        });
         let job = VerifiedJob::new(server.chain, id, &entry, &version.list()).unwrap();
-        let mut collection = Collection::on(Spool::new(scratch).unwrap(), Arc::new(job));
-        collection.take(id, received.collect()).await.unwrap();
-        collection.merge();
+        let mut spool = Spool::new(scratch).unwrap();
+        let mut outputs = Vec::new();
+        for result in &results.results {
+            let Decision::Accepted(cert) = job.check(result).unwrap() else {
+                panic!("task {} has failed", result.task);
+            };
+            let output = result.output.as_deref().unwrap_or_default();
+            assert_eq!(Digest::of(output), cert.outcome.output_sha256);
+            outputs.push(spool.store(output, cert.outcome.output_sha256).unwrap());
+        }
         let engine = || Ok(self.local.engine.clone());
         let success = SuccessCodes::default();
         let reduction = self.program.reduction(signed.job(), success, engine);
         let reduction = reduction.unwrap();
-        let pieces = reduction.finish(&mut collection, false).await.unwrap();
-        let result = collection.host().read(reduction.joining(), &pieces);
+        let pieces = reduction.reduce_all(&mut spool, outputs).await.unwrap();
+        let result = spool.read(reduction.joining(), &pieces);
         (result.unwrap(), record.reuse.unwrap())
     }
 }

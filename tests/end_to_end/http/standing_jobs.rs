@@ -87,6 +87,7 @@ pub(super) fn body(user: &TestUser, standing: &StandingJob) -> PostStandingJob {
         standing: signed,
         title: "a standing job of a test".to_owned(),
         priority: None,
+        accept_doubt: None,
     }
 }
 
@@ -358,6 +359,8 @@ async fn no_client_posts_a_run_or_what_is_published_for_a_standing_job() {
         leaves: Vec::new(),
         title: String::new(),
         priority: None,
+        input_from: Vec::new(),
+        accept_doubt: None,
     };
     let problem = bob.post("jobs", &body).await.problem();
     assert_eq!(problem.code, ProblemCode::JobInvalid);

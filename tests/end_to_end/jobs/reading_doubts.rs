@@ -10,12 +10,12 @@ use tests::running::Running;
 use volunteer::{Kind, Misbehaviour};
 
 /// Starts a command whose output goes to the file `out`, and its messages to `log`.
-fn spawn(cluster: &Cluster, line: &str) -> Running {
+pub(super) fn spawn(cluster: &Cluster, line: &str) -> Running {
     let line = format!("{line} --json --url {}", cluster.url());
     cluster.user.start_with_output(&words(&line), "log", "out")
 }
 
-fn catch(cluster: &Cluster, name: &str) {
+pub(super) fn catch(cluster: &Cluster, name: &str) {
     let key = cluster.node(name).expect("it has joined").node_key;
     let _ = cluster
         .run_as_admin(&words(&format!("node ban {key} --doubt")))
@@ -23,7 +23,7 @@ fn catch(cluster: &Cluster, name: &str) {
 }
 
 /// Posts the job, and waits for its end.
-fn finished(cluster: &Cluster) -> String {
+pub(super) fn finished(cluster: &Cluster) -> String {
     let job = cluster.submit(&words(JOB));
     cluster.until("the job ends", |cluster| cluster.job(&job).ended_at_ms);
     job
@@ -47,7 +47,7 @@ fn commands_report_doubt_and_refuse_what_only_caught_liars_signed_until_others_c
     let warned = run(&cluster, &format!("{results} --proof bundle")).ended(0);
     assert_eq!(warned.json()["verified"], false);
     assert!(
-        warned.stderr.contains("Warning: 4 results are in doubt"),
+        warned.stderr.contains("Warning: In doubt. 4 results are"),
         "{warned:?}"
     );
     assert!(!warned.stderr.contains("Verified"), "{warned:?}");
@@ -94,7 +94,10 @@ fn commands_report_doubt_and_refuse_what_only_caught_liars_signed_until_others_c
             let ran = cluster
                 .user
                 .run(&words(&format!("{command} --url {}", cluster.url())));
-            [ran.text(), &ran.stderr].concat().find(" in doubt")
+            [ran.text(), &ran.stderr]
+                .concat()
+                .to_lowercase()
+                .find("known to be wrong")
         });
     }
 
@@ -108,7 +111,11 @@ fn commands_report_doubt_and_refuse_what_only_caught_liars_signed_until_others_c
 fn the_next_stage_waits_for_the_repair_of_its_input_and_reads_it_again() {
     let mut cluster = start("", "--misbehave wrong-output");
     let job = finished(&cluster);
-    let _ = run(&cluster, &format!("source publish lies --outputs-of {job}")).ended(0);
+    let _ = run(
+        &cluster,
+        &format!("source publish lies --outputs-of {job} --recompute 0"),
+    )
+    .ended(0);
     for name in LIARS {
         catch(&cluster, name);
     }
@@ -156,7 +163,7 @@ fn a_stream_prints_results_in_doubt_only_after_their_repair() {
     catch(&cluster, "eve");
     let stream = spawn(&cluster, &format!("job results {job} --wait --stream"));
     cluster.until("it waits", |cluster| {
-        read(cluster, "log").find("4 results are in doubt")
+        read(cluster, "log").find("In doubt. 4 results are")
     });
     cluster.add_volunteers(&["ann", "bob"]);
     stream.until_ended(0);

@@ -231,7 +231,7 @@ fn honest_results_match_with_files_ranges_and_exports() {
         .ended(0);
         assert!(named.text().contains(r#""named":[2,3]"#), "{named:?}");
         assert!(
-            named.stderr.contains("recomputed 0 of 4 tasks"),
+            named.stderr.contains("Nothing was recomputed here."),
             "{named:?}"
         );
         let _ = run(&cluster, &format!("job export {job} --output {folder}")).ended(0);
@@ -266,7 +266,7 @@ fn a_difference_asks_the_referee_and_the_next_reader_gets_the_repaired_result() 
 }
 
 #[test]
-fn without_a_referee_a_contradicted_result_stays_in_doubt_until_a_rerun() {
+fn without_a_referee_a_contradicted_result_stays_wrong_until_a_rerun() {
     let mut cluster = start("--referee off", "--misbehave wrong-output");
     let job = cluster.submit(&words(JOB));
     let said = assert_refused(
@@ -279,8 +279,8 @@ fn without_a_referee_a_contradicted_result_stays_in_doubt_until_a_rerun() {
         said.contains("referee is off") && said.contains(&rerun),
         "{said}"
     );
-    let unchecked = run(&cluster, &format!("job results {job} --wait --recompute 0")).ended(0);
-    assert_eq!(unchecked.json()["in_doubt"], 1);
+    let again = run(&cluster, &format!("job results {job} --wait --recompute 0"));
+    assert_refused(again, "difference", &[0, 1, 2, 3]);
     for name in LIARS {
         cluster.kill_volunteer(name);
     }

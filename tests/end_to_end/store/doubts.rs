@@ -8,9 +8,10 @@ use coordinator::store::{
 };
 use shared::api::deletions::Target;
 use shared::api::doubts::Obstacle;
+use shared::api::jobs::EarlierResult;
 use shared::api::nodes::NodeRecord;
 use shared::crypto::SecretKey;
-use shared::ids::{JobId, NodeKey, SeatNonce, Signature, SubmitterKey};
+use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, SubmitterKey};
 use shared::job::{NotReused, ReuseMode};
 use shared::ledger::fixture::chain;
 use shared::vote::cert::{Dissent, SeatVote};
@@ -151,7 +152,6 @@ on_both_databases! {
         }
         change(&db, first, 2, checked(3, b"x")).await;
         assert_eq!(db.take(taker, first, [2]).await, 1);
-        assert_eq!(db.store.undisputed_certificate(taker, 2).await.unwrap(), Some((first, 2)));
 
         void(&db, first, 0).await;
         let page = db.store.reviews_page(taker, 0, 2).await.unwrap();
@@ -159,6 +159,64 @@ on_both_databases! {
         assert_eq!(page.items[1].caught, [key(1)]);
         let page = db.store.reviews_page(taker, 2, 2).await.unwrap();
         assert_eq!(page.items[0].checks, [vote(3).into()]);
+    }
+
+    async fn a_disproved_result_stays_so_until_the_referee_upholds_it_or_it_is_void(db) {
+        let first = finished(&db, 1, 3, b"x").await;
+        let taker = db.submit(&sharing(2, 3, ReuseMode::Full)).await;
+        db.store_all().await;
+        assert_eq!(db.take(taker, first, 0..2).await, 2);
+        let lease = db.lease().await;
+        let stale = [(0, Some(u64::from(u32::MAX)))].into();
+        assert_eq!(db.store.results_disprove(&lease, taker, &stale).await.unwrap(), []);
+        let tasks = [(0, None), (1, None)].into();
+        let certificates = db.store.results_disprove(&lease, taker, &tasks).await.unwrap();
+        assert_eq!(certificates, [(first, 0), (first, 1)]);
+        assert_eq!(db.store.disproved_signers(first).await.unwrap(), [key(1), key(2)].into());
+        assert_eq!(db.take(taker, first, [2]).await, 0, "it has the same signers");
+
+        change(&db, first, 0, checked(3, b"x")).await;
+        for job in [first, taker] {
+            assert_eq!(db.store.disproved_counts(job).await.unwrap(), [(first, 2)]);
+        }
+        change(&db, first, 0, ReviewChange::Disputed(Vec::new())).await;
+        change(&db, first, 0, ReviewChange::Resolved).await;
+        assert_eq!(db.store.disproved_counts(first).await.unwrap(), [(first, 1)]);
+        void(&db, first, 1).await;
+        assert_eq!(db.store.disproved_counts(first).await.unwrap(), []);
+        let num = db.store.job_get(first).await.unwrap().unwrap().num;
+        assert_eq!(db.store.void_counts(num).await.unwrap(), (1, 0));
+        assert_eq!(db.store.void_tasks(num).await.unwrap(), [1]);
+    }
+
+    async fn a_chain_of_stages_is_read_back_to_the_jobs_with_something_to_report(db) {
+        let mut jobs = Vec::new();
+        for number in 1..=4 {
+            jobs.push(finished(&db, number, 2, b"x").await);
+        }
+        let link = |job| EarlierResult::new(job, Digest::of(b"root"), [1].into_iter());
+        for pair in jobs.windows(2) {
+            db.store.stage_links_add(pair[1], &[link(pair[0])]).await.unwrap();
+        }
+        let owner = db.store.job_get(jobs[3]).await.unwrap().unwrap().job.submitter_key;
+        let chain = async |key| {
+            let links = db.store.stage_links(jobs[3], key).await.unwrap().into_iter();
+            links.map(|link| (link.earlier, link.read_by, link.is_of_others)).collect::<Vec<_>>()
+        };
+        assert_eq!(chain(owner).await, [(link(jobs[2]), jobs[3], false)]);
+        void(&db, jobs[0], 0).await;
+        assert_eq!(chain(owner).await[0], (link(jobs[0]), jobs[1], false));
+        assert!(chain(SubmitterKey([9; 32])).await.iter().all(|link| link.2));
+
+        assert_eq!(db.store.rerun_list(jobs[0]).await.unwrap(), None);
+        db.store.rerun_list_add(jobs[0], b"list").await.unwrap();
+        assert_eq!(db.store.rerun_list(jobs[0]).await.unwrap().unwrap(), b"list");
+
+        let root = Digest::of(b"root");
+        for run in [jobs[1], jobs[2]] {
+            db.store.outputs_confirm(jobs[0], root, run).await.unwrap();
+            assert_eq!(db.store.confirming_run(jobs[0], root).await.unwrap(), Some(run));
+        }
     }
 
     async fn a_check_stops_counting_when_its_voter_is_caught_and_strangers_cost_no_search(db) {
@@ -360,7 +418,12 @@ on_both_databases! {
             "DROP TABLE vote_searches",
             "DROP TABLE reviews",
             "DROP TABLE repairs",
-            "DELETE FROM _sqlx_migrations WHERE version IN (23, 27)",
+            "DROP TABLE stage_links",
+            "DROP TABLE rerun_lists",
+            "DROP TABLE confirming_runs",
+            "ALTER TABLE void_certificates DROP COLUMN was_disproved",
+            "ALTER TABLE orders DROP COLUMN refuses_wrong_input",
+            "DELETE FROM _sqlx_migrations WHERE version IN (23, 27, 28)",
         ] {
             db.execute(sql).await;
         }

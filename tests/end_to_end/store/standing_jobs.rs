@@ -29,6 +29,7 @@ fn new_standing(standing: &StandingJob) -> NewStandingJob {
         version: 0,
         created_at_ms: NOW,
         priority: Priority::Normal,
+        refuses_wrong_input: false,
     }
 }
 

@@ -14,16 +14,23 @@ common-job-some-failed =
         [one] Done, { $failed } task failed
        *[other] Done, { $failed } tasks failed
     }
-common-job-round = Results are being checked again
-common-job-in-doubt =
-    { $count ->
-        [one] { $count } result in doubt
-       *[other] { $count } results in doubt
-    }
 common-job-failed = Failed
 common-job-cancelled = Cancelled
 common-job-expired = Expired
 common-job-stopped = Stopped by the server
+
+## The verdict on a result
+
+common-verdict-computed = Computed here
+common-verdict-sampled = Agreed by volunteers and sampled here
+common-verdict-agreed = Agreed by volunteers
+common-verdict-in-doubt = In doubt
+common-verdict-wrong = Known to be wrong
+common-verdict-replaced =
+    { $count ->
+        [one] { $count } wrong result was replaced.
+       *[other] { $count } wrong results were replaced.
+    }
 
 ## Tasks of a job
 

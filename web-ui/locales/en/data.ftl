@@ -92,11 +92,7 @@ data-behind = This is not up to date
 data-behind-function = Out of date: the function, the program or its arguments have changed
 data-behind-correction = Out of date: a part of this data turned out to be wrong
 data-behind-unknown = Possibly out of date: the chain is too long to check
-data-doubt =
-    { $count ->
-        [one] This version may be wrong: the job that made it has { $count } result in doubt.
-       *[other] This version may be wrong: the job that made it has { $count } results in doubt.
-    }
+data-withheld = The data is hidden here until it is replaced.
 data-behind-through = { $what } (through { $name })
 data-behind-job = The standing job for { $name }:
 data-written-by = A standing job also publishes this data, and its next results will replace yours. That job stops if publishing would give more people access or keep fewer versions.

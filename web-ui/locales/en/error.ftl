@@ -10,6 +10,7 @@ error-not-approved = This server does not let your key post or read here. Ask it
 error-refused = The server refused the request.
 error-not-understood = The server’s response could not be read.
 error-other-ledger = This server has a different ledger than before.
+error-wrong-data = This data comes from a result that is known to be wrong. Its page says why, and how to renew it.
 error-tampered = What the server sent does not match what was signed, so it was discarded.
 error-no-key = There is no key for posting jobs in this browser yet.
 error-key = The key cannot be used.

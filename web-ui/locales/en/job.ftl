@@ -327,6 +327,7 @@ job-audience-operator-sees = Everything. Storage nodes have the data too.
 job-audience-readers = Readers of a data set
 job-audience-readers-see = That data set, if this job reads or publishes one. A standing job also gives them its function.
 job-notify = Notify me when it ends
+job-notify-here = You can finish the job in your browser: choose “Compute it here”.
 job-notify-stop = Stop notifications
 job-notify-on = While this page is open, you are notified when the job ends or waits for ten minutes.
 job-notify-refused = This browser does not allow notifications here. Check its settings for this site. They need https, and most phones cannot show them.
@@ -454,10 +455,9 @@ job-line = Command line
 job-id = Job ID
 job-invite-alone = Or let the server compute:
 job-here = Compute it here
-job-here-what = In this browser, without anybody checking it.
+job-here-what = Your browser computes the tasks that are missing, in doubt or wrong. Nobody votes on these results.
 job-here-progress = Computing here: { $done } of { $count }
 job-here-done = Computed in this browser
-job-result-unvoted = Not voted on
 job-result-unvoted-what =
     { $count ->
         [one] { $count } task was computed only in this browser. Nobody checked it, and it is not in the ledger. Download the result: this page does not keep it. Computing here does not cancel the job.
@@ -485,17 +485,55 @@ job-chart-y = Then by
 job-chart-none = None
 job-result-incomplete-so-far = Incomplete: the verified results so far
 
-## Results in doubt, and the sample
+## The verdict, its remedies, and the sample
 
-job-doubt-what = A result is in doubt if it is contradicted, or if it has no majority without volunteers who were caught cheating or contradicted by the server’s own run.
-job-doubt-liars =
+job-verdict = { $headline }.
+job-verdict-differs =
     { $count ->
-        [one] { $count } result was signed only by volunteers who were later caught cheating or contradicted by the server’s own run.
-       *[other] { $count } results were signed only by volunteers who were later caught cheating or contradicted by the server’s own run.
+        [one] { $count } result differs from what was computed here.
+       *[other] { $count } results differ from what was computed here.
     }
+job-verdict-liars =
+    { $count ->
+        [one] { $count } result was signed only by volunteers who were caught cheating or contradicted by the server’s own run.
+       *[other] { $count } results were signed only by volunteers who were caught cheating or contradicted by the server’s own run.
+    }
+job-verdict-disproved =
+    { $count ->
+        [one] { $count } result differs from what the job’s owner has computed.
+       *[other] { $count } results differ from what the job’s owner has computed.
+    }
+job-verdict-void =
+    { $count ->
+        [one] { $count } wrong result has not been replaced yet.
+       *[other] { $count } wrong results have not been replaced yet.
+    }
+job-verdict-contested =
+    { $count ->
+        [one] { $count } result is contradicted or without a trusted majority.
+       *[other] { $count } results are contradicted or without a trusted majority.
+    }
+job-verdict-computed =
+    { $count ->
+        [one] { $count } task was computed here, without a vote.
+       *[other] { $count } tasks were computed here, without a vote.
+    }
+job-verdict-input-corrected = It comes from a result that has since been corrected.
+job-verdict-input-wrong = It comes from an earlier result that is wrong.
+job-verdict-input-in-doubt = It comes from an earlier result that may be wrong.
+job-verdict-searching = A volunteer was just caught cheating, and the server is looking for their votes.
+job-verdict-round = The results are being checked again, because several volunteers were caught cheating.
+job-verdict-other = This version does not know the server’s reason.
+job-verdict-no-sample = Nothing was recomputed here.
+job-verdict-no-further-sample = Nothing else was recomputed here.
+job-verdict-offline = Without the coordinator, it is unknown whether a signer has been caught cheating, or whether a result or its input has since turned out to be wrong.
+job-renewal-unknown = The owner of the earlier job must renew its result. Then this one can be computed again.
+job-renewal-cause = The earlier result:
+job-renewal-first = The first job to post again:
+job-renewal-command = To renew it, its owner begins with this command:
+job-renewal-standing = A standing job publishes the corrected data by itself.
 job-doubt-differs = Tasks for which this browser got a different result than the volunteers: { $tasks }.
 job-doubt-repairing = The affected tasks are being checked again. This page updates automatically.
-job-doubt-round = Several volunteers were caught cheating in this job, so its tasks are being checked again.
 job-doubt-no-volunteers = Waiting for other volunteers to check the affected tasks. This page updates automatically.
 job-doubt-held = The repair is held up by a pause, a quota or a full disk. It continues automatically afterwards.
 job-doubt-tell-owner = Tell the person who posted the job. Only they can ask the server to decide.
@@ -506,15 +544,16 @@ job-doubt-inputs = the inputs are no longer stored
 job-doubt-grant = access to the job’s data has ended
 job-doubt-program = the program or the selection policy was withdrawn
 job-doubt-stopped = the operator{ $who } stopped the job that computed the results
+job-doubt-ended = the job has ended
+job-doubt-appeal-limit = this key has used up its requests for a decision in this hour
 job-doubt-referee-off = it is not set up to run disputed tasks itself
 job-doubt-referee-unable = it could not settle the dispute by running the task itself
 job-doubt-volunteers-unable = other volunteers could not run the tasks
 job-doubt-other = reload this page to see why
 job-doubt-rerun = Run the affected tasks again
-job-result-withheld = The result is hidden because it is probably wrong.
+job-result-withheld = The result is hidden because it is known to be wrong.
+job-result-changed = Nothing was downloaded, because the result or the verdict on it has just changed.
 job-result-anyway = Show it anyway
-job-checked-doubt = Not verified: the signatures are valid, but some results may be wrong.
-job-checked-unknown = A storage node can’t tell whether a result is disputed, or whether its volunteers were later caught cheating.
 job-checked-page = This page itself comes from the server. If you don’t trust the server, get the result on the command line.
 job-sample = Recomputed { $done } of { $count } tasks, chosen at random, and found no difference.
 job-sample-odds = If { $wrong } or more tasks were wrong, the sample would show it at least 19 times in 20. Fewer can go unnoticed.
@@ -523,7 +562,6 @@ job-sample-all =
         [one] Recomputed { $count } of { $count } task and found no difference.
        *[other] Recomputed all { $count } tasks and found no difference.
     }
-job-sample-none = This browser recomputed no random sample, so the result rests on the volunteers’ votes.
 job-sample-differs = Tasks recomputed at random: { $done } of { $count }. This browser has found a difference, so any other task may be wrong too.
 job-sample-problem = A task of the sample could not run here.
 job-sample-progress = Recomputing a random sample: { $done } of { $count }

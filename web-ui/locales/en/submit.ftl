@@ -123,11 +123,7 @@ submit-from = Or use the result of one of your jobs
 submit-from-choose = Choose a job
 submit-from-waiting = Tasks done: { $done } of { $count }. Keep this page open. When the job has ended, your browser verifies its result and adds it here as a file.
 submit-from-no-result = This job has no complete result. Its page says why.
-submit-from-doubt =
-    { $count ->
-        [one] That job has { $count } result in doubt. It is used here once that is resolved. To use it anyway, open the job and download its result.
-       *[other] That job has { $count } results in doubt. It is used here once that is resolved. To use it anyway, open the job and download its result.
-    }
+submit-from-doubt = { $verdict } The result is used here once that is resolved. To use it anyway, open the job and download its result.
 submit-from-open = Open that job
 submit-files-chosen =
     { $count ->

@@ -10,12 +10,19 @@ common-job-running = 计算中
 common-job-done = 已完成
 common-job-ended = 已结束
 common-job-some-failed = 已完成，{ $failed } 个任务失败
-common-job-round = 结果正在重新核对
-common-job-in-doubt = { $count } 个结果存疑
 common-job-failed = 失败
 common-job-cancelled = 已取消
 common-job-expired = 已过期
 common-job-stopped = 被服务器停止
+
+## 对结果的结论
+
+common-verdict-computed = 在本机算出
+common-verdict-sampled = 志愿者一致认可，并已在本机抽查
+common-verdict-agreed = 志愿者一致认可
+common-verdict-in-doubt = 存疑
+common-verdict-wrong = 已知有误
+common-verdict-replaced = 已替换 { $count } 个错误结果。
 
 ## 作业的任务
 

@@ -10,6 +10,7 @@ error-not-approved = 本服务器不允许这把密钥发布或读取。请联�
 error-refused = 服务器拒绝了此请求。
 error-not-understood = 无法理解服务器的回答。
 error-other-ledger = 本服务器的账本与以前不同。
+error-wrong-data = 这份数据来自一个已知有误的结果。原因和更新方法见它的页面。
 error-tampered = 服务器给出的内容与签名不符，一概不采用。
 error-no-key = 此浏览器还没有用于发布作业的密钥。
 error-key = 无法使用该密钥。

@@ -24,6 +24,7 @@ pub(crate) fn error_sentence(texts: &Texts, code: ErrorCode) -> String {
         ErrorCode::NotUnderstood => texts.say("error-not-understood"),
         ErrorCode::OtherLedger => texts.say("error-other-ledger"),
         ErrorCode::Tampered => texts.say("error-tampered"),
+        ErrorCode::WrongData => texts.say("error-wrong-data"),
         ErrorCode::Deleted => texts.say("error-deleted"),
         ErrorCode::Encoding => texts.say("error-encoding"),
         ErrorCode::NoKey => texts.say("error-no-key"),

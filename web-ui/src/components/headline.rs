@@ -1,9 +1,9 @@
-//! Headline of a job: its status in plain words.
+//! Headlines of a job: its status, and the verdict on its result.
 
 use super::icon::{IconName, state_mark};
 use crate::texts::Texts;
-use shared::api::doubts::Doubts;
 use shared::api::jobs::{Headline, JobState};
+use shared::api::verdict::{Level, Verdict};
 use yew::prelude::*;
 
 pub(crate) fn headline(texts: &Texts, found: Headline) -> Html {
@@ -25,22 +25,44 @@ pub(crate) fn headline(texts: &Texts, found: Headline) -> Html {
     state_mark(icon, &words)
 }
 
-/// The [`doubt_words`], if any, on a line below a headline.
-pub(crate) fn doubt_mark(texts: &Texts, doubts: Option<Doubts>) -> Html {
-    let doubts = doubts.unwrap_or_default();
+/// As [`Verdict::headline`], in the language of the page.
+pub(crate) fn verdict_headline(texts: &Texts, verdict: &Verdict) -> String {
+    match verdict.level {
+        Level::Sampled if verdict.evidence.is_all_computed_here() => {
+            texts.say("common-verdict-computed")
+        }
+        Level::Sampled => texts.say("common-verdict-sampled"),
+        Level::Agreed => texts.say("common-verdict-agreed"),
+        Level::InDoubt => texts.say("common-verdict-in-doubt"),
+        Level::Wrong => texts.say("common-verdict-wrong"),
+    }
+}
+
+/// The verdict with its icon.
+pub(crate) fn verdict_mark(texts: &Texts, verdict: &Verdict) -> Html {
+    let icon = match verdict.level {
+        Level::Sampled | Level::Agreed => IconName::Done,
+        Level::InDoubt => IconName::Disputed,
+        Level::Wrong => IconName::Failed,
+    };
+    state_mark(icon, &verdict_headline(texts, verdict))
+}
+
+/// A further line for a list: the verdict if anything speaks against the result, or else the
+/// number of replaced results. Usually nothing.
+pub(crate) fn verdict_line(texts: &Texts, verdict: &Verdict) -> Html {
     html! {
-        if let Some(words) = doubt_words(texts, (doubts.results, doubts.round)) {
-            <br />{ state_mark(IconName::Disputed, &words) }
+        if verdict.is_doubted() {
+            <br />{ verdict_mark(texts, verdict) }
+        } else if verdict.evidence.replaced > 0 {
+            <br /><span class="note">{ replaced_sentence(texts, verdict) }</span>
         }
     }
 }
 
-/// Why results do not count as verified: some are in doubt, or a round of checks is open.
-pub(crate) fn doubt_words(texts: &Texts, (count, has_round): (u32, bool)) -> Option<String> {
-    match count {
-        0 => has_round.then(|| texts.say("common-job-round")),
-        _ => Some(texts.say_with("common-job-in-doubt", [("count", count.into())])),
-    }
+pub(crate) fn replaced_sentence(texts: &Texts, verdict: &Verdict) -> String {
+    let count = verdict.evidence.replaced;
+    texts.say_with("common-verdict-replaced", [("count", count.into())])
 }
 
 /// State of a job in words, without its tasks. [`headline`] also knows whether tasks

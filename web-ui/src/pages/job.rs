@@ -17,6 +17,7 @@ use crate::components::job::{
     details::Details,
     dissent::Dissent,
     doubt::DoubtNotice,
+    download::NotDownloaded,
     failures::Failures,
     head::Head,
     help::Help,
@@ -231,6 +232,7 @@ fn job(
     html! {
         <>
             <Head job={state.job.clone()} address={address.url.clone()} />
+            <NotDownloaded />
             <DoubtNotice update={update.clone()} />
             { above }
             { early_result }

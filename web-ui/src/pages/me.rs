@@ -12,7 +12,7 @@ use crate::components::compute::counts::as_number;
 use crate::components::compute::helped::title;
 use crate::components::compute::name::Name;
 use crate::components::compute::record::{record_lines, use_own_record};
-use crate::components::headline::{doubt_mark, headline};
+use crate::components::headline::{headline, verdict_line};
 use crate::components::job::time_line::time;
 use crate::compute::{NodeCommand, NodeLocation, memory, use_compute};
 use crate::polling::use_polled_every;
@@ -327,7 +327,7 @@ fn JobCard(JobCardProps { job }: &JobCardProps) -> Html {
                 <p class="ends note">
                     if let Some(public) = &public {
                         { headline(&texts, Headline::of(public.state, public.tasks.failed, public.task_count).with_reason(public.waiting)) }
-                        { doubt_mark(&texts, public.doubts) }
+                        { verdict_line(&texts, &public.verdict()) }
                         if public.state.has_ended() && matches!(public.shown, Shown::Picture | Shown::Result) {
                             <span>{ texts.say("me-job-result") }</span>
                         }

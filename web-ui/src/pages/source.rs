@@ -24,7 +24,9 @@ use crate::components::data::{
     versions::Versions,
 };
 use crate::components::error::ErrorBox;
+use crate::components::headline::verdict_headline;
 use crate::components::icon::{IconName, state_mark};
+use crate::components::job::verdict::{explanation, message, renewal};
 use crate::components::standing_job::begin::BeginStanding;
 use crate::components::submit::key::use_key;
 use crate::components::submit::workbooks::keeps_bytes;
@@ -36,6 +38,7 @@ use crate::texts::{Texts, use_texts};
 use answers::{Answers, use_answers};
 use page_protocol::submit::{SourceRequest, VersionDraft};
 use records::{ListPages, Records, use_records};
+use shared::api::verdict::{Remedy, Verdict};
 use yew::prelude::*;
 use yew_router::prelude::use_navigator;
 
@@ -88,10 +91,8 @@ pub(crate) fn SourcePage(SourcePageProps { name }: &SourcePageProps) -> Html {
                 },
             } }
             if let Some(records) = records {
-                if let Some(doubts) = records.source.doubts.filter(|doubts| doubts.results > 0) {
-                    <p class="problem" role="status" id="doubt">{ texts.say_with("data-doubt", [("count", doubts.results.into())]) }</p>
-                } else if records.source.doubts.is_some_and(|doubts| doubts.round) {
-                    <p class="notice" role="status">{ texts.say("common-job-round") }</p>
+                if let Some(verdict) = records.source.verdict() {
+                    { verdict_notice(&texts, &verdict) }
                 }
                 <Shown {records} {pages} {answers} {on_act} {card} />
             }
@@ -109,6 +110,26 @@ fn about(texts: &Texts, records: &Records) -> Html {
         Html::default()
     } else {
         html! { <p class="lead" id="about">{ about }</p> }
+    }
+}
+
+/// The verdict on a version that a job has computed.
+fn verdict_notice(texts: &Texts, verdict: &Verdict) -> Html {
+    if !verdict.is_doubted() {
+        return html! { <p class="note" id="verdict">{ message(texts, verdict) }</p> };
+    }
+    let input = verdict.evidence.input.as_ref();
+    html! {
+        <section class="problem" id="doubt" aria-labelledby="doubt-heading">
+            <div role="status"><h2 id="doubt-heading">{ verdict_headline(texts, verdict) }</h2></div>
+            <p>{ explanation(texts, verdict) }</p>
+            if let Some(input) = input.filter(|_| verdict.remedy == Some(Remedy::RenewInput)) {
+                { renewal(texts, input) }
+            }
+            if verdict.is_wrong() {
+                <p>{ texts.say("data-withheld") }</p>
+            }
+        </section>
     }
 }
 
@@ -169,6 +190,10 @@ fn Shown(props: &ShownProps) -> Html {
         .is_some_and(|access| access.may_read);
     let may_read =
         version.kept && !records.is_taken_down() && (is_own || is_let_in || !needs_permission);
+    let is_wrong = records
+        .source
+        .verdict()
+        .is_some_and(|verdict| verdict.is_wrong());
     let draft = VersionDraft {
         name: name.clone(),
         title: version.title.clone(),
@@ -208,11 +233,13 @@ fn Shown(props: &ShownProps) -> Html {
                 <AccessRequests name={name.clone()} requests={rights.map(|rights| rights.requests.clone()).unwrap_or_default()} on_decide={on_act.clone()} />
             }
             { behind_warning(&texts, &records.source) }
-            if may_read {
-                <Content version={format!("{name}@{}", version.version)} size={version.bytes} />
+            if !is_wrong {
+                if may_read {
+                    <Content version={format!("{name}@{}", version.version)} size={version.bytes} />
+                }
+                <Chart version={version.clone()} />
+                <Combine source={records.source.clone()} />
             }
-            <Chart version={version.clone()} />
-            <Combine source={records.source.clone()} />
             <Chain name={name.clone()} />
             <Versions page={records.versions.clone()} token={records.pages.versions.clone()}
                 on_turn={turn(|pages, token| pages.versions = token)} />

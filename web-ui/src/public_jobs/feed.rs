@@ -7,8 +7,8 @@
 use super::{PublicPicture, public_jobs};
 use crate::api::{self, NotRead};
 use crate::browser;
+use crate::polling::pause;
 use crate::polling::spawn_effect;
-use gloo_timers::future::TimeoutFuture;
 use shared::api::jobs::JobState;
 use shared::api::public::{JobProgress, PublicJob};
 use shared::api::status::Status;
@@ -88,7 +88,7 @@ impl FeedPoller {
                 self.poll(&computing).await;
                 feed.set(self.feed.clone());
             }
-            TimeoutFuture::new(REFRESH_MS).await;
+            pause(REFRESH_MS).await;
         }
     }
 
@@ -246,6 +246,7 @@ mod tests {
                 rows: height,
                 tiles_per_task: 1,
             }),
+            verdict: None,
         }
     }
 

@@ -1,25 +1,26 @@
 //! What is known and verified of the open job.
 
-use super::doubts::Reviewing;
+use super::OpenJob;
 use super::logs::Logs;
-use super::prover::Proving;
-use super::sample::Sample;
+use super::result_builder::Basis;
+use super::rights::Rights;
+use super::this_browser::ThisBrowser;
 use crate::clock;
 use crate::submitter::api::Api;
 use crate::submitter::chunks;
-use crate::submitter::listing;
+use crate::submitter::draft;
 use crate::submitter::pieces::{Outputs, Piece};
 use crate::submitter::posted_files::common_file;
 use crate::submitter::reduce::SandboxReducer;
 use crate::submitter::result_error::ResultError;
 use crate::submitter::version::name_of;
-use page_protocol::submit::{ErrorCode, JobReader, OnLedger, PageError, ResultState};
-use shared::api::jobs::JobView;
+use page_protocol::submit::{ErrorCode, JobReader, PageError, ResultState};
+use shared::api::jobs::{EarlierResult, JobView};
 use shared::api::programs::ProgramView;
 use shared::api::status::ServerLimits;
 use shared::guest::exit_codes::{ExitCodes, SuccessCodes};
-use shared::ids::{Digest, SubmitterKey, UnixMs};
-use shared::job::{Input, Listing};
+use shared::ids::{Digest, UnixMs};
+use shared::job::Input;
 use shared::program::function::runs_functions;
 use shared::program::manifest::Manifest;
 use shared::program::notes::{ChartNotes, ColumnNames, Notes};
@@ -27,24 +28,24 @@ use shared::program::picture::PictureShape;
 use shared::submitter::equal_runs::EqualRuns;
 use shared::submitter::folding::Piece as _;
 use shared::submitter::folding::joining::Joining;
-use shared::submitter::job_results::TaskFate;
+use shared::submitter::sample::{Recompute, order};
 use shared::submitter::verified_job::{VerifiedJob, VerifyError};
 use std::collections::BTreeMap;
+use std::rc::Rc;
 use std::sync::Arc;
 use submitter::collection::{Collection, Publication};
 use submitter::following::{FollowedJobs, Polling};
+use submitter::reader::{Accept, Options, Reader, Wait};
 use submitter::reduction::Reduction;
+use submitter::transport::Transport as _;
 
 /// How much of the first output the page gets, bytes.
 const FIRST_BYTES: u64 = 1 << 10;
 
 /// State of the open job.
 pub(super) struct FollowedJob {
-    pub(super) jobs: FollowedJobs,
-    pub(super) reader: JobReader,
-    /// What the submitter shows to everybody, and the signed bytes of that.
-    pub(super) listing: Option<Listing>,
-    signed_listing: Option<Vec<u8>>,
+    pub(super) reader: Reader<Outputs, ThisBrowser>,
+    pub(super) rights: Rights,
     /// The shared data that the tasks read, as `NAME@VERSION`.
     pub(super) source: Option<String>,
     pub(super) at_ms: UnixMs,
@@ -61,14 +62,11 @@ pub(super) struct FollowedJob {
     pub(super) parts_sent: BTreeMap<u32, Digest>,
     /// The coordinator's limits.
     pub(super) offered: ServerLimits,
-    pub(super) collection: Collection<Outputs>,
-    pub(super) proving: Proving,
-    pub(super) reviewing: Reviewing,
-    pub(super) sample: Option<Sample>,
     pub(super) reduction: Reduction<Piece, SandboxReducer>,
     pub(super) result: ResultState,
-    /// Number of verified outputs when the job last stood still and a partial result was made.
-    pub(super) good_at_standstill: u32,
+    /// The outputs of which the result was made, or could not be made.
+    pub(super) basis: Option<Basis>,
+    pub(super) as_input: Option<EarlierResult>,
     /// Number of files in the zip.
     pub(super) output_files: usize,
     pub(super) has_written_files: bool,
@@ -82,7 +80,12 @@ pub(super) struct FollowedJob {
 
 impl FollowedJob {
     /// Loads a job. Checks its signature, its leaves and the hash of its program's manifest.
-    pub(super) async fn load(api: &Api, view: JobView) -> Result<Self, ResultError> {
+    pub(super) async fn load(
+        api: &Rc<Api>,
+        open: &OpenJob,
+        polling: &Polling,
+        view: JobView,
+    ) -> Result<Self, ResultError> {
         let (chain, leaves) = (api.chain(), api.shown_leaves(&view).await?);
         let mut result = ResultState::Waiting;
         let job = match VerifiedJob::shown(chain, view.job_id, &view.job, leaves.as_deref()) {
@@ -123,7 +126,11 @@ impl FollowedJob {
             None => None,
         };
         let picture = picture.and_then(|notes| PictureShape::of(&notes, job.job()));
-        let reader = Self::reader(api, job.job().submitter_key);
+        let mut rights = Rights::of(api, job.job().submitter_key);
+        if rights.check_listing(api, polling, &job).is_err() {
+            // The first step checks it again, and then shows the broken rule with the job.
+            rights = Rights::of(api, job.job().submitter_key);
+        }
         let function = if runs_functions(&manifest) {
             function_of(api, &job).await
         } else {
@@ -133,13 +140,11 @@ impl FollowedJob {
         let mut collection = Collection::on(Outputs::default(), Arc::new(job));
         collection.accept(success);
         if let Some(publication) = publication {
-            collection.used_mut().set_publication(publication);
+            collection.set_publication(publication);
         }
         Ok(Self {
-            jobs: FollowedJobs::new(view),
-            reader,
-            listing: None,
-            signed_listing: None,
+            reader: reader_of(api, open, &rights, collection, view).await?,
+            rights,
             first_output: Vec::new(),
             source,
             at_ms: clock::now(),
@@ -151,12 +156,9 @@ impl FollowedJob {
             picture,
             parts_sent: BTreeMap::new(),
             offered: api.status().limits,
-            collection,
-            proving: Proving::default(),
-            reviewing: Reviewing::default(),
-            sample: None,
             reduction: Reduction::new(manifest.reduce, joining, None),
-            good_at_standstill: 0,
+            basis: None,
+            as_input: None,
             function,
             result,
             output_files: 0,
@@ -166,87 +168,73 @@ impl FollowedJob {
         })
     }
 
-    /// With which rights this browser reads the job of `submitter`.
-    fn reader(api: &Api, submitter: SubmitterKey) -> JobReader {
-        if api.transport().has_link() {
-            JobReader::Link
-        } else if api.submitter_key() == Some(submitter) {
-            JobReader::Owner
-        } else {
-            JobReader::Anyone
-        }
+    pub(super) const fn collection(&self) -> &Collection<Outputs> {
+        self.reader.collection()
     }
 
-    /// Whether this reader gets everything that the tasks read.
-    pub(super) fn may_read_inputs(&self) -> bool {
-        let verified = self.collection.job();
-        let has_list = !verified.lacks_list();
-        let shown = self.listing.as_ref().map(|listing| listing.shown);
-        let shown = shown.unwrap_or_default();
-        (self.jobs.view.inputs_shared && has_list)
-            || self.reader.may_read_inputs(verified.job(), has_list, shown)
-    }
-
-    /// Checks what the submitter shows to everybody, if that has changed.
-    pub(super) fn check_listing(
-        &mut self,
-        api: &Api,
-        polling: &Polling,
-    ) -> Result<(), ResultError> {
-        let progress = polling.progress();
-        let signed = progress.and_then(|progress| progress.listing.as_ref());
-        if signed == self.signed_listing.as_ref() {
-            return Ok(());
-        }
-        self.listing = None;
-        self.signed_listing = signed.cloned();
-        let Some(signed) = signed else {
-            return Ok(());
-        };
-        let verified = self.collection.job();
-        let job = verified.job();
-        let mut jobs = vec![verified.id()];
-        if let Input::Subset { parent } = job.input {
-            // A rerun has the listing of its parent.
-            jobs.push(parent);
-        }
-        let listing = listing::read(api.chain(), job.submitter_key, &jobs, signed);
-        self.listing = Some(listing.map_err(ResultError::Broken)?);
-        Ok(())
-    }
-
-    /// Number of verified decisions in the job and its reruns.
-    pub(super) fn decided(&self) -> u32 {
-        let jobs = self.collection.jobs();
-        jobs.map(|job| self.collection.decided(job.id())).sum()
-    }
-
-    /// Numbers for the page.
-    pub(super) fn on_ledger(&self) -> OnLedger {
-        let number = |count| u32::try_from(count).unwrap_or(u32::MAX);
-        let used = self.collection.used();
-        OnLedger {
-            good: number(used.found_good()).min(self.collection.checked().good),
-            open: number(used.open()),
-            ..self.proving.on_ledger.clone()
-        }
+    /// The job and its reruns as the coordinator reports them.
+    pub(super) const fn jobs(&self) -> &FollowedJobs {
+        self.reader.jobs().expect("a page reads from a server")
     }
 
     /// Reads the beginning of the first output, once. Tiles are shown as a picture instead.
     pub(super) async fn read_first_output(&mut self) -> Result<(), PageError> {
-        let is_wanted = self.reader == JobReader::Owner && self.picture.is_none();
+        let is_wanted = self.rights.reader == JobReader::Owner && self.picture.is_none();
         if !is_wanted || !self.first_output.is_empty() {
             return Ok(());
         }
-        let first = self.collection.tasks().iter().find_map(|fate| match fate {
-            TaskFate::Ok(piece) if piece.len_bytes() > 0 => Some(piece.to_blob()),
-            _ => None,
-        });
-        if let Some(blob) = first {
-            self.first_output = chunks::slice(&blob?, 0, FIRST_BYTES).await?;
+        let mut pieces = self
+            .reader
+            .released()
+            .into_iter()
+            .map(|output| output.stdout);
+        if let Some(first) = pieces.find(|piece| piece.len_bytes() > 0) {
+            self.first_output = chunks::slice(&first.to_blob()?, 0, FIRST_BYTES).await?;
         }
         Ok(())
     }
+}
+
+/// Begins to read the job, with the sample that its poster has chosen.
+async fn reader_of(
+    api: &Rc<Api>,
+    open: &OpenJob,
+    rights: &Rights,
+    collection: Collection<Outputs>,
+    view: JobView,
+) -> Result<Reader<Outputs, ThisBrowser>, ResultError> {
+    let verified = Arc::clone(collection.job());
+    let job = verified.job();
+    // Visitors of a public page have not asked to compute. A rerun is sampled with its parent.
+    let is_wanted = rights.reader != JobReader::Anyone && verified.parent_tasks().is_empty();
+    // Storage nodes never lead, and keep no inputs.
+    let has_inputs = api.status().leading || matches!(job.input, Input::Range(_));
+    let choice = if is_wanted && has_inputs && rights.may_read_inputs(&view, &verified) {
+        let draft = draft::posted::draft(open.id).await;
+        draft.and_then(|draft| draft.sample()).unwrap_or_default()
+    } else {
+        Recompute::Tasks(0)
+    };
+    let budget = choice.budget(job.task_count, open.posted.is_some());
+    let secret = api.transport().random_bytes()?;
+    let sampled = order(secret, job.task_count).take(budget.tasks as usize);
+    let sampled = sampled.collect();
+    let files = open.posted.as_ref().and_then(|posted| posted.files.clone());
+    let machine = ThisBrowser::new(Rc::clone(api), verified, files, sampled);
+    let options = Options {
+        // The page goes on asking, so it shows a repair without waiting for it.
+        wait: Wait::ForJob,
+        accept: Accept::Nothing,
+        budget,
+        secret: Some(secret),
+        named_tasks: Vec::new(),
+        computes_here: false,
+        is_partial: false,
+        may_appeal: rights.reader == JobReader::Owner,
+        keeps_proof: false,
+    };
+    let runs = open.own.runs.clone();
+    Ok(Reader::new(collection, Some(view), machine, runs, options)?)
 }
 
 /// Exit codes that count as answers, and the publication that shows who may sign notes. It is

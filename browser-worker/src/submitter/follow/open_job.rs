@@ -2,6 +2,7 @@
 
 use super::task_list::TaskList;
 use crate::submitter::files::Files;
+use crate::submitter::pieces::Piece;
 use crate::submitter::port::Port;
 use crate::submitter::stop::{Notifier, Stop};
 use crate::submitter::table::ResultRows;
@@ -16,6 +17,7 @@ use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::Arc;
+use submitter::reader::OwnRuns;
 use wasm_bindgen::JsValue;
 
 /// The verified job, and its decided tasks without output.
@@ -27,6 +29,14 @@ pub(in crate::submitter) struct PostedJob {
     pub(in crate::submitter) id: JobId,
     /// Its input files, if it has any.
     pub(in crate::submitter) files: Option<Files>,
+}
+
+/// What this browser computes of a job. It stays while the user visits other pages.
+#[derive(Debug, Default)]
+pub(in crate::submitter) struct OwnWork {
+    pub(super) runs: OwnRuns<Piece>,
+    /// Whether the user wants the tasks computed here that lack a sound result.
+    pub(super) computes_here: Cell<bool>,
 }
 
 #[derive(Debug)]
@@ -48,13 +58,14 @@ pub(in crate::submitter) struct OpenJob {
     pub(in crate::submitter) is_partial_wanted: Cell<bool>,
     /// Whether the user has just asked for a result, also if the last reduction was stopped.
     pub(super) is_fold_wanted: Cell<bool>,
-    /// Whether the user has just asked to run the tasks in this browser.
-    pub(super) is_computing_wanted: Cell<bool>,
+    /// Whether the user wants the result even if it is known to be wrong.
+    pub(super) accepts_doubt: Cell<bool>,
+    /// Numbers of the page's questions whether the verdict still holds.
+    pub(super) rechecks: RefCell<Vec<u32>>,
     pub(in crate::submitter) is_proof_wanted: Cell<bool>,
     pub(super) posted: Option<PostedJob>,
     pub(super) is_sample_skipped: Cell<bool>,
-    /// The tasks that this browser has run, with the limits and the outcome of each run.
-    pub(super) runs: RefCell<BTreeMap<u32, (Limits, Outcome)>>,
+    pub(super) own: Rc<OwnWork>,
     pub(in crate::submitter) in_doubt: RefCell<BTreeSet<u32>>,
     /// Jobs that run tasks of this one again, oldest first.
     pub(in crate::submitter) reruns: RefCell<Vec<Arc<VerifiedJob>>>,
@@ -73,6 +84,7 @@ impl OpenJob {
         id: JobId,
         link: Option<String>,
         posted: Option<PostedJob>,
+        own: Rc<OwnWork>,
         is_page_hidden: Rc<Cell<bool>>,
     ) -> Self {
         Self {
@@ -87,11 +99,12 @@ impl OpenJob {
             progress: RefCell::default(),
             is_partial_wanted: Cell::new(false),
             is_fold_wanted: Cell::new(false),
-            is_computing_wanted: Cell::new(false),
+            accepts_doubt: Cell::new(false),
+            rechecks: RefCell::default(),
             is_proof_wanted: Cell::new(false),
             posted,
             is_sample_skipped: Cell::new(false),
-            runs: RefCell::default(),
+            own,
             in_doubt: RefCell::default(),
             reruns: RefCell::default(),
             verified: RefCell::default(),
@@ -146,14 +159,7 @@ impl OpenJob {
 
     /// Keeps the outcome of a run in this browser. The next step compares it with the result.
     pub(in crate::submitter) fn add_run(&self, task: u32, limits: Limits, outcome: Outcome) {
-        self.runs.borrow_mut().insert(task, (limits, outcome));
-    }
-
-    pub(super) fn has_run(&self, task: u32, limits: &Limits) -> bool {
-        self.runs
-            .borrow()
-            .get(&task)
-            .is_some_and(|(used, _)| used == limits)
+        self.own.runs.add(task, limits, outcome);
     }
 
     pub(in crate::submitter) fn skip_sample(&self) {
@@ -170,16 +176,33 @@ impl OpenJob {
         self.rows.replace(Some(Rc::new(rows)));
     }
 
+    /// Stops serving the rows and files of a result that no longer stands.
+    pub(super) fn forget_result(&self) {
+        self.rows.take();
+        self.files.take();
+    }
+
     /// Asks for the proof bundle. It is made when all results were found on the ledger.
     pub(in crate::submitter) fn save_proof(&self) {
         self.is_proof_wanted.set(true);
         self.notifier.notify();
     }
 
-    /// Asks to run the tasks without an output in this browser.
-    pub(in crate::submitter) fn compute_here(&self) {
-        self.is_computing_wanted.set(true);
+    /// Starts or stops computing the tasks that lack a sound result.
+    pub(in crate::submitter) fn compute_here(&self, is_wanted: bool) {
+        self.own.computes_here.set(is_wanted);
         self.stop.clear();
+        self.notifier.notify();
+    }
+
+    pub(in crate::submitter) fn accept_doubt(&self) {
+        self.accepts_doubt.set(true);
+        self.notifier.notify();
+    }
+
+    /// Asks the server again, and then answers the page's question with this number.
+    pub(in crate::submitter) fn recheck(&self, number: u32) {
+        self.rechecks.borrow_mut().push(number);
         self.notifier.notify();
     }
 

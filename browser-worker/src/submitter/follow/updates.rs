@@ -2,27 +2,43 @@
 
 use super::OpenJob;
 use super::followed_job::FollowedJob;
+use super::this_browser::ThisBrowser;
 use crate::clock;
+use crate::submitter::pieces::Outputs;
 use crate::submitter::result_error::ResultError;
+use crate::verifier_worker::cores;
 use page_protocol::submit::{
     Checked, ErrorCode, FromSubmitter, JobUpdate, OnLedger, PageError, RequestKind, ResultState,
     SubsetUpdate,
 };
+use page_protocol::submit::{Recomputed, Repair};
 use shared::api::jobs::JobView;
-use shared::ids::UnixMs;
+use shared::api::jobs::TaskCounts;
+use shared::api::public::{JobProgress, square};
+use shared::ids::Digest;
 use shared::submitter::job_results::TaskFate;
-use std::ops::Range;
+use std::collections::BTreeMap;
 use std::sync::Arc;
+use submitter::reader::Reader;
 use wasm_bindgen::JsValue;
+
+/// Number of differing tasks that the page names.
+const NAMED_TASKS: usize = 16;
+
+type PageReader = Reader<Outputs, ThisBrowser>;
 
 pub(super) fn tell(open: &OpenJob, known: &FollowedJob) {
     tell_with(open, known, &JsValue::UNDEFINED);
 }
 
 pub(super) fn tell_with(open: &OpenJob, known: &FollowedJob, attached: &JsValue) {
-    let job = Arc::clone(known.collection.job());
-    open.set_verified(job, known.collection.failed());
-    let update = update(known, None, found(known), known.result.clone());
+    let collection = known.collection();
+    open.set_verified(Arc::clone(collection.job()), collection.failed());
+    open.reruns
+        .replace(collection.jobs().skip(1).cloned().collect());
+    open.in_doubt
+        .replace(known.reader.findings().in_doubt.clone());
+    let update = FromSubmitter::Job(Box::new(update(known)));
     open.post_with(&update, attached);
 }
 
@@ -34,10 +50,10 @@ pub(super) fn tell_stale(
 ) {
     let again_at = clock::now().plus(pause_ms.into());
     let message = match known {
-        Some(known) => {
-            let stale = Some((error, again_at));
-            update(known, stale, found(known), known.result.clone())
-        }
+        Some(known) => FromSubmitter::Job(Box::new(JobUpdate {
+            stale: Some((error, again_at)),
+            ..update(known)
+        })),
         None => failed(error),
     };
     open.post(&message);
@@ -51,38 +67,72 @@ pub(super) fn tell_end(open: &OpenJob, known: Option<&FollowedJob>, error: Resul
         ResultError::Page(error) => return open.post(&failed(error)),
     };
     open.post(&if let Some(known) = known {
-        let nothing = (Checked::default(), OnLedger::default());
-        update(known, None, nothing, ResultState::Broken(fault))
+        FromSubmitter::Job(Box::new(JobUpdate {
+            checked: Checked::default(),
+            ledger: OnLedger::default(),
+            result: ResultState::Broken(fault),
+            as_input: None,
+            ..update(known)
+        }))
     } else {
         let detail = format!("rule {}: {}", fault.rule, fault.words);
         failed(PageError::new(ErrorCode::Tampered, detail))
     });
 }
 
-/// Sends the outputs of these tasks, whose entries were found on the ledger.
-pub(super) fn send_parts(
-    open: &OpenJob,
-    known: &mut FollowedJob,
-    tasks: &Range<u32>,
-) -> Result<(), PageError> {
-    if known.picture.is_none() {
-        return Ok(());
-    }
-    let fates = known.collection.tasks().iter().zip(0_u32..);
-    for (fate, task) in fates.skip(tasks.start as usize).take(tasks.len()) {
-        if let TaskFate::Ok(piece) = fate
-            && !open.is_closed()
-            && let Some(sha256) = known
-                .collection
-                .result_of(task)
-                .map(|result| result.backing.outcome.output_sha256)
-            && known.parts_sent.insert(task, sha256) != Some(sha256)
+/// Tells the page how far a step is that takes long. `before` is the update from before the step.
+pub(super) fn tell_progress(open: &OpenJob, before: &JobUpdate, reader: &PageReader) {
+    open.post(&FromSubmitter::Job(Box::new(JobUpdate {
+        checked: reader.collection().checked().clone(),
+        ledger: on_ledger(reader),
+        verdict: reader.verdict().clone(),
+        as_input: None,
+        ..before.clone()
+    })));
+}
+
+/// Sends those parts of the picture that the reader has released since. `sent` has the hashes of
+/// the page's parts.
+pub(super) fn send_parts(open: &OpenJob, reader: &PageReader, sent: &mut BTreeMap<u32, Digest>) {
+    for output in reader.released() {
+        let task = output.task;
+        if let Some(outcome) = reader.collection().outcome_of(task)
+            && sent.get(&task) != Some(&outcome.output_sha256)
+            && let Ok(blob) = output.stdout.to_blob()
         {
-            let blob = piece.to_blob()?;
+            sent.insert(task, outcome.output_sha256);
             open.post_with(&FromSubmitter::Part { task }, &blob);
         }
     }
-    Ok(())
+}
+
+/// The server's report of the progress, with the tasks that this browser has computed.
+pub(super) fn with_own_results(mut progress: JobProgress, reader: &PageReader) -> JobProgress {
+    let collection = reader.collection();
+    if reader.options().computes_here {
+        // The user no longer waits for volunteers.
+        (progress.waiting, progress.activity) = (None, None);
+        (progress.job.waiting, progress.job.seconds_left) = (None, None);
+    }
+    if collection.computed_here().len() == 0 {
+        return progress;
+    }
+    let checked = collection.checked();
+    progress.job.tasks = TaskCounts {
+        stored: checked.good,
+        failed: checked.not_good + checked.failed,
+        waiting: collection.open(),
+        ..TaskCounts::default()
+    };
+    let fates = collection.fates();
+    let squares = fates.chunks(progress.tasks_per_square.max(1) as usize);
+    let squares = squares.map(|fates| {
+        let done = fates.iter().filter(|fate| matches!(fate, TaskFate::Ok(())));
+        let has_failed = |fate: &_| matches!(fate, TaskFate::NotOk(_) | TaskFate::Failed(_));
+        square(done.count(), fates.len(), fates.iter().any(has_failed))
+    });
+    progress.squares = squares.collect();
+    progress
 }
 
 fn failed(error: PageError) -> FromSubmitter {
@@ -102,56 +152,91 @@ fn subset(view: &JobView) -> SubsetUpdate {
     }
 }
 
-/// Numbers of verified results, and of entries found on the ledger.
-fn found(known: &FollowedJob) -> (Checked, OnLedger) {
-    (known.collection.checked().clone(), known.on_ledger())
+fn on_ledger(reader: &PageReader) -> OnLedger {
+    let number = |count| u32::try_from(count).unwrap_or(u32::MAX);
+    let (collection, certified) = (reader.collection(), reader.checkpoint());
+    let cosigned = certified.iter().flat_map(|certified| &certified.cosigned);
+    let used = collection.used();
+    let voted = collection
+        .checked()
+        .good
+        .saturating_sub(number(collection.computed_here().len()));
+    OnLedger {
+        good: number(used.found_good()).min(voted),
+        open: number(used.open()),
+        size: certified.map_or(0, |certified| certified.checkpoint.size),
+        cosigned: cosigned.map(|one| one.witness.clone()).collect(),
+    }
 }
 
-fn update(
-    known: &FollowedJob,
-    stale: Option<(PageError, UnixMs)>,
-    (checked, ledger): (Checked, OnLedger),
-    result: ResultState,
-) -> FromSubmitter {
-    let jobs = known.collection.jobs();
+fn repair(reader: &PageReader) -> Repair {
+    let findings = reader.findings();
+    let appeal_error = match reader.appealed() {
+        Some(Err(error)) => Some(PageError::from(error)),
+        _ => None,
+    };
+    Repair {
+        differing: findings
+            .differing
+            .iter()
+            .copied()
+            .take(NAMED_TASKS)
+            .collect(),
+        appeal_error,
+        is_overruled: reader.is_overruled(),
+        may_change: findings.may_change || !findings.void.is_empty(),
+    }
+}
+
+fn recomputed(reader: &PageReader) -> Option<Recomputed> {
+    let sample = reader.recomputed()?;
+    Some(Recomputed {
+        tasks: sample.tasks,
+        problem: sample.problem.clone(),
+        time: reader.time_taken(cores()),
+    })
+}
+
+pub(super) fn update(known: &FollowedJob) -> JobUpdate {
+    let (reader, collection) = (&known.reader, known.collection());
+    let (view, jobs) = (&known.jobs().view, collection.jobs());
     let programs = jobs.filter_map(|verified| verified.job().policy.program());
-    FromSubmitter::Job(Box::new(JobUpdate {
+    JobUpdate {
         view: JobView {
             // Readers must see the policy that was signed, whatever the server says.
-            policy: known.collection.job().job().policy.to_string(),
-            ..known.jobs.view.clone()
+            policy: collection.job().job().policy.to_string(),
+            ..view.clone()
         },
-        reader: known.reader,
-        may_read_inputs: known.may_read_inputs(),
-        listing: known.listing.clone(),
+        reader: known.rights.reader,
+        may_read_inputs: known.rights.may_read_inputs(view, collection.job()),
+        listing: known.rights.listing.clone(),
         policy_programs: programs.collect(),
         source: known.source.clone(),
         at_ms: known.at_ms,
-        stale,
+        stale: None,
         media_type: known.media_type.clone(),
         program_titles: known.program_titles.clone(),
         columns: known.columns.clone(),
         has_header: known.has_header,
         chart: known.chart,
         picture: known.picture,
-        success: known.collection.success().clone(),
-        checked,
-        ledger,
-        doubt: known.reviewing.doubt.clone(),
-        recomputed: known
-            .sample
-            .as_ref()
-            .and_then(|sample| sample.ended.clone()),
-        result,
+        success: collection.success().clone(),
+        checked: collection.checked().clone(),
+        ledger: on_ledger(reader),
+        verdict: reader.verdict().clone(),
+        repair: repair(reader),
+        recomputed: recomputed(reader),
+        result: known.result.clone(),
+        as_input: known.as_input.clone(),
         output_files: known.output_files,
         has_written_files: known.has_written_files,
         equal_runs: known.equal_runs.clone(),
-        lacking: known.collection.lacking(),
+        lacking: collection.lacking(),
         offered: known.offered,
-        subsets: known.jobs.subsets().iter().map(subset).collect(),
+        subsets: known.jobs().subsets().iter().map(subset).collect(),
         warnings: known.logs.warnings.clone().unwrap_or_default(),
         failures: known.logs.failures.clone(),
         first_output: known.first_output.clone(),
         function: known.function.clone(),
-    }))
+    }
 }

@@ -19,6 +19,7 @@ use gloo_timers::future::TimeoutFuture;
 use page_protocol::submit::{
     Draft, DraftId, ErrorCode, FromSubmitter, PageError, ProgramChoice, ProgramLine, TaskSizing,
 };
+use shared::api::jobs::EarlierResult;
 use shared::api::programs::ProgramView;
 use shared::guest::custom_sections::MAX_FILE_BYTES;
 use shared::job::input::is_system_file;
@@ -129,19 +130,30 @@ impl JobForm {
         self.port.post(&FromSubmitter::Program(facts));
     }
 
-    pub(super) fn take_files(&self, mut files: Vec<Blob>, tables: Vec<Blob>) {
-        chunks::sort_by_name(&mut files);
-        let mut material = self.material.borrow_mut();
-        (material.files, material.tables) = (files, tables);
+    pub(super) fn take_files(&self, files: Vec<Blob>) {
+        self.set_input(files, Vec::new());
+        self.material.borrow_mut().origin = None;
     }
 
     /// Takes the result of a job, and the same as a table if it is one.
-    pub(super) fn take_result(&self, mut files: Vec<Blob>) {
+    pub(super) fn take_result(
+        &self,
+        earlier: &EarlierResult,
+        mut files: Vec<Blob>,
+    ) -> Result<(), PageError> {
         let mut tables = files.split_off(files.len().min(1));
         if tables.is_empty() {
             tables.extend(chunks::blob_of(&[]).ok());
         }
-        self.take_files(files, tables);
+        self.material.borrow_mut().set_origin(earlier)?;
+        self.set_input(files, tables);
+        Ok(())
+    }
+
+    fn set_input(&self, mut files: Vec<Blob>, tables: Vec<Blob>) {
+        chunks::sort_by_name(&mut files);
+        let mut material = self.material.borrow_mut();
+        (material.files, material.tables) = (files, tables);
     }
 
     /// Replaces the input files by copies in UTF-8.
@@ -157,7 +169,7 @@ impl JobForm {
         });
         let converted = converted.collect::<Result<Vec<_>, _>>()?;
         let files = converted.iter().map(draft::facts).collect();
-        self.take_files(converted, Vec::new());
+        self.set_input(converted, Vec::new());
         self.port
             .post(&FromSubmitter::Converted { encoding, files });
         Ok(())

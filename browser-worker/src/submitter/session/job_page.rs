@@ -7,7 +7,7 @@ use crate::submitter::api::{Api, connect};
 use crate::submitter::draft::TabDraft;
 use crate::submitter::duplicate::copy_of;
 use crate::submitter::file_list;
-use crate::submitter::follow::{OpenJob, PostedJob, follow};
+use crate::submitter::follow::{OpenJob, OwnWork, PostedJob, follow};
 use crate::submitter::listing;
 use crate::submitter::pinned::Pinned;
 use crate::submitter::port::Port;
@@ -27,6 +27,7 @@ use shared::job::{Cancel, Input};
 use shared::submitter::job_request;
 use shared::submitter::verified_job::VerifiedJob;
 use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 use submitter::rerun::{RerunOptions, rerun};
 use wasm_bindgen_futures::spawn_local;
@@ -48,6 +49,7 @@ pub(super) struct JobPage {
     /// says so.
     not_shown: RefCell<Option<(JobId, PageError)>>,
     pub(super) posted: RefCell<Option<PostedJob>>,
+    own_work: RefCell<BTreeMap<JobId, Rc<OwnWork>>>,
     is_page_hidden: Rc<Cell<bool>>,
 }
 
@@ -60,6 +62,7 @@ impl JobPage {
             open: RefCell::default(),
             not_shown: RefCell::default(),
             posted: RefCell::default(),
+            own_work: RefCell::default(),
             is_page_hidden: Rc::default(),
         }
     }
@@ -68,10 +71,11 @@ impl JobPage {
         self.not_shown.replace(not_shown);
     }
 
+    /// A page that gets the user's attention asks the server at once.
     pub(super) fn set_hidden(&self, hidden: bool) {
         self.is_page_hidden.set(hidden);
         if !hidden {
-            self.with_open(|open| open.notifier.notify());
+            self.with_open(|open| open.changed(None));
         }
     }
 
@@ -87,11 +91,13 @@ impl JobPage {
         }
         let is_page_hidden = Rc::clone(&self.is_page_hidden);
         let posted = self.posted.borrow().clone().filter(|job| job.id == id);
+        let own = Rc::clone(self.own_work.borrow_mut().entry(id).or_default());
         let open = Rc::new(OpenJob::new(
             self.port.clone(),
             id,
             link,
             posted,
+            own,
             is_page_hidden,
         ));
         self.open.replace(Some(Rc::clone(&open)));

@@ -8,10 +8,12 @@
 use super::super::auth::{AuthHeader, Bearer, Caller, Viewer, verify};
 use super::super::jobs::{Sight, audience, decode, seen_job, withheld};
 use super::super::sources::reading::{DataReader, admit, find, is_readable};
+use super::super::verdict::header::{self, VerdictHeader};
 use super::super::{Api, ApiError, token};
-use crate::store::{JobRecord, VersionRecord};
+use crate::store::{BlobInfo, INLINE_BYTES, JobRecord, VersionRecord};
 use axum::extract::FromRequestParts as _;
 use axum::http::request::Parts;
+use axum::response::AppendHeaders;
 use serde::Deserialize;
 use shared::api::tokens::Scope;
 use shared::guest::files::{COMMON_PATH, FileList};
@@ -31,18 +33,51 @@ pub(in super::super) struct BlobOf {
     job: Option<JobId>,
 }
 
-/// Whether the sender of a request may read the blob. The answer does not depend on whether it is
-/// stored.
-pub(super) async fn may_read(
+/// By which right the sender of a request may read a blob.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Right {
+    /// It may read the version or the job's result that the request names.
+    Viewer,
+    /// This key has uploaded the blob, or one of its jobs has produced it.
+    Owner(SubmitterKey),
+    /// It is a volunteer whose task reads the blob.
+    Volunteer,
+}
+
+/// `None` if the sender of a request may not read the blob. The answer does not depend on whether
+/// it is stored.
+pub(super) async fn right_to_read(
     api: &Arc<Api>,
     parts: Parts,
     of: &BlobOf,
     sha256: Digest,
-) -> Result<bool, ApiError> {
-    match &of.source {
-        Some(source) => is_of_source(api, parts, source, sha256).await,
-        None => is_own_or_shown(api, &parts, of.job, sha256).await,
+) -> Result<Option<Right>, ApiError> {
+    let Some(source) = &of.source else {
+        return right_as_own_or_shown(api, &parts, of.job, sha256).await;
+    };
+    let is_of_source = is_of_source(api, parts, source, sha256).await?;
+    Ok(is_of_source.then_some(Right::Viewer))
+}
+
+/// The verdict on the version that a request names, or on the job whose output it asks for.
+pub(super) async fn verdict_header(
+    api: &Api,
+    of: &BlobOf,
+    blob: &BlobInfo,
+    right: Right,
+) -> Result<VerdictHeader, ApiError> {
+    if let Some(source) = &of.source {
+        return header::for_version(api, &find(api, source).await?).await;
     }
+    if let Some(job) = of.job
+        && blob.len > INLINE_BYTES as u64
+        && api.store.job_has_large_output(job, blob.sha256).await?
+        && let Some(record) = api.store.job_get(job).await?
+        && [Right::Viewer, Right::Owner(record.job.submitter_key)].contains(&right)
+    {
+        return header::for_job(api, &record).await;
+    }
+    Ok(AppendHeaders(None))
 }
 
 /// Whether everybody may read the blob as the module of a program.
@@ -98,40 +133,48 @@ async fn is_common_file(
     Ok((job.standing.is_some() || is_owner) && decode(&job)?.common_sha256 == sha256)
 }
 
-async fn is_own_or_shown(
+async fn right_as_own_or_shown(
     api: &Api,
     parts: &Parts,
     job: Option<JobId>,
     sha256: Digest,
-) -> Result<bool, ApiError> {
+) -> Result<Option<Right>, ApiError> {
+    let as_viewer = async |viewer, job| {
+        let is_shown = is_shown(api, &viewer, job, sha256).await?;
+        Ok(is_shown.then_some(Right::Viewer))
+    };
     if let Some(viewer) = Viewer::without_key(&parts.headers)?
         && let Some(job) = job
     {
-        return is_shown(api, &viewer, job, sha256).await;
+        return as_viewer(viewer, job).await;
     }
     match AuthHeader::of(&parts.headers)? {
         AuthHeader::Signed(credentials) => {
             if let Some(token) = Bearer::proven(api, &credentials, parts).await? {
-                return token.require(Scope::JobsRead).map(|()| true);
+                token.require(Scope::JobsRead)?;
+                return Ok(Some(Right::Viewer));
             }
             let signer = verify(api, &credentials, parts, Digest::of(&[])).await?;
             let may_read = api.store.blob_is_readable(signer.key, sha256).await?;
             if may_read {
                 signer.read_once(api)?;
-                return Ok(true);
+                return Ok(Some(Right::Owner(signer.key)));
             }
             match job {
-                Some(job) => is_shown(api, &Viewer::Caller(Caller::Key(signer)), job, sha256).await,
-                None => Ok(false),
+                Some(job) => as_viewer(Viewer::Caller(Caller::Key(signer)), job).await,
+                None => Ok(None),
             }
         }
         AuthHeader::Bearer(secret) if secret.starts_with(token::PREFIX) => {
             Bearer::check(api, &secret)
                 .await?
                 .require(Scope::JobsRead)?;
-            Ok(true)
+            Ok(Some(Right::Viewer))
         }
-        AuthHeader::Bearer(blob_token) => Ok(api.hub.may_read(&blob_token, sha256)),
+        AuthHeader::Bearer(blob_token) => {
+            let may_read = api.hub.may_read(&blob_token, sha256);
+            Ok(may_read.then_some(Right::Volunteer))
+        }
     }
 }
 

@@ -4,12 +4,13 @@
 use super::super::download::Codings;
 use super::super::extract::{Path, Query};
 use super::super::{Api, ApiError};
-use super::access::{BlobOf, may_read};
+use super::access::{BlobOf, right_to_read, verdict_header};
 use axum::extract::State;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_SECURITY_POLICY, CONTENT_TYPE};
 use axum::http::request::Parts;
 use axum::response::IntoResponse;
 use shared::api::problem::Problem;
+use shared::api::verdict::Level;
 use shared::ids::Digest;
 use std::sync::Arc;
 
@@ -24,7 +25,8 @@ const CACHING: &str = "private, max-age=3600, immutable";
 /// and results that everybody may read need no credentials. `Range` selects a part.
 #[utoipa::path(get, path = "/api/v1/blobs/{sha256}", tag = "blobs", params(("sha256" = Digest, Path), BlobOf),
     security((), ("signature" = []), ("token" = ["jobs:read"]), ("blob_token" = []), ("link" = [])), responses(
-    (status = 200, content_type = "application/octet-stream", body = [u8]),
+    (status = 200, content_type = "application/octet-stream", body = [u8],
+        headers(("manyhands-verdict" = Level, description = "The level of the server's verdict, if the blob is an output of the named job or source"))),
     (status = 206, description = "The part that Range names", content_type = "application/octet-stream", body = [u8]),
     (status = 416, body = Problem),
     (status = 401, body = Problem), (status = 404, body = Problem), (status = 410, body = Problem),
@@ -35,21 +37,24 @@ pub(in super::super) async fn get(
     Query(of): Query<BlobOf>,
     parts: Parts,
 ) -> Result<impl IntoResponse, ApiError> {
-    let info = if may_read(&api, parts.clone(), &of, sha256).await? {
-        api.store.blob_info(sha256).await?
-    } else {
-        None
-    };
-    let info = info.ok_or_else(|| ApiError::not_found("blob"))?;
+    let unknown = || ApiError::not_found("blob");
+    let right = right_to_read(&api, parts.clone(), &of, sha256).await?;
+    let right = right.ok_or_else(unknown)?;
+    let info = api.store.blob_info(sha256).await?.ok_or_else(unknown)?;
     let headers = [
         (CONTENT_TYPE, "application/octet-stream"),
         (CONTENT_DISPOSITION, "attachment"),
         (CONTENT_SECURITY_POLICY, SANDBOX),
     ];
+    let verdict = Box::pin(verdict_header(&api, &of, &info, right)).await?;
     let codings = Codings::of_blob(&api.store, info).await?;
     let answer = api
         .downloads
         .answer(&api.store, &parts, info, CACHING, codings);
     let answer = answer.await?;
-    Ok((answer.status().is_success().then_some(headers), answer))
+    Ok((
+        answer.status().is_success().then_some(headers),
+        verdict,
+        answer,
+    ))
 }

@@ -6,7 +6,7 @@ use super::super::cursor::{self, Pair};
 use super::super::extract::{Path, Query};
 use super::super::posted::{Posted, PostedBody};
 use super::super::shares::{JSON, Network};
-use super::super::{Api, ApiError};
+use super::super::{Api, ApiError, verdict};
 use super::control::controlled_job;
 use super::{Sight, seen_job, take_turn};
 use crate::store::JobRecord;
@@ -14,11 +14,11 @@ use axum::Json;
 use axum::extract::State;
 use axum::response::{IntoResponse as _, Response};
 use shared::api::PageQuery;
-use shared::api::doubts::{Appeal, Doubts, DoubtsPage, MAX_APPEAL_TASKS};
+use shared::api::doubts::{Appeal, Doubts, DoubtsPage, MAX_APPEAL_TASKS, MAX_REFEREED_TASKS};
 use shared::api::problem::{Problem, ProblemCode};
 use shared::api::tokens::Scope;
-use shared::ids::{HOUR_MS, JobId, SubmitterKey};
-use std::collections::{BTreeSet, HashMap};
+use shared::ids::{Digest, HOUR_MS, JobId, SubmitterKey};
+use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// Steps of an unfinished search that one request does before it answers with an empty page.
@@ -28,7 +28,7 @@ const APPEALS_PER_HOUR: u64 = 64;
 
 /// What has become known about tasks since they were decided.
 ///
-/// Lists votes of caught liars, disputes, signed votes from checks, and replaced certificates. Ask
+/// Lists votes that no longer count, disputes, signed votes from checks, and replaced certificates. Ask
 /// after reading the results, and follow `next_page_token` even if a page is empty. For all who may
 /// read the results.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/doubts", tag = "jobs", params(("id" = JobId, Path), PageQuery),
@@ -55,9 +55,25 @@ async fn read(
     api: &Api,
     record: &JobRecord,
     query: &PageQuery,
-    is_awaited: bool,
+    is_owner: bool,
 ) -> Result<DoubtsPage, ApiError> {
-    let (id, position) = (record.job.id, cursor::read(query)?);
+    let mut page = reviews(api, record.job.id, query).await?;
+    if !page.next_page_token.is_empty() {
+        return Ok(page);
+    }
+    let report = Box::pin(verdict::of_job(api, record, is_owner)).await?;
+    page.doubts = report.doubts;
+    page.suspects = report.suspects;
+    page.verdict = Some(if is_owner {
+        report.verdict
+    } else {
+        report.verdict.without_step()
+    });
+    Ok(page)
+}
+
+async fn reviews(api: &Api, id: JobId, query: &PageQuery) -> Result<DoubtsPage, ApiError> {
+    let position = cursor::read(query)?;
     let mut page = DoubtsPage::default();
     if !api.store.may_have_doubts(id).await? {
         return Ok(page);
@@ -76,24 +92,25 @@ async fn read(
         let reviews = api.store.reviews_page(id, from, query.size()).await?;
         (page.items, next) = (reviews.items, reviews.next);
     }
-    match next {
-        Some(next) => page.next_page_token = cursor::write(&Pair(catch, next)),
-        None => page.doubts = api.hub.doubts(record, is_awaited).await?,
+    if let Some(next) = next {
+        page.next_page_token = cursor::write(&Pair(catch, next));
     }
     Ok(page)
 }
 
 impl PostedBody for Appeal {
     const SCOPE: Scope = Scope::Admin;
-    const MAX_BYTES: usize = 4096;
+    const MAX_BYTES: usize = 256 << 10;
     /// Anyone who was allowed to post a job may question its results, from anywhere.
     const IS_POSTING: bool = false;
 }
 
-/// Asks the referee to run tasks whose results the submitter could not reproduce.
+/// Reports tasks whose results the submitter could not reproduce.
 ///
-/// The results are in doubt until the referee confirms them or declares them void. Tasks that have
-/// no certificate or already wait for the referee are skipped. A key may appeal 64 tasks an hour.
+/// Their results count as wrong until they are replaced or the referee upholds them. Tasks without a
+/// certificate are skipped. The referee gets the first 16 that it does not have yet, and 64 tasks of
+/// a key in an hour. Beyond that, the report is only recorded. The answer then has the obstacle
+/// `appeal_limit`, or is 429 if the request has no `indexes`.
 #[utoipa::path(post, path = "/api/v1/jobs/{id}/appeals", tag = "jobs", params(("id" = JobId, Path)), request_body = Appeal,
     security(("signature" = []), ("token" = ["admin"])), responses(
     (status = 200, body = Doubts), (status = 403, body = Problem), (status = 404, body = Problem),
@@ -105,37 +122,45 @@ pub(in super::super) async fn appeal(
     Posted { caller, body }: Posted<Appeal>,
 ) -> Result<Json<Doubts>, ApiError> {
     let record = controlled_job(&api, &caller, id).await?;
-    let (tasks, count) = (body.tasks, record.job.task_count);
-    if !(1..=MAX_APPEAL_TASKS).contains(&tasks.len()) || tasks.iter().any(|task| *task >= count) {
-        let detail = format!("tasks must be 1 to {MAX_APPEAL_TASKS} task numbers below {count}");
-        return Err(ApiError::field(
-            ProblemCode::InvalidRequest,
-            "/tasks",
-            detail,
-        ));
-    }
+    let tasks = checked_tasks(&body, record.job.task_count)?;
     caller.change_once(&api).await?;
-    let mut certificates = BTreeSet::new();
-    for task in &tasks {
-        certificates.extend(api.store.undisputed_certificate(id, *task).await?);
+    let mut certificates = api.store.results_disprove(&api.lease, id, &tasks).await?;
+    api.levels.forget(&Digest(id.0));
+    certificates.truncate(MAX_REFEREED_TASKS);
+    let (key, count) = (record.job.submitter_key, certificates.len() as u64);
+    let spent = api.appeals.spend(key, count, api.clock.steady_ms());
+    let is_within_limit = spent.is_ok();
+    // Clients that name no indexes know of the limit only as an error.
+    if body.indexes.is_empty() {
+        spent?;
     }
-    if !certificates.is_empty() {
-        api.appeals.spend(
-            record.job.submitter_key,
-            certificates.len() as u64,
-            api.clock.steady_ms(),
-        )?;
-        api.hub.appeal(certificates.into_iter().collect()).await?;
-        api.audit(
-            &caller.name(),
-            "job.appeal",
-            &format!("{id} tasks={tasks:?}"),
-        )
-        .await?;
+    if count > 0 && is_within_limit {
+        api.hub.appeal(certificates).await?;
+        let first: Vec<_> = tasks.keys().take(MAX_REFEREED_TASKS).collect();
+        let detail = format!("{id} tasks={first:?}");
+        api.audit(&caller.name(), "job.appeal", &detail).await?;
     }
     Ok(Json(
         api.hub.doubts(&record, true).await?.unwrap_or_default(),
     ))
+}
+
+/// The tasks of an appeal, each with the ledger index of the result that is meant.
+fn checked_tasks(appeal: &Appeal, count: u32) -> Result<BTreeMap<u32, Option<u64>>, ApiError> {
+    let Appeal { tasks, indexes } = appeal;
+    let invalid = |field, detail| ApiError::field(ProblemCode::InvalidRequest, field, detail);
+    if !(1..=MAX_APPEAL_TASKS).contains(&tasks.len()) || tasks.iter().any(|task| *task >= count) {
+        let detail = format!("tasks must be 1 to {MAX_APPEAL_TASKS} task numbers below {count}");
+        return Err(invalid("/tasks", detail));
+    }
+    if !indexes.is_empty() && indexes.len() != tasks.len() {
+        let detail = "indexes must have one entry for each task".to_owned();
+        return Err(invalid("/indexes", detail));
+    }
+    let numbered = tasks.iter().enumerate();
+    Ok(numbered
+        .map(|(at, task)| (*task, indexes.get(at).copied()))
+        .collect())
 }
 
 /// Token buckets for appeals: when that of each key is full again, by the steady clock.

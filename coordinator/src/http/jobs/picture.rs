@@ -6,7 +6,7 @@ mod jpeg;
 use super::super::auth::Viewer;
 use super::super::extract::Path;
 use super::super::shares::Network;
-use super::super::{Api, ApiError};
+use super::super::{Api, ApiError, verdict};
 use super::program_notes::{notes_of, picture as shape_of};
 use super::progress::reruns;
 use super::{Sight, decode, seen_job, take_turn};
@@ -18,6 +18,7 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 use server::etag::has_etag;
 use shared::api::problem::Problem;
+use shared::api::verdict::Level;
 use shared::guest::files::TaskOutput;
 use shared::ids::{Digest, JobId};
 use shared::job::{Listing, Shown};
@@ -52,7 +53,8 @@ pub(in super::super) struct SmallPicture {
 /// most 800 pixels. It is up to a second old.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/picture", tag = "jobs", params(("id" = JobId, Path)),
     security((), ("signature" = []), ("token" = ["jobs:read"]), ("link" = [])), responses(
-    (status = 200, content_type = "image/jpeg", body = [u8]),
+    (status = 200, content_type = "image/jpeg", body = [u8],
+        headers(("manyhands-verdict" = Level, description = "The level of the server's verdict on the job's result"))),
     (status = 304, description = "The picture with this ETag is still the newest"),
     (status = 404, body = Problem),
 ))]
@@ -67,13 +69,14 @@ pub(in super::super) async fn picture(
     let _turn = take_turn(&api, &viewer, network, &record).await?;
     let newest = newest(&api, &record).await?;
     let (jpeg, etag) = newest.ok_or_else(|| ApiError::not_found("picture"))?;
+    let verdict = verdict::header::for_job(&api, &record).await?;
     let is_known = has_etag(&headers, &etag);
     // Who may see it can change at any time.
     let caching = [(CACHE_CONTROL, "no-cache".to_owned()), (ETAG, etag)];
     if is_known {
-        return Ok((StatusCode::NOT_MODIFIED, caching).into_response());
+        return Ok((StatusCode::NOT_MODIFIED, caching, verdict).into_response());
     }
-    Ok((caching, [(CONTENT_TYPE, "image/jpeg")], jpeg).into_response())
+    Ok((caching, verdict, [(CONTENT_TYPE, "image/jpeg")], jpeg).into_response())
 }
 
 /// Whether the job draws a picture that everybody may see.

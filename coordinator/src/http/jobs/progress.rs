@@ -8,6 +8,7 @@ use super::super::extract::Path;
 use super::super::nodes::without_banned;
 use super::super::recent::Slot;
 use super::super::shares::{JSON, Network};
+use super::super::verdict::{self, Report};
 use super::super::{Api, ApiError};
 use super::program_notes::{notes_of, picture};
 use super::view::{TaskProgress, reason, task_progress};
@@ -16,7 +17,6 @@ use crate::store::{JobRecord, JobStage, ListingRecord};
 use axum::body::Bytes;
 use axum::extract::State;
 use axum::response::Response;
-use shared::api::doubts::Doubts;
 use shared::api::problem::Problem;
 use shared::api::public::{JobProgress, MAX_SQUARES, PublicJob};
 use shared::ids::JobId;
@@ -26,7 +26,7 @@ use shared::submitter::time_taken::took_ms;
 use std::iter::once;
 use std::sync::Arc;
 use task_ends::TaskEnds;
-pub(super) use task_ends::rerun_tasks;
+pub(in super::super) use task_ends::rerun_tasks;
 use tokio::sync::OwnedMutexGuard;
 
 /// Memory for the progress of a job, bytes. There is a byte for each task beside it.
@@ -128,7 +128,10 @@ pub(super) async fn failed_tasks(api: &Api, record: &JobRecord) -> Result<Vec<u3
 }
 
 /// Jobs that run tasks of this one again, oldest first.
-pub(super) async fn reruns(api: &Api, record: &JobRecord) -> Result<Vec<JobRecord>, ApiError> {
+pub(in super::super) async fn reruns(
+    api: &Api,
+    record: &JobRecord,
+) -> Result<Vec<JobRecord>, ApiError> {
     let subsets = api.store.job_subsets(&[record.job.id]).await?;
     let ids = subsets.into_values().flatten().map(|subset| subset.id);
     let ids: Vec<JobId> = ids.collect();
@@ -166,7 +169,7 @@ async fn read(
         jobs.iter()
             .map(|one| (one.job.created_at_ms, one.ended_at_ms)),
     );
-    let doubts = api.hub.doubts(record, true).await?;
+    let report = Box::pin(verdict::of_job(api, record, true)).await?;
     let (squares, tasks_per_square) = task_ends.squares(&begun_tasks(api, record).await?);
 
     Ok(JobProgress {
@@ -176,7 +179,7 @@ async fn read(
             &notes,
             &progress,
             helpers.total,
-            doubts,
+            report,
         )?,
         reason: reason(record),
         waiting: progress.activity.waiting,
@@ -209,7 +212,7 @@ pub(super) fn public_job(
     notes: &Notes,
     progress: &TaskProgress,
     helpers: u32,
-    doubts: Option<Doubts>,
+    report: Report,
 ) -> Result<PublicJob, ApiError> {
     let (title, by, purpose, shown) = match listing.map(|record| &record.listing) {
         Some(Listing {
@@ -242,7 +245,8 @@ pub(super) fn public_job(
         seconds_left: progress.activity.seconds_left,
         created_at_ms: record.job.created_at_ms,
         ended_at_ms: record.ended_at_ms,
-        doubts,
+        doubts: report.doubts,
+        verdict: Some(report.verdict.without_step()),
         picture: match shown {
             Shown::Nothing | Shown::Progress => None,
             Shown::Picture | Shown::Result => picture(record, notes)?,

@@ -3,6 +3,7 @@
 use super::super::auth::Viewer;
 use super::super::extract::{Path, Query};
 use super::super::shares::Network;
+use super::super::verdict;
 use super::super::{Api, ApiError};
 use super::page_cache::{CachedPage, JobVersion};
 use super::{Sight, seen_job};
@@ -15,6 +16,7 @@ use axum::response::{IntoResponse as _, Response};
 use serde::Deserialize;
 use shared::api::jobs::MAX_SHARED_BUNDLE_TASKS;
 use shared::api::problem::Problem;
+use shared::api::verdict::Level;
 use shared::ids::{Digest, JobId};
 use shared::ledger::bundle::ProofBundle;
 use shared::ledger::log::checkpoint::Checkpoint;
@@ -53,7 +55,8 @@ pub(in super::super) struct BundleKey {
 /// everybody if it shows its result or picture.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/proof", tag = "jobs", params(("id" = JobId, Path), BundleQuery, MinSize),
     security((), ("signature" = []), ("token" = ["jobs:read"]), ("link" = [])), responses(
-    (status = 200, content_type = "text/plain", body = String), (status = 400, body = Problem),
+    (status = 200, content_type = "text/plain", body = String,
+        headers(("manyhands-verdict" = Level, description = "The level of the server's verdict on the job's result"))), (status = 400, body = Problem),
     (status = 404, body = Problem), (status = 503, body = Problem),
 ))]
 pub(in super::super) async fn proof(
@@ -68,14 +71,15 @@ pub(in super::super) async fn proof(
     let record = seen_job(&api, &viewer, id, Sight::Result).await?;
     let reader = reader.map(|Extension(ConnectInfo(reader))| reader.ip());
     let request = query.of(id, reader);
+    let verdict = verdict::header::for_job(&api, &record).await?;
     if let Some(min_size) = min_size
         && !viewer.may_see(record.job.submitter_key)
         && let Some(bundle) = for_visitors(&api, &record, &request, min_size).await?
     {
         let answer = api.shares.send(network, MEDIA_TYPE, bundle)?;
-        return Ok(([(CACHE_CONTROL, "no-store")], answer).into_response());
+        return Ok(([(CACHE_CONTROL, "no-store")], verdict, answer).into_response());
     }
-    api.reads.bundle(&request).await
+    Ok((verdict, api.reads.bundle(&request).await?).into_response())
 }
 
 /// A bundle that is made once for all visitors. `None` if it is too large for that, or broke off.

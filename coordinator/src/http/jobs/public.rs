@@ -2,7 +2,7 @@
 
 use super::super::extract::Query;
 use super::super::shares::Network;
-use super::super::{Api, ApiError, cursor};
+use super::super::{Api, ApiError, cursor, verdict};
 use super::program_notes::notes_of;
 use super::progress::{current, public_job};
 use super::show::StateFilter;
@@ -119,8 +119,8 @@ async fn read(
         } else {
             let progress = task_progress(api, record).await?;
             let helpers = api.store.helper_count(record.job.id).await?;
-            let doubts = api.hub.doubts(record, false).await?;
-            public_job(record, Some(listing), &notes, &progress, helpers, doubts)?
+            let report = Box::pin(verdict::of_job(api, record, false)).await?;
+            public_job(record, Some(listing), &notes, &progress, helpers, report)?
         });
     }
     if filter.failed {

@@ -10,7 +10,7 @@ use super::files::check_files;
 use super::manifest_check::{check_against_manifest, check_split};
 use super::subset::{ParentInputs, check_subset};
 use crate::store::{BlobRole, BlobUse, NewJob, ProgramRecord};
-use shared::api::jobs::Priority;
+use shared::api::jobs::{EarlierResult, Priority};
 use shared::api::problem::ProblemCode;
 use shared::ids::{Digest, JobId, SourceId, UnixMs};
 use shared::job::leaf::{Leaf, decode_chunk_list};
@@ -21,12 +21,19 @@ use shared::selection::PolicyManifest;
 /// Maximum number of jobs of one key that have not ended.
 const MAX_OPEN_JOBS: u64 = 1_000;
 
+/// What a job is posted with, but does not sign.
+#[derive(Debug)]
+pub(in super::super) struct Unsigned<'a> {
+    pub(in super::super) title: String,
+    pub(in super::super) priority: Option<Priority>,
+    pub(in super::super) input_from: &'a [EarlierResult],
+}
+
 /// Records a job, which then waits for its inputs. `list` has its leaves as they were posted.
 pub(in super::super) async fn record_signed(
     api: &Api,
     signed: &SignedJob,
-    title: String,
-    priority: Option<Priority>,
+    unsigned: Unsigned<'_>,
     leaves: &CheckedLeaves,
     list: &[u8],
 ) -> Result<(), ApiError> {
@@ -43,7 +50,7 @@ pub(in super::super) async fn record_signed(
     };
     let program = offered_program(api, job).await?;
     check_policy(api, job).await?;
-    let priority = match priority {
+    let priority = match unsigned.priority {
         Some(chosen) => chosen,
         None => default_priority(api, parent).await?,
     };
@@ -75,7 +82,7 @@ pub(in super::super) async fn record_signed(
         id: signed.id(),
         submitter_key: job.submitter_key,
         signed: signed.encode(),
-        title,
+        title: unsigned.title,
         program: format!("{}@{}", program.prog.name, program.prog.version),
         task_count: job.task_count,
         // A job over a source has the list of that version.
@@ -91,6 +98,12 @@ pub(in super::super) async fn record_signed(
         lasts_ms: (!has_deadline).then_some(DEFAULT_DEADLINE_MS),
         priority,
     };
+    api.store
+        .stage_links_add(new.id, unsigned.input_from)
+        .await?;
+    if parent.is_some() {
+        api.store.rerun_list_add(new.id, list).await?;
+    }
     api.store.job_add(&new, &blobs).await?;
     Ok(())
 }

@@ -4,7 +4,7 @@
 use super::super::auth::Viewer;
 use super::super::extract::{Path, Query};
 use super::super::shares::{JSON, Network};
-use super::super::{Api, ApiError};
+use super::super::{Api, ApiError, verdict};
 use super::page_cache::{CachedPage, JobVersion};
 use super::{Sight, decode, seen_job, take_turn};
 use crate::store::{DecisionRecord, JobRecord};
@@ -15,6 +15,7 @@ use axum::response::{IntoResponse as _, Response};
 use serde::Deserialize;
 use shared::api::jobs::{ResultsPage, TaskResult};
 use shared::api::problem::Problem;
+use shared::api::verdict::Level;
 use shared::api::{DEFAULT_PAGE_SIZE, MAX_PAGE_SIZE};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;
@@ -49,7 +50,8 @@ pub(in super::super) struct ResultsKey {
 /// the job's submitter, holders of its link, and everybody if it shows its result or picture.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/results", tag = "jobs", params(("id" = JobId, Path), After),
     security((), ("signature" = []), ("token" = ["jobs:read"]), ("link" = [])),
-    responses((status = 200, body = ResultsPage), (status = 404, body = Problem)))]
+    responses((status = 200, body = ResultsPage,
+        headers(("manyhands-verdict" = Level, description = "The level of the server's verdict on the job's result"))), (status = 404, body = Problem)))]
 pub(in super::super) async fn results(
     State(api): State<Arc<Api>>,
     viewer: Viewer,
@@ -63,11 +65,13 @@ pub(in super::super) async fn results(
         after: query.after,
         limit: limit.clamp(1, MAX_PAGE_SIZE),
     };
-    let Some(_turn) = take_turn(&api, &viewer, network, &record).await? else {
-        return Ok(Json(read(&api, id, key).await?).into_response());
-    };
+    let turn = take_turn(&api, &viewer, network, &record).await?;
+    let verdict = verdict::header::for_job(&api, &record).await?;
+    if turn.is_none() {
+        return Ok((verdict, Json(read(&api, id, key).await?)).into_response());
+    }
     let page = for_visitors(&api, &record, key).await?;
-    api.shares.send(network, JSON, page)
+    Ok((verdict, api.shares.send(network, JSON, page)?).into_response())
 }
 
 /// The encoded page. One that is final is read once for all visitors.

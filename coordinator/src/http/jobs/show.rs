@@ -13,6 +13,7 @@ use axum::extract::State;
 use serde::Deserialize;
 use shared::api::jobs::{JobState, JobView};
 use shared::api::problem::{Problem, ProblemCode};
+use shared::api::verdict::Verdict;
 use shared::api::{Page, PageQuery};
 use shared::ids::JobId;
 use shared::job::Shown;
@@ -104,6 +105,9 @@ pub(in super::super) async fn one(
     let gets_inputs = turn.is_some() && is_shown(&api, &viewer, &record, Sight::Inputs).await?;
     let mut view = view(&api, record).await?;
     view.inputs_shared = gets_inputs;
+    if turn.is_some() {
+        view.verdict = view.verdict.map(Verdict::without_step);
+    }
     if turn.is_some()
         && let Some(record) = api.store.job_listing(shown_as).await?
         && !record.hidden

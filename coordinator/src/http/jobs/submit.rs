@@ -1,16 +1,16 @@
 //! Submits a job (`POST jobs`): records the signed job and answers which blobs are still missing. A
 //! job can be submitted again to ask for them.
 
-use super::super::auth::{Caller, check_not_stolen};
+use super::super::auth::{Caller, Viewer, check_not_stolen};
 use super::super::posted::{Posted, PostedBody};
-use super::super::{Api, ApiError};
+use super::super::{Api, ApiError, verdict};
 use super::check::{Checked, check};
-use super::recording::record_signed;
-use super::start_jobs;
+use super::recording::{Unsigned, record_signed};
+use super::{Sight, audience, start_jobs};
 use crate::store::JobStage;
 use axum::Json;
 use axum::extract::State;
-use shared::api::jobs::{JobSubmitted, SubmitJob};
+use shared::api::jobs::{EarlierResult, JobSubmitted, MAX_EARLIER_RESULTS, SubmitJob};
 use shared::api::problem::{Problem, ProblemCode};
 use shared::api::tokens::Scope;
 use shared::ids::JobId;
@@ -45,9 +45,26 @@ pub(in super::super) async fn submit(
     check_not_stolen(&api, checked.signed.job().submitter_key).await?;
     let Checked { signed, leaves } = checked;
     let id = signed.id();
-    if api.store.job_get(id).await?.is_none() {
-        let (title, priority) = (body.title, body.priority);
-        record_signed(&api, &signed, title, priority, &leaves, &body.leaves).await?;
+    let owner = signed.job().submitter_key;
+    let is_new = api.store.job_get(id).await?.is_none();
+    // Anybody with a token could send a signed job again, and must not add links to it then.
+    let may_link = is_new || matches!(caller, Caller::Key(_));
+    if may_link {
+        check_earlier_results(&api, caller, &body.input_from).await?;
+    }
+    if is_new && body.accept_doubt == Some(false) {
+        let source = signed.job().input.source();
+        Box::pin(verdict::check_input(&api, owner, source, &body.input_from)).await?;
+    }
+    if is_new {
+        let unsigned = Unsigned {
+            title: body.title,
+            priority: body.priority,
+            input_from: &body.input_from,
+        };
+        record_signed(&api, &signed, unsigned, &leaves, &body.leaves).await?;
+    } else if may_link {
+        api.store.stage_links_add(id, &body.input_from).await?;
     }
     Ok(Json(answer(&api, id).await?))
 }
@@ -75,6 +92,38 @@ fn check_signer(caller: &Caller, checked: &Checked) -> Result<(), ApiError> {
         }
         _ => Ok(()),
     }
+}
+
+/// A link lets its maker follow the verdict on the earlier job, so the caller must be allowed to
+/// read that job's result. The error does not tell whether the job exists.
+async fn check_earlier_results(
+    api: &Api,
+    caller: Caller,
+    results: &[EarlierResult],
+) -> Result<(), ApiError> {
+    let invalid = |detail| ApiError::field(ProblemCode::JobInvalid, "/input_from", detail);
+    if results.len() > MAX_EARLIER_RESULTS {
+        return Err(invalid(format!(
+            "a job may read the results of at most {MAX_EARLIER_RESULTS} jobs"
+        )));
+    }
+    let viewer = Viewer::Caller(caller);
+    for result in results {
+        let id = result.job_id;
+        let unknown = || invalid(format!("there is no job {id} whose result you may read"));
+        let record = api.store.job_get(id).await?.ok_or_else(unknown)?;
+        if !viewer.may_see(record.job.submitter_key)
+            && !audience::is_shown(api, &viewer, &record, Sight::Result).await?
+        {
+            return Err(unknown());
+        }
+        if !result.has_valid_ranges(record.job.task_count) {
+            return Err(invalid(format!(
+                "own_tasks must be separate, ascending ranges of the tasks of job {id}"
+            )));
+        }
+    }
+    Ok(())
 }
 
 async fn answer(api: &Api, job_id: JobId) -> Result<JobSubmitted, ApiError> {

@@ -3,6 +3,7 @@
 
 use super::super::auth::Reader;
 use super::super::extract::{Path, Query};
+use super::super::verdict::{self, header::VerdictHeader};
 use super::super::{Api, ApiError, cursor};
 use super::{decode, own_job};
 use crate::store::{DecisionRecord, JobRecord};
@@ -12,6 +13,7 @@ use serde::Deserialize;
 use shared::api::disputes::Dispute;
 use shared::api::jobs::{SeatView, TaskLog, TaskLogEntry, TaskState, TaskView};
 use shared::api::problem::Problem;
+use shared::api::verdict::Level;
 use shared::api::{Page, PageQuery};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{JobId, NodeKey, UnixMs};
@@ -62,12 +64,13 @@ pub(in super::super) async fn tasks(
 /// One task.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/tasks/{task}", tag = "jobs",
     params(("id" = JobId, Path), ("task" = u32, Path)), security(("signature" = []), ("token" = ["jobs:read"])),
-    responses((status = 200, body = TaskView), (status = 404, body = Problem)))]
+    responses((status = 200, body = TaskView,
+        headers(("manyhands-verdict" = Level, description = "The level of the server's verdict on the job's result"))), (status = 404, body = Problem)))]
 pub(in super::super) async fn task(
     State(api): State<Arc<Api>>,
     Reader(caller): Reader,
     Path((id, task)): Path<(JobId, u32)>,
-) -> Result<Json<TaskView>, ApiError> {
+) -> Result<(VerdictHeader, Json<TaskView>), ApiError> {
     let record = own_job(&api, &caller, id).await?;
     if task >= record.job.task_count {
         return Err(ApiError::not_found("task"));
@@ -79,7 +82,7 @@ pub(in super::super) async fn task(
     };
     let decided_at = decision.map(|decision| decision.decided_at_ms);
     view.disputes = disputes(&api, id, task, decided_at).await?;
-    Ok(Json(view))
+    Ok((verdict::header::for_job(&api, &record).await?, Json(view)))
 }
 
 type Tasks = (Vec<TaskView>, Option<u32>);

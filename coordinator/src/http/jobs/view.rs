@@ -1,6 +1,6 @@
 //! View of a recorded job for its submitter, from what the store and the hub know.
 
-use super::super::{Api, ApiError};
+use super::super::{Api, ApiError, verdict};
 use super::decode;
 use super::program_notes::answers;
 use crate::hub::JobLive;
@@ -94,7 +94,7 @@ async fn view_with(
     let progress = task_progress(api, &record).await?;
     let answers = answers(api, &record, program.own.as_deref()).await?;
     let policy_program = policy_program(api, &job).await?;
-    let doubts = api.hub.doubts(&record, is_awaited).await?;
+    let report = Box::pin(verdict::of_job(api, &record, is_awaited)).await?;
     let reason = reason(&record);
     let keep_ms = u64::from(api.config.limits.keep_days).saturating_mul(DAY_MS);
     let kept_until_ms = last_end(record.ended_at_ms, &subsets).map(|ended| ended.plus(keep_ms));
@@ -129,7 +129,8 @@ async fn view_with(
         seconds_left: progress.activity.seconds_left,
         activity: record.ended_at_ms.is_none().then_some(progress.activity),
         standing: record.standing,
-        doubts,
+        doubts: report.doubts,
+        verdict: Some(report.verdict),
         reuse: record.reuse,
         job: record.job.signed,
         leaves_sha256: record.job.leaves_sha256,

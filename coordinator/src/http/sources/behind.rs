@@ -3,17 +3,14 @@
 //! Everybody gets the answer. So it has only what is public anyway: names and numbers of versions,
 //! the state of standing jobs, and how many outputs are in doubt.
 
-use super::super::jobs::decode;
 use super::super::standing_jobs::view::status;
+use super::super::verdict::origin::Origin;
 use super::super::{Api, ApiError};
-use super::publish::origin::outputs;
-use crate::store::{JobRecord, SourceRecord, StandingJobRecord, WhichSource};
+use crate::store::{SourceRecord, WhichSource};
 use shared::api::behind::{Behind, BehindCause, VersionName};
 use shared::api::chain::MAX_CHAIN_SOURCES;
 use shared::api::doubts::Doubts;
-use shared::job::leaf::input_root;
 use shared::source::Source;
-use shared::standing_job::SignedStandingJob;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of versions that one request checks: those of a picture, and as many inputs
@@ -42,7 +39,7 @@ impl Steps {
         if record.source.version < record.newest {
             let newest = VersionName {
                 version: record.newest,
-                ..name_of(&record.source)
+                ..VersionName::of(&record.source)
             };
             return Ok(vec![Behind {
                 newest: Some(newest),
@@ -111,6 +108,7 @@ fn combined(one: Doubts, other: Doubts) -> Doubts {
         results: one.results.saturating_add(other.results),
         only_liars: one.only_liars.saturating_add(other.only_liars),
         contradicted: one.contradicted.saturating_add(other.contradicted),
+        disproved: one.disproved.saturating_add(other.disproved),
         counting: one.counting || other.counting,
         round: one.round || other.round,
         obstacle: one.obstacle.and(other.obstacle),
@@ -147,7 +145,7 @@ async fn check(api: &Api, version: &Source) -> Result<Step, ApiError> {
         Some(because(version, BehindCause::Function))
     } else {
         changed.map(|input| Behind {
-            newest: Some(name_of(input)),
+            newest: Some(VersionName::of(input)),
             ..because(version, BehindCause::Data)
         })
     };
@@ -157,97 +155,11 @@ async fn check(api: &Api, version: &Source) -> Result<Step, ApiError> {
     Ok(Step { behind, input })
 }
 
-/// The jobs behind a version.
-#[derive(Debug)]
-struct Origin {
-    /// The job that made it. Readers reduce it with that job's function.
-    maker: Option<JobRecord>,
-    /// The newest job with these outputs: a later run publishes nothing if its outputs are equal.
-    /// For data that the owner has published over the outputs of a run, that run.
-    latest: Option<JobRecord>,
-    /// The standing job that has the present function.
-    standing: Option<StandingJobRecord>,
-}
-
-impl Origin {
-    async fn of(api: &Api, version: &Source) -> Result<Self, ApiError> {
-        let store = &api.store;
-        let maker = match version.made_by {
-            Some(job) => store.job_get(job).await?,
-            None => None,
-        };
-        let made_for = match maker.as_ref().and_then(|maker| maker.standing) {
-            Some(standing) => store.standing_get(standing).await?,
-            None => None,
-        };
-        // The owner may have published the outputs of a run under another name.
-        let made_for = made_for.filter(|one| one.posted.publishes.as_ref() == Some(&version.name));
-        let writer = store.standing_writing(&version.name, version.owner_key, None);
-        let writer = writer.await?.filter(|writer| {
-            writer.end.is_none() || made_for.as_ref().is_some_and(|old| old.num < writer.num)
-        });
-        let published = [&writer, &made_for].map(|standing| standing.as_ref()?.published);
-        let published = published
-            .into_iter()
-            .flatten()
-            .find(|run| maker.is_none() || run.version == version.version);
-        let latest = match published {
-            Some(run) if Some(run.job) != version.made_by => store.job_get(run.job).await?,
-            _ => maker.clone(),
-        };
-        Ok(Self {
-            maker,
-            latest,
-            standing: writer.or(made_for),
-        })
-    }
-
-    fn has_other_function(&self) -> Result<bool, ApiError> {
-        let (Some(maker), Some(standing)) = (&self.maker, &self.standing) else {
-            return Ok(false);
-        };
-        let standing =
-            SignedStandingJob::read(&standing.posted.signed).map_err(ApiError::internal)?;
-        let (old, new) = (decode(maker)?, &standing.standing_job().job);
-        Ok(old.module_sha256 != new.module_sha256
-            || old.manifest_sha256 != new.manifest_sha256
-            || old.args != new.args
-            || old.common_sha256 != new.common_sha256
-            || old.seed != new.seed)
-    }
-
-    /// Whether a result in the version is void, or was decided again with another output.
-    async fn has_wrong_output(&self, api: &Api, version: &Source) -> Result<bool, ApiError> {
-        let (Some(_), Some(job)) = (&self.maker, &self.latest) else {
-            return Ok(false);
-        };
-        let published = self
-            .standing
-            .as_ref()
-            .and_then(|standing| standing.published);
-        let is_corrected = published.is_some_and(|run| {
-            (run.job, run.taken_back, run.root) == (job.job.id, job.taken_back, version.root)
-        });
-        if job.taken_back == 0 || is_corrected {
-            return Ok(false);
-        }
-        Ok(job.accepted < job.job.task_count
-            || input_root(outputs(api, job.job.id).await?) != version.root)
-    }
-}
-
 fn because(version: &Source, cause: BehindCause) -> Behind {
     Behind {
-        step: name_of(version),
+        step: VersionName::of(version),
         cause,
         newest: None,
         standing: None,
-    }
-}
-
-fn name_of(version: &Source) -> VersionName {
-    VersionName {
-        name: version.name.clone(),
-        version: version.version,
     }
 }

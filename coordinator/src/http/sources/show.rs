@@ -5,7 +5,7 @@
 
 use super::super::extract::{Path, Query};
 use super::super::shares::Network;
-use super::super::{Api, ApiError, cursor};
+use super::super::{Api, ApiError, cursor, verdict};
 use super::behind::{Steps, doubts};
 use super::reading::{by_name, unknown, which};
 use super::{version_view, view};
@@ -59,7 +59,15 @@ pub(in super::super) async fn list(
         .store
         .sources_page(&search, filter.owner, after, query.size());
     let page = page.await?;
-    Ok(Json(cursor::page(page, view)))
+    let mut verdicts = Vec::new();
+    for record in &page.items {
+        verdicts.push(Box::pin(verdict::of_version(&api, &record.source)).await?);
+    }
+    let mut page = cursor::page(page, view);
+    for (view, verdict) in page.items.iter_mut().zip(verdicts) {
+        view.verdict = verdict;
+    }
+    Ok(Json(page))
 }
 
 /// Decoded page token: the name of a source.
@@ -151,6 +159,7 @@ pub(in super::super) async fn one(
     let doubts = Box::pin(doubts(&api, &record.source, &mut behind)).await?;
     Ok(Json(SourceView {
         doubts,
+        verdict: Box::pin(verdict::of_version(&api, &record.source)).await?,
         behind: Some(behind),
         written_by: writer.map(|writer| writer.posted.id),
         copies: copies.into_iter().map(copy_view).collect(),

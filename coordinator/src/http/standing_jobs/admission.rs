@@ -2,11 +2,11 @@
 
 use super::super::blobs::put::own;
 use super::super::jobs::check::{CheckedLeaves, check_limits};
-use super::super::jobs::recording::record_signed;
+use super::super::jobs::recording::{Unsigned, record_signed};
 use super::super::jobs::start_jobs;
 use super::super::sources::publish;
 use super::super::sources::reading::access;
-use super::super::{Api, ApiError};
+use super::super::{Api, ApiError, verdict};
 use super::begin;
 use super::check::check_submitter;
 use crate::standing_jobs::{Admission, Context, engine};
@@ -35,6 +35,18 @@ impl Admission for Api {
         Ok(access(self, source, key).await?.may_read)
     }
 
+    async fn check_input(
+        &self,
+        standing: &StandingJobRecord,
+        version: Option<SourceId>,
+    ) -> Result<(), ApiError> {
+        if !standing.posted.refuses_wrong_input {
+            return Ok(());
+        }
+        let owner = standing.posted.submitter_key;
+        Box::pin(verdict::check_input(self, owner, version, &[])).await
+    }
+
     async fn record_run(
         &self,
         run: &SignedJob,
@@ -43,9 +55,14 @@ impl Admission for Api {
     ) -> Result<(), ApiError> {
         check_submitter(self, run.job().submitter_key).await?;
         check_limits(run.job(), &self.config.limits)?;
-        let (title, priority) = (of.posted.title.clone(), Some(of.posted.priority));
+        self.check_input(of, Some(version)).await?;
+        let unsigned = Unsigned {
+            title: of.posted.title.clone(),
+            priority: Some(of.posted.priority),
+            input_from: &[],
+        };
         let leaves = CheckedLeaves::Source(version);
-        record_signed(self, run, title, priority, &leaves, &[]).await
+        record_signed(self, run, unsigned, &leaves, &[]).await
     }
 
     async fn start_run(&self, run: JobId) -> Result<(), ApiError> {

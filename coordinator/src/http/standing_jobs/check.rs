@@ -84,6 +84,7 @@ pub(super) async fn check(
         version: first.source.version.saturating_sub(1),
         created_at_ms: api.clock.now(),
         priority,
+        refuses_wrong_input: false,
     })
 }
 

@@ -42,7 +42,8 @@ pub(in super::super) async fn post(
     let standing_id = signed.id();
     if api.store.standing_get(standing_id).await?.is_none() {
         let priority = body.priority.unwrap_or_default();
-        let standing = check(&api, &signed, body.title, priority).await?;
+        let mut standing = check(&api, &signed, body.title, priority).await?;
+        standing.refuses_wrong_input = body.accept_doubt == Some(false);
         api.store.standing_add(&standing).await?;
     }
     let (missing, replaces) = match api.store.standing_get(standing_id).await? {

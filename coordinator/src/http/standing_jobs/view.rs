@@ -67,6 +67,7 @@ pub(in super::super) async fn view(
         priority: posted.priority,
         newest_runs,
         standing: posted.signed,
+        refuses_wrong_input: posted.refuses_wrong_input,
     })
 }
 
@@ -150,6 +151,7 @@ mod tests {
                 version: 0,
                 created_at_ms: BEGAN,
                 priority: Priority::Normal,
+                refuses_wrong_input: false,
             },
             num: 1,
             stage: StandingJobStage::Open,

@@ -476,6 +476,7 @@ impl Rebuilding {
             version: first.source.version.saturating_sub(1),
             created_at_ms: at.time,
             priority: Priority::Normal,
+            refuses_wrong_input: false,
         };
         Ok(self.store.standing_add_again(&self.lease, &new).await?)
     }

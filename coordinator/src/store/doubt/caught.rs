@@ -47,7 +47,7 @@ const KEYS: &str = "SELECT c.node_key, CASE WHEN EXISTS (SELECT 1 FROM caught_ke
      AND o.is_lifted = 0 AND (o.owner_key IS NULL OR o.owner_key = j.submitter_key)) THEN 1 ELSE 0 END AS is_struck \
      FROM jobs j CROSS JOIN caught_keys c WHERE j.num = $3 AND c.num BETWEEN $1 AND $2 \
      AND (c.owner_key IS NULL OR c.owner_key = j.submitter_key)";
-const CERTS: &str = "SELECT d.job AS num, d.task, d.kind, d.entry, r.state, r.caught, r.checks, r.dissent FROM decisions d \
+const CERTS: &str = "SELECT d.job AS num, d.task, d.kind, d.entry, r.state, r.caught, r.checks, r.dissent, r.is_disproved FROM decisions d \
      LEFT JOIN reviews r ON r.job = d.job AND r.task = d.task \
      WHERE d.job = $1 AND d.task >= $2 AND d.kind = 0 AND d.of_job IS NULL ORDER BY d.task LIMIT $3";
 /// Another request may have done the same step.

@@ -18,6 +18,8 @@ pub struct DoubtCounts {
     pub results: u32,
     /// Those that only caught keys have signed.
     pub only_liars: u32,
+    /// Those that their owner has appealed against.
+    pub disproved: u32,
 }
 
 const ANY: &str = concat!(
@@ -29,23 +31,23 @@ const ANY: &str = concat!(
 );
 /// The time grows with the results in doubt, not with the job: `CROSS JOIN` and `+` make SQLite
 /// begin with the reviews ("The SQLite Query Optimizer Overview").
-const COUNTS: &str = "SELECT j.id, r.state, COUNT(*) AS results, CAST(SUM(r.only_liars) AS BIGINT) AS only_liars \
-     FROM jobs j CROSS JOIN reviews r CROSS JOIN decisions d WHERE j.id = $1 AND r.job = j.num AND r.state BETWEEN 1 AND 5 \
+const COUNTS: &str = "SELECT j.id, r.state, COUNT(*) AS results, CAST(SUM(r.only_liars) AS BIGINT) AS only_liars, \
+     CAST(SUM(r.is_disproved) AS BIGINT) AS disproved \
+     FROM jobs j CROSS JOIN reviews r CROSS JOIN decisions d WHERE j.id = $1 AND r.job = j.num AND r.state IN (1, 2, 3, 4, 5, 7) \
      AND d.job = r.job AND d.task = r.task AND d.kind = 0 AND d.of_job IS NULL GROUP BY j.id, r.state \
-     UNION ALL SELECT o.id, r.state, COUNT(*), CAST(SUM(r.only_liars) AS BIGINT) \
+     UNION ALL SELECT o.id, r.state, COUNT(*), CAST(SUM(r.only_liars) AS BIGINT), CAST(SUM(r.is_disproved) AS BIGINT) \
      FROM jobs j CROSS JOIN repairs p CROSS JOIN jobs o CROSS JOIN reviews r CROSS JOIN decisions d \
      WHERE j.id = $1 AND p.computation = j.computation AND p.job <> j.num AND o.num = p.job AND r.job = p.job \
-     AND r.state BETWEEN 1 AND 5 AND d.of_job = r.job AND d.of_task = r.task AND +d.job = j.num GROUP BY o.id, r.state";
-const OWN: &str = "SELECT r.task, r.state, r.caught, r.checks, d.kind, d.status, d.code, d.fuel, d.output_len, d.output_sha256 \
+     AND r.state IN (1, 2, 3, 4, 5, 7) AND d.of_job = r.job AND d.of_task = r.task AND +d.job = j.num GROUP BY o.id, r.state";
+const OWN: &str = "SELECT r.task, r.state, r.is_disproved, r.caught, r.checks, d.kind, d.status, d.code, d.fuel, d.output_len, d.output_sha256 \
      FROM reviews r LEFT JOIN decisions d ON d.job = r.job AND d.task = r.task \
      WHERE r.job = (SELECT num FROM jobs WHERE id = $1) AND r.task >= $2 ORDER BY r.task LIMIT $3";
-const REUSED: &str = "SELECT d.task, r.state, r.caught, r.checks, d.kind, d.status, d.code, d.fuel, d.output_len, d.output_sha256 \
+const REUSED: &str = "SELECT d.task, r.state, r.is_disproved, r.caught, r.checks, d.kind, d.status, d.code, d.fuel, d.output_len, d.output_sha256 \
      FROM decisions d CROSS JOIN reviews r WHERE d.job = (SELECT num FROM jobs WHERE id = $1) AND d.task BETWEEN $2 AND $4 \
      AND r.job = d.of_job AND r.task = d.of_task ORDER BY d.task LIMIT $3";
-const UNDISPUTED: &str = "SELECT o.id, COALESCE(d.of_task, d.task) AS task FROM decisions d \
-     JOIN jobs o ON o.num = COALESCE(d.of_job, d.job) \
-     WHERE d.job = (SELECT num FROM jobs WHERE id = $1) AND d.task = $2 AND d.kind = 0 AND NOT EXISTS \
-     (SELECT 1 FROM reviews r WHERE r.job = o.num AND r.task = COALESCE(d.of_task, d.task) AND r.state = 4)";
+const VOIDS: &str = "SELECT COUNT(*) AS tasks, COUNT(d.idx) AS replaced FROM reviews r \
+     LEFT JOIN decisions d ON d.job = r.job AND d.task = r.task WHERE r.job = $1 AND r.was_void = 1";
+const VOID_TASKS: &str = "SELECT task FROM reviews WHERE job = $1 AND was_void = 1";
 
 impl Store {
     /// Whether any review or search may concern the job. Most jobs need only this query.
@@ -61,6 +63,7 @@ impl Store {
                 state: ReviewState::read(row)?,
                 results: row.number("results")?,
                 only_liars: row.number("only_liars")?,
+                disproved: row.number("disproved")?,
             })
         });
         counts.collect()
@@ -91,18 +94,17 @@ impl Store {
         Ok(Page::cut(reviews, limit, |last: &TaskReview| last.task + 1))
     }
 
-    /// The job and task that have the certificate of this task's result. `None` if there is none,
-    /// or if it already waits for the referee.
-    pub async fn undisputed_certificate(
-        &self,
-        job: JobId,
-        task: u32,
-    ) -> Result<Option<(JobId, u32)>> {
-        let row = sql!(UNDISPUTED, job, task)
-            .fetch_optional(&self.reader)
-            .await?;
-        row.map(|row| Ok((row.id("id")?, row.number("task")?)))
-            .transpose()
+    /// The number of tasks whose result was declared void, and how many of them have a new one on
+    /// the ledger. `job` is the `num` of its record.
+    pub async fn void_counts(&self, job: i64) -> Result<(u32, u32)> {
+        let row = sql!(VOIDS, job).fetch_one(&self.reader).await?;
+        Ok((row.number("tasks")?, row.number("replaced")?))
+    }
+
+    /// The tasks whose result was declared void, whether or not they have a new one.
+    pub async fn void_tasks(&self, job: i64) -> Result<Vec<u32>> {
+        let rows = sql!(VOID_TASKS, job).fetch_all(&self.reader).await?;
+        rows.iter().map(|row| row.number("task")).collect()
     }
 }
 
@@ -111,11 +113,13 @@ fn review(row: &AnyRow) -> Result<TaskReview> {
     let caught: Vec<NodeKey> = row.json_or_null("caught")?.unwrap_or_default();
     let mut checks: Vec<CheckVote> = row.json_or_null("checks")?.unwrap_or_default();
     checks.retain(|check| !caught.contains(&check.node_key));
+    let disproved = has_cert && row.flag("is_disproved")?;
     Ok(TaskReview {
         task: row.number("task")?,
         outcome: has_cert.then(|| outcome(row)).transpose()?,
         caught,
-        disputed: has_cert && ReviewState::read(row)?.is_contradicted(),
+        disputed: disproved || (has_cert && ReviewState::read(row)?.is_contradicted()),
+        disproved,
         checks,
     })
 }

@@ -58,8 +58,11 @@ pub(super) async fn revoke(tx: &mut Tx, job: i64, task: u32, now: UnixMs) -> Res
     let mut again = Vec::new();
     for (taker, mut tasks) in takers {
         tasks.sort_unstable();
-        for (task, _) in &tasks {
+        for (task, is_stored) in &tasks {
             doubt::reset(tx, taker, *task).await?;
+            if *is_stored {
+                doubt::set_void(tx, taker, *task, true).await?;
+            }
         }
         let stored = tasks.iter().filter(|(_, is_stored)| *is_stored).count();
         let uncount = sql!(UNCOUNT, taker, tasks.len(), stored);
@@ -96,6 +99,7 @@ pub(super) async fn restore(tx: &mut Tx, job: i64, task: u32, now: UnixMs) -> Re
         let restore = sql!(RESTORE, taker, task, counted.signed("last_seq")?, now);
         restore.execute(tx.conn()).await?;
         sql!(FORGET, taker, task).execute(tx.conn()).await?;
+        doubt::set_void(tx, taker, row.number("task")?, false).await?;
     }
     Ok(())
 }

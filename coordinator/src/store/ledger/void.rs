@@ -53,9 +53,9 @@ macro_rules! columns {
     };
 }
 const KEEP: &str = concat!(
-    "INSERT INTO void_certificates (job, task, seq, ",
+    "INSERT INTO void_certificates (job, task, seq, was_disproved, ",
     columns!(),
-    ") SELECT job, task, seq, ",
+    ") SELECT job, task, seq, COALESCE((SELECT r.is_disproved FROM reviews r WHERE r.job = $1 AND r.task = $2), 0), ",
     columns!(),
     " FROM decisions WHERE job = $1 AND task = $2"
 );
@@ -80,6 +80,9 @@ const RESTORE: &str = concat!(
     columns!(),
     " FROM void_certificates WHERE job = $1 AND idx = $2"
 );
+const RESTORE_REVIEW: &str = "UPDATE reviews SET is_disproved = (SELECT v.was_disproved FROM void_certificates v \
+     WHERE v.job = $1 AND v.idx = $3), was_void = CASE WHEN EXISTS (SELECT 1 FROM void_certificates v \
+     WHERE v.job = $1 AND v.task = $2 AND v.idx <> $3) THEN 1 ELSE 0 END WHERE job = $1 AND task = $2";
 const FORGET: &str = "DELETE FROM void_certificates WHERE job = $1 AND idx = $2";
 const STORED: &str =
     "UPDATE void_certificates SET void_idx = $3 WHERE job = $1 AND task = $2 AND void_idx IS NULL";
@@ -175,6 +178,7 @@ async fn set_aside(tx: &mut Tx, job: i64, task: u32, now: UnixMs) -> Result<()> 
     sql!(KEEP, job, task).execute(tx.conn()).await?;
     let cert = sql!(DELETE, job, task).fetch_one(tx.conn()).await?;
     doubt::reset(tx, job, task).await?;
+    doubt::set_void(tx, job, task, true).await?;
     let seq = count(tx, job, &cert, -1).await?;
     helpers::uncount(tx, job, cert.number("seq")?, &cert.bytes("entry")?).await?;
     let again = JobEvent::TaskAttempt {
@@ -209,6 +213,8 @@ pub(super) async fn refused(tx: &mut Tx, row: &AnyRow, now: UnixMs) -> Result<Dr
     let seq = count(tx, job, &cert, 1).await?;
     let index = cert.signed("idx")?;
     sql!(RESTORE, job, index, seq).execute(tx.conn()).await?;
+    let review = sql!(RESTORE_REVIEW, job, task, index);
+    review.execute(tx.conn()).await?;
     sql!(FORGET, job, index).execute(tx.conn()).await?;
     doubt::contradict(tx, (job, task), ReviewState::BeyondReferee).await?;
     taken::restore(tx, job, task, now).await?;

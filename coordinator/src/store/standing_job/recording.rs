@@ -108,6 +108,7 @@ mod tests {
             version: 0,
             created_at_ms: BEGAN,
             priority: Priority::Normal,
+            refuses_wrong_input: false,
         };
         store.standing_add(&new).await.unwrap();
         assert!(store.standing_begin(lease, new.id).await.unwrap());

@@ -1,10 +1,11 @@
 //! State of the open job: what the coordinator reports, and what this browser has verified.
 
-use super::{Checked, Doubt, Fault, OnLedger, PageError, Recomputed};
+use super::{Checked, Fault, OnLedger, PageError, Recomputed, Repair};
 use serde::{Deserialize, Serialize};
-use shared::api::jobs::{JobState, JobView, JobWarnings, TaskCounts};
+use shared::api::jobs::{EarlierResult, JobState, JobView, JobWarnings, TaskCounts};
 use shared::api::public::FailureGroup;
 use shared::api::status::ServerLimits;
+use shared::api::verdict::Verdict;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{Digest, JobId, UnixMs};
 use shared::job::{Limits, Listing, PolicyProgram};
@@ -65,11 +66,15 @@ pub struct JobUpdate {
     pub checked: Checked,
     /// How many of these results are on the ledger. Only they count as verified.
     pub ledger: OnLedger,
-    pub doubt: Doubt,
+    /// The verdict on these results, with what this browser has computed itself.
+    pub verdict: Verdict,
+    pub repair: Repair,
     /// `None` until the sample has ended.
     pub recomputed: Option<Recomputed>,
     /// State of the result.
     pub result: ResultState,
+    /// The link from a job that gets the result as its input. `None` until all checks have ended.
+    pub as_input: Option<EarlierResult>,
     /// Number of files in the zip of the outputs; 0 while there is none.
     pub output_files: usize,
     /// Whether tasks wrote some of them. The others hold what the tasks printed.
@@ -164,9 +169,11 @@ pub enum ResultState {
     Folding,
     /// This browser runs the tasks itself.
     Computing {
-        /// Tasks that have an output.
+        /// Tasks that have a sound result.
         done: u32,
     },
+    /// The result is known to be wrong, and is made only on request.
+    Withheld,
     /// The result is ready. Its bytes came with the first message that said so.
     Ready {
         /// Length in bytes.
@@ -174,8 +181,6 @@ pub enum ResultState {
         sha256: Digest,
         /// Tasks that are missing in it.
         missing: u32,
-        /// Tasks that only this browser has run. Nobody has voted on them.
-        unvoted: u32,
         /// Whether its lines are rows of a table.
         is_table: bool,
     },

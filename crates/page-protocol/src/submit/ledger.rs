@@ -8,7 +8,7 @@ use shared::job::PolicyProgram;
 use shared::ledger::bundle::VerifiedBundle;
 use shared::ledger::entry::done::DoneReason;
 use shared::ledger::rules::LedgerRule;
-use shared::submitter::verified_job::Verdict;
+use shared::submitter::verified_job::Decision;
 use std::collections::BTreeSet;
 
 /// A broken rule, with details.
@@ -134,7 +134,7 @@ impl From<&VerifiedBundle> for BundleFacts {
         let job = verified.jobs.get(&verified.job_id);
         let done = job.and_then(|job| job.done.as_ref());
         let tasks = verified.tasks.values();
-        let is_failed = |verdict: &Verdict| matches!(verdict, Verdict::Failed(_));
+        let is_failed = |verdict: &Decision| matches!(verdict, Decision::Failed(_));
         let cosigned = verified.checkpoint.cosigned.iter();
         let jobs = verified.jobs.values();
         let programs = jobs.filter_map(|one| one.signed.job().policy.program());

@@ -3,9 +3,9 @@
 use super::*;
 use crate::ledger::{Answer, BlockPage, CheckError, Found, ListedBlock, PinnedLedger, Question};
 use crate::submit::{
-    Chart, Checked, ColumnKind, Doubt, Draft, Fault, FromSubmitter, InputDraft, JobReader,
-    JobUpdate, LimitsDraft, ListingDraft, OnLedger, OutputsDraft, Permission, ProgramChoice,
-    ProgramLine, ResultState, RowsPage, RowsQuery, SourceRequest, SourceUpdate, SplitFacts,
+    Chart, Checked, ColumnKind, Draft, Fault, FromSubmitter, InputDraft, JobReader, JobUpdate,
+    LimitsDraft, ListingDraft, OnLedger, OutputsDraft, Permission, ProgramChoice, ProgramLine,
+    Repair, ResultState, RowsPage, RowsQuery, SourceRequest, SourceUpdate, SplitFacts,
     StandingJobBounds, StandingJobDraft, StandingJobEvent, StandingJobRequest, TaskEstimate,
     TaskSizing, ToSubmitter,
 };
@@ -13,6 +13,7 @@ use serde_json::json;
 use shared::api::chain::{ChainInput, ChainSource, ChainView};
 use shared::api::disputes::{Dispute, KeptOutput};
 use shared::api::doubts::{Doubts, Obstacle};
+use shared::api::jobs::EarlierResult;
 use shared::api::jobs::{
     Activity, Computed, JobState, JobView, JobWarnings, Priority, ReuseView, SeatView, TaskCounts,
     TaskState, TaskView, WaitingReason,
@@ -21,6 +22,7 @@ use shared::api::ledger::BlockView;
 use shared::api::public::{FailureGroup, Helper, JobProgress, PublicJob};
 use shared::api::standing_jobs::{RunView, StandingJobProblem, StandingJobState, StandingJobView};
 use shared::api::status::ServerLimits;
+use shared::api::verdict::{Evidence, Verdict};
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{Digest, JobId, LeaderKey, NodeKey, StandingJobId, SubmitterKey, UnixMs};
 use shared::job::input::{InputNote, Remark, RemarkedFiles};
@@ -184,6 +186,7 @@ fn the_progress_of_a_job_is_read_back_with_its_listing_and_its_failures() {
             rows: 1,
             tiles_per_task: 2,
         }),
+        verdict: None,
     };
     let helper = Helper {
         name: "Bob".into(),
@@ -399,12 +402,20 @@ fn the_open_job_is_read_back_with_its_listing_and_its_failures() {
         success: SuccessCodes::default(),
         checked: Checked::default(),
         ledger: OnLedger::default(),
-        doubt: Doubt {
-            differing: vec![3],
-            appeal: Some(Ok(())),
+        verdict: Verdict::of(Evidence {
+            differing: 1,
             obstacle: Some(Obstacle::RefereeOff),
-            ..Doubt::default()
+            ..Evidence::default()
+        }),
+        repair: Repair {
+            differing: vec![3],
+            ..Repair::default()
         },
+        as_input: Some(EarlierResult::new(
+            JobId([2; 32]),
+            Digest::NONE,
+            [].into_iter(),
+        )),
         recomputed: None,
         result: ResultState::Waiting,
         lacking: FailureCounts::default(),
@@ -449,6 +460,7 @@ fn standing_jobs_are_read_back_with_their_runs_and_problems() {
         priority: Priority::Normal,
         newest_runs: vec![run],
         standing: vec![1; 3],
+        refuses_wrong_input: false,
     };
     let source = ChainSource {
         name: "logs".into(),
@@ -499,6 +511,7 @@ fn progress_is_read_back_with_helpers_and_with_or_without_a_listing() {
         created_at_ms: UnixMs(1),
         ended_at_ms: None,
         picture: Some(PICTURE),
+        verdict: None,
     };
     for listing in [None, Some(vec![1, 2, 3])] {
         let progress = JobProgress {

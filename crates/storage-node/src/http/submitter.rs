@@ -135,6 +135,7 @@ fn view(id: JobId, stored: StoredJob, keep_days: u32) -> JobView {
         doubts: None,
         standing: stored.signed.run().map(|run| run.standing.id()),
         job: stored.signed.encode(),
+        verdict: None,
     }
 }
 

@@ -20,7 +20,7 @@ use shared::ledger::entry::done::DoneReason;
 use shared::ledger::fixture::{self, id_of};
 use shared::ledger::log::policy_text::QuorumPolicy;
 use shared::submitter::subset;
-use shared::submitter::verified_job::Verdict;
+use shared::submitter::verified_job::Decision;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tower::ServiceExt as _;
@@ -397,6 +397,6 @@ async fn a_job_of_many_blocks_and_tiles_is_proven() {
         .await;
     let verified = world.verified("").await;
     assert!(verified.header.size() > 600);
-    let accepted = |task: &u32| matches!(verified.tasks[task].verdict, Verdict::Accepted(_));
+    let accepted = |task: &u32| matches!(verified.tasks[task].verdict, Decision::Accepted(_));
     assert!([0, 1, 2].iter().all(accepted));
 }

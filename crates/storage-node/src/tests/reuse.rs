@@ -16,7 +16,7 @@ use shared::job::leaf::{Leaf, input_root};
 use shared::job::{Input, Job, ReuseMode};
 use shared::ledger::entry::reuse::{Reuse, ReuseRange};
 use shared::ledger::fixture::{self, RANGE, id_of, job_entry, reuse_entry, sharing};
-use shared::submitter::verified_job::{Verdict, VerifiedJob};
+use shared::submitter::verified_job::{Decision, VerifiedJob};
 use tower::ServiceExt as _;
 
 pub(super) fn lender() -> Job {
@@ -102,7 +102,7 @@ async fn results(world: &World) -> Vec<(u32, bool)> {
     let page: ResultsPage = read(world, format!("/api/v1/jobs/{id}/results")).await;
     let results = page.results.iter().map(|result| {
         let verdict = job.check(result).unwrap();
-        assert!(matches!(verdict, Verdict::Accepted(_)), "{verdict:?}");
+        assert!(matches!(verdict, Decision::Accepted(_)), "{verdict:?}");
         assert_eq!(result.output.as_deref(), Some(&[0][..]));
         (result.task, result.earlier_job.is_some())
     });

@@ -2,8 +2,9 @@
 //! entries were found are verified.
 
 use shared::ledger::bundle::UsedEntries;
-use shared::submitter::verified_job::{Verdict, VerifiedJob};
+use shared::submitter::verified_job::{Decision, VerifiedJob};
 use shared::vote::outcome::Status;
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// The publication of a program. On the ledger a name belongs to its first publisher, so only that
@@ -39,13 +40,13 @@ pub(crate) struct SeparateEntry {
     pub(crate) entry: Vec<u8>,
     /// Its claimed index in the log. `None` for a publication that is not on the ledger yet.
     pub(crate) index: Option<u64>,
-    /// Whether it decided a task. Otherwise it is the program's publication.
-    is_answer: bool,
+    /// The task that it decided. `None` for the program's publication.
+    task: Option<u32>,
 }
 
 impl EntryChecklist {
     /// Sets the publication of a program whose notes say which exit codes are answers.
-    pub fn set_publication(&mut self, publication: Publication) {
+    pub(super) fn set_publication(&mut self, publication: Publication) {
         self.publication = Some(publication);
     }
 
@@ -54,14 +55,14 @@ impl EntryChecklist {
     pub(super) fn note(
         &mut self,
         job: &VerifiedJob,
-        verdict: &Verdict,
+        decision: &Decision,
         is_good: bool,
         (entry, index): (&[u8], u64),
     ) {
-        let of_parent = usize::try_from(verdict.task()).ok();
+        let of_parent = usize::try_from(decision.task()).ok();
         let of_parent = of_parent.and_then(|at| job.parent_tasks().get(at));
         let has_exit_code =
-            matches!(verdict, Verdict::Accepted(cert) if cert.outcome.status != Status::Ok);
+            matches!(decision, Decision::Accepted(cert) if cert.outcome.status != Status::Ok);
         // A proof bundle has all entries of the job itself, but of subset jobs only those with
         // status 0.
         if job.parent_tasks().is_empty() || (is_good && !has_exit_code) {
@@ -70,8 +71,8 @@ impl EntryChecklist {
             } else {
                 &mut self.others
             };
-            let task = of_parent.copied().unwrap_or(verdict.task());
-            let is_taken = matches!(verdict, Verdict::Accepted(cert) if cert.job_id != job.id());
+            let task = of_parent.copied().unwrap_or(decision.task());
+            let is_taken = matches!(decision, Decision::Accepted(cert) if cert.job_id != job.id());
             if is_taken {
                 entries.note_taken(task, entry, index);
             } else {
@@ -81,7 +82,7 @@ impl EntryChecklist {
             self.alone.push(SeparateEntry {
                 entry: entry.to_vec(),
                 index: Some(index),
-                is_answer: true,
+                task: of_parent.copied(),
             });
         }
         if is_good && has_exit_code {
@@ -90,7 +91,7 @@ impl EntryChecklist {
                 .extend(publication.map(|publication| SeparateEntry {
                     entry: publication.prog,
                     index: publication.index,
-                    is_answer: false,
+                    task: None,
                 }));
         }
     }
@@ -104,6 +105,13 @@ impl EntryChecklist {
     pub const fn open(&self) -> usize {
         let in_bundles = self.good.len().saturating_add(self.others.len());
         in_bundles.saturating_add(self.alone.len())
+    }
+
+    /// The tasks with an entry that was not found yet.
+    pub(crate) fn open_tasks(&self) -> BTreeSet<u32> {
+        let alone = self.alone.iter().filter_map(|one| one.task);
+        let in_bundles = self.good.tasks().chain(self.others.tasks());
+        in_bundles.chain(alone).collect()
     }
 
     /// Number of good answers whose entry was found.
@@ -146,7 +154,7 @@ impl EntryChecklist {
 
     /// Marks the entries of these tasks as found, but for those that are looked up by themselves.
     /// Call it only after their bundle was verified.
-    pub fn set_found(&mut self, tasks: &Range<u32>) {
+    pub(crate) fn set_found(&mut self, tasks: &Range<u32>) {
         let (good, others) = (self.good.take(tasks), self.others.take(tasks));
         self.found_good = self.found_good.saturating_add(good.len());
         self.found.extend(&good);
@@ -154,7 +162,7 @@ impl EntryChecklist {
     }
 
     /// Marks the entries that were found in bundles as not found, so that they are looked up again.
-    pub fn reopen(&mut self) {
+    pub(crate) fn reopen(&mut self) {
         self.others.extend(&std::mem::take(&mut self.found));
     }
 
@@ -165,7 +173,7 @@ impl EntryChecklist {
 
     /// Marks the entry of `next_alone` as found.
     pub(crate) fn set_alone_found(&mut self) {
-        if self.alone.pop().is_some_and(|found| found.is_answer) {
+        if self.alone.pop().is_some_and(|found| found.task.is_some()) {
             self.found_good = self.found_good.saturating_add(1);
         }
     }

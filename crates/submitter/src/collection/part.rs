@@ -7,7 +7,7 @@ use shared::submitter::equal_runs::Answer;
 use shared::submitter::job_results::{JobResults, TaskFate};
 use shared::submitter::output_tree::StoredOutput;
 use shared::submitter::reports::{Checked, DissentLine, MAX_DISSENTS};
-use shared::submitter::verified_job::{Verdict, VerifiedJob};
+use shared::submitter::verified_job::{Decision, VerifiedJob};
 use shared::vote::cert::{Cert, Relaxed};
 use shared::vote::fail::Fail;
 use shared::vote::outcome::Status;
@@ -65,12 +65,12 @@ impl<P> Part<P> {
     }
 
     /// Adds a verified task. `piece` is the place of its output, if that counts.
-    pub(super) fn keep(&mut self, verdict: &Verdict, piece: Option<P>, index: Option<u64>) {
-        match verdict {
-            Verdict::Accepted(cert) => self.count_cert(cert, piece.is_some()),
-            Verdict::Failed(fail) => self.count_fail(fail),
+    pub(super) fn keep(&mut self, decision: &Decision, piece: Option<P>, index: Option<u64>) {
+        match decision {
+            Decision::Accepted(cert) => self.count_cert(cert, piece.is_some()),
+            Decision::Failed(fail) => self.count_fail(fail),
         }
-        self.results.keep(verdict, piece, index);
+        self.results.keep(decision, piece, index);
         let votes = self.results.votes();
         self.checked.votes = votes.counted;
         self.checked.outvoted = votes.outvoted;
@@ -129,15 +129,15 @@ fn least(one: u8, other: u8) -> u8 {
 }
 
 /// Counts the tasks of a job together with those of its subset jobs, which follow it in `parts`.
-/// `tasks` are the merged ones.
-pub(super) fn count<P>(parts: &[Part<P>], tasks: &[TaskFate<P>]) -> Checked {
+/// `merged` are the merged tasks, if they differ from those of the job.
+pub(super) fn count<P>(parts: &[Part<P>], merged: Option<&[TaskFate<P>]>) -> Checked {
     let Some((own, subsets)) = parts.split_first() else {
         return Checked::default();
     };
     let mut sum = own.checked.clone();
-    if subsets.is_empty() {
+    let Some(tasks) = merged else {
         return sum;
-    }
+    };
     let count = |is: fn(&TaskFate<P>) -> bool| {
         let found = tasks.iter().filter(|fate| is(fate)).count();
         u32::try_from(found).unwrap_or(u32::MAX)

@@ -18,6 +18,7 @@ fn item(task: u32, caught: u8, checkers: &[u8]) -> TaskReview {
         caught: (0..caught).map(|number| node(number).node_key()).collect(),
         disputed: false,
         checks: checkers.iter().map(|number| check(task, *number)).collect(),
+        disproved: false,
     }
 }
 
@@ -72,7 +73,7 @@ fn a_result_needs_a_majority_of_distinct_keys_that_were_not_caught() {
         ),
     ] {
         let found = review(vec![item.clone()], None).unwrap();
-        let counts = [found.in_doubt, found.only_liars, found.replaced].map(|tasks| tasks.len());
+        let counts = [found.in_doubt, found.only_liars, found.void].map(|tasks| tasks.len());
         assert_eq!(counts, expected, "{item:?}");
     }
 }
@@ -88,11 +89,8 @@ fn a_check_that_was_signed_for_another_task_fails_verification() {
 }
 
 #[test]
-fn a_repair_is_worth_waiting_for_unless_it_is_impossible_or_the_task_was_recomputed() {
+fn a_repair_is_worth_waiting_for_unless_it_is_impossible() {
     let with = |obstacle| review(vec![item(2, 3, &[])], Some(obstacle)).unwrap();
-    assert!(!with(Obstacle::InputsDeleted).may_change);
-    let mut delayed = with(Obstacle::NoVolunteers);
-    assert!(delayed.may_change);
-    delayed.confirm(2);
-    assert!(!delayed.may_change && delayed.only_liars.is_empty());
+    assert!(with(Obstacle::InputsDeleted).repairable.is_empty());
+    assert_eq!(with(Obstacle::NoVolunteers).repairable, [2].into());
 }

@@ -24,7 +24,7 @@ const MOST_SECTIONS_BEHIND: u32 = 3;
 
 /// Results of one job that are to be fetched.
 #[derive(Debug)]
-pub struct Fetch {
+pub(crate) struct Fetch {
     job: JobId,
     after: Option<u32>,
     /// The first task that is not wanted. `None` if all are.
@@ -33,13 +33,13 @@ pub struct Fetch {
 
 /// When the page last asked for a proof.
 #[derive(Debug, Default)]
-pub struct ProofPlan {
+pub(crate) struct ProofPlan {
     asked_at: Option<Duration>,
 }
 
 impl FollowedJobs {
     /// What a page fetches now. `progress` is `None` at a storage node.
-    pub fn page_fetches<H: Host>(
+    pub(crate) fn page_fetches<H: Host>(
         &self,
         collection: &Collection<H>,
         progress: Option<&JobProgress>,
@@ -87,7 +87,7 @@ impl FollowedJobs {
 impl Fetch {
     /// Fetches, verifies and stores the next page. Returns whether there may be more. Call
     /// [`Collection::merge`] after the last page.
-    pub async fn next_page<T: Transport, H: Host>(
+    pub(crate) async fn next_page<T: Transport, H: Host>(
         &mut self,
         client: &Client<T>,
         collection: &mut Collection<H>,
@@ -109,7 +109,7 @@ impl Fetch {
 impl ProofPlan {
     /// The tasks whose proof the page fetches now. `now` is a time of the transport's clock that
     /// does not jump.
-    pub fn next_tasks<H: Host>(
+    pub(crate) fn next_tasks<H: Host>(
         &mut self,
         jobs: &FollowedJobs,
         collection: &Collection<H>,

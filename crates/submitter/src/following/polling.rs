@@ -14,6 +14,7 @@ use shared::api::doubts::Doubts;
 use shared::api::jobs::{JobState, JobView};
 use shared::api::problem::ProblemCode;
 use shared::api::public::JobProgress;
+use shared::api::verdict::Verdict;
 use shared::ids::JobId;
 use shared::job::Shown;
 use shared::submitter::page_error::ErrorCode;
@@ -21,6 +22,8 @@ use std::time::Duration;
 
 /// Time between two questions while nobody looks.
 const HIDDEN_EVERY: Duration = Duration::from_secs(10);
+/// Time between two questions about a finished job, whose result may still turn out to be wrong.
+const FINISHED_EVERY: Duration = Duration::from_mins(1);
 /// The coordinator may repeat an answer for a second. After this time it is a newer one.
 const KEPT: Duration = Duration::from_millis(1_500);
 
@@ -50,6 +53,7 @@ struct Version {
     state: JobState,
     reruns: u32,
     doubts: Option<Doubts>,
+    verdict: Option<Verdict>,
     listing: Option<Vec<u8>>,
 }
 
@@ -59,6 +63,11 @@ impl Version {
             state: progress.job.state,
             reruns: progress.reruns,
             doubts: progress.job.doubts,
+            // The evidence also counts the results, which come without a change of the job.
+            verdict: progress.job.verdict.clone().map(|mut verdict| {
+                verdict.evidence.results = 0;
+                verdict
+            }),
             listing: progress.listing.clone(),
         }
     }
@@ -189,16 +198,21 @@ impl Polling {
         }
     }
 
-    /// Pause before the next step. `is_done`: whether nothing is left to fetch. `None` if nothing
-    /// will change unless the user asks for it.
+    /// Pause before the next step. `is_done`: whether nothing is left to fetch. `None` if the
+    /// next step waits for the user: the job is finished, and nobody looks at the page.
     pub fn pause(&mut self, now: Duration, is_hidden: bool, is_done: bool) -> Option<Duration> {
         let has_ended = |progress: &JobProgress| progress.job.state.has_ended();
         let has_ended = self.progress.as_ref().is_none_or(has_ended);
         if is_done && has_ended {
             let newer_from = *self.done_since.get_or_insert(now) + KEPT;
             let is_last = self.asked_at.is_some_and(|asked| asked >= newer_from);
-            if is_last || self.progress.is_none() {
+            // A storage node never learns that a result is wrong.
+            if self.progress.is_none() || (is_last && is_hidden) {
                 return None;
+            }
+            if is_last {
+                let since = now.saturating_sub(self.asked_at.unwrap_or(now));
+                return Some(FINISHED_EVERY.saturating_sub(since).max(LEAST_PAUSE));
             }
         } else {
             self.done_since = None;

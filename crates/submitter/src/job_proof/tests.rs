@@ -192,7 +192,7 @@ fn an_exit_code_counts_only_if_the_notes_that_list_it_have_a_publisher_on_the_le
             let client = client([bundle(&book, &[0, 1]), bundle(&book, &[2])]).await;
             let mut collection = collection();
             collection.accept("10".parse().unwrap());
-            collection.used_mut().set_publication(Publication {
+            collection.set_publication(Publication {
                 prog: prog_entry(&prog()),
                 index,
             });

@@ -3,7 +3,8 @@
 //! `certs/N.cert` or `certs/N.fail`, and `outputs/N` if it has an output. If its result was taken
 //! from an earlier job, `certs/N.job` is that job. Subset jobs are in `subsets/ID`. If the reduce
 //! stage gets files, `files/SHA256` are their list and chunks. `policies/` has the publications
-//! of the jobs' policy programs. All of it is verified when it is read.
+//! of the jobs' policy programs. All of it is verified when it is read. `findings.json` has what
+//! was known against the result, if anything was; it can only make the verdict worse.
 
 use crate::collection::{CollectError, Received, Recorder};
 use crate::error::ClientError;
@@ -11,6 +12,8 @@ use crate::guest_reducer::SpooledCollection;
 use crate::job_files::FilesSource;
 use crate::policy::check_policy;
 use crate::program_of::{JobNotes, JobProgram};
+use crate::reader::{Machine, Outputs, Reader, SavedFindings};
+use crate::spool::Spool;
 use bytes::Bytes;
 use futures_util::TryStreamExt as _;
 use serde::{Deserialize, Serialize};
@@ -20,6 +23,7 @@ use shared::guest::files::FileList;
 use shared::ids::{ChainId, Digest, JobId};
 use shared::job::{Job, PolicyProgram};
 use shared::submitter::verified_job::VerifiedJob;
+use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -28,8 +32,10 @@ use std::sync::Arc;
 /// Tasks that are read and verified together.
 const BATCH: u32 = 256;
 const FILES: &str = "files";
+const FINDINGS: &str = "findings.json";
 const NOTES: &str = "notes.json";
 const POLICIES: &str = "policies";
+const TASK_FOLDERS: [&str; 2] = ["certs", "outputs"];
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -43,11 +49,14 @@ struct About {
     subsets: Vec<JobId>,
 }
 
-/// Writes a job and its verified tasks to a directory.
-#[derive(Debug)]
+/// Writes a job and its verified tasks to a directory. That is no export until it is
+/// [finished](Self::finish).
+#[derive(Debug, Clone)]
 pub struct ExportWriter {
     directory: PathBuf,
     job: JobId,
+    /// The jobs whose directories exist.
+    made: BTreeSet<JobId>,
 }
 
 /// Directory of a job's files, relative to the export of the job `own`.
@@ -79,36 +88,32 @@ fn write(directory: &Path, name: &str, bytes: &[u8]) -> Result<(), ClientError> 
     fs::write(&path, bytes).map_err(|error| ClientError::file(path, error))
 }
 
-impl ExportWriter {
-    /// Makes the directory and writes everything but the tasks. `jobs` are the job and its subset
-    /// jobs.
-    pub fn begin<'a>(
-        directory: &Path,
-        job: JobId,
-        jobs: impl IntoIterator<Item = &'a VerifiedJob>,
-        origin: &str,
-        program: &JobProgram,
-    ) -> Result<Self, ClientError> {
-        let mut about = About {
-            manyhands_export: 1,
-            job_id: job,
-            origin: origin.to_owned(),
-            subsets: Vec::new(),
-        };
-        for one in jobs {
-            let place = directory.join(place(job, one.id()));
-            for name in ["certs", "outputs"] {
-                let path = place.join(name);
-                fs::create_dir_all(&path).map_err(|error| ClientError::file(path, error))?;
-            }
-            write(&place, "job.bin", &one.signed().encode())?;
-            write(&place, "leaves.bin", &one.leaf_list())?;
-            if one.id() != job {
-                about.subsets.push(one.id());
+/// Removes the files of a job's tasks from its directory. Files with other names stay.
+fn remove_tasks(place: &Path) -> Result<(), ClientError> {
+    for folder in TASK_FOLDERS.map(|name| place.join(name)) {
+        let failed = |error| ClientError::file(&folder, error);
+        for entry in fs::read_dir(&folder).map_err(failed)? {
+            let path = entry.map_err(failed)?.path();
+            let stem = path.file_stem().and_then(|stem| stem.to_str());
+            if stem.is_some_and(|stem| stem.parse::<u32>().is_ok()) {
+                fs::remove_file(path).map_err(failed)?;
             }
         }
-        let about = serde_json::to_vec_pretty(&about).expect("plain fields serialise");
-        write(directory, "export.json", &about)?;
+        // Fails if somebody has put a file there.
+        let _ = fs::remove_dir(&folder);
+    }
+    Ok(())
+}
+
+impl ExportWriter {
+    /// Makes the directory and writes the program. The tasks follow as `reader` verifies them, so it
+    /// must not have fetched any.
+    pub fn begin<M: Machine>(
+        directory: &Path,
+        reader: &mut Reader<Spool, M>,
+        program: &JobProgram,
+    ) -> Result<Self, ClientError> {
+        fs::create_dir_all(directory).map_err(|error| ClientError::file(directory, error))?;
         write(directory, "manifest.json", &program.manifest)?;
         write(directory, "module.wasm", &program.module)?;
         if let Some(common) = &program.common {
@@ -118,8 +123,65 @@ impl ExportWriter {
             let notes = serde_json::to_vec_pretty(notes).expect("plain fields serialise");
             write(directory, NOTES, &notes)?;
         }
-        let directory = directory.to_owned();
-        Ok(Self { directory, job })
+        let writer = Self {
+            directory: directory.to_owned(),
+            job: reader.collection().job().id(),
+            made: BTreeSet::new(),
+        };
+        reader.copy_to(Box::new(writer.clone()));
+        Ok(writer)
+    }
+
+    /// Removes what was written of a job and its `reruns`, as far as that is possible. Call it
+    /// before anything else is added.
+    pub fn discard(self, reruns: impl Iterator<Item = JobId>) {
+        for rerun in reruns {
+            let place = self.directory.join(place(self.job, rerun));
+            let _ = remove_tasks(&place);
+            let _ = fs::remove_dir(place);
+        }
+        let _ = fs::remove_dir(self.directory.join("subsets"));
+        let _ = remove_tasks(&self.directory);
+        for name in ["manifest.json", "module.wasm", "common.bin", NOTES] {
+            let _ = fs::remove_file(self.directory.join(name));
+        }
+        let _ = fs::remove_dir(&self.directory);
+    }
+
+    /// Writes the job and its subset jobs, which makes the export readable.
+    pub fn finish(mut self, outputs: &Outputs<'_, Spool>, origin: &str) -> Result<(), ClientError> {
+        let mut about = About {
+            manyhands_export: 1,
+            job_id: self.job,
+            origin: origin.to_owned(),
+            subsets: Vec::new(),
+        };
+        for one in outputs.collection().jobs() {
+            let place = self.make_place(one.id())?;
+            write(&place, "job.bin", &one.signed().encode())?;
+            write(&place, "leaves.bin", &one.leaf_list())?;
+            if one.id() != self.job {
+                about.subsets.push(one.id());
+            }
+        }
+        if let Some(findings) = outputs.findings() {
+            let findings = serde_json::to_vec(findings).expect("plain fields serialise");
+            write(&self.directory, FINDINGS, &findings)?;
+        }
+        let about = serde_json::to_vec_pretty(&about).expect("plain fields serialise");
+        write(&self.directory, "export.json", &about)
+    }
+
+    /// The directory of a job's files, with those for its tasks.
+    fn make_place(&mut self, job: JobId) -> Result<PathBuf, ClientError> {
+        let place = self.directory.join(place(self.job, job));
+        if self.made.insert(job) {
+            for name in TASK_FOLDERS {
+                let path = place.join(name);
+                fs::create_dir_all(&path).map_err(|error| ClientError::file(path, error))?;
+            }
+        }
+        Ok(place)
     }
 
     /// Writes the publication of a policy program.
@@ -151,13 +213,20 @@ impl ExportWriter {
 }
 
 impl Recorder for ExportWriter {
+    fn clear(&mut self) -> Result<(), ClientError> {
+        for job in std::mem::take(&mut self.made) {
+            remove_tasks(&self.directory.join(place(self.job, job)))?;
+        }
+        Ok(())
+    }
+
     fn record(
         &mut self,
         job: JobId,
         result: &TaskResult,
         output: Option<&[u8]>,
     ) -> Result<(), ClientError> {
-        let place = self.directory.join(place(self.job, job));
+        let place = self.make_place(job)?;
         let name = entry_name(result.task, result.failed);
         write(&place, &name, &result.entry)?;
         if let Some(job) = &result.earlier_job {
@@ -191,6 +260,7 @@ impl Exported {
             "outputs",
             "subsets",
             FILES,
+            FINDINGS,
             NOTES,
             POLICIES,
         ];
@@ -229,6 +299,15 @@ impl Exported {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
             Err(error) => Err(ClientError::file(path, error)),
         }
+    }
+
+    /// What was known against the result when it was exported.
+    pub fn findings(&self) -> Result<Option<SavedFindings>, ClientError> {
+        let Some(text) = self.read_if_there(FINDINGS)? else {
+            return Ok(None);
+        };
+        let path = self.directory.join(FINDINGS);
+        serde_json::from_slice(&text).map_err(|error| ClientError::file(path, error))
     }
 
     /// Reads and verifies the job. If `asked` is given, the export must hold that job.

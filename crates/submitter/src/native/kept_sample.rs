@@ -17,7 +17,7 @@ use std::sync::Arc;
 
 #[derive(Debug)]
 pub struct KeptSample {
-    pub(crate) secret: [u8; 32],
+    pub secret: [u8; 32],
     file: Arc<File>,
     /// Offset and length of each blob.
     places: BTreeMap<Digest, (u64, u32)>,

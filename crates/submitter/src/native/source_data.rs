@@ -21,6 +21,7 @@ use crate::connection::ApiClient;
 use crate::error::ClientError;
 use crate::input_chunks::or_empty;
 use crate::input_files::{InputError, InputFiles};
+use crate::reader::AcceptedVersion;
 use crate::spool::{Piece, Spool};
 use crate::submission::Progress;
 use bytes::Bytes;
@@ -74,16 +75,16 @@ fn fetch_chunks(
     fetched.buffered(FETCHES_AT_ONCE)
 }
 
-/// Downloads the outputs that were published as the version `source` to `spool`, to reduce them.
+/// Downloads the outputs that were published as a version to `spool`, to reduce them.
 /// Returns their places in the same order. `on_chunk` gets the length of each.
 pub async fn fetch_outputs(
     client: &ApiClient,
-    source: SourceId,
+    version: &AcceptedVersion,
     chunks: &[Leaf],
     spool: &mut Spool,
     on_chunk: impl Fn(u64),
 ) -> Result<Vec<Piece>, ClientError> {
-    let fetching = fetch_chunks(client, source, chunks, |_| None);
+    let fetching = fetch_chunks(client, version.id, chunks, |_| None);
     let mut fetching = std::pin::pin!(fetching);
     let mut outputs = Vec::with_capacity(chunks.len());
     while let Some(chunk) = fetching.try_next().await? {

@@ -8,7 +8,7 @@ use platform::private_file;
 use shared::api::jobs::TaskResult;
 use shared::ids::Digest;
 use shared::submitter::folding::joining::{Joining, Part, is_open_text};
-use shared::submitter::verified_job::{Verdict, VerifiedJob, VerifyError};
+use shared::submitter::verified_job::{Decision, VerifiedJob, VerifyError};
 use std::fs::File;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -147,7 +147,7 @@ impl Host for Spool {
     async fn check(
         job: &Arc<VerifiedJob>,
         results: Vec<TaskResult>,
-    ) -> Result<Vec<(TaskResult, Verdict)>, VerifyError> {
+    ) -> Result<Vec<(TaskResult, Decision)>, VerifyError> {
         let job = Arc::clone(job);
         let checking = tokio::task::spawn_blocking(move || check_all(&job, results));
         checking
@@ -160,13 +160,13 @@ impl Host for Spool {
 fn check_all(
     job: &VerifiedJob,
     results: Vec<TaskResult>,
-) -> Result<Vec<(TaskResult, Verdict)>, VerifyError> {
+) -> Result<Vec<(TaskResult, Decision)>, VerifyError> {
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let share = results.len().div_ceil(cores).max(1);
-    let check = |share: &[TaskResult]| -> Result<Vec<Verdict>, VerifyError> {
+    let check = |share: &[TaskResult]| -> Result<Vec<Decision>, VerifyError> {
         share.iter().map(|result| job.check(result)).collect()
     };
-    let verdicts: Vec<Result<Vec<Verdict>, VerifyError>> = std::thread::scope(|scope| {
+    let decisions: Vec<Result<Vec<Decision>, VerifyError>> = std::thread::scope(|scope| {
         let threads: Vec<_> = results
             .chunks(share)
             .map(|share| scope.spawn(move || check(share)))
@@ -181,7 +181,7 @@ fn check_all(
             .collect()
     });
     let mut checked = Vec::with_capacity(results.len());
-    for share in verdicts {
+    for share in decisions {
         checked.extend(share?);
     }
     Ok(results.into_iter().zip(checked).collect())

@@ -4,10 +4,11 @@ use crate::connection::ApiClient;
 use crate::input_chunks::{ChunkStream, hash_leaves, read_chunks};
 use crate::input_files::InputFiles;
 use crate::job_files::read_chunk;
+use crate::standing_jobs::RunOptions;
 use crate::upload::JobUpload;
 use bytes::Bytes;
 use platform::entropy::random_bytes;
-use shared::api::jobs::{JobSubmitted, Priority};
+use shared::api::jobs::{EarlierResult, JobSubmitted, Priority};
 use shared::api::standing_jobs::StandingJobPosted;
 use shared::guest::files::JobFiles;
 use shared::ids::{JobId, JobNonce, SourceId};
@@ -36,6 +37,10 @@ pub struct Submission {
     pub title: String,
     /// Its priority among the jobs of its key, if one was chosen.
     pub priority: Option<Priority>,
+    /// The results of earlier jobs that the input was made from.
+    pub input_from: Vec<EarlierResult>,
+    /// Whether it is to run even on an input that is known to be wrong.
+    pub accepts_doubt: bool,
 }
 
 impl Submission {
@@ -53,11 +58,15 @@ impl Submission {
         standing: &StandingJob,
         on_uploaded: impl Fn(u64),
     ) -> Result<StandingJobPosted, SubmitError> {
-        let (title, common) = (self.title.clone(), self.signed_common());
+        let options = RunOptions {
+            title: self.title.clone(),
+            priority: self.priority,
+            accepts_doubt: self.accepts_doubt,
+        };
+        let common = self.signed_common();
         let read = |index| read_for_upload(self.files.clone(), index);
-        let (priority, common) = (self.priority, common.as_deref());
         client
-            .post_standing_with_files(standing, title, priority, common, read, on_uploaded)
+            .post_standing_with_files(standing, options, common.as_deref(), read, on_uploaded)
             .await
     }
 }
@@ -122,6 +131,8 @@ impl PreparedJob {
             input,
             title,
             priority,
+            input_from,
+            accepts_doubt,
             ..
         } = submission;
         let leaves = match &input {
@@ -141,6 +152,7 @@ impl PreparedJob {
         }
         let job = request.job(nonce, key, tasks);
         let upload = JobUpload::sign(client, job, leaves, title, common).await?;
+        let upload = upload.with_origin(client, input_from, accepts_doubt);
         Ok(Self {
             upload: upload.with_priority(priority),
             files,

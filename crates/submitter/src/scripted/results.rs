@@ -8,7 +8,7 @@ use shared::ids::{Digest, UnixMs};
 use shared::ledger::fixture::{add_votes, cert, chain, id_of, job, job_entry};
 use shared::submitter::folding::Piece;
 use shared::submitter::folding::joining::is_open_text;
-use shared::submitter::verified_job::{Verdict, VerifiedJob, VerifyError};
+use shared::submitter::verified_job::{Decision, VerifiedJob, VerifyError};
 use shared::vote::outcome::Outcome;
 use std::sync::Arc;
 
@@ -42,9 +42,9 @@ impl Host for Memory {
     async fn check(
         job: &Arc<VerifiedJob>,
         results: Vec<TaskResult>,
-    ) -> Result<Vec<(TaskResult, Verdict)>, VerifyError> {
+    ) -> Result<Vec<(TaskResult, Decision)>, VerifyError> {
         let results = results.into_iter();
-        let checked = results.map(|one| job.check(&one).map(|verdict| (one, verdict)));
+        let checked = results.map(|one| job.check(&one).map(|decision| (one, decision)));
         checked.collect()
     }
 }
@@ -92,6 +92,7 @@ pub(crate) fn view(state: JobState, stored: u32) -> JobView {
         reuse: None,
         standing: None,
         doubts: None,
+        verdict: None,
     }
 }
 

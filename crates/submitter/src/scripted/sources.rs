@@ -45,5 +45,6 @@ pub(crate) fn source_view(source: &Source, chain: ChainId, entry: Vec<u8>) -> So
         behind: None,
         written_by: None,
         doubts: None,
+        verdict: None,
     }
 }

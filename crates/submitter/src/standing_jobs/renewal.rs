@@ -1,5 +1,6 @@
 //! Renews a standing job: signs it again with new bounds, and ends the old one.
 
+use super::RunOptions;
 use super::{Bounds, request_of};
 use crate::client::Client;
 use crate::error::ClientError;
@@ -176,9 +177,13 @@ impl Renewal {
             Some(common) => Some(common.clone()),
             None => self.common_of_newest_run(client).await,
         };
-        let priority = self.view.priority.unless_normal();
+        let options = RunOptions {
+            title,
+            priority: self.view.priority.unless_normal(),
+            accepts_doubt: !self.view.refuses_wrong_input,
+        };
         let mut posted = client
-            .post_standing(&standing, title, priority, common.as_deref())
+            .post_standing(&standing, options, common.as_deref())
             .await?;
         let (new, old) = (posted.standing_id, self.view.standing_id);
         posted.replaces = posted.replaces.filter(|id| *id != old);

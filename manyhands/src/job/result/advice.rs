@@ -41,6 +41,12 @@ pub(super) fn advice<P>(
     advice.join("; ")
 }
 
+/// Whether volunteers have left a task undecided. One whose guest has failed would fail anywhere.
+pub(super) fn lacks_volunteers<P>(tasks: &[TaskFate<P>]) -> bool {
+    let mut fates = tasks.iter();
+    fates.any(|fate| matches!(fate, TaskFate::Open | TaskFate::Failed(_)))
+}
+
 /// An exit code other than 0 may be a normal result of the program.
 fn codes<P>(tasks: &[TaskFate<P>]) -> Option<String> {
     let code = tasks.iter().find_map(|fate| match fate {

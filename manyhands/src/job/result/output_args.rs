@@ -1,8 +1,8 @@
 //! Options for the result of a job: where to write it, and which tasks count.
 
-use crate::engine_args::EngineArgs;
 use crate::failure::usage;
 use crate::job::next_table::NextTable;
+use crate::job::reading::{CheckArgs, Plan, SamplePlan};
 use crate::output_check::check_writable;
 use crate::output_dir::check_output_dir;
 use crate::result_format::FormatArgs;
@@ -10,9 +10,9 @@ use anyhow::Result;
 use clap::Args;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::program::notes::{Notes, column_names, header_line};
-use shared::submitter::sample::Recompute;
 use std::path::PathBuf;
 use submitter::output_file::Output;
+use submitter::reader::Wait;
 
 #[derive(Debug, Clone, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent flags")]
@@ -43,16 +43,12 @@ pub(crate) struct OutputArgs {
     /// in the program's notes]
     #[arg(long, value_name = "CODES")]
     pub(in crate::job) success_exit_codes: Option<SuccessCodes>,
-    /// Recompute this many randomly chosen tasks on this machine, and wait for them: a number, all,
-    /// or 0 for none [default: 5% of the tasks, from 1 to 300, as far as time allows]
-    #[arg(long, value_name = "N")]
-    pub(in crate::job) recompute: Option<Recompute>,
-    /// Use results in doubt without waiting for their repair, even if only volunteers who were caught
-    /// lying have signed them
-    #[arg(long)]
-    pub(in crate::job) accept_doubt: bool,
+    /// Compute the tasks that are missing, in doubt or wrong on this machine. Nobody votes on these
+    /// outputs, and the server does not get them. With --wait, only once the job stands still
+    #[arg(long, conflicts_with = "proof")]
+    pub(in crate::job) compute_here: bool,
     #[command(flatten)]
-    pub(in crate::job) engine: EngineArgs,
+    pub(in crate::job) checks: CheckArgs,
     /// Whether each task is printed by itself, as for `job results --stream`.
     #[arg(skip)]
     pub(in crate::job) is_streamed: bool,
@@ -72,11 +68,24 @@ impl OutputArgs {
             header: false,
             proof: None,
             success_exit_codes: None,
-            recompute: self.recompute,
-            accept_doubt: self.accept_doubt,
-            engine: self.engine.clone(),
+            compute_here: self.compute_here,
+            checks: self.checks.clone(),
             is_streamed: false,
             next_table: None,
+        }
+    }
+
+    pub(super) fn plan(&self, sample: SamplePlan, wait: Wait) -> Plan<'_> {
+        Plan {
+            checks: &self.checks,
+            sample,
+            wait,
+            success: self.success_exit_codes.clone(),
+            is_partial: self.partial,
+            computes_here: self.compute_here,
+            keeps_proof: self.proof.is_some(),
+            // A stream has no reduce stage.
+            needs_module: !self.is_streamed,
         }
     }
 

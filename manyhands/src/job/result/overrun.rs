@@ -20,22 +20,22 @@ use shared::text::fuel_words::instructions;
 use shared::vote::outcome::Outcome;
 use std::ops::Range;
 use std::time::Duration;
-use submitter::recomputer::Recomputer;
+use submitter::this_machine::ThisMachine;
 
 /// The search for a slow call stops at one that takes longer than a whole task should, seconds.
 const SLOW_SECONDS: u64 = 20;
 /// Longest delay of the error by one search.
 const SEARCH_TIME: Duration = Duration::from_mins(2);
 
-impl ResultCollector {
+impl ResultCollector<'_> {
     /// Names the input only if this user may read it, and searches it only with a `sandbox`.
     pub(super) async fn explain_overrun(
         &self,
         one: &Overrun,
         session: Option<&Session>,
-        sandbox: Option<&Recomputer>,
+        sandbox: Option<&ThisMachine>,
     ) -> String {
-        let (job, task) = (self.collection.job(), one.task);
+        let (job, task) = (self.job.collection().job(), one.task);
         let failed = format!(
             "failed with {}={}",
             one.kind.name(),
@@ -82,7 +82,7 @@ impl ResultCollector {
                 .map(|label| label.wrap(&data))
                 .unwrap_or(data);
             job.limits.fuel = fuel;
-            sandbox?.run_part(&job, task, input).await
+            sandbox?.run_part(task, job.limits, input).await
         };
         if sandbox.is_some() {
             session.console.say(&format!(
@@ -109,8 +109,8 @@ impl ResultCollector {
 
     /// The calls of a task, and their split unless they are numbers. A job does not sign its split.
     fn units_of<'a>(&self, data: &'a [u8]) -> (TaskUnits<'a>, Option<SplitSpec>) {
-        let job = self.collection.job().job();
-        let manifest = Manifest::parse(&self.program.manifest).ok();
+        let job = self.job.collection().job().job();
+        let manifest = Manifest::parse(&self.job.program.manifest).ok();
         let is_range = matches!(job.input, Input::Range(_))
             || manifest.as_ref().is_some_and(|one| gets_numbers(one, job));
         let function = manifest.filter(runs_functions);

@@ -8,10 +8,10 @@ use platform::clock::Clock;
 use shared::api::jobs::{CancelJob, JobView, WaitingReason};
 use shared::job::{Cancel, Limits};
 use shared::program::manifest::Manifest;
-use shared::submitter::job_results::TaskFate;
-use shared::submitter::raising::{LimitKind, Overruns, Rerun, options};
+use shared::submitter::raising::{LimitKind, Overruns, Rerun, is_automatic, options};
 use shared::text::plural::counted;
 use std::time::{Duration, Instant};
+use submitter::reader::Stage;
 use submitter::rerun::post_subset;
 
 /// How long a rerun waits for volunteers who offer its limits.
@@ -35,7 +35,7 @@ pub(in crate::job) struct AutoReruns {
 
 impl AutoReruns {
     /// Says why an automatic rerun waits, and cancels it if the connected volunteers cannot take it.
-    pub(super) async fn cancel_if_stuck(&mut self, session: &Session, rerun: &JobView) {
+    async fn cancel_if_stuck(&mut self, session: &Session, rerun: &JobView) {
         if let Some(reason) = rerun.waiting.filter(WaitingReason::is_standstill)
             && self.reported.replace(reason) != Some(reason)
         {
@@ -73,87 +73,97 @@ impl AutoReruns {
     }
 }
 
-impl ResultCollector {
+impl ResultCollector<'_> {
     pub(super) fn is_owner(&self, session: &Session) -> bool {
-        session.client.submitter_key() == Some(self.collection.job().job().submitter_key)
+        session.client.submitter_key() == Some(self.job.collection().job().job().submitter_key)
     }
 
     /// Tasks whose failure is not final yet.
-    pub(super) fn awaiting_rerun(&self, session: &Session, reruns: &AutoReruns) -> Vec<u32> {
-        let Some((overruns, ceiling)) = self.raisable(session, reruns) else {
+    pub(super) fn awaiting_rerun(&self, session: &Session) -> Vec<u32> {
+        let Some((overruns, ceiling)) = self.raisable(session) else {
             return Vec::new();
         };
         let pending = overruns.pending(ceiling, self.has_open_rerun());
         pending.map(|one| one.task).collect()
     }
 
-    /// Posts the next rerun, and returns whether there was one. Until the job `has_ended`, it only
-    /// probes, so that all other tasks share one rerun.
-    pub(super) async fn rerun(
-        &mut self,
-        session: &Session,
-        reruns: &mut AutoReruns,
-        has_ended: bool,
-    ) -> Result<bool> {
-        if self.has_open_rerun() || (reruns.is_deferred && !has_ended) {
-            return Ok(false);
+    /// Watches the present rerun, or posts the next one.
+    pub(super) async fn tend_reruns(&mut self, session: &Session) -> Result<()> {
+        let (reader, collection) = (&self.job.reader, self.job.collection());
+        let stage = reader.stage();
+        if let Some(view) = reader.awaited().filter(|_| stage == Stage::Collecting)
+            && let Some(rerun) = collection.jobs().find(|job| job.id() == view.job_id)
+            && is_automatic(rerun.job(), collection.job().job())
+        {
+            self.reruns.cancel_if_stuck(session, view).await;
         }
-        let (client, parent) = (&session.client, self.collection.job());
-        let next = self
-            .raisable(session, reruns)
-            .and_then(|(overruns, ceiling)| {
-                overruns.next_rerun(parent.id(), ceiling, &client.status().limits)
-            });
+        match stage {
+            Stage::Collecting => self.rerun(session, false).await,
+            Stage::Collected => self.rerun(session, true).await,
+            _ => Ok(()),
+        }
+    }
+
+    /// Posts the next rerun, if one is needed. Until the job `has_ended`, it only probes, so that
+    /// all other tasks share one rerun.
+    async fn rerun(&mut self, session: &Session, has_ended: bool) -> Result<()> {
+        if self.has_open_rerun() || (self.reruns.is_deferred && !has_ended) {
+            return Ok(());
+        }
+        let (client, parent) = (&session.client, self.job.collection().job());
+        let next = self.raisable(session).and_then(|(overruns, ceiling)| {
+            overruns.next_rerun(parent.id(), ceiling, &client.status().limits)
+        });
         let Some(next) = next.filter(|next| has_ended || next.probe.is_some()) else {
             // Tasks without an agreed outcome may succeed in a new job.
-            let mut fates = self.collection.tasks().iter();
-            if has_ended && fates.any(|fate| matches!(fate, TaskFate::Failed(_))) {
+            if has_ended && self.job.collection().checked().failed > 0 {
                 resume::forget(session, parent.job());
             }
-            return Ok(false);
+            return Ok(());
         };
         let notice = announcement(&next, parent.job().limits);
         let title = self
+            .job
             .view()
             .map(|view| view.title.clone())
             .unwrap_or_default();
         match post_subset(client, parent, next.job, &next.tasks, title, None).await {
-            Ok(posted) if self.collection.counts(posted.id()) => reruns.is_enabled = false,
+            Ok(posted) if self.job.collection().counts(posted.id()) => {
+                self.reruns.is_enabled = false;
+            }
             Ok(posted) => {
                 resume::remember(session, parent.job());
                 session.console.say(&notice);
-                if let Some(jobs) = &mut self.jobs {
-                    jobs.update(client.job(posted.id()).await?);
-                }
-                self.collection.add_subset(posted);
-                return Ok(true);
+                let view = client.job(posted.id()).await?;
+                self.job.reader.add_rerun(posted, view);
             }
             Err(error) if has_ended => {
                 session.console.say(&format!(
                     "Rerun: tasks need a higher limit, but could not be posted again: {error}"
                 ));
-                reruns.is_enabled = false;
+                self.reruns.is_enabled = false;
             }
-            Err(_) => reruns.is_deferred = true,
+            Err(_) => self.reruns.is_deferred = true,
         }
-        Ok(false)
+        Ok(())
     }
 
     /// The tasks over a limit and the ceiling for them, if this command may rerun any.
-    fn raisable(&self, session: &Session, reruns: &AutoReruns) -> Option<(Overruns<'_>, Limits)> {
-        let has_overruns = self.collection.lacking().limits().next().is_some();
-        if !reruns.is_enabled || !has_overruns || self.jobs.as_ref()?.is_cut_short() {
+    fn raisable(&self, session: &Session) -> Option<(Overruns<'_>, Limits)> {
+        let reruns = &self.reruns;
+        let has_overruns = self.job.collection().lacking().limits().next().is_some();
+        if !reruns.is_enabled || !has_overruns || self.job.reader.jobs()?.is_cut_short() {
             return None;
         }
-        let defaults = Manifest::parse(&self.program.manifest).ok()?.limits;
-        let overruns = self.collection.overruns();
+        let defaults = Manifest::parse(&self.job.program.manifest).ok()?.limits;
+        let overruns = self.job.collection().overruns();
         let ceiling = overruns.ceiling(defaults, &reruns.kept, &session.client.status().limits);
         Some((overruns, ceiling))
     }
 
     fn has_open_rerun(&self) -> bool {
-        let mut reruns = self.collection.jobs().skip(1);
-        reruns.any(|job| self.collection.decided(job.id()) < job.job().task_count)
+        let mut reruns = self.job.collection().jobs().skip(1);
+        reruns.any(|job| self.job.collection().decided(job.id()) < job.job().task_count)
     }
 }
 

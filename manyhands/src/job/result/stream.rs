@@ -3,13 +3,15 @@
 use crate::console::Console;
 use crate::coordinator_args::Session;
 use crate::failure::{BadResults, usage};
-use crate::job::doubt;
 use crate::job::failures::agreed_log;
+use crate::job::reading::JobReader;
+use crate::job::verdict::listed;
 use crate::print::{line, plain_lines};
 use anyhow::Result;
 use serde::Serialize;
 use shared::api::bytes64;
 use shared::guest::files::TaskLabel;
+use shared::ids::{Digest, NodeKey};
 use shared::job::Input;
 use shared::submitter::backing::Backing;
 use shared::submitter::folding::joining::Joining;
@@ -19,24 +21,18 @@ use shared::submitter::raising::{LimitKind, Overrun, options, raise};
 use shared::submitter::verified_job::VerifiedJob;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::time::{Duration, Instant};
 use submitter::connection::ApiClient;
-use submitter::doubts::Review;
 use submitter::guest_reducer::SpooledCollection;
+use submitter::reader::Stage;
 use submitter::spool::{Piece, Spool};
-
-/// Each fetch reads again from the first open task on. So the next one for only a few results
-/// waits this many times as long as the last one took.
-pub(super) const PAUSE_FACTOR: u32 = 3;
 
 /// Prints tasks, and remembers them. It outlives a collection that is read again after a Void.
 #[derive(Debug)]
 pub(in crate::job) struct TaskStream {
     with_input: bool,
-    /// The certificate of each task whose output was printed.
-    outputs: BTreeMap<u32, Backing>,
+    /// The hash of each output that was printed, and its certificate if volunteers computed it.
+    outputs: BTreeMap<u32, (Digest, Option<Backing>)>,
     failures: BTreeSet<u32>,
-    due_at: Instant,
 }
 
 /// docs/jobs.md describes the fields.
@@ -45,6 +41,7 @@ struct TaskLine {
     task: u32,
     task_count: u32,
     state: TaskState,
+    computed_here: bool,
     name: Option<String>,
     parameters: BTreeMap<String, String>,
     stdout: Option<Content>,
@@ -83,7 +80,6 @@ impl TaskStream {
             with_input,
             outputs: BTreeMap::new(),
             failures: BTreeSet::new(),
-            due_at: Instant::now(),
         }
     }
 
@@ -97,43 +93,44 @@ impl TaskStream {
         Ok(())
     }
 
-    /// Whether a single new result is worth a fetch.
-    pub(super) fn is_due(&self) -> bool {
-        Instant::now() >= self.due_at
-    }
-
-    /// Notes that fetching and verifying took so long.
-    pub(super) fn pause_after(&mut self, took: Duration) {
-        self.due_at = Instant::now() + took.saturating_mul(PAUSE_FACTOR);
-    }
-
-    /// Prints the decided tasks that are new and not `withheld`. The caller must have found them on
-    /// the ledger, unless there is no `session`. The last call also prints the undecided tasks.
+    /// Prints the decided tasks that are new and that the reader releases, except the failures that
+    /// are `not_final`. Once the reader has settled, it also prints the undecided tasks.
     pub(super) async fn print(
         &mut self,
-        collection: &mut SpooledCollection,
+        reader: &mut JobReader,
         (session, console): (Option<&Session>, &Console),
-        withheld: &BTreeSet<u32>,
-        is_last: bool,
+        not_final: &[u32],
     ) -> Result<()> {
-        let job = Arc::clone(collection.job());
+        self.check_printed(reader)?;
+        let Some(mut withheld) = reader.withheld() else {
+            return Ok(());
+        };
+        withheld.extend(not_final);
+        let job = Arc::clone(reader.collection().job());
         let show = |text: &str| console.bars().suspend(|| line(text));
-        let mut missing = without_output(collection.tasks());
-        missing.retain(|(task, _)| !withheld.contains(task));
-        for output in collection.outputs() {
+        for output in reader.released() {
             let task = output.task;
-            if self.outputs.contains_key(&task) || withheld.contains(&task) {
+            if self.outputs.contains_key(&task) {
                 continue;
             }
-            let mut described = TaskLine::of_output(&job, output, collection.host())?;
+            let mut described = TaskLine::of_output(&job, output, reader.host())?;
+            let collection = reader.collection();
+            described.computed_here = collection.is_computed_here(task);
             if let Some(session) = session.filter(|_| self.with_input) {
                 described.add_input(&session.client, &job).await?;
             }
             show(&serde_json::to_string(&described)?)?;
-            let result = collection.result_of(task);
-            self.outputs
-                .extend(result.map(|result| (task, result.backing.clone())));
+            let voted = collection.result_of(task);
+            let voted = voted.filter(|_| !described.computed_here);
+            let backing = voted.map(|result| result.backing.clone());
+            if let Some(outcome) = collection.outcome_of(task) {
+                self.outputs.insert(task, (outcome.output_sha256, backing));
+            }
         }
+        let (collection, is_last) = (reader.collection(), reader.stage() == Stage::Settled);
+        let fates = collection.fates();
+        let mut missing = without_output(&fates);
+        missing.retain(|(task, _)| !withheld.contains(task));
         let worst = collection.overruns().worst();
         for (task, why) in missing {
             let has_failed = why != NoOutput::Undecided;
@@ -146,10 +143,8 @@ impl TaskStream {
                 let mut described = self
                     .describe_missing(collection, task, why, session)
                     .await?;
-                let kind = collection
-                    .tasks()
-                    .get(task as usize)
-                    .and_then(LimitKind::passed_by);
+                described.computed_here = collection.is_computed_here(task);
+                let kind = fates.get(task as usize).and_then(LimitKind::passed_by);
                 let overrun = worst.iter().find(|one| Some(one.kind) == kind);
                 described.limit = overrun.map(|one| PassedLimit::of(one, &job, session));
                 show(&serde_json::to_string(&described)?)?;
@@ -159,47 +154,36 @@ impl TaskStream {
     }
 
     /// Fails if an output that was printed no longer counts.
-    pub(super) fn check_printed(
-        &self,
-        collection: &SpooledCollection,
-        review: &Review,
-    ) -> Result<()> {
-        let revoked = self.outputs.iter().filter_map(|(task, printed)| {
-            let now = collection
-                .result_of(*task)
-                .map(|result| result.backing.outcome);
-            let stands = now.is_some_and(|now| {
-                collection.success().accept(&now)
-                    && now.output_sha256 == printed.outcome.output_sha256
+    fn check_printed(&self, reader: &JobReader) -> Result<()> {
+        let (collection, findings) = (reader.collection(), reader.findings());
+        let revoked = self.outputs.iter().filter_map(|(task, (printed, _))| {
+            let stands = collection.outcome_of(*task).is_some_and(|now| {
+                collection.success().accept(&now) && now.output_sha256 == *printed
             });
-            (!stands || review.replaced.contains(task)).then_some(*task)
+            (!stands || findings.void.contains(task)).then_some(*task)
         });
-        let revoked: Vec<u32> = revoked.collect();
+        let revoked: BTreeSet<u32> = revoked.collect();
         if revoked.is_empty() {
             return Ok(());
         }
-        let printed: Vec<_> = self
-            .outputs
-            .iter()
-            .map(|(task, backing)| (*task, backing))
-            .collect();
-        let mut tasks = doubt::affected(&printed, &revoked);
-        tasks.extend(
-            review
-                .in_doubt
-                .iter()
-                .filter(|task| self.outputs.contains_key(*task)),
-        );
-        tasks.sort_unstable();
-        tasks.dedup();
+        let backing = |task: &u32| self.outputs.get(task)?.1.as_ref();
+        let signers = revoked.iter().filter_map(backing);
+        let suspects: BTreeSet<NodeKey> = signers.flat_map(|one| &one.signers).copied().collect();
+        let affected = self.outputs.keys().filter(|task| {
+            revoked.contains(task)
+                || findings.in_doubt.contains(task)
+                || backing(task).is_some_and(|backing| backing.depends_on(&suspects))
+        });
+        let affected: BTreeSet<u32> = affected.copied().collect();
         let message = format!(
             "the result of task {} was revoked after it had been printed.\nAffected tasks, which depend on the same volunteers or are in doubt: {}\nDiscard them, and read the results again with --wait",
-            doubt::listed(&revoked),
-            doubt::listed(&tasks),
+            listed(&revoked),
+            listed(&affected),
         );
         Err(BadResults {
             cause: "revoked",
-            tasks,
+            tasks: affected.into_iter().collect(),
+            verdict: None,
             message,
         }
         .into())
@@ -246,6 +230,7 @@ impl TaskLine {
             task,
             task_count: job.job().task_count,
             state,
+            computed_here: false,
             name: None,
             parameters: BTreeMap::new(),
             stdout: None,
@@ -318,10 +303,10 @@ impl Content {
     }
 }
 
-fn without_output(tasks: &[TaskFate<Piece>]) -> Vec<(u32, NoOutput)> {
+fn without_output(tasks: &[TaskFate<()>]) -> Vec<(u32, NoOutput)> {
     let missing = tasks.iter().zip(0_u32..).filter_map(|(fate, task)| {
         let why = match fate {
-            TaskFate::Ok(_) => return None,
+            TaskFate::Ok(()) => return None,
             TaskFate::Open => NoOutput::Undecided,
             TaskFate::NotOk(outcome) => NoOutput::NotOk(*outcome),
             TaskFate::Failed(reason) => NoOutput::Failed(*reason),

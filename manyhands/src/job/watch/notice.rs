@@ -3,16 +3,17 @@
 #[cfg(test)]
 mod tests;
 
-use crate::job::doubt;
+use crate::job::verdict;
 use crate::print::plain;
 use serde::Serialize;
 use shared::api::jobs::{Headline, JobView};
 use shared::api::standing_jobs::{
     StandingJobProblem, StandingJobState, StandingJobStatus, StandingJobView,
 };
+use shared::api::verdict::Level;
 use shared::ids::{JobId, StandingJobId, UnixMs};
 use shared::submitter::stall::is_stalled;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// What has happened, as the coordinator reports it. The fields are the keys of `--json`, and name
 /// the environment variables of `--run`. docs/notices.md lists them.
@@ -31,6 +32,8 @@ pub(super) struct Notice {
     pub(super) task_count: Option<u32>,
     pub(super) failed_tasks: Option<u32>,
     pub(super) in_doubt: Option<u32>,
+    /// The level of the server's verdict on the results so far.
+    pub(super) verdict: Option<Level>,
     pub(super) reason: String,
 }
 
@@ -41,9 +44,9 @@ pub(super) struct NoticeTracker {
     began_at: UnixMs,
     long_stall_ms: u64,
     open: BTreeMap<JobId, OpenJob>,
-    /// Jobs that have ended at least once: when, and whether results were in doubt when they were
-    /// last seen. A job runs again if one of its results is declared void.
-    ended: BTreeMap<JobId, (Option<UnixMs>, bool)>,
+    /// Jobs that have ended at least once: when, and the verdict when they were last seen.
+    /// A job runs again if one of its results is declared void.
+    ended: BTreeMap<JobId, (Option<UnixMs>, Level)>,
     standing_jobs: BTreeMap<StandingJobId, StandingJobStatus>,
 }
 
@@ -81,18 +84,25 @@ impl NoticeTracker {
     /// Takes the newest view of a job. `now_ms` is from a clock that does not jump.
     pub(super) fn update_job(&mut self, job: &JobView, now_ms: u64) -> Option<Notice> {
         let headline = headline(job);
+        let level = job.verdict().level;
+        let before = self.ended.get(&job.job_id).copied();
+        let has_worsened = before.is_some_and(|(_, before)| level > before);
         if let Some(event) = end_event(headline) {
             let was_open = self.open.remove(&job.job_id).is_some();
-            let has_doubt = in_doubt(job) > 0;
-            let before = self.ended.insert(job.job_id, (job.ended_at_ms, has_doubt));
+            self.ended.insert(job.job_id, (job.ended_at_ms, level));
             let is_recent = job.ended_at_ms.is_none_or(|at| at >= self.began_at);
             // A correction may begin and end between two polls.
             let is_new_end = before.is_none_or(|(ended_at, _)| ended_at < job.ended_at_ms);
             if was_open || (is_new_end && is_recent) {
                 return Some(Notice::of_job(event, job));
             }
-            let is_new_doubt = has_doubt && matches!(before, Some((_, false)));
-            return is_new_doubt.then(|| Notice::of_job("doubt", job));
+            return has_worsened.then(|| Notice::of_job("doubt", job));
+        }
+        if let Some((ended_at, _)) = before.filter(|_| has_worsened) {
+            // The job runs again, because a result that the user may have read is void.
+            self.ended.insert(job.job_id, (ended_at, level));
+            self.open.entry(job.job_id).or_default();
+            return Some(Notice::of_job("doubt", job));
         }
         let finished_tasks = job.tasks.stored.saturating_add(job.tasks.failed);
         let open = self.open.entry(job.job_id).or_default();
@@ -154,16 +164,28 @@ impl Notice {
             &job.title
         };
         let state = match (job.state.has_ended(), reason.as_str()) {
+            (_, "") => headline(job).words(),
             (false, _) => reason.clone(),
-            (true, "") => headline(job).words(),
             (true, _) => format!("{}, because {reason}", headline(job).words()),
         };
-        let doubt =
-            doubt::summary(job.doubts).map_or_else(String::new, |words| format!("; {words}"));
+        // The result of a rerun is part of its parent's.
+        let (verdict, whole) = (job.verdict(), job.parent.unwrap_or(job.job_id));
+        let stands_still = job
+            .waiting
+            .is_some_and(|reason| reason.can_be_finished_here());
+        let advice = if verdict.is_doubted() {
+            format!(". {}", verdict::advice(whole, &verdict, &BTreeSet::new()))
+        } else if stands_still && !job.state.has_ended() {
+            format!(". {}", verdict::compute_here(whole))
+        } else if job.tasks.stored > 0 && job.state.has_ended() {
+            format!(". {}", verdict::status(&verdict))
+        } else {
+            String::new()
+        };
         Self {
             event,
             message: plain(&format!(
-                "Job {:.8} ({name}): {state}{doubt}",
+                "Job {:.8} ({name}): {state}{advice}",
                 job.job_id.to_string()
             )),
             job_id: Some(job.job_id),
@@ -173,7 +195,8 @@ impl Notice {
             program: plain(&job.program),
             task_count: Some(job.task_count),
             failed_tasks: Some(failed_tasks(job)),
-            in_doubt: Some(in_doubt(job)),
+            in_doubt: Some(job.doubts.map_or(0, |doubts| doubts.results)),
+            verdict: Some(verdict.level),
             reason: plain(&reason),
         }
     }
@@ -200,10 +223,6 @@ impl Notice {
 /// Some programs answer with their exit code, as grep does. Those tasks have not failed.
 const fn failed_tasks(job: &JobView) -> u32 {
     job.tasks.failed.saturating_sub(job.answers)
-}
-
-fn in_doubt(job: &JobView) -> u32 {
-    job.doubts.map_or(0, |doubts| doubts.results)
 }
 
 const fn headline(job: &JobView) -> Headline {

@@ -63,6 +63,8 @@ mod tests {
                 leaves: Vec::new(),
                 title: String::new(),
                 priority,
+                input_from: Vec::new(),
+                accept_doubt: None,
             };
             let body = serde_json::to_value(request).unwrap();
             body.get("priority").cloned()

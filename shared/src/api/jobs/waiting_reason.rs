@@ -212,6 +212,12 @@ impl WaitingReason {
         }
     }
 
+    /// Whether the job stands still, although its owner's machine could get the inputs and compute
+    /// the rest.
+    pub const fn can_be_finished_here(&self) -> bool {
+        self.is_standstill() && !matches!(self, Self::Inputs { .. })
+    }
+
     /// Whether no task can be finished until this changes. Nobody can say then when the job will
     /// be done.
     pub const fn is_standstill(&self) -> bool {

@@ -16,15 +16,15 @@ use crate::ledger::entry::void::Void;
 use crate::ledger::facts::Facts;
 use crate::ledger::rules::{self, EntryContext};
 use crate::submitter::subset;
-use crate::submitter::verified_job::Verdict;
+use crate::submitter::verified_job::Decision;
 use crate::vote::cert::Cert;
 use crate::vote::outcome::Status;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A Cert or Fail that is not void.
-pub(super) struct Decision {
+pub(super) struct Decided {
     pub(super) index: u64,
-    pub(super) verdict: Verdict,
+    pub(super) verdict: Decision,
     input_checked: bool,
 }
 
@@ -48,7 +48,7 @@ pub(super) struct RecordReader<'a> {
     lists: BTreeMap<JobId, Leaves>,
     /// Input of each task of the bundle's job, as the first entry about the task states it.
     pub(super) inputs: BTreeMap<u32, Digest>,
-    pub(super) decisions: BTreeMap<(JobId, u32), Decision>,
+    pub(super) decisions: BTreeMap<(JobId, u32), Decided>,
     /// Where tasks of the bundle's job took their results.
     pub(super) taken: BTreeMap<u32, TakenResult>,
     /// Indexes of the Certs behind these results, without void ones. Empty until all is read.
@@ -97,14 +97,14 @@ impl<'a> RecordReader<'a> {
         match entry {
             Entry::Job(signed) => self.job(index, entry, signed),
             Entry::Cert(cert) => {
-                let verdict = Verdict::Accepted(cert.as_ref().clone());
+                let verdict = Decision::Accepted(cert.as_ref().clone());
                 if self.voided.contains(&index) {
                     self.facts.earlier.insert(index, bytes.to_vec());
                 }
                 self.decision(index, entry, cert.job_id, cert.input_sha256, verdict)
             }
             Entry::Fail(fail) => {
-                let verdict = Verdict::Failed(fail.as_ref().clone());
+                let verdict = Decision::Failed(fail.as_ref().clone());
                 self.decision(index, entry, fail.job_id, fail.input_sha256, verdict)
             }
             Entry::Void(void) => self.void(index, entry, void),
@@ -235,12 +235,12 @@ impl<'a> RecordReader<'a> {
         entry: &Entry,
         id: JobId,
         input: Digest,
-        verdict: Verdict,
+        verdict: Decision,
     ) -> Result<(), BundleFault> {
         let task = verdict.task();
         if self.lenders.contains(&id) {
             self.check(index, entry, self.header.time_ms)?;
-            let decision = Decision {
+            let decision = Decided {
                 index,
                 verdict,
                 input_checked: false,
@@ -263,7 +263,7 @@ impl<'a> RecordReader<'a> {
             let words = format!("entries about task {of_job} of the job name two inputs");
             return BundlePlace::Record(index).broken("input", words);
         }
-        let decision = Decision {
+        let decision = Decided {
             index,
             verdict,
             input_checked,
@@ -358,8 +358,8 @@ impl<'a> RecordReader<'a> {
     }
 }
 
-fn is_ok(verdict: &Verdict) -> bool {
-    matches!(verdict, Verdict::Accepted(Cert { outcome, .. }) if outcome.status == Status::Ok)
+fn is_ok(verdict: &Decision) -> bool {
+    matches!(verdict, Decision::Accepted(Cert { outcome, .. }) if outcome.status == Status::Ok)
 }
 
 fn signed_error(error: DecodeError) -> SignedError {
@@ -400,7 +400,7 @@ impl RecordReader<'_> {
         for (task, of_task) in reuse.ranges.iter().flat_map(ReuseRange::pairs) {
             let of = (reuse.of_job, of_task);
             // A bundle of some tasks lacks the Certs of the others.
-            let Some(Verdict::Accepted(cert)) = self.decisions.get(&of).map(|one| &one.verdict)
+            let Some(Decision::Accepted(cert)) = self.decisions.get(&of).map(|one| &one.verdict)
             else {
                 continue;
             };
@@ -419,7 +419,7 @@ impl RecordReader<'_> {
     /// Tasks whose result is that of an earlier job.
     pub(super) fn taken_tasks(
         &self,
-        decisions: &BTreeMap<(JobId, u32), Decision>,
+        decisions: &BTreeMap<(JobId, u32), Decided>,
     ) -> BTreeMap<u32, CountedTask> {
         let own = self.bundle.job_id;
         let counted = self.taken.iter().filter_map(|(task, taken)| {

@@ -12,7 +12,7 @@ use crate::job::{Input, Job};
 use crate::ledger::entry::done::DoneReason;
 use crate::ledger::fixture::*;
 use crate::submitter::subset;
-use crate::submitter::verified_job::Verdict;
+use crate::submitter::verified_job::Decision;
 
 fn bundle(parts: BundleParts) -> ProofBundle {
     ProofBundle::new(parts).unwrap()
@@ -113,7 +113,7 @@ fn a_job_with_open_tasks_is_partial() {
     assert!(open.partial);
     assert_eq!(open.tasks.keys().copied().collect::<Vec<_>>(), [0, 2]);
     let failed_task = &open.tasks[&2];
-    assert!(matches!(failed_task.verdict, Verdict::Failed(_)));
+    assert!(matches!(failed_task.verdict, Decision::Failed(_)));
     assert!(failed_task.rules().contains(&"reason"));
     assert_eq!(refused(partial(false)), "bundle_partial");
 }

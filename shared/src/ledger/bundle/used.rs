@@ -82,6 +82,10 @@ impl UsedEntries {
         self.0.iter().map(|used| used.task).min()
     }
 
+    pub fn tasks(&self) -> impl Iterator<Item = u32> {
+        self.0.iter().map(|used| used.task)
+    }
+
     pub const fn len(&self) -> usize {
         self.0.len()
     }

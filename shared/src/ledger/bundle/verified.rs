@@ -7,7 +7,7 @@ use crate::ledger::entry::done::Done;
 use crate::ledger::entry::header::Header;
 use crate::ledger::entry::policy::PolicyEntry;
 use crate::ledger::log::policy_text::CertifiedCheckpoint;
-use crate::submitter::verified_job::Verdict;
+use crate::submitter::verified_job::Decision;
 use std::collections::BTreeMap;
 
 /// What a bundle proves under the pinned policy. It cannot prove that nothing was left out, such as
@@ -55,7 +55,7 @@ pub struct CountedTask {
     /// Index of the Reuse entry with which the result was taken from an earlier job.
     pub reuse: Option<u64>,
     /// The Cert or Fail. Its task number is that of the deciding job.
-    pub verdict: Verdict,
+    pub verdict: Decision,
     /// Whether the task's leaf was known, so that the input was checked.
     pub input_checked: bool,
 }
@@ -76,8 +76,8 @@ impl CountedTask {
     /// Nodes whose votes made the decision: those that agree, or all of a Fail.
     pub fn signers(&self) -> Vec<NodeKey> {
         match &self.verdict {
-            Verdict::Accepted(cert) => cert.agree.iter().map(|vote| vote.node_key).collect(),
-            Verdict::Failed(fail) => fail.votes.iter().map(|one| one.vote.node_key).collect(),
+            Decision::Accepted(cert) => cert.agree.iter().map(|vote| vote.node_key).collect(),
+            Decision::Failed(fail) => fail.votes.iter().map(|one| one.vote.node_key).collect(),
         }
     }
 
@@ -99,12 +99,12 @@ impl CountedTask {
             "signature",
         ];
         match &self.verdict {
-            Verdict::Accepted(cert) => {
+            Decision::Accepted(cert) => {
                 rules.extend(["fuel", "output", "dissent"]);
                 let by_referee = cert.referee.is_some();
                 rules.push(if by_referee { "referee" } else { "majority" });
             }
-            Verdict::Failed(_) => rules.push("reason"),
+            Decision::Failed(_) => rules.push("reason"),
         }
         if self.reuse.is_some() {
             rules.extend(["same_equal", "same_result"]);
@@ -121,7 +121,7 @@ impl VerifiedBundle {
     pub fn check_output(&self, task: u32, output: &[u8]) -> Result<(), BundleFault> {
         let place = BundlePlace::Task(task);
         let counted = self.tasks.get(&task).map(|counted| &counted.verdict);
-        let Some(Verdict::Accepted(cert)) = counted else {
+        let Some(Decision::Accepted(cert)) = counted else {
             return place.broken("output_task", "no Cert of the bundle counts for it");
         };
         let voted = cert.outcome;

@@ -82,7 +82,7 @@ fn a_certificate_of_two_signed_votes_of_three_is_accepted() {
     let cert = cert(&job, &[10, 11], b"out");
     assert_eq!(
         job.check(&result(&cert)).unwrap(),
-        Verdict::Accepted(cert.clone())
+        Decision::Accepted(cert.clone())
     );
     check_output(&cert, b"out").unwrap();
 }
@@ -109,7 +109,7 @@ fn a_result_of_an_earlier_job_is_accepted_if_it_is_the_same() {
         ..result(&original)
     };
     let job = sharing(ReuseMode::Full, |_| {});
-    assert_eq!(job.check(&taken), Ok(Verdict::Accepted(original)));
+    assert_eq!(job.check(&taken), Ok(Decision::Accepted(original)));
 
     let refused = |job: &VerifiedJob, taken: &TaskResult, rule: &str| {
         let error = job.check(taken).unwrap_err().to_string();
@@ -150,7 +150,7 @@ fn taken_results_over_data_that_the_reader_may_not_read_are_checked_without_its_
     let signed = over_source.sign(chain(), &SecretKey::from_seed(&[1; 32]));
     let signed = signed.unwrap();
     let shown = VerifiedJob::shown(chain(), signed.id(), &signed.encode(), None).unwrap();
-    assert_eq!(shown.check(&taken), Ok(Verdict::Accepted(original)));
+    assert_eq!(shown.check(&taken), Ok(Decision::Accepted(original)));
     let beyond = TaskResult { task: 2, ..taken };
     let error = shown.check(&beyond).unwrap_err().to_string();
     assert!(error.contains("rule entry_range"), "{error}");
@@ -286,7 +286,7 @@ fn results_over_data_that_the_reader_may_not_read_are_checked_without_its_list()
         task: 0,
         ..result(&first)
     };
-    assert_eq!(rerun.check(&found).unwrap(), Verdict::Accepted(first));
+    assert_eq!(rerun.check(&found).unwrap(), Decision::Accepted(first));
 }
 
 #[test]

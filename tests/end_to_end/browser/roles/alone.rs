@@ -1,5 +1,6 @@
 //! A curious person with one machine.
 
+use serde_json::json;
 use tests::browser::Browser;
 use tests::cluster::Cluster;
 
@@ -31,12 +32,37 @@ fn without_volunteers_the_job_says_that_it_waits_and_is_computed_here() {
     browser.until_text("#unvoted", "computed only in this browser");
     browser.until_text("#job-state", "Computed in this browser");
     assert!(!browser.has("#verified"));
+    browser.until_text("#verdict", "Computed here.");
     browser.assert_state_is_in_order("alone-computed-en");
     assert!(browser.result_of(&job) == cluster.local("wordcount", "input.txt"));
     assert_eq!(cluster.job_of(&job, &key).votes, 0);
     browser.reload();
     browser.until_has("#compute-here");
     assert!(!browser.has("#save-submitter-key"), "it has been saved");
+}
+
+#[test]
+fn a_picture_that_is_computed_here_grows_as_usual_and_survives_a_visit_to_another_page() {
+    let cluster = Cluster::start(&[]);
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
+    browser.opens_all_details();
+    browser.choose("#program", "mandelbrot");
+    browser.until_text("#task-count", "16 tasks");
+    let _ = browser.agrees_and_submits();
+    browser.click("#compute-here");
+    browser.until("a part is drawn", |browser| {
+        (browser.drawn_pixels().0 > 0).then_some(())
+    });
+    browser.press("Programs");
+    browser.until_has("#find-program");
+    let _ = browser.script("history.back()", &json!([]));
+    browser.until_text("#job-done", "16");
+    browser.until_text("#verdict", "16 tasks were computed here, without a vote.");
+    browser.until("the picture is whole", |browser| {
+        let (drawn, all) = browser.drawn_pixels();
+        (drawn > all * 9 / 10).then_some(())
+    });
+    browser.assert_is_in_order_in_both_languages("alone-picture");
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Button that reduces what a job has published, and the result.
 
 use super::facts::SourceProps;
+use crate::api;
 use crate::browser;
 use crate::components::bytes::bytes;
 use crate::components::error::ErrorBox;
@@ -11,12 +12,14 @@ use crate::components::selection_policy::JobPolicy;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use page_protocol::submit::{
-    FromSubmitter, PageError, RequestKind, SourceRequest, SourceUpdate, ToSubmitter,
+    ErrorCode, FromSubmitter, PageError, RequestKind, SourceRequest, SourceUpdate, ToSubmitter,
 };
+use shared::api::sources::SourceView;
 use shared::ids::Digest;
 use shared::job::read_job;
 use shared::program::notes::ChartNotes;
 use wasm_bindgen::{JsCast as _, JsValue};
+use wasm_bindgen_futures::spawn_local;
 use web_sys::Blob;
 use yew::prelude::*;
 
@@ -46,7 +49,8 @@ pub(crate) fn Combine(SourceProps { source }: &SourceProps) -> Html {
     let job = read_job(made_with).ok();
     let policy = job.and_then(|job| job.policy.program());
     let version = format!("{}@{}", source.version.name, source.version.version);
-    let is_old = matches!(&combining, Combining::Ready { version: shown, .. } if *shown != version);
+    let is_old =
+        matches!(&*combining, Combining::Ready { version: shown, .. } if *shown != version);
     let combine = on_act.reform(move |_: MouseEvent| Some(version.clone()));
     let stop = on_act.reform(|_: MouseEvent| None);
     html! {
@@ -56,7 +60,7 @@ pub(crate) fn Combine(SourceProps { source }: &SourceProps) -> Html {
             if let Some(program) = policy {
                 <JobPolicy {program} />
             }
-            if let Combining::Running(done, total) = combining {
+            if let Combining::Running(done, total) = *combining {
                 <div class="row">
                     <span role="status">{ progress(&texts, done, total) }</span>
                     <button type="button" id="stop-combining" onclick={stop}>{ texts.say("job-result-stop") }</button>
@@ -67,10 +71,10 @@ pub(crate) fn Combine(SourceProps { source }: &SourceProps) -> Html {
             if is_old {
                 <p class="notice" id="combined-old" role="status">{ texts.say("data-combined-old") }</p>
             }
-            { match &combining {
+            { match &*combining {
                 Combining::Idle | Combining::Running(..) => Html::default(),
                 Combining::Failed(error) => html! { <ErrorBox error={error.clone()} is_final=true /> },
-                Combining::Ready { version, media_type, file } => result(&texts, version, media_type, file),
+                Combining::Ready { version, media_type, file } => result(&texts, version, media_type, file, combining.setter()),
             } }
         </section>
     }
@@ -87,11 +91,27 @@ fn progress(texts: &Texts, done: u64, total: u64) -> String {
     )
 }
 
-fn result(texts: &Texts, version: &str, media_type: &str, file: &Blob) -> Html {
+fn result(
+    texts: &Texts,
+    version: &str,
+    media_type: &str,
+    file: &Blob,
+    state: UseStateSetter<Combining>,
+) -> Html {
     let name = format!("{}.{}", version.replace('@', "-"), ending(media_type));
     let save = {
-        let file = file.clone();
-        Callback::from(move |_: MouseEvent| browser::download_blob(&name, &file))
+        let (version, file) = (version.to_owned(), file.clone());
+        Callback::from(move |_: MouseEvent| {
+            let (version, name, file) = (version.clone(), name.clone(), file.clone());
+            let state = state.clone();
+            spawn_local(async move {
+                if is_wrong_by_now(&version).await {
+                    state.set(Combining::Failed(PageError::new(ErrorCode::WrongData, "")));
+                } else {
+                    browser::download_blob(&name, &file);
+                }
+            });
+        })
     };
     // The worker has the rows of a table only for the result of a job. Here it is shown as text.
     let shown_as = match media_type {
@@ -116,10 +136,17 @@ fn result(texts: &Texts, version: &str, media_type: &str, file: &Blob) -> Html {
     }
 }
 
+/// Without an answer from the server, the last verdict stands.
+async fn is_wrong_by_now(version: &str) -> bool {
+    let source = api::json::<SourceView>(&format!("sources/{version}")).await;
+    let verdict = source.ok().and_then(|source| source.verdict());
+    verdict.is_some_and(|verdict| verdict.is_wrong())
+}
+
 /// State of the reduction, and a callback that begins one for a version. `None` stops it, and so
 /// does leaving the page.
 #[hook]
-fn use_combining() -> (Combining, Callback<Option<String>>) {
+fn use_combining() -> (UseStateHandle<Combining>, Callback<Option<String>>) {
     let submitter = use_submitter();
     let combining = use_state(Combining::default);
     let is_running = use_mut_ref(|| false);
@@ -154,7 +181,7 @@ fn use_combining() -> (Combining, Callback<Option<String>>) {
             }
         }
     });
-    ((*combining).clone(), act)
+    (combining, act)
 }
 
 /// What a message of the worker says about the reduction. `attached` is the file that came with it.

@@ -2,6 +2,7 @@
 
 use super::actions::follow_button;
 use crate::components::bytes::bytes;
+use crate::components::headline::verdict_line;
 use crate::followed::{FollowChange, Followed};
 use crate::route::Route;
 use crate::shell::link::PageLink;
@@ -49,6 +50,9 @@ fn row(texts: &Texts, source: &SourceView, props: &SourceTableProps) -> Html {
                 { texts.say_with("data-version-at", [("version", newest.into()), ("at", at.into())]) }
                 if is_new {
                     { " " }<strong class="is-done">{ texts.say("data-is-new") }</strong>
+                }
+                if let Some(verdict) = source.verdict() {
+                    { verdict_line(texts, &verdict) }
                 }
             </td>
             <td class="num" data-label={texts.say("data-size")}>{ bytes(texts, version.bytes) }</td>

@@ -1,10 +1,12 @@
 //! Cards of public jobs, except the job that the home page draws.
 
 use crate::browser;
+use crate::components::headline::verdict_mark;
 use crate::components::segments::Progress;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
+use shared::api::jobs::JobState;
 use shared::api::public::PublicJob;
 use shared::ids::JobId;
 use std::rc::Rc;
@@ -50,6 +52,8 @@ pub(crate) fn card(texts: &Texts, job: &PublicJob) -> Html {
     let id = job.job_id;
     let done = u64::from(job.tasks.stored) * 100 / u64::from(job.task_count.max(1));
     let progress = texts.say_with("home-percent", [("percent", done.into())]);
+    let verdict = job.verdict();
+    let has_result = job.state == JobState::Complete && job.tasks.stored > 0;
     html! {
         <li key={id.to_string()} class="card">
             <img src={browser::art(&job.program)} alt="" loading="lazy" />
@@ -65,6 +69,9 @@ pub(crate) fn card(texts: &Texts, job: &PublicJob) -> Html {
                         <span>{ progress }</span>
                         <span>{ texts.say_with("home-helpers", [("count", job.helpers.into())]) }</span>
                     </p>
+                    if has_result || verdict.is_doubted() {
+                        <p>{ verdict_mark(texts, &verdict) }</p>
+                    }
                 </div>
             </div>
         </li>

@@ -8,6 +8,7 @@ use crate::components::address::use_address;
 use crate::components::compute::{buttons::Buttons, limits::Limits, reason::ReasonLine};
 use crate::components::copy::CopyField;
 use crate::components::grid::TaskGrid;
+use crate::components::headline::verdict_line;
 use crate::components::icon::{Icon, IconName};
 use crate::components::one_machine::OneMachine;
 use crate::components::tiles::{Tiles, own_tasks};
@@ -153,7 +154,7 @@ fn job_figure(texts: &Texts, shown: &ShownJob, snapshot: &Snapshot, idle: Option
                     <strong><PageLink to={Route::Job { id }}>{ &job.title }</PageLink></strong>
                     <span class="note">{ progress }</span>
                 </p>
-                <p class="note">{ &job.by }</p>
+                <p class="note">{ &job.by }{ verdict_line(texts, &job.verdict()) }</p>
                 if let Some(ended) = job.ended_at_ms {
                     <p class="note">{ texts.say_with("home-ended", [("time", texts.time(ended).into())]) }</p>
                 }

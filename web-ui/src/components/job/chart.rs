@@ -2,11 +2,13 @@
 
 mod file;
 
+use super::download::on_download;
 use crate::browser;
 use crate::components::chart::scale::{LABEL_CHARS, Tick, clipped, middle, round_scale, ticks};
 use crate::components::chart::{Axes, FEW_COLUMNS, bounds, heat_map, line_chart};
 use crate::components::icon::{Icon, IconName};
 use crate::components::submit::select::Select;
+use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use page_protocol::submit::{Chart, ChartChoice, ChartKind, RowsPage};
 use std::rc::Rc;
@@ -46,6 +48,7 @@ pub(super) struct ResultChartProps {
 #[component]
 pub(super) fn ResultChart(props: &ResultChartProps) -> Html {
     let texts = use_texts();
+    let submitter = use_submitter();
     let Some(chart) = &props.page.chart else {
         let kinds = (0..).zip(&props.page.kinds).skip(1);
         let Some((value, _)) = kinds.filter(|(_, kind)| kind.is_number()).last() else {
@@ -93,7 +96,7 @@ pub(super) fn ResultChart(props: &ResultChartProps) -> Html {
     let save = {
         let (texts, page, axes) = (texts.clone(), Rc::clone(&props.page), Rc::clone(&axes));
         let (caption, notes) = (caption.clone(), notes.clone());
-        Callback::from(move |_: MouseEvent| {
+        on_download(&submitter, move || {
             if let Some(chart) = &page.chart {
                 let number = |value: f64| texts.significant(value);
                 let svg = file::svg(chart, &axes, &caption, &notes, &number);

@@ -1,7 +1,8 @@
-//! What this browser has verified of a job: one line, which expands to an explanation.
+//! The verdict on the result of a job, and what this browser has checked.
 
 use super::known::JobUpdateProps;
 use super::proof::SaveProof;
+use super::verdict::{explanation, headline_sentence};
 use crate::browser;
 use crate::components::error::error_sentence;
 use crate::components::icon::{Icon, IconName};
@@ -31,7 +32,7 @@ pub(crate) fn Broken(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     }
 }
 
-/// Number of verified tasks. Behind it: votes and keys, what they do not prove, and the proof.
+/// The verdict, and the number of verified tasks. Behind them: votes and keys, what they do not prove, and the proof.
 #[component]
 pub(crate) fn CheckedHere(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     let texts = use_texts();
@@ -42,7 +43,8 @@ pub(crate) fn CheckedHere(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     if !is_verified && update.view.deleted_at_ms.is_some() {
         return Html::default();
     }
-    let is_doubted = update.doubt.is_open();
+    let verdict = &update.verdict;
+    let is_doubted = verdict.is_doubted();
     let icon = if is_doubted {
         IconName::Disputed
     } else if is_verified {
@@ -55,18 +57,19 @@ pub(crate) fn CheckedHere(JobUpdateProps { update }: &JobUpdateProps) -> Html {
             <Icon name={icon} />
             <div>
                 if is_doubted {
-                    <p><strong>{ texts.say("job-checked-doubt") }</strong></p>
+                    // The notice at the top of the page has the explanation.
+                    <p id="verdict"><strong>{ headline_sentence(&texts, verdict) }</strong></p>
                 } else if is_verified {
-                    <p id="verified"><strong>{ texts.say_with("job-checked-tasks", [("good", ledger.good.into()), ("count", update.view.task_count.into())]) }</strong></p>
-                    <OneMachine />
+                    <p id="verdict"><strong>{ headline_sentence(&texts, verdict) }</strong>{ " " }{ explanation(&texts, verdict) }</p>
+                    if !verdict.evidence.is_all_computed_here() {
+                        <p id="verified">{ texts.say_with("job-checked-tasks", [("good", ledger.good.into()), ("count", update.view.task_count.into())]) }</p>
+                        <OneMachine />
+                    }
                 } else {
                     <p>{ texts.say("job-checked-nothing") }</p>
                 }
                 if update.view.parent.is_none() && decided > 0 {
                     { sample(&texts, update) }
-                }
-                if browser::is_at_storage_node() {
-                    <p class="note" id="doubt-unknown">{ texts.say("job-checked-unknown") }</p>
                 }
                 // The pages of a storage node are there for this.
                 <details open={browser::is_at_storage_node()}>
@@ -94,8 +97,10 @@ fn sample(texts: &Texts, update: &JobUpdate) -> Html {
         update.checked.good + update.checked.not_good,
     );
     let words = match detectable(count, done) {
-        None => texts.say("job-sample-none"),
-        Some(_) if !update.doubt.differing.is_empty() => texts.say_with(
+        // The verdict says that nothing was recomputed.
+        None if recomputed.problem.is_none() => return Html::default(),
+        None => String::new(),
+        Some(_) if !update.repair.differing.is_empty() => texts.say_with(
             "job-sample-differs",
             [("done", done.into()), ("count", count.into())],
         ),

@@ -1,69 +1,69 @@
-//! Results in doubt: how many, why, and whether they are being repaired.
+//! A result that is in doubt or wrong: why, and what can be done about it.
 
+use super::compute_here::ComputeHere;
 use super::known::JobUpdateProps;
+use super::verdict::{explanation, renewal};
 use crate::components::error::ErrorBox;
+use crate::components::headline::verdict_headline;
 use crate::components::ledger::joined;
 use crate::submitter::{use_failure, use_submitter};
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{Doubt, JobReader, PageError, RequestKind, ToSubmitter};
+use page_protocol::submit::{JobReader, JobUpdate, PageError, RequestKind, ToSubmitter};
 use shared::api::doubts::Obstacle;
+use shared::api::verdict::Remedy;
 use yew::prelude::*;
 
-/// Shows nothing if no result is in doubt or being checked again.
+/// Shows nothing unless something speaks against the result.
 #[component]
 pub(crate) fn DoubtNotice(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     let texts = use_texts();
-    let doubt = &update.doubt;
-    if doubt.results == 0 {
-        return html! { if doubt.has_round { <p class="notice" role="status">{ texts.say("job-doubt-round") }</p> } };
-    }
-    let tasks: Vec<_> = doubt.differing.iter().map(u32::to_string).collect();
-    let is_own = update.reader == JobReader::Owner;
-    let is_rerunning = update.subsets.iter().any(|job| !job.state.has_ended());
-    let needs_rerun = matches!(
-        doubt.obstacle,
-        Some(
-            Obstacle::RefereeOff
-                | Obstacle::RefereeUnable
-                | Obstacle::VolunteersUnable
-                | Obstacle::JobStopped
-        )
-    );
-    let repair = if is_rerunning && needs_rerun {
-        texts.say("job-doubt-repairing")
-    } else {
-        repair_words(&texts, doubt, is_own)
+    let (verdict, repair) = (&update.verdict, &update.repair);
+    let Some(remedy) = verdict.remedy else {
+        return Html::default();
     };
+    let tasks: Vec<_> = repair.differing.iter().map(u32::to_string).collect();
+    let evidence = &verdict.evidence;
+    let input = evidence
+        .input
+        .as_ref()
+        .filter(|_| remedy == Remedy::RenewInput);
+    let has_tasks = evidence.in_doubt > 0 || evidence.void > 0;
+    let is_rerunning = update.subsets.iter().any(|job| !job.state.has_ended());
+    let may_rerun = update.reader == JobReader::Owner && update.view.parent.is_none();
     html! {
         <section class="problem" id="doubt" aria-labelledby="doubt-heading">
-            <div role="status"><h2 id="doubt-heading">{ texts.say_with("common-job-in-doubt", [("count", doubt.results.into())]) }</h2></div>
+            <div role="status"><h2 id="doubt-heading">{ verdict_headline(&texts, verdict) }</h2></div>
+            <p>{ explanation(&texts, verdict) }</p>
             if !tasks.is_empty() {
                 <p>{ texts.say_with("job-doubt-differs", [("tasks", joined(&texts, &tasks).into())]) }</p>
             }
-            if doubt.only_liars > 0 {
-                <p>{ texts.say_with("job-doubt-liars", [("count", doubt.only_liars.into())]) }</p>
-            } else if tasks.is_empty() {
-                <p>{ texts.say("job-doubt-what") }</p>
-            }
-            if let Some(Err(error)) = &doubt.appeal {
+            if let Some(error) = &repair.appeal_error {
                 <p>{ texts.say("job-doubt-appeal-failed") }</p>
                 <ErrorBox error={error.clone()} is_final=true />
             }
-            <p id="repair">{ repair }</p>
-            if is_own && needs_rerun && !is_rerunning && update.view.parent.is_none() {
-                <RerunButton key={update.subsets.len()} />
+            if let Some(input) = input {
+                { renewal(&texts, input) }
+            } else if remedy == Remedy::Rerun && is_rerunning {
+                <p id="repair">{ texts.say("job-doubt-repairing") }</p>
+            } else {
+                <p id="repair">{ repair_words(&texts, update) }</p>
+                if remedy == Remedy::Rerun && may_rerun && evidence.in_doubt > 0 {
+                    <RerunButton key={update.subsets.len()} />
+                }
             }
+            <ComputeHere update={update.clone()} is_needed={has_tasks && input.is_none()} />
         </section>
     }
 }
 
 /// What happens next, or why nothing does.
-fn repair_words(texts: &Texts, doubt: &Doubt, is_own: bool) -> String {
-    let why = match doubt.obstacle {
-        None if doubt.may_change => return texts.say("job-doubt-repairing"),
-        None if doubt.differing.is_empty() => return String::new(),
-        None if !is_own => return texts.say("job-doubt-tell-owner"),
-        None if doubt.appeal == Some(Ok(())) => return texts.say("job-doubt-upheld"),
+fn repair_words(texts: &Texts, update: &JobUpdate) -> String {
+    let (evidence, repair) = (&update.verdict.evidence, &update.repair);
+    let why = match evidence.obstacle {
+        None if repair.may_change || evidence.void > 0 => return texts.say("job-doubt-repairing"),
+        None if repair.differing.is_empty() => return String::new(),
+        None if update.reader != JobReader::Owner => return texts.say("job-doubt-tell-owner"),
+        None if repair.is_overruled => return texts.say("job-doubt-upheld"),
         None => return String::new(),
         Some(Obstacle::NoVolunteers) => return texts.say("job-doubt-no-volunteers"),
         Some(Obstacle::Held) => return texts.say("job-doubt-held"),
@@ -71,6 +71,8 @@ fn repair_words(texts: &Texts, doubt: &Doubt, is_own: bool) -> String {
         Some(Obstacle::GrantRevoked) => texts.say("job-doubt-grant"),
         Some(Obstacle::ProgramWithdrawn) => texts.say("job-doubt-program"),
         Some(Obstacle::JobStopped) => texts.say("job-doubt-stopped"),
+        Some(Obstacle::JobEnded) => texts.say("job-doubt-ended"),
+        Some(Obstacle::AppealLimit) => texts.say("job-doubt-appeal-limit"),
         Some(Obstacle::RefereeOff) => texts.say("job-doubt-referee-off"),
         Some(Obstacle::RefereeUnable) => texts.say("job-doubt-referee-unable"),
         Some(Obstacle::VolunteersUnable) => texts.say("job-doubt-volunteers-unable"),

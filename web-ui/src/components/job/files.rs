@@ -1,5 +1,6 @@
 //! The files of a result, each with its input's name and a preview.
 
+use super::download::on_download;
 use crate::browser;
 use crate::components::bytes::bytes;
 use crate::components::error::ErrorBox;
@@ -118,6 +119,7 @@ struct FileItemProps {
 #[component]
 fn FileItem(FileItemProps { file, blob }: &FileItemProps) -> Html {
     let texts = use_texts();
+    let submitter = use_submitter();
     let picture = match &file.preview {
         FilePreview::Picture { media_type } => Some(media_type.as_str()),
         FilePreview::Text(_) | FilePreview::Nothing => None,
@@ -126,7 +128,7 @@ fn FileItem(FileItemProps { file, blob }: &FileItemProps) -> Html {
     let save = {
         let name = file.path.rsplit('/').next().unwrap_or_default().to_owned();
         let blob = blob.clone();
-        Callback::from(move |_: MouseEvent| browser::download_blob(&name, &blob))
+        on_download(&submitter, move || browser::download_blob(&name, &blob))
     };
     let label = texts.say_with("job-files-save", [("name", file.path.as_str().into())]);
     html! {

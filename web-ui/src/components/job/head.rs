@@ -4,7 +4,7 @@ use super::known::{KnownJob, decided};
 use super::share::Share;
 use crate::browser;
 use crate::components::error::error_sentence;
-use crate::components::headline::{doubt_mark, headline};
+use crate::components::headline::{headline, verdict_line};
 use crate::components::icon::{Icon, IconName, state_mark};
 use crate::route::Route;
 use crate::shell::link::PageLink;
@@ -53,7 +53,7 @@ pub(crate) fn Head(HeadProps { job, address }: &HeadProps) -> Html {
                     <span id="job-state">{ state(&texts, job, found) }</span>
                     if let Some(reason) = reason(job) { { " · " }{ reason_words(&texts, &reason) } }
                     // Readers of the result get a notice with the details instead.
-                    if let (None, Some(known)) = (&job.update, &job.progress) { { doubt_mark(&texts, known.job.doubts) } }
+                    if let (None, Some(known)) = (&job.update, &job.progress) { { verdict_line(&texts, &known.job.verdict()) } }
                 </p>
             }
             if let Some(known) = job.progress.as_ref().filter(|_| is_worth_watching) {
@@ -69,17 +69,14 @@ pub(crate) fn Head(HeadProps { job, address }: &HeadProps) -> Html {
 
 /// The server still waits for volunteers after this browser has computed the rest. The user does not.
 fn state(texts: &Texts, job: &KnownJob, found: Headline) -> Html {
-    let result = job.update.as_ref().map(|update| &update.result);
-    match (found, result) {
-        (
-            Headline::Waiting,
-            Some(ResultState::Ready {
-                missing: 0,
-                unvoted: 1..,
-                ..
-            }),
-        ) => state_mark(IconName::Done, &texts.say("job-here-done")),
-        _ => headline(texts, found),
+    let is_done_here = job.update.as_ref().is_some_and(|update| {
+        matches!(update.result, ResultState::Ready { missing: 0, .. })
+            && update.verdict.evidence.computed_here > 0
+    });
+    if is_done_here && !job.has_ended() {
+        state_mark(IconName::Done, &texts.say("job-here-done"))
+    } else {
+        headline(texts, found)
     }
 }
 

@@ -4,6 +4,7 @@
 use page_protocol::submit::{JobReader, JobUpdate, ResultState};
 use shared::api::jobs::{Activity, Headline, JobState, TaskCounts, WaitingReason};
 use shared::api::public::JobProgress;
+use shared::api::verdict::Verdict;
 use shared::job::Shown;
 use shared::pixels::Pixels;
 use shared::submitter::time_taken::TimeTaken;
@@ -85,17 +86,15 @@ impl KnownJob {
         Some(Headline::of(self.state()?, tasks.failed, count).with_reason(self.waiting()))
     }
 
-    /// Number of results in doubt, and whether a round of checks is open. The server's report
-    /// counts until this browser has read the results.
-    pub(crate) fn doubt(&self) -> (u32, bool) {
-        let reported = self.progress.as_ref().and_then(|known| known.job.doubts);
-        let reported = reported.map_or((0, false), |doubts| (doubts.results, doubts.round));
-        match &self.update {
-            Some(update) if update.ledger.size > 0 => {
-                (update.doubt.results, update.doubt.has_round)
-            }
-            _ => reported,
-        }
+    /// The verdict, if anything speaks against the result. That of the server counts until this
+    /// browser has read the results.
+    pub(crate) fn doubt(&self) -> Option<Verdict> {
+        let verdict = match (&self.update, &self.progress) {
+            (Some(update), _) if update.ledger.size > 0 => update.verdict.clone(),
+            (_, Some(known)) => known.job.verdict(),
+            (update, None) => update.as_ref()?.verdict.clone(),
+        };
+        verdict.is_doubted().then_some(verdict)
     }
 
     /// Why the job waits. `None` once it has ended.
@@ -110,10 +109,23 @@ impl KnownJob {
         }
     }
 
-    /// Whether it stands still because volunteers are missing.
-    pub(crate) fn lacks_volunteers(&self) -> bool {
-        self.waiting()
-            .is_some_and(|reason| reason.missing_volunteers().is_some())
+    /// Whether tasks lack a result, and volunteers will not compute them for now.
+    pub(super) fn stands_still(&self) -> bool {
+        let Some(update) = &self.update else {
+            return false;
+        };
+        match update.result {
+            ResultState::Ready { missing: 0, .. } => false,
+            // Another run of a program that has failed would fail too.
+            ResultState::Incomplete { missing, .. } | ResultState::Ready { missing, .. }
+                if self.has_ended() =>
+            {
+                missing > update.checked.not_good
+            }
+            _ => self
+                .waiting()
+                .is_some_and(|reason| reason.can_be_finished_here()),
+        }
     }
 
     /// Where the time of the job, or of its rerun, goes.
@@ -178,7 +190,7 @@ impl KnownJob {
                 let percent = percent(decided(&tasks), count);
                 format!("{percent}% · {title}")
             }
-            (Some(Headline::Done), _) if self.doubt() == (0, false) => format!("✓ {title}"),
+            (Some(Headline::Done), _) if self.doubt().is_none() => format!("✓ {title}"),
             _ => title.to_owned(),
         }
     }
@@ -236,6 +248,7 @@ mod tests {
             created_at_ms: UnixMs(1),
             ended_at_ms: None,
             picture: None,
+            verdict: None,
         };
         let progress = JobProgress {
             project: None,

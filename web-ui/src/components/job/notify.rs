@@ -1,8 +1,8 @@
 //! Browser notifications when the open job ends or has waited long.
 
 use super::known::{KnownJob, decided};
+use super::verdict::message;
 use crate::browser::{self, property};
-use crate::components::headline::doubt_words;
 use crate::components::waiting::waiting_sentence;
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Timeout;
@@ -80,11 +80,14 @@ fn use_end_notification(props: &NotifyProps, is_on: bool) {
     let progress = job.progress.as_ref();
     let has_ended = progress.map_or_else(|| job.has_ended(), |known| known.job.state.has_ended());
     // A doubt that begins or ends later gets a notification of its own.
-    let doubt = doubt_words(&texts, job.doubt());
-    use_effect_with((is_on && has_ended, doubt.is_some()), move |(is_due, _)| {
+    let doubt = job.doubt();
+    let level = doubt.as_ref().map(|verdict| verdict.level);
+    use_effect_with((is_on && has_ended, level), move |(is_due, _)| {
         let headline = job.headline().filter(|_| *is_due);
         if let Some(words) = headline.and_then(|headline| end_words(&texts, headline)) {
-            let doubt = doubt.map_or_else(String::new, |doubt| format!(" · {doubt}"));
+            let doubt = doubt.map_or_else(String::new, |doubt| {
+                format!(" · {}", message(&texts, &doubt))
+            });
             show(&title, &format!("{words}{doubt}"));
         }
     });
@@ -102,7 +105,11 @@ fn use_stall_notification(props: &NotifyProps, is_on: bool) {
     let is_waiting = headline.is_some_and(|headline| is_stalled(headline, waiting, tasks));
     // The reason may change while the timer runs.
     let reason = waiting.map(|reason| waiting_sentence(&texts, &reason));
-    *words.borrow_mut() = reason.unwrap_or_default();
+    let mut sentences = Vec::from_iter(reason);
+    if props.job.is_own() && props.job.stands_still() {
+        sentences.push(texts.say("job-notify-here"));
+    }
+    *words.borrow_mut() = sentences.join(" ");
     let title = props.title.clone();
     let stalled_at = (is_on && is_waiting).then(|| decided(&tasks));
     use_effect_with(stalled_at, move |stalled_at| {

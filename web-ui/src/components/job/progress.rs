@@ -1,19 +1,17 @@
 //! How far a job is: its picture or its tasks, in numbers too, and who helps.
 
+use super::compute_here::ComputeHere;
 use super::helpers::{Helpers, helpers_sentence};
 use super::invitation::invitation;
-use super::known::{KnownJob, KnownJobProps};
+use super::known::KnownJob;
 use super::reused::Reused;
 use super::time_line::time_line;
 use crate::components::canvas::Canvas;
-use crate::components::error::ErrorBox;
 use crate::components::grid::TaskGrid;
 use crate::components::segments::Segments;
 use crate::components::tiles::{OwnParts, Tiles};
 use crate::site::SiteAddress;
-use crate::submitter::{use_failure, use_submitter};
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{PageError, RequestKind, ResultState, ToSubmitter};
 use shared::api::jobs::TaskCounts;
 use shared::ids::JobId;
 use shared::program::picture::PictureShape;
@@ -57,7 +55,10 @@ pub(crate) fn ProgressSoFar(ProgressSoFarProps { job, address }: &ProgressSoFarP
                 <Helpers count={progress.job.helpers} named={progress.helpers.clone()} has_ended={job.has_ended()} />
             }
             { invitation(&texts, job, address) }
-            <ComputeHere job={job.clone()} />
+            // The notice of a doubt has its own button.
+            if let Some(update) = job.update.clone().filter(|update| !update.verdict.is_doubted()) {
+                <ComputeHere {update} is_needed={job.stands_still()} />
+            }
         </div>
     };
     // A picture is the result, and stays in view.
@@ -148,40 +149,5 @@ fn numbers(texts: &Texts, tasks: &TaskCounts, count: u32) -> Html {
                 <dd id="job-done">{ texts.number(tasks.stored) }</dd>
             </div>
         </dl>
-    }
-}
-
-/// Offers the submitter of a job without volunteers to run its tasks in this browser.
-#[component]
-fn ComputeHere(KnownJobProps { job }: &KnownJobProps) -> Html {
-    let texts = use_texts();
-    let submitter = use_submitter();
-    let error = use_state(|| None::<PageError>);
-    let setter = error.setter();
-    use_failure(RequestKind::Try, move |error| {
-        setter.set(Some(error));
-    });
-    let is_open = job.update.as_ref().is_some_and(|update| {
-        matches!(
-            update.result,
-            ResultState::Waiting | ResultState::Ready { unvoted: 0, .. }
-        )
-    });
-    if !is_open || !job.is_own() || !job.lacks_volunteers() {
-        return Html::default();
-    }
-    let setter = error.setter();
-    let onclick = Callback::from(move |_: MouseEvent| {
-        setter.set(None);
-        submitter.send(&ToSubmitter::ComputeHere);
-    });
-    html! {
-        <div class="tight">
-            <button type="button" id="compute-here" {onclick} aria-describedby="compute-here-what">{ texts.say("job-here") }</button>
-            <p class="note" id="compute-here-what">{ texts.say("job-here-what") }</p>
-            if let Some(error) = (*error).clone() {
-                <ErrorBox {error} is_final=true />
-            }
-        </div>
     }
 }

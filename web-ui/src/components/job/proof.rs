@@ -1,5 +1,6 @@
 //! Saves the proof bundle of a job. It proves the results to anyone, without a server.
 
+use super::download::on_download;
 use super::known::JobUpdateProps;
 use super::result::file_name;
 use crate::browser;
@@ -58,7 +59,7 @@ pub(crate) fn SaveProof(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     }
     let save = {
         let state = state.setter();
-        Callback::from(move |_: MouseEvent| {
+        on_download(&submitter.clone(), move || {
             state.set(SaveState::Preparing);
             submitter.send(&ToSubmitter::SaveProof);
         })

@@ -1,6 +1,7 @@
 //! Result of a job: put together in this browser, shown, and offered as a download.
 
 use super::checked::CheckedHere;
+use super::download::on_download;
 use super::files::FileList;
 use super::preview::ResultPreview;
 use super::spreadsheet::SaveSpreadsheet;
@@ -9,11 +10,11 @@ use crate::browser;
 use crate::components::bytes::bytes;
 use crate::components::error::ErrorBox;
 use crate::components::focus::use_focus_after_press;
-use crate::components::headline::doubt_words;
+use crate::components::headline::verdict_mark;
 use crate::components::icon::{Icon, IconName, state_mark};
 use crate::components::outcome::no_output_words;
 use crate::components::short::short_id;
-use crate::submitter::use_submitter;
+use crate::submitter::{Submitter, use_submitter};
 use crate::texts::{Texts, lang_of_words, use_texts};
 use page_protocol::submit::{
     ErrorCode, JobUpdate, MAX_TABLE_BYTES, ResultState, TableExport, ToSubmitter,
@@ -39,38 +40,26 @@ pub(crate) struct ResultProps {
     pub(crate) is_finished: bool,
 }
 
-/// A result that is probably wrong is shown only on request.
+/// A result that is known to be wrong is made only on request.
 #[component]
 pub(crate) fn JobResult(props: &ResultProps) -> Html {
     let texts = use_texts();
-    let is_wanted = use_state(|| false);
+    let submitter = use_submitter();
+    let is_withheld = props.update.result == ResultState::Withheld;
     let place = use_node_ref();
-    let pressed = use_focus_after_press(place.clone(), *is_wanted);
-    let update = &props.update;
-    let has_outputs = matches!(
-        update.result,
-        ResultState::Folding | ResultState::Ready { .. } | ResultState::Failed(_)
-    );
-    let shown = html! { <ShownResult ..props.clone() /> };
-    if !has_outputs || !update.doubt.withholds_result() {
-        return shown;
-    }
-    let setter = is_wanted.setter();
+    let pressed = use_focus_after_press(place.clone(), is_withheld);
     let onclick = Callback::from(move |_: MouseEvent| {
         pressed.emit(());
-        setter.set(true);
+        submitter.send(&ToSubmitter::AcceptDoubt);
     });
     html! {
-        <div class="stack" tabindex="-1" ref={place}>
-            if *is_wanted {
-                { shown }
-            } else {
+        <div class="stack job-result" tabindex="-1" ref={place}>
+            if is_withheld {
                 <h2 id="result">{ texts.say("job-result") }</h2>
                 <p>{ texts.say("job-result-withheld") }</p>
                 <p><button type="button" id="show-anyway" {onclick}>{ texts.say("job-result-anyway") }</button></p>
-                if props.is_finished {
-                    <CheckedHere update={update.clone()} />
-                }
+            } else {
+                <ShownResult ..props.clone() />
             }
         </div>
     }
@@ -93,7 +82,9 @@ fn ShownResult(props: &ResultProps) -> Html {
     let checked = &update.checked;
     let body = match &update.result {
         // The page shows the broken rule instead. The result of a rerun is part of its parent's.
-        ResultState::Broken(_) | ResultState::PartOf { .. } => return Html::default(),
+        ResultState::Broken(_) | ResultState::PartOf { .. } | ResultState::Withheld => {
+            return Html::default();
+        }
         ResultState::Waiting => {
             // A storage node cannot tell when the rest will come.
             let is_cut_off = browser::is_at_storage_node() && !update.view.state.has_ended();
@@ -124,7 +115,7 @@ fn ShownResult(props: &ResultProps) -> Html {
             <div class="row">
                 <label for="computing-here">{ texts.say_with("job-here-progress", [("done", (*done).into()), ("count", update.view.task_count.into())]) }</label>
                 <progress id="computing-here" max={update.view.task_count.to_string()} value={done.to_string()} />
-                <button type="button" id="stop-result" onclick={submitter.on_click(ToSubmitter::StopRun)}>{ texts.say("job-result-stop") }</button>
+                <button type="button" id="stop-result" onclick={submitter.on_click(ToSubmitter::ComputeHere { is_wanted: false })}>{ texts.say("job-result-stop") }</button>
             </div>
         },
         ResultState::Incomplete {
@@ -154,7 +145,7 @@ fn ShownResult(props: &ResultProps) -> Html {
     html! {
         <section class="stack" aria-labelledby="result">
             <h2 id="result" class={classes!(props.is_finished.then_some("unseen"))}>{ texts.say("job-result") }</h2>
-            { downloads(&texts, update, result) }
+            { downloads(&texts, &submitter, update, result) }
             if props.is_finished {
                 <CheckedHere update={update.clone()} />
             }
@@ -186,7 +177,12 @@ fn has_rows(update: &JobUpdate) -> bool {
 }
 
 /// The main download, its state, and the other formats.
-fn downloads(texts: &Texts, update: &Rc<JobUpdate>, result: Option<&Blob>) -> Html {
+fn downloads(
+    texts: &Texts,
+    submitter: &Submitter,
+    update: &Rc<JobUpdate>,
+    result: Option<&Blob>,
+) -> Html {
     let result = result.filter(|_| matches!(update.result, ResultState::Ready { .. }));
     let has_zip = update.output_files > 0
         && !is_zip_redundant(update)
@@ -205,24 +201,24 @@ fn downloads(texts: &Texts, update: &Rc<JobUpdate>, result: Option<&Blob>) -> Ht
                 if is_table {
                     { csv.clone() }
                 } else {
-                    { download(update, blob, true, texts.say("job-result-download")) }
+                    { download(submitter, update, blob, true, texts.say("job-result-download")) }
                 }
             }
             if has_zip {
                 <SaveFiles update={Rc::clone(update)} is_main={is_zip_main} />
             }
             // The size of a table's CSV file is unknown until it is written.
-            { verdict(texts, update, !is_zip_main && !is_table) }
+            { result_state(texts, update, !is_zip_main && !is_table) }
             if let Some(blob) = result {
                 if is_zip_main {
-                    { download(update, blob, false, texts.say("job-result-download-combined")) }
+                    { download(submitter, update, blob, false, texts.say("job-result-download-combined")) }
                     if is_table { { csv } }
                 }
                 if has_rows(update) {
                     <SaveSpreadsheet {id} export={TableExport::Workbook} {columns} />
                 }
                 if is_table && !is_zip_main {
-                    { download(update, blob, false, texts.say("job-result-download-original")) }
+                    { download(submitter, update, blob, false, texts.say("job-result-download-original")) }
                 }
             }
         </div>
@@ -230,11 +226,10 @@ fn downloads(texts: &Texts, update: &Rc<JobUpdate>, result: Option<&Blob>) -> Ht
 }
 
 /// The size of the result, and any reason not to rely on it. Shows nothing until it is ready.
-fn verdict(texts: &Texts, update: &JobUpdate, has_size: bool) -> Html {
+fn result_state(texts: &Texts, update: &JobUpdate, has_size: bool) -> Html {
     let ResultState::Ready {
         bytes: len,
         missing,
-        unvoted,
         ..
     } = update.result
     else {
@@ -244,10 +239,8 @@ fn verdict(texts: &Texts, update: &JobUpdate, has_size: bool) -> Html {
     let is_so_far = missing > 0 && !update.view.state.has_ended();
     html! {
         <span role="status" id={if is_so_far { "result-ready-so-far" } else { "result-ready" }}>
-            if let Some(words) = doubt_words(texts, (update.doubt.results, update.doubt.has_round)) {
-                { state_mark(IconName::Disputed, &words) }
-            } else if unvoted > 0 {
-                { state_mark(IconName::Disputed, &texts.say("job-result-unvoted")) }
+            if update.verdict.is_doubted() {
+                { verdict_mark(texts, &update.verdict) }
             } else if is_so_far {
                 { state_mark(IconName::Waiting, &texts.say("job-result-incomplete-so-far")) }
             } else {
@@ -264,7 +257,6 @@ fn ready(texts: &Texts, update: &JobUpdate, result: Option<&Blob>, is_drawn: boo
     let ResultState::Ready {
         sha256,
         missing,
-        unvoted,
         is_table,
         ..
     } = update.result
@@ -272,6 +264,7 @@ fn ready(texts: &Texts, update: &JobUpdate, result: Option<&Blob>, is_drawn: boo
         return Html::default();
     };
     let columns = update.columns_in(texts.language().tag()).to_vec();
+    let unvoted = update.verdict.evidence.computed_here;
     // The list of files shows each part of it.
     let result = result.filter(|_| update.output_files == 0 || update.media_type != BYTES);
     html! {
@@ -285,7 +278,7 @@ fn ready(texts: &Texts, update: &JobUpdate, result: Option<&Blob>, is_drawn: boo
             if let Some(equal) = &update.equal_runs {
                 <p class="notice" id="equal-runs">{ equal_runs_words(texts, equal) }</p>
             }
-            if let Some(blob) = result.filter(|_| !is_drawn || unvoted > 0) {
+            if let Some(blob) = result.filter(|_| !is_drawn) {
                 <ResultPreview blob={blob.clone()} media_type={update.media_type.clone()} is_table={is_table && has_rows(update)} {sha256}
                     {columns} chart={update.chart} />
             }
@@ -323,10 +316,16 @@ fn warnings(texts: &Texts, update: &JobUpdate) -> Html {
 }
 
 /// Saves the bytes that were verified.
-fn download(update: &JobUpdate, blob: &Blob, is_main: bool, words: String) -> Html {
+fn download(
+    submitter: &Submitter,
+    update: &JobUpdate,
+    blob: &Blob,
+    is_main: bool,
+    words: String,
+) -> Html {
     let name = file_name(update);
     let blob = blob.clone();
-    let save = Callback::from(move |_: MouseEvent| browser::download_blob(&name, &blob));
+    let save = on_download(submitter, move || browser::download_blob(&name, &blob));
     let class = if is_main { "primary" } else { "quiet" };
     html! {
         <button type="button" {class} id="download" onclick={save}>

@@ -1,5 +1,6 @@
 //! Button that saves a result as a workbook or as CSV.
 
+use super::download::on_download;
 use crate::browser;
 use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
@@ -60,7 +61,7 @@ pub(super) fn SaveSpreadsheet(props: &SaveSpreadsheetProps) -> Html {
     });
     let (setter, columns) = (stage.setter(), props.columns.clone());
     // Not disabled meanwhile: the button would lose the focus.
-    let onclick = Callback::from(move |_: MouseEvent| {
+    let onclick = on_download(&submitter.clone(), move || {
         if !is_making.replace(true) {
             setter.set(Stage::Making);
             let columns = columns.clone();

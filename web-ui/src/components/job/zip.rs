@@ -1,5 +1,6 @@
 //! Downloads the output files of a job as a zip, which the worker makes.
 
+use super::download::on_download;
 use crate::browser;
 use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
@@ -50,7 +51,7 @@ pub(super) fn SaveFiles(SaveFilesProps { update, is_main }: &SaveFilesProps) -> 
         });
     }
     let setter = state.setter();
-    let onclick = Callback::from(move |_: MouseEvent| {
+    let onclick = on_download(&submitter.clone(), move || {
         setter.set(ZipState::Packing(0));
         submitter.send(&ToSubmitter::SaveFiles);
     });

@@ -8,6 +8,7 @@ use super::{PartProps, file_facts, program};
 use crate::components::compute::helped::program_name;
 use crate::components::error::ErrorBox;
 use crate::components::job::result::file_name;
+use crate::components::job::verdict::message;
 use crate::components::short::short_id;
 use crate::components::waiting::waiting_sentence;
 use crate::route::Route;
@@ -20,7 +21,7 @@ use page_protocol::submit::{
     ErrorCode, FromSubmitter, JobUpdate, PageError, ProgramLine, RequestKind, ResultState,
     TableExport, ToSubmitter,
 };
-use shared::api::jobs::{JobState, JobView, WaitingReason};
+use shared::api::jobs::{EarlierResult, JobState, JobView, WaitingReason};
 use shared::ids::JobId;
 use shared::text::plain::plain;
 use std::cell::Cell;
@@ -32,6 +33,9 @@ use yew::prelude::*;
 /// What the worker has last said of the earlier job.
 type Report = Result<Rc<JobUpdate>, PageError>;
 
+/// The link to the earlier job, and its result followed by its table if it is one.
+type Taken = (EarlierResult, Vec<File>);
+
 /// Shows nothing to users who have no job with a result to come.
 #[component]
 pub(super) fn InputFrom(props: &PartProps) -> Html {
@@ -39,10 +43,10 @@ pub(super) fn InputFrom(props: &PartProps) -> Html {
     let jobs = use_own_jobs();
     let submitter = use_submitter();
     let dispatcher = props.form.dispatcher();
-    let take = Callback::from(move |forms: Vec<File>| {
+    let take = Callback::from(move |(earlier, forms): Taken| {
         let files = forms.iter().take(1).map(file_facts).collect();
         let sent: Vec<JsValue> = forms.into_iter().map(Into::into).collect();
-        submitter.send_with_files(&ToSubmitter::InputResult, &sent);
+        submitter.send_with_files(&ToSubmitter::InputResult(earlier), &sent);
         dispatcher.dispatch(Change::Files {
             files,
             folder: None,
@@ -121,11 +125,10 @@ fn state(texts: &Texts, report: Option<&Report>) -> Html {
         (ResultState::Incomplete { .. } | ResultState::PartOf { .. }, _) => {
             problem(texts.say("submit-from-no-result"))
         }
-        _ if update.doubt.results > 0 => problem(texts.say_with(
-            "submit-from-doubt",
-            [("count", update.doubt.results.into())],
-        )),
-        _ if update.doubt.has_round => problem(texts.say("common-job-round")),
+        _ if update.verdict.is_doubted() => {
+            let verdict = message(texts, &update.verdict);
+            problem(texts.say_with("submit-from-doubt", [("verdict", verdict.into())]))
+        }
         (ResultState::Recomputing { done, count }, _) => html! {
             <p class="note">{ texts.say_with("job-sample-progress", [("done", (*done).into()), ("count", (*count).into())]) }</p>
         },
@@ -175,10 +178,9 @@ fn may_have_result(job: &JobView) -> bool {
     !is_cut_short && !job.outputs_expired && job.deleted_at_ms.is_none() && job.parent.is_none()
 }
 
-/// Has the worker follow a job, as its own page does. `on_result` gets the result once it is whole,
-/// followed by its table if it is one.
+/// Has the worker follow a job, as its own page does. `on_result` gets the result once it is whole.
 #[hook]
-fn use_result(job: Option<JobId>, on_result: Callback<Vec<File>>) -> Option<Report> {
+fn use_result(job: Option<JobId>, on_result: Callback<Taken>) -> Option<Report> {
     let submitter = use_submitter();
     let report = use_state(|| None::<Report>);
     let setter = report.setter();
@@ -212,11 +214,11 @@ fn listener(
     submitter: Submitter,
     number: u32,
     setter: UseStateSetter<Option<Report>>,
-    on_result: Callback<Vec<File>>,
+    on_result: Callback<Taken>,
 ) -> impl Fn(&FromSubmitter, &JsValue) + 'static {
     // Messages before `Opened` are about the job that was open before.
     let is_open = Cell::new(false);
-    let result = Cell::new(None::<File>);
+    let result = Cell::new(None::<(EarlierResult, File)>);
     // The bytes come only once, and a doubt about them may end later.
     let held = Cell::new(JsValue::UNDEFINED);
     move |message: &FromSubmitter, attached: &JsValue| match message {
@@ -228,8 +230,8 @@ fn listener(
             } else {
                 attached.clone()
             };
-            if let Some(file) = whole_result(update, &bytes) {
-                result.set(Some(file));
+            if let Some(whole) = whole_result(update, &bytes) {
+                result.set(Some(whole));
                 submitter.send(&ToSubmitter::Spreadsheet {
                     export: TableExport::NextStage,
                     columns: Vec::new(),
@@ -240,9 +242,9 @@ fn listener(
             }
         }
         FromSubmitter::Spreadsheet(TableExport::NextStage) => {
-            if let Some(file) = result.take() {
+            if let Some((earlier, file)) = result.take() {
                 let table = file_of(attached, &file.name());
-                on_result.emit([file].into_iter().chain(table).collect());
+                on_result.emit((earlier, [file].into_iter().chain(table).collect()));
             }
         }
         FromSubmitter::OnlyProgress if is_open.get() => {
@@ -256,21 +258,13 @@ fn listener(
     }
 }
 
-/// The worker also sends partial results while a job stands still. Those are no input, and nor is
-/// a result that is in doubt or may still change.
-fn whole_result(update: &JobUpdate, attached: &JsValue) -> Option<File> {
-    let ResultState::Ready {
-        missing: 0,
-        unvoted: 0,
-        ..
-    } = update.result
-    else {
-        return None;
-    };
-    if update.doubt.is_open() || update.doubt.may_change {
+/// A result that is in doubt or may still change is no input.
+fn whole_result(update: &JobUpdate, attached: &JsValue) -> Option<(EarlierResult, File)> {
+    let earlier = update.as_input.clone()?;
+    if update.verdict.is_doubted() || update.repair.may_change {
         return None;
     }
-    file_of(attached, &file_name(update))
+    Some((earlier, file_of(attached, &file_name(update))?))
 }
 
 fn file_of(attached: &JsValue, name: &str) -> Option<File> {

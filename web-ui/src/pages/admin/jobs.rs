@@ -4,7 +4,7 @@ use super::action::{Action, Field, use_admin};
 use super::deletion::delete;
 use super::list::{section, two_lines, use_list, use_read};
 use crate::components::compute::helped::{program_name, title};
-use crate::components::headline::{doubt_mark, headline};
+use crate::components::headline::{headline, verdict_line};
 use crate::components::job::details::arguments;
 use crate::components::short::short;
 use crate::components::tabs::Tabs;
@@ -65,7 +65,7 @@ pub(super) fn Jobs() -> Html {
             ),
             two_lines(owner, texts.time(job.created_at_ms)),
             two_lines(
-                html! { <>{ headline(&texts, state) }{ doubt_mark(&texts, job.doubts) }</> },
+                html! { <>{ headline(&texts, state) }{ verdict_line(&texts, &job.verdict()) }</> },
                 why,
             ),
             progress(&texts, job).into(),

@@ -3,6 +3,7 @@
 use super::drawing::Drawing;
 use crate::browser;
 use crate::components::job::known::KnownJob;
+use crate::polling::AttentionListener;
 use crate::submitter::form::KeyCard;
 use crate::submitter::{Submitter, Subscription, use_submitter};
 use page_protocol::submit::{ErrorCode, FromSubmitter, PageError, RequestKind, ToSubmitter};
@@ -258,7 +259,7 @@ impl Opening {
 }
 
 /// Tells the worker whether anybody can see the page. While nobody can, it asks the server less
-/// often.
+/// often, and it asks at once when the user returns.
 #[hook]
 fn use_attention() {
     let submitter = use_submitter();
@@ -268,16 +269,8 @@ fn use_attention() {
             submitter.send(&ToSubmitter::Hidden { hidden });
         };
         tell();
-        let changed = Closure::<dyn FnMut()>::new(tell);
-        // Neither can fail: the name is a constant.
-        let _ = browser::document()
-            .add_event_listener_with_callback("visibilitychange", changed.as_ref().unchecked_ref());
-        move || {
-            let _ = browser::document().remove_event_listener_with_callback(
-                "visibilitychange",
-                changed.as_ref().unchecked_ref(),
-            );
-        }
+        let listener = AttentionListener::new(tell);
+        move || drop(listener)
     });
 }
 

@@ -3,12 +3,12 @@
 
 use crate::browser;
 use crate::components::error::error_sentence;
-use crate::components::headline::doubt_words;
 use crate::components::job::helpers::helpers_sentence;
 use crate::components::job::invitation::nobody_can_join;
 use crate::components::job::known::{KnownJob, KnownJobProps};
 use crate::components::job::progress::drawing;
 use crate::components::job::time_line::time_line;
+use crate::components::job::verdict::message;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
@@ -52,8 +52,8 @@ pub(super) fn Screen(props: &ScreenProps) -> Html {
                     <span>{ texts.number(tasks.stored) }</span>
                     <small>{ texts.say_with("job-done-of", [("count", count.into())]) }</small>
                 </p>
-                if let Some(words) = doubt_words(&texts, job.doubt()) {
-                    <p role="status">{ words }</p>
+                if let Some(verdict) = job.doubt() {
+                    <p role="status">{ message(&texts, &verdict) }</p>
                 }
                 // Nobody at the projector would notice that the picture stands still.
                 if let Some(code) = props.error {

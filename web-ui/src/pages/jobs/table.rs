@@ -1,16 +1,16 @@
 //! Table of jobs: public ones, or those of this browser's key.
 
 use crate::components::compute::helped::program_name;
-use crate::components::headline::{doubt_mark, headline};
+use crate::components::headline::{headline, verdict_line};
 use crate::components::segments::Progress;
 use crate::components::short::short_id;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
 use page_protocol::submit::ProgramLine;
-use shared::api::doubts::Doubts;
 use shared::api::jobs::{Headline, JobView, TaskCounts};
 use shared::api::public::PublicJob;
+use shared::api::verdict::Verdict;
 use shared::ids::{JobId, UnixMs};
 use shared::text::plain::plain;
 use yew::prelude::*;
@@ -23,7 +23,7 @@ pub(super) struct Row {
     /// Who posted it, or its program.
     note: String,
     pub(super) headline: Headline,
-    doubts: Option<Doubts>,
+    verdict: Verdict,
     /// Tasks whose exit code is an answer count as stored.
     tasks: TaskCounts,
     task_count: u32,
@@ -40,7 +40,7 @@ impl Row {
             note: job.by.clone(),
             headline: Headline::of(job.state, job.tasks.failed, job.task_count)
                 .with_reason(job.waiting),
-            doubts: job.doubts,
+            verdict: job.verdict(),
             tasks: job.tasks,
             task_count: job.task_count,
             volunteers: Some(job.helpers),
@@ -69,7 +69,7 @@ impl Row {
             note,
             headline: Headline::of(job.state, tasks.failed, job.task_count)
                 .with_reason(job.waiting),
-            doubts: job.doubts,
+            verdict: job.verdict(),
             tasks,
             task_count: job.task_count,
             volunteers: None,
@@ -129,7 +129,7 @@ fn line(texts: &Texts, row: &Row) -> Html {
                 <PageLink to={Route::Job { id }}>{ row.title.clone() }</PageLink><br />
                 <span class="note">{ &row.note }</span>
             </th>
-            <td>{ headline(texts, row.headline) }{ doubt_mark(texts, row.doubts) }</td>
+            <td>{ headline(texts, row.headline) }{ verdict_line(texts, &row.verdict) }</td>
             <td class="progress-column">
                 <Progress tasks={row.tasks} label={done.clone()} />
                 <span class="note">{ done }</span>

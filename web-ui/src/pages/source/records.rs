@@ -3,9 +3,8 @@
 use crate::api::{self, NotRead};
 use crate::browser;
 use crate::components::data::facts::is_for_everybody;
-use crate::polling::spawn_effect;
+use crate::polling::{pause, spawn_effect};
 use crate::submitter::use_submitter;
-use gloo_timers::future::TimeoutFuture;
 use page_protocol::submit::{SourceRequest, ToSubmitter};
 use shared::api::Page;
 use shared::api::sources::{Readers, SourceJob, SourceView, VersionView};
@@ -122,7 +121,7 @@ pub(super) fn use_records(
                     }
                     dispatcher.dispatch(read);
                 }
-                TimeoutFuture::new(REFRESH_MS).await;
+                pause(REFRESH_MS).await;
             }
         }))
     });

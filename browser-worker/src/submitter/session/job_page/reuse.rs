@@ -13,7 +13,6 @@ use page_protocol::submit::{
 use shared::api::public::{InputReaders, ShareInputs, SharedInputs};
 use shared::guest::files::TaskOutput;
 use shared::job::Limits;
-use shared::submitter::verified_job::{Verdict, VerifiedJob};
 use shared::vote::outcome::{Outcome, Status};
 use std::cell::RefCell;
 
@@ -88,7 +87,7 @@ impl JobPage {
         // Read before the appeal, after which the certificate may be gone.
         let voted = match rerun {
             Some((_, outcome)) => Ok(Some(outcome)),
-            None => voted_outcome(&api, &verified, task).await,
+            None => api.voted_outcome(&verified, task).await,
         };
         open.add_run(task, limits, run.outcome);
         open.notifier.notify();
@@ -101,7 +100,7 @@ impl JobPage {
         Ok(TaskRun {
             task,
             here: run.outcome,
-            voted: voted.map_err(ResultError::into_error)?,
+            voted: voted.map_err(|error| ResultError::from(error).into_error())?,
             printed,
         })
     }
@@ -120,28 +119,11 @@ async fn rerun_result(
             .iter()
             .zip(0..)
             .find(|(of, _)| **of == task)
-            && let Some(outcome) = voted_outcome(api, rerun, own).await?
+            && let Some(outcome) = api.voted_outcome(rerun, own).await?
             && matches!(outcome.status, Status::Ok | Status::Exit)
         {
             return Ok(Some((rerun.job().limits, outcome)));
         }
     }
     Ok(None)
-}
-
-/// The outcome that a majority has signed for the task, if its certificate is on the ledger.
-async fn voted_outcome(
-    api: &Api,
-    verified: &VerifiedJob,
-    task: u32,
-) -> Result<Option<Outcome>, ResultError> {
-    let page = api.results(verified.id(), task.checked_sub(1), 1).await?;
-    let mut results = page.results.iter();
-    let Some(result) = results.find(|result| result.task == task && result.index.is_some()) else {
-        return Ok(None);
-    };
-    Ok(match verified.check(result)? {
-        Verdict::Accepted(cert) => Some(cert.outcome),
-        Verdict::Failed(_) => None,
-    })
 }

@@ -13,8 +13,6 @@ use std::collections::BTreeMap;
 
 /// Decisions that are read at once.
 const AT_ONCE: u32 = 50_000;
-/// A square with 0 to 10 tenths of its tasks done. One with a failed task is an `x`.
-const TENTHS: &str = "0123456789+";
 /// A square of one task that a volunteer has begun.
 const BEGUN: char = 'r';
 
@@ -158,23 +156,22 @@ fn shift(from: &mut u32, to: &mut u32, count: u32) {
 }
 
 fn square(ends: &[End]) -> char {
-    if ends.contains(&End::Failed) {
-        return 'x';
-    }
     let done = ends.iter().filter(|end| end.has_result()).count();
-    let tenths = done * 10 / ends.len().max(1);
-    TENTHS.chars().nth(tenths).unwrap_or('+')
+    shared::api::public::square(done, ends.len(), ends.contains(&End::Failed))
 }
 
-/// The tasks of an earlier job that a rerun runs again. Empty once this list is deleted, long after
-/// the rerun's end.
-pub(in super::super) async fn rerun_tasks(
+/// The tasks of an earlier job that a rerun runs again. Empty if the server has no copy of this
+/// list, and its blob is deleted.
+pub(in crate::http) async fn rerun_tasks(
     api: &Api,
     rerun: &JobRecord,
 ) -> Result<Vec<u32>, ApiError> {
     let len = u64::from(rerun.job.task_count).saturating_mul(Leaf::SUBSET_LEN as u64);
     let sha256 = rerun.job.leaves_sha256.unwrap_or(Digest::NONE);
-    let list = api.store.blob_bytes(sha256, len).await?;
+    let list = match api.store.rerun_list(rerun.job.id).await? {
+        Some(list) => Some(list),
+        None => api.store.blob_bytes(sha256, len).await?,
+    };
     decode_subset_list(&list.unwrap_or_default()).map_err(ApiError::internal)
 }
 

@@ -47,6 +47,7 @@ async fn files_come_back_for_their_job_and_not_for_a_standing_job_that_only_name
         version: 0,
         created_at_ms: BEGAN,
         priority: Priority::Normal,
+        refuses_wrong_input: false,
     };
     store.standing_add(&naming).await.unwrap();
     let mut rebuilding = rebuilding(&world, &store).await;

@@ -178,6 +178,7 @@ async fn a_lost_store_learns_standing_jobs_with_their_runs_and_ends() {
             version: 0,
             created_at_ms: BEGAN,
             priority: Priority::Normal,
+            refuses_wrong_input: false,
         };
         store.standing_add(&new).await.unwrap();
         assert!(store.standing_begin(lease, new.id).await.unwrap());

@@ -72,7 +72,7 @@ fn a_hidden_page_asks_less_often() {
 }
 
 #[test]
-fn after_the_end_it_asks_until_the_answer_is_newer_than_the_end() {
+fn after_the_end_it_asks_until_the_answer_is_newer_and_then_each_minute_while_visible() {
     let mut polling = Polling::new(JOB, true);
     polling.take(ms(0), Some(progress("running", 0)));
     let pause = polling.pause(ms(500), false, true);
@@ -81,7 +81,8 @@ fn after_the_end_it_asks_until_the_answer_is_newer_than_the_end() {
     let pause = polling.pause(ms(2_100), false, true);
     assert_eq!(pause, Some(ms(1_900)));
     polling.take(ms(4_000), Some(progress("complete", 0)));
-    assert_eq!(polling.pause(ms(4_100), false, true), None);
+    assert_eq!(polling.pause(ms(4_100), false, true), Some(ms(59_900)));
+    assert_eq!(polling.pause(ms(4_100), true, true), None);
     assert!(polling.pause(ms(4_200), false, false).is_some(), "a rerun");
 }
 

@@ -8,6 +8,7 @@ use super::chunk_files::{Files, Record};
 use super::spares::{Spares, remove_file, remove_folder};
 use crate::connection::ApiClient;
 use crate::error::ClientError;
+use crate::reader::AcceptedVersion;
 use crate::source_data::chunk_files::ChunkFiles;
 use crate::source_data::fetch_chunks;
 use crate::source_data::version_writer::VersionWriter;
@@ -433,7 +434,7 @@ impl SourceFolder {
     pub async fn add(
         &mut self,
         client: &ApiClient,
-        version: &VerifiedSource,
+        version: &AcceptedVersion,
         chunks: &[Leaf],
         room: u64,
         on_event: &impl Fn(FolderEvent),

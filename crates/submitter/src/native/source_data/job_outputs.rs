@@ -1,12 +1,11 @@
 //! The outputs of a job as the chunks of a source.
 
 use crate::error::ClientError;
-use crate::guest_reducer::SpooledCollection;
 use crate::input_chunks::{ChunkStream, stream_of};
+use crate::reader::Outputs;
 use crate::spool::{Piece, Spool};
 use shared::job::leaf::Leaf;
 use shared::submitter::folding::joining::Joining;
-use shared::submitter::job_results::TaskFate;
 use std::sync::Arc;
 
 /// Outputs that are not empty, in the order of the tasks.
@@ -17,14 +16,11 @@ pub struct JobOutputs {
 }
 
 impl JobOutputs {
-    /// The outputs in `collection`. They stay readable without it.
-    pub fn of(collection: &mut SpooledCollection) -> Result<Self, ClientError> {
-        let outputs = collection.tasks().iter().filter_map(|fate| match fate {
-            TaskFate::Ok(piece) if piece.len > 0 => Some(*piece),
-            _ => None,
-        });
-        let pieces = outputs.collect();
-        let spool = Arc::new(collection.host().try_clone()?);
+    /// They stay readable without their reader. The job must have no files.
+    pub fn of(outputs: &mut Outputs<'_, Spool>) -> Result<Self, ClientError> {
+        let pieces = outputs.tasks().into_iter().map(|output| output.stdout);
+        let pieces = pieces.filter(|piece| piece.len > 0).collect();
+        let spool = Arc::new(outputs.host().try_clone()?);
         Ok(Self { spool, pieces })
     }
 

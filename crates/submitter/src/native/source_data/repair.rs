@@ -4,7 +4,7 @@ use super::{CutFile, fetch_chunks};
 use crate::connection::ApiClient;
 use crate::error::ClientError;
 use crate::output_file::Output;
-use crate::sources::VerifiedSource;
+use crate::reader::AcceptedVersion;
 use crate::upload::SubmitError;
 use bytes::Bytes;
 use futures_util::TryStreamExt as _;
@@ -23,7 +23,7 @@ const QUEUE: usize = 2;
 /// chunk. The old file stays until the new one is whole.
 pub async fn repair(
     client: &ApiClient,
-    version: &VerifiedSource,
+    version: &AcceptedVersion,
     chunks: &[Leaf],
     file: &CutFile,
     on_chunk: impl Fn(u64),

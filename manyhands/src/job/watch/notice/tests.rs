@@ -51,6 +51,7 @@ fn standing(state: StandingJobState, problem: Option<StandingJobProblem>) -> Sta
         priority: Priority::Normal,
         newest_runs: Vec::new(),
         standing: Vec::new(),
+        refuses_wrong_input: false,
     }
 }
 
@@ -151,7 +152,7 @@ fn a_finished_job_gets_one_notice_when_its_results_come_into_doubt() {
     view.doubts = serde_json::from_value(json!({ "results": 2 })).unwrap();
     let notice = tracker.update_job(&view, 1).unwrap();
     assert_eq!((notice.event, notice.in_doubt), ("doubt", Some(2)));
-    assert!(notice.message.contains("done; 2 results are in doubt"));
+    assert!(notice.message.contains("done. In doubt. 2 results are"));
     assert!(tracker.update_job(&view, 2).is_none());
 }
 

@@ -1,4 +1,5 @@
-//! Runs tasks of a posted job as a volunteer would, each at most once, and signs nothing.
+//! Runs tasks of a posted job as a volunteer would, and signs nothing. It may download the program
+//! and all files of the job at any time, because that says nothing about the sample.
 
 use crate::connection::ApiClient;
 use crate::error::ClientError;
@@ -6,16 +7,18 @@ use crate::exported::Exported;
 use crate::job_files::FilesSource;
 use crate::kept_sample::KeptSample;
 use crate::program_of::JobProgram;
+use crate::reader::{Machine, Run};
 use crate::spool::Spool;
 use bytes::Bytes;
 use guest_runner::local_run::GuestFailed;
 use guest_runner::{
     CompiledProgram, Engine, EngineChoice, GuestError, ProcessSettings, RunEnd, RunSpec,
 };
+use platform::entropy::random_bytes;
 use shared::guest::argv::{Stage, argv};
 use shared::guest::files::JobFiles;
-use shared::ids::{Digest, JobId};
-use shared::job::Job;
+use shared::ids::Digest;
+use shared::job::Limits;
 use shared::job::split::MAX_CHUNK_LIMIT;
 use shared::submitter::time_taken::TimedRun;
 use shared::submitter::verified_job::VerifiedJob;
@@ -23,18 +26,17 @@ use shared::volunteer::MAX_WALL_FACTOR;
 use shared::volunteer::protocol::UnableReason;
 use shared::vote::outcome::Outcome;
 use std::cell::Cell;
-use std::collections::BTreeMap;
 use std::fs::File;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use tokio::sync::OnceCell;
 use tokio::task::spawn_blocking;
 
 /// What it takes to run tasks of a job.
 #[derive(Debug)]
-pub struct RecomputeSetup {
+pub struct MachineSetup {
     pub job: Arc<VerifiedJob>,
     /// If its module is empty, that and the common file are downloaded when they are needed.
     pub program: JobProgram,
@@ -56,11 +58,9 @@ pub enum Origin {
 
 /// Why a task was not recomputed.
 #[derive(Debug, thiserror::Error)]
-pub enum RecomputeError {
+pub enum RunError {
     #[error("the inputs are not available")]
     NoInput,
-    #[error("task {0} has no result")]
-    NoResult(u32),
     #[error(transparent)]
     Client(#[from] ClientError),
     #[error(transparent)]
@@ -69,15 +69,14 @@ pub enum RecomputeError {
     Unable(#[from] GuestFailed),
 }
 
-/// A task, and the job or subset job whose limits it runs with.
-type RunKey = (u32, JobId);
-type RunResult = Result<(Outcome, TimedRun), UnableReason>;
+type RunResult = Result<Run, UnableReason>;
 
+/// The machine of a native reader.
 #[derive(Debug)]
-pub(super) struct TaskRunner {
-    setup: RecomputeSetup,
+pub struct ThisMachine {
+    setup: MachineSetup,
     sandbox: OnceCell<Arc<Sandbox>>,
-    runs: Mutex<BTreeMap<RunKey, Arc<OnceCell<RunResult>>>>,
+    began: Instant,
 }
 
 #[derive(Debug)]
@@ -97,10 +96,20 @@ impl Sandbox {
             .engine
             .run_with_phases(&self.program, spec, &|_| phase.set(start()))
         {
-            RunEnd::Finished { outcome, .. } => {
+            RunEnd::Finished {
+                outcome,
+                output,
+                stderr_tail,
+                ..
+            } => {
                 let ((began, is_cold), fuel) = (phase.get(), outcome.fuel);
                 let us = began.elapsed().as_micros().try_into().unwrap_or(u64::MAX);
-                Ok((outcome, TimedRun { fuel, us, is_cold }))
+                Ok(Run {
+                    outcome,
+                    output,
+                    stderr: String::from_utf8_lossy(&stderr_tail).into_owned(),
+                    timed: TimedRun { fuel, us, is_cold },
+                })
             }
             RunEnd::Unable(reason) => Err(reason),
         }
@@ -116,57 +125,64 @@ impl Drop for StopOnDrop {
     }
 }
 
-impl TaskRunner {
-    pub(super) fn new(setup: RecomputeSetup) -> Self {
+impl Machine for ThisMachine {
+    type Error = RunError;
+
+    async fn run(
+        &self,
+        task: u32,
+        limits: Limits,
+        may_fetch: bool,
+    ) -> Result<Option<Run>, RunError> {
+        let input = match self.input(task, may_fetch).await {
+            Err(RunError::NoInput) if !may_fetch => return Ok(None),
+            input => input?,
+        };
+        let ended = Box::pin(self.run_input(task, limits, input)).await?;
+        let run = ended.map_err(|reason| GuestFailed::unable(format!("task {task}"), reason))?;
+        Ok(Some(run))
+    }
+
+    fn cores(&self) -> usize {
+        std::thread::available_parallelism().map_or(1, usize::from)
+    }
+
+    fn elapsed(&self) -> Duration {
+        self.began.elapsed()
+    }
+
+    async fn wait(&self, time: Duration) {
+        tokio::time::sleep(time).await;
+    }
+
+    fn secret(&self) -> Result<[u8; 32], ClientError> {
+        Ok(random_bytes())
+    }
+}
+
+impl ThisMachine {
+    pub fn new(setup: MachineSetup) -> Self {
         Self {
             setup,
             sandbox: OnceCell::new(),
-            runs: Mutex::default(),
+            began: Instant::now(),
         }
     }
 
-    /// Runs a task with the limits of `part`, or waits for the caller that is already doing so.
-    pub(super) async fn run(
+    /// Runs a part of a task's input. `None` if the run has no outcome.
+    pub async fn run_part(&self, task: u32, limits: Limits, input: Vec<u8>) -> Option<Outcome> {
+        let ended = Box::pin(self.run_input(task, limits, input)).await;
+        Some(ended.ok()?.ok()?.outcome)
+    }
+
+    async fn run_input(
         &self,
-        part: &VerifiedJob,
         task: u32,
-        may_fetch: bool,
-    ) -> Result<(), RecomputeError> {
-        let cell = Arc::clone(self.runs().entry((task, part.id())).or_default());
-        let running = cell.get_or_try_init(|| Box::pin(self.compute(part, task, may_fetch)));
-        let ended = *running.await?;
-        ended.map_err(|reason| GuestFailed::unable(format!("task {task}"), reason))?;
-        Ok(())
-    }
-
-    pub(super) fn outcomes(&self) -> Vec<(RunKey, (Outcome, TimedRun))> {
-        let runs = self.runs();
-        let finished = runs
-            .iter()
-            .filter_map(|(key, run)| Some((*key, (*run.get()?).ok()?)));
-        finished.collect()
-    }
-
-    fn runs(&self) -> MutexGuard<'_, BTreeMap<RunKey, Arc<OnceCell<RunResult>>>> {
-        self.runs.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    async fn compute(
-        &self,
-        part: &VerifiedJob,
-        task: u32,
-        may_fetch: bool,
-    ) -> Result<RunResult, RecomputeError> {
-        let input = self.input(task, may_fetch).await?;
-        self.run_input(part.job(), task, input).await
-    }
-
-    pub(super) async fn run_input(
-        &self,
-        job: &Job,
-        task: u32,
+        limits: Limits,
         input: Vec<u8>,
-    ) -> Result<RunResult, RecomputeError> {
+    ) -> Result<RunResult, RunError> {
+        // A rerun differs from its job only in the limits.
+        let job = self.setup.job.job();
         let _turn = self.take_turn().await?;
         let sandbox = Arc::clone(
             self.sandbox
@@ -175,7 +191,7 @@ impl TaskRunner {
         );
         let (seed, number) = job.randomness(task, Digest::of(&input));
         let argv = argv(job.argv_mode, Stage::Map, &job.args);
-        let mut spec = RunSpec::task(argv, input, seed, number, &job.limits);
+        let mut spec = RunSpec::task(argv, input, seed, number, &limits);
         spec.common.clone_from(&sandbox.common);
         spec.files.clone_from(&sandbox.files);
         spec.wall = spec.wall.map(|wall| wall * MAX_WALL_FACTOR);
@@ -199,11 +215,11 @@ impl TaskRunner {
             .map_err(|error| ClientError::file(path, error))
     }
 
-    async fn input(&self, task: u32, may_fetch: bool) -> Result<Vec<u8>, RecomputeError> {
-        let RecomputeSetup {
+    async fn input(&self, task: u32, may_fetch: bool) -> Result<Vec<u8>, RunError> {
+        let MachineSetup {
             job, kept, origin, ..
         } = &self.setup;
-        let sha256 = job.input_sha256(task).ok_or(RecomputeError::NoInput)?;
+        let sha256 = job.input_sha256(task).ok_or(RunError::NoInput)?;
         if let Some(input) = job
             .range_input(task)
             .or_else(|| kept.as_ref()?.blob(sha256))
@@ -211,19 +227,19 @@ impl TaskRunner {
             return Ok(input);
         }
         let (Origin::Server(client), true) = (origin, may_fetch) else {
-            return Err(RecomputeError::NoInput);
+            return Err(RunError::NoInput);
         };
         match client.task_input(job, task).await {
             Err(ClientError::Refused(problem))
                 if matches!(problem.status, 401 | 403 | 404 | 410) =>
             {
-                Err(RecomputeError::NoInput)
+                Err(RunError::NoInput)
             }
             input => Ok(input?.into()),
         }
     }
 
-    async fn load(&self) -> Result<Arc<Sandbox>, RecomputeError> {
+    async fn load(&self) -> Result<Arc<Sandbox>, RunError> {
         let (module, common) = self.program().await?;
         let common = common.map(|bytes| Arc::from(&*bytes));
         let (files, settings) = (self.files().await?, self.setup.engine.clone());
@@ -244,7 +260,7 @@ impl TaskRunner {
 
     /// The module and the common file.
     async fn program(&self) -> Result<(Bytes, Option<Bytes>), ClientError> {
-        let RecomputeSetup {
+        let MachineSetup {
             job,
             program,
             origin,
@@ -266,7 +282,7 @@ impl TaskRunner {
     }
 
     async fn files(&self) -> Result<Option<JobFiles>, ClientError> {
-        let RecomputeSetup {
+        let MachineSetup {
             job,
             kept,
             origin,

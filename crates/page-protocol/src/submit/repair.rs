@@ -1,0 +1,28 @@
+//! What the page says beside the verdict on the open job: about its repair, and about the sample.
+
+use super::PageError;
+use serde::{Deserialize, Serialize};
+use shared::submitter::time_taken::TimeTaken;
+
+/// What comes of the open job's results in doubt.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Repair {
+    /// The first tasks for which this browser has computed a different result.
+    pub differing: Vec<u32>,
+    /// Why the server did not take the appeal against them.
+    pub appeal_error: Option<PageError>,
+    /// Whether the referee has run them, and agrees with the volunteers.
+    pub is_overruled: bool,
+    /// Whether waiting can change the results or end the doubt.
+    pub may_change: bool,
+}
+
+/// The random sample of the open job, once it has ended.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Recomputed {
+    /// Length of the completed prefix of the random order.
+    pub tasks: u32,
+    /// Why the next task could not run here.
+    pub problem: Option<PageError>,
+    pub time: Option<TimeTaken>,
+}

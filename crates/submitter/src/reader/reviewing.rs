@@ -1,0 +1,233 @@
+//! Decides when to ask the coordinator about doubts, and when to appeal.
+
+use super::{Accept, Ledger, Machine, PAUSE, Pace, ReadError, Reader, Server, Wait};
+use crate::collection::Host;
+use crate::doubts::{Review, appeal};
+use crate::error::ClientError;
+use crate::following::FollowedJobs;
+use crate::log::error::LedgerError;
+use crate::transport::Transport;
+use shared::api::doubts::Obstacle;
+use shared::api::jobs::JobView;
+use shared::api::verdict::Evidence;
+use shared::ledger::bundle::VOID_CERT_RULE;
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+/// Shortest time between two reviews of the same results on a page, which has many visitors.
+const PAGE_REVIEW_EVERY: Duration = Duration::from_millis(1_500);
+/// A review verifies all check votes. The next one waits this many times as long as that took.
+const REST_FACTOR: u32 = 4;
+
+/// What keeps the referee from deciding an appeal, or why the server did not take the appeal.
+pub type Appealed = Result<Option<Obstacle>, ClientError>;
+
+#[derive(Debug, Default)]
+pub(super) struct Reviewing {
+    pub(super) review: Review,
+    /// The number of results at the last review, and whether they were the last ones. `None` if
+    /// there is news since.
+    reviewed: Option<(u32, bool)>,
+    due_at: Duration,
+    /// Tasks whose difference was dealt with.
+    known_differences: BTreeSet<u32>,
+    /// The number of disproved results when the referee was last asked about those left over.
+    repeated_at: usize,
+    appealed: Option<Appealed>,
+    /// Whether the review is older than the appeal.
+    is_behind_appeal: bool,
+}
+
+impl Reviewing {
+    pub(super) const fn outdate(&mut self) {
+        self.reviewed = None;
+    }
+
+    /// Time until a review of the same results is due.
+    pub(super) const fn rest(&self, now: Duration) -> Duration {
+        self.due_at.saturating_sub(now)
+    }
+}
+
+/// Whether the server says anything new about the results of a job, apart from their number.
+pub(super) fn has_news(old: &JobView, new: &JobView) -> bool {
+    let said = |view: &JobView| Evidence {
+        results: 0,
+        ..view.verdict().evidence
+    };
+    old.doubts != new.doubts || said(old) != said(new)
+}
+
+impl<H: Host, M: Machine> Reader<H, M> {
+    /// Makes the next step ask the coordinator about doubts, and repeat an appeal that has failed.
+    pub fn ask_again(&mut self) {
+        if matches!(self.appealed(), Some(Err(_))) {
+            self.reviewing.known_differences.clear();
+        }
+        self.reviewing.outdate();
+    }
+
+    /// The answer to the last appeal. `None` if this reader has made none.
+    pub const fn appealed(&self) -> Option<&Appealed> {
+        self.reviewing.appealed.as_ref()
+    }
+
+    /// Whether the referee has run the appealed tasks, and agrees with the volunteers.
+    pub fn is_overruled(&self) -> bool {
+        let Reviewing { review, .. } = &self.reviewing;
+        let is_answered = matches!(self.appealed(), Some(Ok(_)));
+        let mut differing = self.findings.differing.iter().peekable();
+        is_answered
+            && !self.reviewing.is_behind_appeal
+            && differing.peek().is_some()
+            && differing.all(|task| !review.in_doubt.contains(task) && !review.void.contains(task))
+    }
+
+    /// Asks about doubts if that is due. Fails if it is time to read void results again.
+    pub(super) async fn review<T: Transport, L: Ledger>(
+        &mut self,
+        server: &Server<'_, T, L>,
+    ) -> Result<(), ReadError<M::Error>> {
+        let results = (self.decided(), self.has_last_results());
+        if self.is_review_due(server.pace, results) {
+            let began = self.machine().elapsed();
+            let fetching = Review::fetch(server.client, &self.collection);
+            self.reviewing.review = self.runs.beside(fetching).await?;
+            let now = self.machine().elapsed();
+            let least = match server.pace {
+                Pace::Page(_) => PAGE_REVIEW_EVERY,
+                Pace::Bulk | Pace::Stream => PAUSE,
+            };
+            self.reviewing.due_at = now + least.max(now.saturating_sub(began) * REST_FACTOR);
+            self.reviewing.reviewed = Some(results);
+            self.reviewing.is_behind_appeal = false;
+            self.judge();
+        }
+        match self.reviewing.review.void.first() {
+            Some(task) if self.is_restart_due() => {
+                let words = format!(
+                    "the certificate of task {task} has just been declared void: try again"
+                );
+                Err(LedgerError::broken(VOID_CERT_RULE, words).into())
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn is_review_due(&self, pace: Pace<'_>, results: (u32, bool)) -> bool {
+        let (count, are_last) = results;
+        let Reviewing {
+            review, reviewed, ..
+        } = &self.reviewing;
+        let is_doubted = self.jobs.as_ref().is_some_and(FollowedJobs::has_doubts)
+            || !review.in_doubt.is_empty()
+            || !review.void.is_empty()
+            || review.check.is_some()
+            || self.reviewing.is_behind_appeal;
+        match pace {
+            // A storage node reports no progress, and does not know who was caught.
+            Pace::Page(progress) if count == 0 || (progress.is_none() && !is_doubted) => false,
+            _ if *reviewed != Some(results) => are_last || is_doubted,
+            _ => is_doubted && self.reviewing.rest(self.machine().elapsed()).is_zero(),
+        }
+    }
+
+    /// Reports new differences to the server, and returns whether there were any.
+    pub(super) async fn appeal<T: Transport, L: Ledger>(
+        &mut self,
+        server: Option<&Server<'_, T, L>>,
+    ) -> bool {
+        let mut new = self.compare().different;
+        self.reviewing
+            .known_differences
+            .retain(|task| new.contains(task));
+        new.retain(|task| !self.reviewing.known_differences.contains(task));
+        if self.holds_back_doubt() {
+            // The repair that the reader waits for may replace them.
+            new.retain(|task| !self.reviewing.review.repairable.contains(task));
+        }
+        self.reviewing.known_differences.extend(&new);
+        let has_new = !new.is_empty();
+        let Reviewing { review, .. } = &self.reviewing;
+        // The referee gets only a few tasks at a time.
+        let has_leftovers = review.obstacle == Some(Obstacle::AppealLimit)
+            && review.disproved.len() != self.reviewing.repeated_at;
+        if has_leftovers {
+            new.extend(&review.disproved);
+            self.reviewing.repeated_at = review.disproved.len();
+        }
+        if let Some(server) = server.filter(|_| self.options.may_appeal && !new.is_empty()) {
+            let appealing = appeal(server.client, &self.collection, &new);
+            let appealed = self.runs.beside(appealing).await;
+            self.reviewing.appealed = Some(appealed);
+            self.reviewing.is_behind_appeal = true;
+            self.reviewing.outdate();
+        }
+        has_new
+    }
+
+    /// Whether the reader has appealed and must hear what came of it before it is done.
+    pub(super) const fn is_behind_appeal(&self) -> bool {
+        self.reviewing.is_behind_appeal
+    }
+
+    pub(super) fn waits_for_repair(&self) -> bool {
+        let jobs = self.jobs.as_ref();
+        // Clients cancel a job to end its stream.
+        let is_given_up = (!self.options.is_partial && self.collection.open() > 0)
+            || (self.collecting.is_streamed() && jobs.is_some_and(FollowedJobs::is_cancelled));
+        self.findings.may_change
+            && !is_given_up
+            && !self.skips_repair(self.reviewing.review.obstacle)
+    }
+
+    /// Whether the reader needs no repair. One that settles every task itself waits only for a
+    /// repair that makes progress.
+    pub(super) fn skips_repair(&self, obstacle: Option<Obstacle>) -> bool {
+        let (options, task_count) = (&self.options, self.collection.job().job().task_count);
+        let recomputes_all = options.budget.is_required() && options.budget.tasks >= task_count;
+        options.wait != Wait::ForRepair
+            || options.accept != Accept::Nothing
+            || (obstacle.is_some() && (recomputes_all || options.computes_here))
+    }
+
+    /// Whether results in doubt must wait, because the reader will see their repair.
+    pub(super) fn holds_back_doubt(&self) -> bool {
+        let waits = self.options.wait == Wait::ForRepair && self.options.accept == Accept::Nothing;
+        waits
+            && !self.is_computing
+            && self.findings.may_change
+            && (!self.is_collected() || self.waits_for_repair())
+    }
+
+    pub(super) fn has_server_verdict(&self) -> bool {
+        let jobs = self.jobs.as_ref();
+        jobs.is_some_and(|jobs| jobs.view.verdict.is_some())
+    }
+
+    /// The newest evidence from the server. Only it knows of inputs and of earlier repairs.
+    pub(super) fn reported_evidence(&self) -> Evidence {
+        let Reviewing {
+            review, reviewed, ..
+        } = &self.reviewing;
+        let of_view = self
+            .jobs
+            .as_ref()
+            .and_then(|jobs| jobs.view.verdict.as_ref());
+        match (&review.reported, of_view) {
+            (Some(evidence), _) if reviewed.is_some() => evidence.clone(),
+            (_, Some(verdict)) => verdict.evidence.clone(),
+            (evidence, None) => evidence.clone().unwrap_or_default(),
+        }
+    }
+
+    /// What keeps the results in doubt, or else the void ones, from being repaired.
+    pub(super) fn obstacle(&self, reported: &Evidence, has_doubt: bool) -> Option<Obstacle> {
+        let Reviewing { review, .. } = &self.reviewing;
+        match self.appealed() {
+            Some(Ok(obstacle)) if self.is_behind_appeal() => *obstacle,
+            _ if has_doubt && !review.in_doubt.is_empty() => review.obstacle,
+            _ => reported.obstacle,
+        }
+    }
+}

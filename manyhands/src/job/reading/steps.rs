@@ -1,0 +1,179 @@
+//! Drives a reader: listens to the job between its steps, and shows what it waits for.
+
+use super::JobReader;
+use super::ledger::SessionLedger;
+use crate::console::Console;
+use crate::coordinator_args::Session;
+use crate::failure::{Exit, with_exit};
+use crate::job::progress::TaskBar;
+use crate::job::verdict::{self, VerdictLog};
+use anyhow::Result;
+use indicatif::ProgressBar;
+use shared::ids::JobId;
+use std::future::pending;
+use submitter::collection::CollectError;
+use submitter::connection::HttpTransport;
+use submitter::error::ClientError;
+use submitter::following::Waiting;
+use submitter::reader::{Pace, ReadError, Server, Stage};
+use submitter::this_machine::RunError;
+use terminal::progress::task_bar;
+
+#[derive(Debug)]
+pub(crate) struct Steps<'a> {
+    /// `None` for an exported job.
+    server: Option<(&'a Session, SessionLedger<'a>)>,
+    console: &'a Console,
+    pace: Pace<'static>,
+    has_begun: bool,
+    followed: Option<Followed<'a>>,
+    /// Progress of this machine's runs, with its label.
+    runs: Option<(&'static str, ProgressBar)>,
+    repairs: VerdictLog,
+    has_announced_restart: bool,
+}
+
+/// The job or rerun that the reader waits for.
+#[derive(Debug)]
+struct Followed<'a> {
+    id: JobId,
+    waiting: Waiting<'a, HttpTransport>,
+    bar: TaskBar,
+}
+
+impl<'a> Steps<'a> {
+    pub(crate) fn online(session: &'a Session, is_streamed: bool) -> Self {
+        let mut steps = Self::offline(&session.console);
+        steps.server = Some((session, SessionLedger::new(session)));
+        if is_streamed {
+            steps.pace = Pace::Stream;
+        }
+        steps
+    }
+
+    pub(crate) fn offline(console: &'a Console) -> Self {
+        Self {
+            server: None,
+            console,
+            pace: Pace::Bulk,
+            has_begun: false,
+            followed: None,
+            runs: None,
+            repairs: VerdictLog::default(),
+            has_announced_restart: false,
+        }
+    }
+
+    /// Waits until the reader's next step is due, and takes it. Returns `false` once it is done.
+    pub(crate) async fn next(&mut self, reader: &mut JobReader) -> Result<bool> {
+        if std::mem::replace(&mut self.has_begun, true) {
+            match reader.stage() {
+                Stage::Settled => return Ok(false),
+                Stage::Differs if !reader.options().computes_here => return Ok(false),
+                Stage::Collecting => Box::pin(self.follow(reader)).await?,
+                _ => drop(reader.idle(pending::<()>()).await),
+            }
+        }
+        let server = self.server.as_ref().map(|(session, ledger)| Server {
+            client: &*session.client,
+            ledger,
+            pace: self.pace,
+        });
+        let stepped = Box::pin(reader.step(server.as_ref(), &mut |_| {})).await;
+        stepped.map_err(|error| explain(reader, error))?;
+        self.show(reader);
+        Ok(true)
+    }
+
+    /// Waits for news of the job or rerun that the reader waits for.
+    async fn follow(&mut self, reader: &mut JobReader) -> Result<()> {
+        let (Some((session, _)), Some(view)) = (&self.server, reader.awaited()) else {
+            return Ok(());
+        };
+        let (id, session) = (view.job_id, *session);
+        let earlier = self.followed.take().filter(|followed| followed.id == id);
+        let followed = self.followed.insert(earlier.unwrap_or_else(|| {
+            let is_owner = session.client.submitter_key() == Some(view.submitter_key);
+            let advises = is_owner && !reader.options().computes_here;
+            Followed {
+                id,
+                waiting: Waiting::new(&session.client, id),
+                bar: TaskBar::new(self.console, view.task_count, advises),
+            }
+        }));
+        if let Some(view) = reader.idle(followed.waiting.next()).await {
+            let view = view?;
+            followed.bar.show(&view);
+            if view.state.has_ended() {
+                followed.bar.say("verifying");
+            }
+            reader.update(view);
+        }
+        Ok(())
+    }
+
+    fn show(&mut self, reader: &JobReader) {
+        let (job, stage) = (reader.collection().job(), reader.stage());
+        if stage != Stage::Collecting {
+            self.followed = None;
+        }
+        match stage {
+            Stage::Computing { done } => {
+                self.show_runs("computing here", done, job.job().task_count);
+            }
+            Stage::Recomputing { done, count } => self.show_runs("recomputing", done, count),
+            _ => self.end_runs(),
+        }
+        if stage == Stage::Repairing {
+            self.repairs.show(job.id(), reader.verdict(), self.console);
+        }
+        if stage == Stage::Restarted && !std::mem::replace(&mut self.has_announced_restart, true) {
+            let words =
+                "A certificate was declared void in the meantime: reading the results again.";
+            self.console.say(words);
+        }
+    }
+
+    fn show_runs(&mut self, label: &'static str, done: u32, count: u32) {
+        if self.runs.as_ref().is_some_and(|(shown, _)| *shown != label) {
+            self.end_runs();
+        }
+        let new = || (label, task_bar(self.console, label, count));
+        let (_, bar) = self.runs.get_or_insert_with(new);
+        bar.set_position(done.into());
+    }
+
+    fn end_runs(&mut self) {
+        if let Some((_, bar)) = self.runs.take() {
+            bar.finish_and_clear();
+        }
+    }
+}
+
+impl Drop for Steps<'_> {
+    fn drop(&mut self) {
+        self.end_runs();
+    }
+}
+
+/// The cause itself, by whose type the command chooses its exit code and its advice.
+fn explain(reader: &JobReader, error: ReadError<RunError>) -> anyhow::Error {
+    match error {
+        ReadError::Collect(CollectError::Client(error))
+        | ReadError::Computing {
+            error: RunError::Client(error @ ClientError::WrongBytes { .. }),
+            ..
+        } => error.into(),
+        ReadError::Collect(error) => error.into(),
+        ReadError::Ledger(error) => error.into(),
+        ReadError::Malformed {
+            error,
+            task,
+            appealed,
+        } => verdict::malformed(reader.collection().job().id(), task, &error, &appealed).into(),
+        ReadError::Computing { task, error } => with_exit(
+            Exit::Failed,
+            format!("--compute-here: this machine cannot compute task {task}: {error}"),
+        ),
+    }
+}
