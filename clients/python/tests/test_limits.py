@@ -141,6 +141,8 @@ class Script:
             yield from reversed([*self.tasks(self.jobs[int(args[-1])])])
             sample = dict(tasks=1, waited_ms=0, message="")
             summary = dict(verified=True, in_doubt=0, recomputed=sample)
+            level = "agreed" if args[-1] == "1" else "sampled"
+            summary["verdict"] = dict(level=level, message=f"{level}.")
             yield {"summary": {**summary, "time": {"message": "Took 3 s."}}}
 
     def tasks(self, job):
@@ -172,7 +174,10 @@ def test_a_map_succeeds_if_each_call_fits_and_a_reader_finds_all(script, capsys)
         assert list(map(len, script.jobs)) == [20, 8, 22]
         assert list(pool.imap(abs, inputs, 3)) == inputs
     shown = capsys.readouterr().err
-    assert "Job 2 has a task for each of 22" in shown and "3 recomputed here" in shown
+    assert "Job 2 has a task for each of 22" in shown
+    message = "sampled. Single calls: agreed. Single calls: sampled."
+    assert pool.jobs[0].summary["verdict"] == dict(level="agreed", message=message)
+    assert message in shown and pool.jobs[0].summary["recomputed"]["tasks"] == 3
     assert "manyhands: Took 3 s." in shown
 
 

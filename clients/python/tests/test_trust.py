@@ -17,13 +17,15 @@ from tqdm import tqdm
 
 import manyhands
 import without_server
-from manyhands import _batch, _job, _processes
+from manyhands import _batch, _hints, _job, _processes, _report
 from manyhands.__main__ import make_parser
 from manyhands._check import comparison
 from manyhands._command import Command
 from manyhands._guest import wire
 from manyhands._results import sample
 from test_executor import until
+
+REMEDY = f"To finish the job on this machine: manyhands job results {'0' * 64} --compute-here"
 
 
 @pytest.fixture(autouse=True)
@@ -70,7 +72,8 @@ def test_empty_answers():
     with manyhands.Pool(recompute=0, check=False) as pool:
         with pytest.raises(manyhands.VerificationFailed) as caught:
             pool.map(abs, [-1])
-    assert caught.value.tasks == (0,)
+    assert caught.value.tasks == (0,) and caught.value.verdict["level"] == "wrong"
+    assert caught.value.verdict["message"] in str(caught.value)
     (job,) = pool.jobs
     until(lambda: (job.status()["doubts"] or {}).get("contradicted") == 1)
     with pytest.raises(manyhands.VerificationFailed):
@@ -94,7 +97,11 @@ def test_sample_and_doubt(capsys):
     with manyhands.Pool(progress=True, check=False) as pool:
         assert pool.map(abs, [-1, -2]) == [1, 2]
     (job,) = pool.jobs
-    assert "verified, 1 recomputed here" in capsys.readouterr().err
+    assert "Agreed by volunteers and sampled here." in capsys.readouterr().err
+    assert job.summary["verdict"]["level"] == "sampled"
+    assert job.status()["verdict"]["level"] == "agreed"
+    assert reader(recompute=0).values() == [1, 2]
+    assert "Nothing was recomputed here." in capsys.readouterr().err
     executor = manyhands.Executor(recompute="all")
     words = executor.run("wordcount", b"a\nb\nc\n", split="lines:count=1")
     assert words.result() and words.summary["recomputed"]["tasks"] == 3
@@ -104,18 +111,50 @@ def test_sample_and_doubt(capsys):
     ]
     ban(first, "results")
     doubted = reader(recompute=0)
-    with pytest.warns(UserWarning, match="2 results are in doubt"):
+    with pytest.warns(UserWarning, match="^In doubt. 2 results") as caught:
         assert doubted.values(partial=True) == [1, 2]
-    shown = capsys.readouterr().err
-    assert "2 in doubt, 0 recomputed here" in shown and "verified" not in shown
-    assert not doubted.summary["verified"]
+    verdict, shown = doubted.summary["verdict"], capsys.readouterr().err
+    assert str(caught.pop(UserWarning).message).startswith(verdict["message"])
+    assert verdict["message"] in shown and "Agreed" not in shown
+    assert verdict["level"] == "in_doubt" and not doubted.summary["verified"]
 
     ban(second, "only_liars")
-    with pytest.raises(manyhands.VerificationFailed, match="accept_doubt=True"):
+    with pytest.raises(
+        manyhands.VerificationFailed, match="accept_doubt=True"
+    ) as caught:
         reader(recompute=0).values(partial=True)
-    with pytest.warns(UserWarning, match="in doubt"):
+    assert caught.value.verdict["reason"] == "only_liars"
+    assert "compute_here=True" in str(caught.value)
+    with pytest.warns(UserWarning, match="^Known to be wrong"):
         assert reader(recompute=0, accept_doubt=True).values() == [1, 2]
     assert reader(recompute="all").values(partial=True) == [1, 2]
+
+    # No volunteer is left, so neither the repair nor a new job makes progress.
+    finished = reader(recompute=0, compute_here=True)
+    assert finished.values() == [1, 2]
+    assert finished.summary["verdict"]["evidence"]["computed_here"] == 2
+    with manyhands.Pool(compute_here=True, check=False) as pool:
+        assert pool.map(abs, [-5]) == [5]
+    assert pool.jobs[0].summary["verdict"]["message"].startswith("Computed here.")
+    until(lambda: pool.jobs[0].status()["state"] == "cancelled")
+
+
+@pytest.mark.parametrize(
+    ("message", "count", "postfix", "has_line"),
+    [
+        ("Sampled.", 1, "Sampled. Recomputed tasks: 1.", False),
+        ("Nothing was recomputed here.", 0, "Nothing was recomputed here.", False),
+        ("Agreed by volunteers and sampled here.", 1, None, False),
+        ("In doubt. 2 results are contradicted or without a majority.", 1, None, True),
+    ],
+)
+def test_the_whole_verdict_is_shown(message, count, postfix, has_line, capsys):
+    job = manyhands.Job(_job.Server((), True), "ab")
+    job.summary = dict(verdict={"message": message}, recomputed={"tasks": count})
+    with tqdm(file=io.StringIO(), ncols=80) as bar:
+        job._show_verdict(bar)
+        assert bar.postfix == (postfix or message)
+    assert capsys.readouterr().err == (f"manyhands: {message}\n" if has_line else "")
 
 
 @pytest.mark.parametrize(
@@ -127,7 +166,7 @@ def test_sample_and_doubt(capsys):
         (False, 2, "2 in doubt"),
     ],
 )
-def test_the_bar_gives_the_verdict_of_the_command(verified, in_doubt, verdict):
+def test_a_command_without_verdicts_still_fills_the_bar(verified, in_doubt, verdict):
     job = manyhands.Job(_job.Server((), True), "ab")
     job.summary = dict(verified=verified, in_doubt=in_doubt, recomputed={"tasks": 1})
     with tqdm(file=io.StringIO()) as bar:
@@ -147,6 +186,9 @@ class Script:
         self.before_last = lambda: None
         self.interrupted = threading.Event()
         self.readings, self.named = [], []
+        # Lines on stderr, and the tasks that the command computes itself.
+        self.said, self.computed = [], set()
+        self.others = []
 
     def post(self, folder):
         files = sorted((folder / _job.CALLS).iterdir())
@@ -160,20 +202,26 @@ class Script:
 
     def run(self, args, folder):
         if args[1] != "results":
+            self.others.append(args[1])
             yield self.post(folder) if folder else {}
             return
         flags = dict(arg.partition("=")[::2] for arg in args)
         named = json.loads(f"[{flags.get('--recompute-task', '')}]")
         (self.named if named else self.readings).append(named or flags)
+        yield from self.said
         for task, lines in enumerate(self.outputs):
             if not named and task == len(self.outputs) - 1:
                 self.before_last()
+            if "--compute-here" in flags and self.interrupted.is_set():
+                yield {"kind": "interrupted", "message": "the job continues"}
             line = dict(
                 task=task, task_count=3, state="ok", name=_job.CALLS, input=None
             )
+            line["computed_here"] = task in self.computed
             yield {**line, "stdout": {"text": "\n".join(lines)}}
         if tasks := sorted(self.wrong.intersection(named)) if named else self.found:
-            yield {"kind": "verification_failed", "message": "wrong", "tasks": tasks}
+            error = dict(message="wrong", tasks=tasks, verdict={"level": "wrong"})
+            yield {"kind": "verification_failed", **error}
         matched = [] if self.problem else named
         sample = dict(tasks=1, waited_ms=1500, named=matched, problem=self.problem)
         yield {"summary": {"verified": True, "in_doubt": 0, "recomputed": sample}}
@@ -238,7 +286,7 @@ def test_a_late_difference_fails_the_rest_and_names_the_delivered_calls(script):
         assert [future.result() for future in futures[:4]] == [0, 1, 2, 3]
         (error,) = {future.exception() for future in futures[4:]}
     assert (error.job_id, error.tasks, error.calls) == ("0" * 64, (1, 2), (2, 3))
-    assert pool.jobs[0].finished() == []
+    assert error.verdict == {"level": "wrong"} and pool.jobs[0].finished() == []
     # It also takes precedence over the exception of an earlier call.
     script.lie = garble
     with pytest.raises(manyhands.VerificationFailed):
@@ -295,8 +343,11 @@ def test_one_in_twenty_small_jobs_is_sampled(monkeypatch):
 
 @pytest.mark.parametrize("count", ["0", "7", "all"])
 def test_the_options_of_a_script_reach_its_pools_and_joblib(script, count):
-    args = make_parser().parse_args([f"--recompute={count}", "--accept-doubt", "a.py"])
-    options = {"recompute": args.recompute, "accept_doubt": args.accept_doubt}
+    given = [f"--recompute={count}", "--accept-doubt", "--compute-here", "a.py"]
+    args = vars(make_parser().parse_args(given))
+    options = {
+        name: args[name] for name in ("recompute", "accept_doubt", "compute_here")
+    }
     with manyhands.Executor(check=False, **options) as base:
         manyhands.Pool(executor=base).map(abs, [0])
         script.found = [0]
@@ -305,6 +356,91 @@ def test_the_options_of_a_script_reach_its_pools_and_joblib(script, count):
     assert [flags["--recompute"] for flags in script.readings] == [count, count]
     for flags in script.readings:
         assert "--accept-doubt" in flags and "--recompute-budget" not in flags
+        assert "--compute-here" in flags
+
+
+def test_only_a_reading_that_waits_computes_here(script):
+    job = manyhands.Executor(compute_here=True).start(abs, range(6), chunksize=2)
+    assert job.values(partial=True) == job.values()
+    assert ["--compute-here" in flags for flags in script.readings] == [False, True]
+
+
+def test_a_map_that_was_finished_here_ends_its_job_and_counts_as_home(script):
+    script.computed = {1, 2}
+    _report.report.reset()
+    with manyhands.Executor(compute_here=True) as pool:
+        assert list(pool.map(abs, range(6), chunksize=2)) == list(range(6))
+    assert script.others == ["submit", "cancel"]
+    totals = _report.report.totals
+    assert (totals["home"], totals["volunteers"]) == (4, 2)
+
+
+def test_a_task_that_was_computed_here_is_not_compared_with_the_server(script):
+    script.lie, script.computed = garble, {1, 2}
+    with pytest.raises(manyhands.Error, match="not in the format"):
+        manyhands.Pool(check=False, compute_here=True).map(abs, range(6), 2)
+    assert not script.named
+
+
+def test_the_rest_of_a_cancelled_job_is_not_computed_here(script):
+    job = manyhands.Executor(compute_here=True).start(abs, range(6), chunksize=2)
+    script.before_last = job.cancel
+    with pytest.raises(manyhands.Error, match="^the job was cancelled$"):
+        job.values()
+    job.values()
+    assert ["--compute-here" in flags for flags in script.readings] == [True, False]
+
+
+@pytest.mark.parametrize("where", ["auto", "home"])
+def test_compute_here_is_refused_where_calls_run_at_home(where):
+    with pytest.raises(ValueError, match="compute_here"):
+        manyhands.Executor(where=where, compute_here=True)
+    with pytest.raises(ValueError, match="compute_here"):
+        manyhands.Executor(compute_here=True).joblib(where=where)
+
+
+@pytest.mark.parametrize(
+    ("before", "start"),
+    [("", "A job stands still."), (f"Job {'0' * 64}: In doubt. ", "In doubt.")],
+)
+@pytest.mark.parametrize("option", ["compute_here=True", "--compute-here", None])
+def test_a_standstill_names_its_remedy_once(script, before, start, option, capsys):
+    script.said = [before + REMEDY] * 2
+    base = manyhands.Executor(check=False, progress=False, compute_here=not option)
+    base._settings.outputs.has_flags = option == "--compute-here"
+    manyhands.Pool(executor=base).map(abs, [0])
+    lines = capsys.readouterr().err.splitlines()
+    said = f"manyhands: {start} To finish the job on this machine, pass {option} to "
+    assert [line.startswith(said) for line in lines] == [True] * bool(option)
+
+
+def test_warnings_and_errors_spell_the_options_for_python(script):
+    script.said = [f"Warning: In doubt. {REMEDY}"]
+    with pytest.warns(UserWarning, match=r"^In doubt\..*pass compute_here=True"):
+        six_calls()
+    said = f"{REMEDY}\nTo use the result anyway, add --accept-doubt --recompute 0."
+    assert _hints.in_message(said, has_flags=False).endswith(
+        "to the Pool or Executor.\n"
+        "To use the result anyway, add accept_doubt=True, recompute=0."
+    )
+
+
+def test_a_wrong_source_is_used_only_with_accept_doubt(script, tmp_path):
+    def run(args, _):
+        if "--accept-doubt" not in args:
+            error = dict(message="add --accept-doubt", verdict={"level": "wrong"})
+            yield {"kind": "verification_failed", **error}
+        yield {"job_id": "0" * 64, "task_count": 1}
+
+    script.run = run
+    (tmp_path / "1").mkdir()
+    for use in [
+        lambda executor: executor.fetch("counts", tmp_path),
+        lambda executor: executor.run("grep", source="counts"),
+    ]:
+        with pytest.raises(manyhands.VerificationFailed, match="accept_doubt=True"):
+            use(manyhands.Executor())
+        assert use(manyhands.Executor(accept_doubt=True))
 
 
 @pytest.mark.parametrize("count", [-1, True, False, 0.05, "some"])

@@ -55,16 +55,22 @@ def post(batch, _):
 
 
 def play(script, monkeypatch):
-    """Each command prints what `script.run` yields. An object with `kind` is its error."""
+    """Each command prints what `script.run` yields.
+
+    An object with `kind` is its error, and a string is a line on stderr.
+    """
 
     class Scripted(Command):
         def __init__(self, args, folder=None, on_message=None):
             self.printed = script.run(args, folder)
             self.process, self.returncode = self, 0
-            self.interrupt = script.interrupted.set
+            self.interrupt, self.on_message = script.interrupted.set, on_message
 
         def lines(self):
             for one in self.printed:
+                if isinstance(one, str):
+                    self.on_message(one)
+                    continue
                 if "kind" in one:
                     self.error, self.returncode = one, 7
                     return

@@ -116,7 +116,14 @@ def make_parser() -> argparse.ArgumentParser:
     add(
         "--accept-doubt",
         action="store_true",
-        help="use results that are in doubt, even if only caught liars have signed them",
+        help="use results without waiting for their repair, even if they are known to be "
+        "wrong",
+    )
+    add(
+        "--compute-here",
+        action="store_true",
+        help="once a job stands still, compute its missing, doubted and wrong tasks on "
+        "this machine",
     )
     add("--title", help="title of the jobs, shown to volunteers")
     add("--project", metavar="NAME", help="your project, which shows the jobs publicly")

@@ -26,7 +26,7 @@ from ._errors import Error, VerificationFailed
 from ._guest import wire
 from ._guest.loading import call_all
 from ._guest.values import text
-from ._job import JOB_ID, Job, Server
+from ._job import CANCELLED, JOB_ID, Job, Server
 from ._paths import Outputs
 from ._report import report
 from ._results.answers import Call
@@ -167,7 +167,7 @@ class Batch:
         self.lock = threading.Lock()
         # The futures that are cancelled or have their answers.
         self.settled = 0
-        # The user's calls that have their answers. A batch of joblib has several.
+        # The user's calls that volunteers have answered. A batch of joblib has several.
         self.delivered = 0
         self.is_closed = False
         # Ends the command that posts the job, or the process of a dry run.
@@ -319,7 +319,7 @@ class Batch:
 
     def run(self) -> None:
         """Posts the job, and resolves the futures of each task as it arrives."""
-        problem: Exception = Error("the job was cancelled")
+        problem: Exception = Error(CANCELLED)
         try:
             if not self.is_closed:
                 self.close()
@@ -382,9 +382,11 @@ class Batch:
         self.pending, last = dict(zip(keys, itertools.count())), None
         job._delivery.written = self.written
         positions, is_complete = dict(self.pending), True
+        is_taken_over = False
         with contextlib.closing(job._tasks(bar, ["--wait"])) as tasks:
             for task in tasks:
                 is_complete &= task.is_decided
+                is_taken_over |= task.is_computed_here
                 self.examine(job, task, positions)
                 if self.pending.keys() <= set(task.keys):
                     last = task
@@ -397,6 +399,10 @@ class Batch:
             raise self.failure
         if is_complete and not last:
             self.examine_gap(job)
+        if is_taken_over:
+            # The server does not know that no future waits for volunteers any more.
+            with contextlib.suppress(Error):  # It has ended already.
+                job._control("cancel")
         job._show_verdict(bar)
         return last
 
@@ -449,9 +455,13 @@ class Batch:
                 arrived.append((future, finish(index, call, value)))
         self.finished += [finished for _, finished in arrived]
         calls = (self.calls[finished.index][1] for _, finished in arrived)
-        self.delivered += (count := sum(call.count for call in calls))
-        report.count("volunteers", count)
-        report.count("untimed", count)
+        count = sum(call.count for call in calls)
+        if task.is_computed_here:
+            report.count("home", count)
+        else:
+            self.delivered += count
+            report.count("volunteers", count)
+            report.count("untimed", count)
         time = (job.summary or {}).get("time") or {}
         if time.get("alone_ms") is not None and not self.pending:
             report.count("untimed", -self.delivered)

@@ -128,6 +128,7 @@ class Command:
                 raise Error(error["message"])
             failure = VerificationFailed(error["message"])
             failure.tasks = tuple(error.get("tasks", ()))
+            failure.verdict = error.get("verdict")
             raise failure
 
 

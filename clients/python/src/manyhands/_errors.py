@@ -1,12 +1,14 @@
 """The exceptions of this package."""
 
+from typing import Any
+
 
 class Error(Exception):
     """A job was refused or has failed, or the server cannot be reached."""
 
 
 class VerificationFailed(Error):
-    """A result is forged, revoked, signed only by caught liars, or differs when recomputed."""
+    """A result is known to be wrong, was revoked, or is forged."""
 
     #: The job whose results were being read, if any.
     job_id: str | None = None
@@ -14,6 +16,8 @@ class VerificationFailed(Error):
     tasks: tuple[int, ...] = ()
     #: The positions in the job of those tasks' calls whose results you have received.
     calls: tuple[int, ...] = ()
+    #: The verdict that has led to this error, if any. See `Job.summary`.
+    verdict: dict[str, Any] | None = None
 
 
 class CannotTravel(Error):

@@ -17,11 +17,11 @@ from pathlib import Path
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
 
-from . import _dry_run, _progress, _windows
+from . import _dry_run, _hints, _progress, _windows
 from ._auto.dispatcher import check_where
 from ._batch import Batch, History, Settings
 from ._capture.pickling import Outdated
-from ._errors import Error
+from ._errors import Error, VerificationFailed
 from ._job import Job, Priority, Server
 from ._paths import Outputs
 from ._results.answers import Call
@@ -186,8 +186,11 @@ class Executor(concurrent.futures.Executor):
         recompute: How many random tasks of each job this machine recomputes in the
             sandbox, or `"all"`. A difference raises `VerificationFailed`. By default
             up to 5 % of the tasks of all maps, from 1 to 300, while the jobs run.
-        accept_doubt: Whether to use results that are in doubt without waiting for their
-            repair, even if only caught liars have signed them.
+        accept_doubt: Whether to use results and inputs without waiting for their repair,
+            even if they are known to be wrong. A difference that is found here still raises.
+        compute_here: Whether this machine's sandbox computes the tasks that are missing,
+            in doubt or wrong, once a job that you wait for stands still or has ended.
+            Nobody votes on these results, and the server does not get them.
         check: Whether to run a random call of each job in this Python too, and to warn if
             the results differ. By default only a `Pool` does, and only where the call
             can be kept from the network and from changing your files.
@@ -221,6 +224,7 @@ class Executor(concurrent.futures.Executor):
         fresh: bool = False,
         recompute: Recompute = None,
         accept_doubt: bool = False,
+        compute_here: bool = False,
         check: bool | None = None,
         title: str | None = None,
         project: str | None = None,
@@ -252,6 +256,7 @@ class Executor(concurrent.futures.Executor):
                 recompute,
                 accept_doubt,
                 tuple(limits or ()),
+                compute_here,
             ),
             tuple(
                 flags_of(trust=trust, limit=limits, seed=seed, fresh=fresh, title=title)
@@ -411,7 +416,9 @@ class Executor(concurrent.futures.Executor):
         earlier = [input_from] if isinstance(input_from, Job) else input_from
         server = self._settings.server
         if stages := [f"--input-from={job.id}" for job in earlier]:
-            flags += stages + server.reading_flags()
+            flags += stages + server.reading_flags(waits=True)
+        elif source is not None and server.accepts_doubt:
+            flags.append("--accept-doubt")
         sample = Sample(server.recompute, Budget())
         flags += sample.keep_inputs()
         flags += self._settings.flags
@@ -438,8 +445,14 @@ class Executor(concurrent.futures.Executor):
 
     def fetch(self, name: str, into: PathLike) -> Path:
         """Copies the newest version of a source below `into`, and returns its folder."""
-        args = ["source", "follow", "--once", f"--into={os.fspath(into)}", "--", name]
-        self._server().command(args).answer()
+        args = ["source", "follow", "--once", f"--into={os.fspath(into)}"]
+        try:
+            self._answer([*args, "--", name])
+        except VerificationFailed as error:
+            if not (error.verdict and self._server().accepts_doubt):
+                raise
+            # Only now, because commands that give no verdict do not know the flag.
+            self._answer([*args, "--accept-doubt", "--", name])
         versions = (one for one in Path(into).iterdir() if one.name.isdecimal())
         return max(versions, key=lambda one: int(one.name))
 
@@ -640,9 +653,16 @@ class Executor(concurrent.futures.Executor):
                 file.flush()
             paths = [file.name] if isinstance(data, bytes) else several(data)
             args = [*args, *(f"--input={os.fspath(path)}" for path in paths)]
-            answer: dict[str, Any] = (
-                self._server()
-                .command([*args, *(["--", *plain] if plain else [])])
-                .answer()
-            )
+            if plain:
+                args += ["--", *plain]
+            answer: dict[str, Any] = self._answer(args)
             return answer
+
+    def _answer(self, args: list[str]) -> Any:
+        """Runs a command. A refusal of its input names the options as Python spells them."""
+        has_flags = self._settings.outputs.has_flags
+        try:
+            return self._server().command(args, has_flags=has_flags).answer()
+        except VerificationFailed as error:
+            error.args = (_hints.in_message(str(error), has_flags=has_flags),)
+            raise

@@ -5,6 +5,10 @@ import re
 import shlex
 
 RERUN = re.compile(r"run them again with other limits: manyhands job submit .*")
+# The command's remedy for a standstill (manyhands/src/job/verdict.rs).
+COMPUTE_HERE = re.compile(
+    r"(To finish the job on this machine): manyhands job results \w+ --compute-here"
+)
 # The flags that differ from the names of their arguments.
 FLAGS = {"packages": "with", "environment": "env"}
 
@@ -18,15 +22,24 @@ def option(name: str, item: str, *, has_flags: bool) -> str:
 
 def in_message(message: str, *, has_flags: bool) -> str:
     """Respells the flags for reading results in a message of the command."""
+    message = in_remedy(message, has_flags=has_flags)
     if has_flags:
         return message
     if found := RERUN.search(message):
         if higher := dict(re.findall(r"--limit (\w+)=(\w+)", found[0])):
             advice = f"pass {limits(higher, has_flags=False)} to the Executor, or "
             message = message.replace(found[0], advice + found[0])
+    message = message.replace("--accept-doubt --", "--accept-doubt, --")
     message = re.sub(r"--recompute (\d+)", r"recompute=\1", message)
     message = message.replace("--recompute all", 'recompute="all"')
     return message.replace("--accept-doubt", "accept_doubt=True")
+
+
+def in_remedy(message: str, *, has_flags: bool) -> str:
+    """Respells the remedy for a standstill, because the command prints no values of calls."""
+    option = "--compute-here" if has_flags else "compute_here=True"
+    receiver = "python -m manyhands" if has_flags else "the Pool or Executor"
+    return COMPUTE_HERE.sub(rf"\1, pass {option} to {receiver}.", message)
 
 
 def limits(values: dict[str, str], *, has_flags: bool) -> str:

@@ -40,6 +40,7 @@ TRUST_ROOM = "node trust-room"
 LOST_FILES = "Warning: files that tasks write outside out/"
 # What the command line says of a job that it has posted.
 JOB_ID = re.compile(r"(?:Job |\"job_id\": ?\")([0-9a-f]{64})")
+CANCELLED = "the job was cancelled"
 NO_MAP = "this job did not run a Python map: call result()"
 
 
@@ -53,19 +54,29 @@ class Server:
     accepts_doubt: bool = False
     # The names of the limits that the user has set, which no rerun raises.
     kept_limits: tuple[str, ...] = ()
+    computes_here: bool = False
+    # False for jobs whose calls run at home if volunteers do not answer.
+    needs_volunteers: bool = True
     # The states that have had a line of their own, without their numbers.
     told: set[str] = field(default_factory=set)
 
-    def reading_flags(self) -> list[str]:
+    def reading_flags(self, *, waits: bool) -> list[str]:
         """Further flags for the commands that read results."""
         flags = [] if self.recompute is None else [f"--recompute={self.recompute}"]
-        return [*flags, "--accept-doubt"] if self.accepts_doubt else flags
+        if self.accepts_doubt:
+            flags.append("--accept-doubt")
+        # A command that does not wait would compute all open tasks at once.
+        if self.computes_here and waits:
+            flags.append("--compute-here")
+        return flags
 
     def command(
         self,
         args: Iterable[str],
         folder: Path | None = None,
         bar: "tqdm[Any] | None" = None,
+        *,
+        has_flags: bool = False,
     ) -> Command:
         """The first two of `args` name the command."""
 
@@ -73,7 +84,10 @@ class Server:
             if folder and message.startswith(LOST_FILES):
                 return
             if warning := warning_in(message):
+                warning = _hints.in_remedy(warning, has_flags=has_flags)
                 warnings.warn(warning, stacklevel=1)
+            elif _hints.COMPUTE_HERE.search(message):
+                self.show_standstill(_hints.in_remedy(message, has_flags=has_flags))
             elif message.startswith(RERUN):
                 _progress.say(message)
             elif bar is not None and (found := STATE.fullmatch(message)):
@@ -91,9 +105,20 @@ class Server:
         bar.set_postfix_str(state)
         kind = TRUST_ROOM if TRUST_ROOM in state else re.sub(r"\d+", "", state)
         needs_line = kind == TRUST_ROOM or not _progress.fits(bar, state)
-        if needs_line and kind not in self.told:
+        if needs_line:
+            self.say_once(kind, state)
+
+    def show_standstill(self, message: str) -> None:
+        """The message ends with the remedy. A stalled repair has its verdict before that."""
+        if self.needs_volunteers and not self.computes_here:
+            found = STATE.fullmatch(message)
+            notice = found[2] if found else f"A job stands still. {message}"
+            self.say_once(re.sub(r"\d+", "", notice), notice)
+
+    def say_once(self, kind: str, notice: str) -> None:
+        if kind not in self.told:
             self.told.add(kind)
-            _progress.say(state)
+            _progress.say(notice)
 
 
 class Job:
@@ -103,7 +128,8 @@ class Job:
         self._server, self._delivery = server, Delivery(outputs or Outputs())
         #: With this, `Executor.job` returns to the job, from anywhere with the same key.
         self.id = id
-        #: What was verified, once there is a result: `in_doubt`, `recomputed`, `time` and more.
+        #: Once there is a result: its `verdict`, `recomputed`, `time` and more. A verdict has
+        #: `level`, `reason`, `remedy`, `message` and `evidence`.
         self.summary: dict[str, Any] | None = None
         # The calls that this process has received, unless all of them have succeeded.
         self._finished: list[FinishedCall] | None = None
@@ -112,9 +138,11 @@ class Job:
         self._suspects = Suspects(server.flags, id)
         # The command of that first wait.
         self._follower: Command | None = None
-        # Guards the two attributes below it.
+        # Guards the three attributes below it.
         self._lock = threading.Lock()
         self._is_cancelled = False
+        # The running commands that may compute tasks here.
+        self._computing: set[Command] = set()
         # The latest job with single calls of this one.
         self._singles: Job | None = None
 
@@ -122,7 +150,7 @@ class Job:
         return f"<manyhands.Job {self.id}>"
 
     def status(self) -> dict[str, Any]:
-        """The server's unverified view of it, with `state`, `tasks` and `doubts`.
+        """The server's unverified view of it, with `state`, `tasks` and `verdict`.
 
         `selection_policies` lists the policy programs that its submitter has signed, and
         `time_line` says where its time goes. The view may be a second old.
@@ -133,8 +161,7 @@ class Job:
         return {**shown["job"], **{name: shown.get(name) for name in names}}
 
     def cancel(self) -> None:
-        with self._lock:
-            self._is_cancelled = True
+        self._give_up()
         self._control("cancel")
 
     def set_priority(self, priority: Priority) -> None:
@@ -183,6 +210,15 @@ class Job:
             return sorted(received, key=lambda call: call.index)
         tasks = self._all_tasks(["--with-input"])
         return list(finished.calls_of(tasks, self._value, with_input=True))
+
+    def _give_up(self) -> None:
+        """Ends the commands that would compute the rest of a cancelled job here."""
+        with self._lock:
+            self._is_cancelled = True
+            for command in self._computing:
+                command.interrupt()
+            if self._singles:
+                self._singles._give_up()
 
     def _control(self, verb: str, *args: str) -> None:
         """Once this job has ended, the command goes to the job of its single calls."""
@@ -253,6 +289,8 @@ class Job:
                     continue
                 task = self._task_of(printed, owners)
                 bar.total = printed["task_count"]
+                if task.is_computed_here:
+                    bar.set_postfix_str("computing here", refresh=False)
                 bar.update(int(task.is_decided))
                 if task.limit and len(task.lines) > 1:
                     calls += singles.separate(task, finished.bytes_of(printed["input"]))
@@ -293,18 +331,17 @@ class Job:
     @contextlib.contextmanager
     def _reading(self, flags: list[str], bar: "tqdm[Any]") -> Iterator[Command]:
         """Starts `job results`. The block sets `summary`."""
-        sample = None
-        if "--wait" in flags:
+        sample, waits = None, "--wait" in flags
+        if waits:
             sample, self._sample = self._sample, None
             flags = [
                 *flags,
                 *(f"--keep-limit={one}" for one in self._server.kept_limits),
             ]
         with contextlib.ExitStack() as stack:
-            args = ["job", "results", *flags, *self._server.reading_flags()]
             if sample:
-                args += stack.enter_context(sample.flags(lambda: self.summary))
-            command = self._server.command([*args, "--", self.id], bar=bar)
+                flags += stack.enter_context(sample.flags(lambda: self.summary))
+            command = stack.enter_context(self._results(flags, bar, waits=waits))
             if sample:
                 self._follower, self.summary = command, None
             try:
@@ -315,6 +352,31 @@ class Job:
             except Error as error:
                 self._respell(error)
                 raise
+
+    @contextlib.contextmanager
+    def _results(
+        self, flags: list[str], bar: "tqdm[Any]", *, waits: bool
+    ) -> Iterator[Command]:
+        """Starts the command, and lets `cancel` end it if it may compute tasks here."""
+        has_flags = self._delivery.outputs.has_flags
+        with self._lock:
+            reading = self._server.reading_flags(waits=waits and not self._is_cancelled)
+            args = ["job", "results", *flags, *reading, "--", self.id]
+            command = self._server.command(args, bar=bar, has_flags=has_flags)
+            if may_compute := "--compute-here" in reading:
+                self._computing.add(command)
+        try:
+            yield command
+        except VerificationFailed:
+            raise
+        except Error:
+            if may_compute and self._is_cancelled:
+                raise Error(CANCELLED) from None
+            raise
+        finally:
+            if may_compute:
+                with self._lock:
+                    self._computing.remove(command)
 
     def _respell(self, error: Error) -> None:
         has_flags = self._delivery.outputs.has_flags
@@ -346,17 +408,30 @@ class Job:
         self._show_verdict(bar)
 
     def _show_verdict(self, bar: "tqdm[Any]") -> None:
-        if self.summary:
-            doubts, sample = self.summary["in_doubt"], self.summary["recomputed"]
-            state = "verified" if self.summary["verified"] else "not verified"
-            if doubts:
-                state = f"{doubts} in doubt"
-            elif doubts is None:
-                state += " (this server does not report caught liars)"
-            bar.set_postfix_str(f"{state}, {sample['tasks']} recomputed here")
-            if not bar.disable and (time := self.summary.get("time")):
-                bar.close()
-                _progress.say(time["message"])
+        if not self.summary or bar.disable:
+            return
+        count = self.summary["recomputed"]["tasks"]
+        if verdict := self.summary.get("verdict"):
+            counted = f"{verdict['message']} Recomputed tasks: {count}."
+            has_room = count and _progress.fits(bar, counted)
+            self._server.show_state(counted if has_room else verdict["message"], bar)
+        else:
+            bar.set_postfix_str(
+                f"{older_verdict(self.summary)}, {count} recomputed here"
+            )
+        if time := self.summary.get("time"):
+            bar.close()
+            _progress.say(time["message"])
+
+
+def older_verdict(summary: dict[str, Any]) -> str:
+    """Commands up to version 0.5.0 print no `verdict`."""
+    if doubts := summary["in_doubt"]:
+        return f"{doubts} in doubt"
+    state = "verified" if summary["verified"] else "not verified"
+    if doubts is None:
+        state += " (this server does not report caught liars)"
+    return state
 
 
 def warning_in(message: str) -> str | None:

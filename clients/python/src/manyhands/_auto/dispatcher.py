@@ -44,6 +44,11 @@ def check_where(where: object, base: "Executor | None") -> None:
             f"seed cannot be used with where={where!r}, because calls at home draw their own "
             "random numbers: seed each call in your function, or use only volunteers"
         )
+    if base and where != "volunteers" and base._settings.server.computes_here:
+        raise ValueError(
+            f"compute_here needs where='volunteers': with where={where!r}, calls already "
+            "run at home if no volunteer answers"
+        )
     if base and where == "auto" and base._check is False:
         raise ValueError("the check cannot be turned off with where='auto'")
     if base and where == "home" and base._check:

@@ -40,7 +40,9 @@ def executor_of(pool: Dispatcher) -> Executor:
     executor._is_daemon = True
     executor._settings = dataclasses.replace(
         settings,
-        server=dataclasses.replace(settings.server, shows_progress=False),
+        server=dataclasses.replace(
+            settings.server, shows_progress=False, needs_volunteers=False
+        ),
         flags=tuple(seed if one == "--seed=0" else one for one in settings.flags),
         initializer=pool.initializer,
         initargs=tuple(pool.initargs),

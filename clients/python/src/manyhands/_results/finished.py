@@ -62,6 +62,8 @@ class Task:
     limit: str | None = None
     # For a call that `singles` has taken out of this task, its position there.
     place: int = 0
+    # Whether this machine has computed it in place of volunteers.
+    is_computed_here: bool = False
 
     @property
     def position(self) -> tuple[int, int]:
@@ -115,6 +117,7 @@ def task_of(printed: dict[str, Any], *, has_flags: bool) -> Task:
         printed["state"] != "undecided",
         records,
         limit and limit["name"],
+        is_computed_here=printed.get("computed_here", False),
     )
 
 

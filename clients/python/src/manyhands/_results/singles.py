@@ -22,6 +22,8 @@ if TYPE_CHECKING:
 # Calls of the first round, and the factor for each next one. A call that runs out of time
 # alone ends the rounds, so an endless loop is not repeated for every call.
 FIRST_ROUND, GROWTH = 8, 16
+# The levels of a verdict, from best to worst (shared/src/api/verdict.rs).
+LEVELS = ["sampled", "agreed", "in_doubt", "wrong"]
 
 
 def separate(task: Task, lines: bytes) -> list[tuple[Task, bytes]]:
@@ -108,7 +110,10 @@ def add_summary(summary: dict[str, Any], single: dict[str, Any]) -> None:
     summary["verified"] &= single["verified"]
     if single["in_doubt"]:
         summary["in_doubt"] += single["in_doubt"]
+    if (own := summary.get("verdict")) and (other := single.get("verdict")):
+        worse = max(own, other, key=lambda one: LEVELS.index(one["level"]))
+        summary["verdict"] = {**worse, "message": own["message"]}
     summary["recomputed"]["tasks"] += single["recomputed"]["tasks"]
-    for name in ("recomputed", "time"):
+    for name in ("verdict", "recomputed", "time"):
         if summary.get(name) and single.get(name):
             summary[name]["message"] += f" Single calls: {single[name]['message']}"

@@ -20,6 +20,8 @@ class Suspects:
         self.server_flags, self.job_id = server_flags, job_id
         # The hash of each task's output, as this process has received it.
         self.received: dict[int, bytes] = {}
+        # The tasks that this machine has computed in place of volunteers.
+        self.computed_here: set[int] = set()
         # What `recompute` has returned, by symptom.
         self.remarks: dict[str, str] = {}
         # Guards the three attributes below it.
@@ -32,6 +34,10 @@ class Suspects:
     def note(self, printed: dict[str, Any]) -> None:
         """Takes a line of the job's stream."""
         self.received[printed["task"]] = digest_of(printed)
+        if printed.get("computed_here"):
+            self.computed_here.add(printed["task"])
+        else:
+            self.computed_here.discard(printed["task"])
 
     def delegate(self, failed: int, other: "Suspects", task: int) -> None:
         with self.lock:
@@ -88,6 +94,9 @@ class Suspects:
         return bool(jobs)
 
     def compare(self, tasks: set[int]) -> None:
+        # The server does not have their outputs, and another run would give the same.
+        if not (tasks := tasks - self.computed_here):
+            return
         args = ["job", "results", "--json", *self.server_flags, "--stream", "--partial"]
         # Doubt about other tasks is left to the command that follows the job.
         args += ["--accept-doubt", "--recompute=0"]
