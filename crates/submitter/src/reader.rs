@@ -150,7 +150,7 @@ pub enum ReadError<E> {
     Malformed {
         error: ClientError,
         task: u32,
-        appealed: Appealed,
+        appealed: Box<Appealed>,
     },
     /// This machine cannot compute a task, and has stopped computing. The reader can go on.
     #[error("task {task} cannot be computed here")]

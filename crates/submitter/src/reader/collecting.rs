@@ -287,7 +287,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
             ..Appeal::default()
         };
         Err(ReadError::Malformed {
-            appealed: client.appeal(id, appeal).await,
+            appealed: Box::new(client.appeal(id, appeal).await),
             error,
             task,
         })
