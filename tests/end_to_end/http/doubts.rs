@@ -12,13 +12,14 @@ use shared::api::Page;
 use shared::api::behind::BehindCause;
 use shared::api::doubts::{Appeal, Doubts, DoubtsPage, Obstacle};
 use shared::api::health::Health;
-use shared::api::jobs::JobView;
+use shared::api::jobs::{EarlierResult, JobSubmitted, JobView};
 use shared::api::problem::ProblemCode;
 use shared::api::public::JobProgress;
 use shared::api::sources::SourceView;
 use shared::api::standing_jobs::{StandingJobProblem, StandingJobView};
 use shared::api::tokens::Scope;
-use shared::ids::NodeKey;
+use shared::api::verdict::Reason;
+use shared::ids::{Digest, NodeKey};
 use shared::ledger::fixture::BEGAN;
 use shared::source::Grant;
 use std::time::Duration;
@@ -135,6 +136,47 @@ async fn appeals_put_results_in_doubt_and_are_limited() {
         );
     }
     assert_eq!(appeal(64..65).await.code(), ProblemCode::RateLimited);
+}
+
+#[tokio::test]
+async fn only_readers_link_a_job_and_a_wrong_input_is_refused_unless_the_client_accepts_it() {
+    let server = TestServer::start().await;
+    let (user, program) = server.publisher().await;
+    let first = JobBuilder::range(&program, 0, 1, 1);
+    let id = user.submit(&first).await.job_id;
+    let voters = Voters::of(&server, first.sign(&user)).await;
+    voters.accept(0, b"0 1\n", b"", None).await;
+    end(&server, id).await;
+    let appeal = Appeal {
+        tasks: vec![0],
+        indexes: Vec::new(),
+    };
+    let _: Doubts = user.post(&format!("jobs/{id}/appeals"), &appeal).await.ok();
+
+    let next = JobBuilder::range(&program, 0, 2, 1);
+    let link = EarlierResult::new(id, Digest::NONE, [].into_iter());
+    let stranger = server.submitter();
+    let mut body = next.body(&stranger);
+    body.input_from = vec![link.clone()];
+    let refused = stranger.post("jobs", &body).await;
+    assert!(
+        refused
+            .problem()
+            .detail
+            .contains("whose result you may read")
+    );
+
+    let mut body = next.body(&user);
+    (body.input_from, body.accept_doubt) = (vec![link], Some(false));
+    assert_eq!(
+        user.post("jobs", &body).await.code(),
+        ProblemCode::InputWrong
+    );
+    // Released clients do not send the field.
+    body.accept_doubt = None;
+    let admitted: JobSubmitted = user.post("jobs", &body).await.ok();
+    let view: JobView = user.get(&format!("jobs/{}", admitted.job_id)).await.ok();
+    assert_eq!(view.verdict().reason, Some(Reason::InputWrong));
 }
 
 #[tokio::test]
