@@ -64,14 +64,14 @@ fn commands_report_doubt_and_refuse_what_only_caught_liars_signed_until_others_c
     for command in [
         results.clone(),
         format!("{results} --stream --partial"),
-        format!("job export {job} --output saved"),
-        format!("source publish more --outputs-of {first}"),
+        format!("job export {job} --output saved --recompute 0"),
+        format!("source publish more --outputs-of {first} --recompute 0"),
     ] {
         let ran = run(&cluster, &command);
         assert_eq!(ran.text(), "", "{command}");
         assert_refused(ran, "caught_liars", &[0, 1, 2, 3]);
     }
-    let _ = run(&cluster, "source result lines").ended(7);
+    let _ = run(&cluster, "source result lines --recompute 0").ended(7);
     let _ = run(&cluster, "job submit --program echo.wasm --source lines").ended(7);
     for (command, in_doubt) in [
         ("source result lines --accept-doubt".to_owned(), 4),

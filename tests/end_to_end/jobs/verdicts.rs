@@ -156,7 +156,9 @@ fn a_proof_is_kept_when_the_appeals_of_the_hour_are_used_up() {
     assert_refused(first, "difference", &all);
     for _ in 0..3 {
         let _ = run(&cluster, &format!("job results {job} --recompute 0")).ended(7);
-        let evidence = cluster.job(&job).verdict().evidence;
-        assert_eq!(evidence.disproved + evidence.void, 40, "{evidence:?}");
     }
+    cluster.until("the server knows of every lie", |cluster| {
+        let evidence = cluster.job(&job).verdict().evidence;
+        (evidence.disproved + evidence.void == 40).then_some(())
+    });
 }

@@ -89,7 +89,7 @@ fn a_finished_job_is_in_doubt_and_not_reused_once_its_liars_are_caught_and_is_th
         .user
         .run(&["job", "show", &first, "--url", &cluster.url()])
         .ended(0);
-    assert!(shown.text().contains("in doubt"), "{}", shown.text());
+    assert!(shown.text().contains("Known to be wrong"), "{shown:?}");
     let (again, _) = post(&cluster, "first", 3, &[]);
     let reuse = cluster.until("the same job has begun again", |cluster| {
         cluster.job(&again).reuse

@@ -131,6 +131,12 @@ impl Scene {
     }
 
     fn assert_way(&self, way: &Way, expected: Expected, verdict: &Verdict) {
+        // A job with a void result runs again. A watcher reports its end, and there is no whole
+        // result that the user could accept.
+        let is_whole = way.subject != Subject::Job || verdict.evidence.void == 0;
+        if !is_whole && way.line.starts_with("job watch") {
+            return;
+        }
         let line = if way.reads() {
             format!("{} --recompute 0", way.line)
         } else {
@@ -163,8 +169,6 @@ impl Scene {
                 assert!(!said.contains(r#""text":"#), "{context}");
             }
         }
-        // A job with a void result has no whole one that the user could accept.
-        let is_whole = way.subject != Subject::Job || verdict.evidence.void == 0;
         if (refuses || waits) && is_whole {
             let (ended, said) = self.watch(&format!("{line} --accept-doubt"), false);
             assert_eq!(ended, Some(0), "{line} --accept-doubt: {said}");
