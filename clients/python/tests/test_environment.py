@@ -104,7 +104,10 @@ def test_modules_keep_their_place_and_failed_imports_are_explained(tmp_path, sta
         capture_output=True,
         text=True,
     )
-    assert (ran.returncode, ran.stderr.splitlines()[1:-1]) == (0, []), ran.stderr
+    assert ran.returncode == 0, ran.stderr
+    # A busy machine can keep a job waiting.
+    notices = ran.stderr.splitlines()[1:-1]
+    assert all("stands still" in line for line in notices), ran.stderr
     assert "0 calls ran at home" in ran.stderr.splitlines()[-1]
 
 

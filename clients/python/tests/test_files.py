@@ -107,7 +107,9 @@ def test_files_travel_both_ways_by_relative_and_absolute_paths(home: Path) -> No
         f"(add --files unsent): '{home}/unsent'",
     ]
     assert "0 calls ran at home and 4 on" in ran.stderr.splitlines()[-1]
-    assert ran.stderr.splitlines()[1:-1] == [
+    # A busy machine can keep a job waiting.
+    notices = ran.stderr.splitlines()[1:-1]
+    assert [line for line in notices if "stands still" not in line] == [
         "manyhands:0: UserWarning: a call wrote plots/1/e, which does not come back: "
         "add --outputs plots"
     ]

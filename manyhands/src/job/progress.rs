@@ -12,6 +12,8 @@ use terminal::progress::{byte_bar, task_bar};
 
 /// Without a terminal, new numbers are printed after a tenth of the wait so far, within these bounds.
 const LOG_EVERY: [Duration; 2] = [Duration::from_secs(2), Duration::from_secs(30)];
+/// A shorter standstill gets no advice. Many end by themselves, for example while volunteers join.
+const ADVICE_AFTER: Duration = Duration::from_secs(10);
 
 /// Progress of hashing and uploading the input.
 #[derive(Debug)]
@@ -72,6 +74,7 @@ pub(super) struct TaskBar {
     /// Whether the user is still to be told how to get out of a standstill.
     advises: bool,
     verdicts: VerdictLog,
+    stands_still_since: Option<Instant>,
 }
 
 impl TaskBar {
@@ -85,6 +88,7 @@ impl TaskBar {
             has_warned: false,
             advises,
             verdicts: VerdictLog::default(),
+            stands_still_since: None,
         }
     }
 
@@ -120,11 +124,10 @@ impl TaskBar {
         } else if let Some(line) = self.log.line_if_due(&activity, self.began.elapsed()) {
             self.console.say(&format!("Job {}: {line}", job.job_id));
         }
-        if self.advises
-            && job
-                .waiting
-                .is_some_and(|reason| reason.can_be_finished_here())
-        {
+        let standstill = job.waiting.filter(WaitingReason::can_be_finished_here);
+        let since = self.stands_still_since.unwrap_or_else(Instant::now);
+        self.stands_still_since = standstill.map(|_| since);
+        if self.advises && standstill.is_some() && since.elapsed() >= ADVICE_AFTER {
             self.advises = false;
             self.console.say(&compute_here(whole));
         }
