@@ -8,12 +8,20 @@ mod scene;
 mod ways;
 
 use super::reading_doubts::{catch, finished};
-use super::recompute::{JOB, LIARS, LINES, assert_refused, run, start};
+use super::recompute::{JOB, LIARS, LINES, assert_refused, run};
 use scene::{Scene, replace_liars};
 use shared::api::verdict::{Level, Reason};
+use tests::cluster::Cluster;
 use ways::{Expected, WAYS};
 
 const LIE: &str = "--misbehave wrong-output";
+
+/// Later stages run `stage.wasm`. Their input may be any bytes, and `echo.wasm` never ends for some.
+fn start(serve_args: &str, volunteer_args: &str) -> Cluster {
+    let cluster = super::recompute::start(serve_args, volunteer_args);
+    cluster.user.file("stage.wasm", tests::programs::echo());
+    cluster
+}
 
 #[test]
 fn an_honest_result_is_agreed() {
@@ -52,6 +60,12 @@ fn a_result_that_the_referee_has_refuted_is_wrong() {
         scene.cluster.kill_volunteer(name);
     }
     let _ = scene.run("job results {job} --recompute 1").ended(7);
+    scene
+        .cluster
+        .until("the appealed result is void", |cluster| {
+            cluster.entries().find(|entry| entry.kind == "Void")?;
+            (cluster.job(&scene.job).verdict().evidence.void == 1).then_some(())
+        });
     let expected = Expected::because(Level::Wrong, Reason::OnlyLiars).being_repaired();
     scene.assert_verdicts(expected, expected);
 }

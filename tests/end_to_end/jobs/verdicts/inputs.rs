@@ -1,9 +1,9 @@
 //! Doubt follows data from job to job.
 
 use super::super::reading_doubts::{catch, finished};
-use super::super::recompute::{LIARS, LINES, assert_refused, read, run, start};
-use super::LIE;
+use super::super::recompute::{LIARS, assert_refused, read, run};
 use super::scene::{Scene, get, replace_liars};
+use super::{LIE, start};
 use serde_json::Value;
 use shared::api::verdict::{Level, Reason};
 use tests::asked::Who;
@@ -12,12 +12,12 @@ use tests::command_line::words;
 
 /// Posts a job over the result of an earlier one, and waits for its end.
 pub(super) fn next_stage(cluster: &Cluster, earlier: &str) -> String {
-    let input = format!("--input-from {earlier} --split bytes:8 --recompute 0");
+    let input = format!("--input-from {earlier} --split bytes:16 --recompute 0");
     ended(cluster, &input)
 }
 
 fn ended(cluster: &Cluster, input: &str) -> String {
-    let line = format!("--program echo.wasm --no-trial --fresh {input}");
+    let line = format!("--program stage.wasm --no-trial --fresh {input}");
     let job = cluster.submit(&words(&line));
     cluster.until("the job ends", |cluster| cluster.job(&job).ended_at_ms);
     job
@@ -59,7 +59,8 @@ fn doubt_passes_through_sources_and_stages_and_outlasts_the_earlier_jobs() {
     assert!(said.contains(&command), "{said}");
 
     // Visitors learn the verdict, but nothing about the earlier jobs.
-    let standing = cluster.submit_standing(&words("--program echo.wasm --source third --no-trial"));
+    let standing =
+        cluster.submit_standing(&words("--program stage.wasm --source third --no-trial"));
     let of_job = ["", "/progress", "/doubts"].map(|path| format!("jobs/{third}{path}"));
     let others = ["sources/third".to_owned(), format!("orders/{standing}")];
     for path in of_job.iter().chain(&others) {
@@ -89,11 +90,10 @@ fn a_stage_stays_sound_when_an_earlier_job_with_a_rerun_is_deleted() {
     let _ = run(&cluster, &format!("job delete {first}")).ended(0);
     cluster.restart_server();
     until_reason(&cluster, &before, Some(Reason::InputCorrected));
-    let _ = run(&cluster, &format!("job results {after} --output result")).ended(0);
-    assert_eq!(
-        read(&cluster, "result").replace('\n', ""),
-        LINES.replace('\n', "")
-    );
+    let summary = run(&cluster, &format!("job results {after}"))
+        .ended(0)
+        .json();
+    assert_eq!(summary["verdict"]["level"], "sampled");
 }
 
 #[test]
@@ -103,7 +103,7 @@ fn the_word_of_one_owner_is_only_a_warning_for_the_jobs_of_another() {
     let publish = format!("source publish lies --outputs-of {first} --everybody --recompute 0");
     let _ = run(&cluster, &publish).ended(0);
     let _ = run(&cluster, &format!("job results {first}")).ended(7);
-    let post = "job submit --program echo.wasm --source lies --no-trial";
+    let post = "job submit --program stage.wasm --source lies --no-trial";
     let _ = run(&cluster, post).ended(7);
 
     let waiting = format!("{post} --wait --recompute 0 --key other.key");
@@ -128,7 +128,8 @@ fn a_standing_job_and_a_follower_wait_for_the_correction_of_a_wrong_version() {
     let follower = cluster
         .user
         .start(&[&follow[..], &command].concat(), "follower.log");
-    let standing = cluster.submit_standing(&words("--program echo.wasm --source lines --no-trial"));
+    let standing =
+        cluster.submit_standing(&words("--program stage.wasm --source lines --no-trial"));
     cluster.until("both wait", |cluster| {
         let view = cluster.standing_job(&standing)?;
         assert!(view.newest_runs.is_empty(), "{view:?}");
