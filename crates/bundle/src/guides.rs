@@ -63,6 +63,8 @@ const PAGES: &[(&str, &str)] = pages![
     "programs/rules.md",
     "programs/rust.md",
     "programs/tables.md",
+    "programs/text-functions.md",
+    "programs/values.md",
     "projects.md",
     "python-auto.md",
     "python-client.md",
