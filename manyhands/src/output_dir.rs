@@ -9,8 +9,10 @@ use anyhow::{Context as _, Result};
 use platform::output_folder::OutputFolder;
 use platform::paths::check_folder_names;
 use shared::submitter::folding::joining::Joining;
-use shared::submitter::output_tree::{Destination, StoredOutput, lay_out};
-use shared::text::plural::counted;
+use shared::submitter::output_tree::{Destination, OutputFile, StoredOutput, lay_out};
+use shared::text::plural::{counted, counted_as};
+use std::collections::BTreeSet;
+use std::fs;
 use std::path::Path;
 use submitter::input_files::is_same_file;
 use submitter::spool::{Piece, Spool};
@@ -81,10 +83,21 @@ pub(super) fn write_output_dir(
         0 => String::new(),
         count => format!(" ({count} replaced)"),
     };
+    let others = match count_others(folder, &files) {
+        0 => String::new(),
+        count => format!(
+            "; {} from before",
+            counted_as(
+                count,
+                "other file or folder is there",
+                "other files or folders are there"
+            )
+        ),
+    };
     let is_empty = bytes == 0 && outputs.iter().all(|output| output.files.is_empty());
     let (count, bytes, folder) = (counted(files.len(), "file"), size(bytes), folder.display());
     console.say(&format!(
-        "Wrote {count} with {bytes} in all to {folder}{replaced}"
+        "Wrote {count} with {bytes} in all to {folder}{replaced}{others}"
     ));
     if is_empty && !files.is_empty() {
         console.say(
@@ -93,6 +106,26 @@ pub(super) fn write_output_dir(
         );
     }
     Ok(files.len())
+}
+
+/// Counts what lies beside the written files and their folders, such as the result of an input that
+/// has been renamed since.
+fn count_others(folder: &Path, files: &[OutputFile<Piece>]) -> usize {
+    let paths = files.iter().map(|file| Path::new(&file.path));
+    let written: BTreeSet<&Path> = paths.flat_map(Path::ancestors).collect();
+    let parents: BTreeSet<&Path> = written.iter().filter_map(|path| path.parent()).collect();
+    let others_in = |parent: &Path| {
+        let entries = fs::read_dir(folder.join(parent))
+            .into_iter()
+            .flatten()
+            .flatten();
+        let names = entries.map(|entry| entry.file_name());
+        let visible = names.filter(|name| !name.as_encoded_bytes().starts_with(b"."));
+        visible
+            .filter(|name| !written.contains(&*parent.join(name)))
+            .count()
+    };
+    parents.into_iter().map(others_in).sum()
 }
 
 #[cfg(test)]

@@ -26,7 +26,7 @@ use submitter::input_files::InputError;
 #[derive(Debug, Clone, Args)]
 pub(super) struct FunctionArgs {
     /// Run your own function instead of a program: a JavaScript or TypeScript file (.js, .mjs, .ts)
-    /// that defines map(line), or a Python file (.py) if the server has the python program
+    /// that defines mapValue(value), or a Python file (.py) with map_value(value) if the server has the python program
     #[arg(long, value_name = "FILE", conflicts_with_all = ["program", "common"])]
     function: Option<PathBuf>,
     /// Package that your Python function imports, such as scipy or 'sympy==1.14.0'; can be

@@ -1,6 +1,7 @@
 //! Input and arguments of a program, for `job submit` and `program run`.
 
 mod files;
+mod values;
 
 pub(super) use files::FilesPlan;
 
@@ -12,10 +13,10 @@ use anyhow::Result;
 use clap::Args;
 use platform::files::STANDARD_OUTPUT;
 use shared::job::ArgvMode;
-use shared::job::input::{ChunkPlace, InputNotes, note_unchanged};
+use shared::job::input::{ChunkPlace, InputNotes, TypeChoice, note_unchanged};
 use shared::job::leaf::RangeInput;
 use shared::job::split::SplitSpec;
-use shared::program::function::{FunctionInput, runs_functions};
+use shared::program::function::{FunctionInput, FunctionNeeds, runs_functions};
 use shared::program::manifest::{DefaultSplit, Manifest, SplitKind};
 use shared::program::notes::{Notes, check_range, whole_range_end};
 use shared::submitter::job_request::{NamedArg, RangeArg};
@@ -48,6 +49,11 @@ pub(super) struct InputArgs {
     /// [default: found automatically]
     #[arg(long, value_name = "N", conflicts_with = "range")]
     header_row: Option<NonZeroU32>,
+    /// Type of a table's column for mapValue or map_value: text, integer, number, decimal-comma or
+    /// boolean; can be repeated. Without NAME= it applies to all other columns [default: decided
+    /// from all cells of the column]
+    #[arg(long, value_name = "[NAME=]TYPE", conflicts_with_all = ["range", "sweep"])]
+    column_type: Vec<TypeChoice>,
     /// Range of numbers to process instead of an input; END is not included
     #[arg(long, value_name = "START..END", allow_hyphen_values = true)]
     range: Option<RangeArg>,
@@ -100,6 +106,7 @@ impl InputArgs {
             encoding: None,
             sheet: None,
             header_row: None,
+            column_type: Vec::new(),
             range: None,
             chunk: None,
             files: Vec::new(),
@@ -200,7 +207,10 @@ impl InputArgs {
     }
 
     /// Applies `--encoding`, `--sheet` and `--header-row`.
-    fn converted(&self, files: InputFiles) -> Result<ProgramInput> {
+    fn converted(&self, mut files: InputFiles, needs: FunctionNeeds) -> Result<ProgramInput> {
+        if needs.needs_survey() {
+            self.choose_rows_or_lines(&mut files);
+        }
         let is_for_input = files.has_workbook() || !self.sweeps_workbook();
         let sheet = self.sheet.as_deref().filter(|_| is_for_input);
         let files = files.in_encoding(self.encoding)?.with_sheet(sheet)?;
@@ -220,20 +230,24 @@ impl InputArgs {
 
     /// Opens files for a task that reads all of them. They are converted as for the program's own
     /// split.
-    pub(super) fn open_whole(&self, manifest: &Manifest) -> Result<ProgramInput> {
+    pub(super) fn open_whole(
+        &self,
+        manifest: &Manifest,
+        needs: FunctionNeeds,
+    ) -> Result<ProgramInput> {
         let split = match &manifest.splits.default {
             DefaultSplit::Data(split) => split.clone(),
             DefaultSplit::Range { .. } => SplitSpec::Files,
         };
         let files = InputFiles::open(&self.input, split, u64::MAX)?;
-        self.converted(files)
+        self.converted(files, needs)
     }
 
     /// Opens files for a job of one task, if they fit into a chunk. They are split in the program's
     /// own way.
     pub(super) fn open_one_task(
         &self,
-        manifest: &Manifest,
+        (manifest, needs): (&Manifest, FunctionNeeds),
         chunk_bytes: u64,
     ) -> Result<ProgramInput> {
         let DefaultSplit::Data(split) = &manifest.splits.default else {
@@ -244,12 +258,12 @@ impl InputArgs {
         };
         let split = split.clone().with_size(chunk_bytes);
         let files = InputFiles::open(&self.input, split, chunk_bytes)?;
-        self.converted(files)
+        self.converted(files, needs)
     }
 
     pub(super) fn open(
         &self,
-        manifest: &Manifest,
+        (manifest, needs): (&Manifest, FunctionNeeds),
         chunk_bytes: u64,
         max_tasks: u32,
     ) -> Result<ProgramInput> {
@@ -269,7 +283,7 @@ impl InputArgs {
         }
         let split = choose_split(&manifest.splits, self.split.clone()).map_err(refused)?;
         let files = InputFiles::open(&self.input, split, chunk_bytes)?;
-        self.converted(files)
+        self.converted(files, needs)
     }
 }
 

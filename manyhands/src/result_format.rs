@@ -1,4 +1,6 @@
-//! `--format`: writes a result as it is, or its rows as a workbook or as CSV.
+//! `--format`: writes a result as it is, or its rows or values in another format.
+
+mod values;
 
 use crate::console::Console;
 use crate::failure::usage;
@@ -6,31 +8,48 @@ use anyhow::Result;
 use clap::{Args, ValueEnum};
 use shared::job::sweep::TableFormat;
 use shared::submitter::rows::{BEGINNING_BYTES, Layout, Rows};
+use std::fmt;
 use std::io::{self, IsTerminal as _, Write};
 use submitter::output_file::{Output, Written};
 use submitter::spreadsheet::{workbook, workbook_with_warnings};
+use values::ValuesAs;
 
 /// Largest result that is converted, bytes. It is kept in memory meanwhile.
 const MAX_RESULT_BYTES: usize = 256 << 20;
 /// How a workbook begins, like any zip archive (PKWARE's APPNOTE.TXT, 4.3.7).
 const ZIP_SIGNATURE: &[u8] = b"PK\x03\x04";
+const SPREADSHEET_ENDINGS: [&str; 4] = ["xls", "xlsm", "xlsb", "ods"];
+/// Endings of formats in which people keep data, and to which no result is converted.
+const BINARY_ENDINGS: &str = "xls xlsm xlsb ods numbers parquet arrow feather orc avro npy npz pkl \
+    pickle h5 hdf5 nc mat rds rdata rda sav dta sas7bdat db sqlite duckdb msgpack gz bz2 xz zst zip \
+    7z tar tgz pdf docx png jpg jpeg";
+const MARKUP_ENDINGS: &str = "xml html htm yaml yml toml";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum ResultFormat {
     Exact,
     Xlsx,
     Csv,
+    Tsv,
+    Json,
+    Jsonl,
+    Text,
 }
 
 #[derive(Debug, Clone, Copy, Default, Args)]
 pub(crate) struct FormatArgs {
-    /// Format of the result: its exact bytes, or its rows as an Excel workbook or as CSV [default:
-    /// xlsx if the --output file ends in .xlsx, otherwise exact]
+    /// Format of the result. json, jsonl and text are for the values of mapValue or map_value
+    /// [default: for these, the ending of the --output file, or else text; for other results, xlsx
+    /// if the file ends in .xlsx, or else exact]
     #[arg(long, value_name = "FORMAT")]
     format: Option<ResultFormat>,
 }
 
 impl FormatArgs {
+    pub(crate) const EXACT: Self = Self {
+        format: Some(ResultFormat::Exact),
+    };
+
     fn for_output(self, output: &Output) -> ResultFormat {
         self.format.unwrap_or(match output.table_format() {
             TableFormat::Values => ResultFormat::Xlsx,
@@ -50,9 +69,29 @@ impl FormatArgs {
             Some(ResultFormat::Xlsx) if is_terminal || !wants_result => Err(usage(
                 "--format xlsx needs a file for the result: add --output FILE.xlsx",
             )),
-            Some(ResultFormat::Csv) if !wants_result => Err(usage(
-                "--format csv is for the result: add --output FILE.csv",
-            )),
+            Some(ResultFormat::Exact) | None => Ok(()),
+            Some(format) if !wants_result => Err(usage(format!(
+                "--format {format} is for the result: add --output FILE.{format}"
+            ))),
+            Some(_) => Ok(()),
+        }
+    }
+
+    /// The same check, once it is known whether the result is that of a function on values.
+    pub(crate) fn check_kind(self, output: &Output, has_values: bool) -> Result<()> {
+        match (self.format, unwritable_ending(output)) {
+            (None, Some(ending)) if has_values => Err(usage(format!(
+                "cannot write {output} in the format .{ending}: use .csv, .tsv, .xlsx, .json or .jsonl. \
+                 If the function returns this format as strings, add --format text"
+            ))),
+            (Some(format @ (ResultFormat::Json | ResultFormat::Jsonl | ResultFormat::Text)), _)
+                if !has_values =>
+            {
+                Err(usage(format!(
+                    "--format {format} is for a function named mapValue or map_value; other results \
+                     can be exact, csv, tsv or xlsx"
+                )))
+            }
             _ => Ok(()),
         }
     }
@@ -74,29 +113,32 @@ impl FormatArgs {
         console: &Console,
         write: impl FnOnce(&mut dyn Write) -> Result<T, E>,
     ) -> Result<T, E> {
-        if !self.converts(output) {
+        if let Layout::FunctionValues { is_sweep } = *layout {
+            match values::format_for(self.format, output, is_sweep) {
+                ValuesAs::Exact => return write(out),
+                ValuesAs::Lines(format) => {
+                    return values::convert(format, (output, out), console, write);
+                }
+                ValuesAs::Workbook => {}
+            }
+        } else if !self.converts(output) {
             let mut watched = Beginning {
                 out,
                 bytes: Vec::new(),
             };
             let written = write(&mut watched)?;
-            // A program may write such a file itself, which then is binary.
-            if self.format.is_none() && !watched.bytes.contains(&0) {
-                warn_of_spreadsheet_name(output, console);
-            }
-            let expects_commas = self.format.is_none() && output.table_format() == TableFormat::Csv;
-            if expects_commas && *layout != Layout::Values && Rows::is_table(&watched.bytes) {
-                console.say(&format!(
-                    "Warning: {output} is not a CSV file: the rows of this result are JSON, or have tabs. For commas, add --format csv"
-                ));
+            if self.format.is_none() {
+                warn_of_ending(output, layout, &watched.bytes, console);
             }
             return Ok(written);
         }
         let mut result = Bounded(Vec::new());
         let written = write(&mut result)?;
         let Bounded(result) = result;
-        if self.for_output(output) == ResultFormat::Csv {
-            write_csv(result, layout, out)?;
+        if self.format == Some(ResultFormat::Csv) {
+            write_rows(result, layout, TableFormat::Csv, out)?;
+        } else if self.format == Some(ResultFormat::Tsv) {
+            write_rows(result, layout, TableFormat::Tsv, out)?;
         } else if result.starts_with(ZIP_SIGNATURE) {
             // The program has made the workbook itself.
             out.write_all(&result)?;
@@ -111,14 +153,57 @@ impl FormatArgs {
     }
 }
 
+impl fmt::Display for ResultFormat {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let value = self.to_possible_value().ok_or(fmt::Error)?;
+        f.write_str(value.get_name())
+    }
+}
+
+/// The ending of the file, in lower case.
+fn ending(output: &Output) -> Option<String> {
+    let Output::File(path) = output else {
+        return None;
+    };
+    Some(path.extension()?.to_str()?.to_ascii_lowercase())
+}
+
+/// The ending of the file, if it is that of a format which results are not converted to.
+fn unwritable_ending(output: &Output) -> Option<String> {
+    let is_among = |ending: &str, known: &str| known.split(' ').any(|known| known == ending);
+    ending(output)
+        .filter(|ending| is_among(ending, BINARY_ENDINGS) || is_among(ending, MARKUP_ENDINGS))
+}
+
+/// Warns if a result that is written unchanged does not have the format of its file's ending.
+fn warn_of_ending(output: &Output, layout: &Layout, beginning: &[u8], console: &Console) {
+    // A program may write any format itself, which then is binary or at least no table.
+    if !beginning.contains(&0) {
+        warn_of_spreadsheet_name(output, console);
+    }
+    let (Some(ending), true) = (ending(output), Rows::is_table(beginning)) else {
+        return;
+    };
+    let has_tabs = beginning.contains(&b'\t');
+    match ending.as_str() {
+        "csv" if *layout != Layout::Values => console.say(&format!(
+            "Warning: {output} is not a CSV file: the rows of this result are JSON, or have tabs. For commas, add --format csv"
+        )),
+        "tsv" if !has_tabs => console.say(&format!(
+            "Warning: {output} is not a TSV file: the rows of this result are JSON. For tabs, add --format tsv"
+        )),
+        other if !SPREADSHEET_ENDINGS.contains(&other) && unwritable_ending(output).is_some() => {
+            console.say(&format!(
+                "Warning: {output} is plain text, and not in the format .{other}. A table can be written with --format csv, tsv or xlsx"
+            ));
+        }
+        _ => {}
+    }
+}
+
 /// Warns if text is written to a file that is named like a spreadsheet of another format.
 pub(crate) fn warn_of_spreadsheet_name(output: &Output, console: &Console) {
-    let Output::File(path) = output else { return };
-    let ending = path.extension().unwrap_or_default();
-    if ["xls", "xlsm", "xlsb", "ods"]
-        .iter()
-        .any(|other| ending.eq_ignore_ascii_case(other))
-    {
+    if ending(output).is_some_and(|ending| SPREADSHEET_ENDINGS.contains(&ending.as_str())) {
         console.say(&format!(
             "Warning: {output} is plain text. For a workbook, use a name that ends in .xlsx"
         ));
@@ -138,13 +223,18 @@ pub(crate) fn write_table(
     output.write(|out| out.write_all(&bytes))
 }
 
-fn write_csv(result: Vec<u8>, layout: &Layout, out: &mut dyn Write) -> io::Result<()> {
+fn write_rows(
+    result: Vec<u8>,
+    layout: &Layout,
+    format: TableFormat,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     let text = String::from_utf8(result);
     let text = text.map_err(|_| refused("the result is not UTF-8 text, so it is not a table"))?;
-    Rows::new(text, layout).write(TableFormat::Csv, out)
+    Rows::new(text, layout).write(format, out)
 }
 
-fn refused(why: impl std::fmt::Display) -> io::Error {
+fn refused(why: impl fmt::Display) -> io::Error {
     io::Error::other(format!("{why}; --format exact writes it as it is"))
 }
 

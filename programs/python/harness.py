@@ -1,4 +1,4 @@
-"""Calls the user's function over the lines or rows of the input.
+"""Calls the user's function over the values, lines or rows of the input.
 
 The function is the common file. The arguments are the stage, map or reduce, and the
 args of the manifest as name=value. Submitters also run the stages of `harness_stages`.
@@ -31,12 +31,18 @@ MAX_WARNINGS = 5
 TICK_NS = 10**6
 # Names of the function of the map stage. The first one that a script has counts.
 MAP_NAMES = ("map_lines", "map", "map_rows", "map_row")
+# The same for functions on values.
+VALUE_NAMES = ("map_batch", "map_value")
+# Those that get all of a task at once.
+BATCH_NAMES = ("map_batch", "map_lines", "map_rows")
 
 stdin = sys.stdin.buffer
 # `main` sets these three, because a snapshot has this module already.
 stage = ""
 args: dict[str, str] = {}
 has_files = False
+# Writes what a function on values returns. None for a function on text.
+write_values: "Callable[[object], str] | None" = None
 # The clock at the end of the script's top level. Calls begin at this time, or later.
 first_call_ns: int | None = None
 # Whether the script may take a seed from the clock. Each call then begins at its own time.
@@ -178,7 +184,9 @@ def call(function: "Callable[..., object]", given: object, text: str) -> str:
             offset_ns = harness_random.clock_offset_ns()
     swap_clock(first_call_ns + offset_ns)
     result = function(given)
-    if result is None or isinstance(result, (int, float, str, dict)):
+    if write_values:
+        output = write_values(result)
+    elif result is None or isinstance(result, (int, float, str, dict)):
         output = to_line(result)
     elif isinstance(result, (list, tuple)):
         output = "".join([to_line(item) for item in result])
@@ -231,12 +239,17 @@ def run_map(name: str, function: "Callable[..., object]") -> str:
 
         map_task = map_range if args["input"] == "range" else map_point
         return map_task(name, function, text)
+    if write_values:
+        from harness_typed import map_values
+
+        return map_values(function, text, name in BATCH_NAMES)
     lines = lines_of(text)
     header_lines = 0
     if args.get("table") == "true":
         import harness_table
 
         table = harness_table.table = harness_table.Table(lines)
+        table.warn_of_header()
         if "row" in name:
             return table.map(function, name == "map_rows")
         header_lines = table.header_lines
@@ -274,15 +287,67 @@ def variables_of(code: "Any") -> dict[str, str]:
     return found
 
 
-def run(code: str, stdout: "BinaryIO") -> str:
-    """Runs the stage. Without a function `reduce`, its input is the result."""
-    functions = load(code)
-    reduce = functions.get("reduce")
+def choose_value_functions(
+    functions: "dict[str, Callable[..., object]]",
+) -> "tuple[str, Callable[..., object] | None]":
+    """The name of the map function, and the reduce function, of a job on values."""
+    global write_values
+    from harness_codec import text_of
+
+    for other in ("reduce", "reduce_value"):
+        if other in functions and "reduce_values" not in functions:
+            fail(f"beside map_value or map_batch, {other} must be named reduce_values")
+    name = next((name for name in VALUE_NAMES if name in functions), "")
+    returns_list = stage == "reduce" or name in BATCH_NAMES
+    # The result of `reduce_values` has no line end if it is a single value.
+    end = "" if stage == "reduce" else "\n"
+    write_values = lambda result: text_of(result, returns_list, end)  # noqa: E731
+    sys.set_int_max_str_digits(0)
+    return name, functions.get("reduce_values")
+
+
+def choose_text_functions(
+    functions: "dict[str, Callable[..., object]]",
+) -> "tuple[str, Callable[..., object] | None]":
+    """The same for a job on text."""
     name = next((name for name in MAP_NAMES if name in functions), "")
+    reduce = functions.get("reduce")
+    names = VALUE_NAMES if reduce else (*VALUE_NAMES, "reduce_values")
+    for unused in [other for other in names if other in functions and stage == "map"]:
+        if name:
+            warn(f"{unused} is not called, because the script has {name}: rename that")
+        elif unused in VALUE_NAMES:
+            fail(
+                f"{NAME} has a function on values, but its job was posted for text: "
+                "rename what is called map or map_row in it, or post it with manyhands "
+                "0.6.0 or later"
+            )
+    return name, reduce
+
+
+def run_reduce(reduce: "Callable[..., object]", text: str, code: str) -> str:
+    if write_values:
+        from harness_typed import reduce_values
+
+        return reduce_values(reduce, text)
+    try:
+        return call(reduce, lines_of(text), text)
+    finally:
+        if text.lstrip("-")[:1].isdigit():
+            from harness_text_check import warn_if_text_matters
+
+            warn_if_text_matters(reduce, text, code)
+
+
+def run(code: str, stdout: "BinaryIO") -> str:
+    """Runs the stage. Without a reduce function, its input is the result."""
+    functions = load(code)
+    choose = choose_value_functions if args.get("values") else choose_text_functions
+    name, reduce = choose(functions)
     if stage == "map":
         if not name:
-            advice = "write def map(line): return …, or map_row(row) for a table"
-            fail(f"{NAME} has no function map: {advice}")
+            advice = "write def map_value(value): return …"
+            fail(f"{NAME} has no function map_value: {advice}")
         if reduce and args.get("input") == "sweep":
             advice = "move reduce to a function that gets this table as its --input"
             fail(f"a sweep gives a table and calls no reduce: {advice}")
@@ -299,7 +364,7 @@ def run(code: str, stdout: "BinaryIO") -> str:
     output, is_empty = "", True
     if reduce:
         text = read()
-        output = call(reduce, lines_of(text), text)
+        output = run_reduce(reduce, text, code)
         is_empty = not text or not output
     # Not kept in memory, where all results of a job may not fit.
     while part := stdin.read(1 << 16):
@@ -357,6 +422,9 @@ def main(arguments: bytes) -> None:
     for warning, line in warnings.items():
         place = f"line {line} of this task's input: " if line else ""
         print(f"Warning: {place}{warning}", file=sys.stderr)
-    stdout.write(output.encode(errors="replace"))
+    # Within JSON, the escape of half a surrogate pair is that character again.
+    stdout.write(
+        output.encode(errors="backslashreplace" if write_values else "replace")
+    )
     stdout.flush()
     end(0)

@@ -35,6 +35,7 @@ CAUSES = {
     "ffi_prep_closure": "ctypes has no callbacks here",
     "event loop": "functions have no asyncio",
     "reduce() missing": "reduce is called once, with all lines: write reduce(lines)",
+    "reduce_values() missing": "it is called once, with a list of all values",
 }
 
 
@@ -90,7 +91,7 @@ def warn_of_variables(name: str, before: dict[str, str], after: dict[str, str]) 
             warn(
                 f"{name} changes the variable {variable}, but reduce runs elsewhere "
                 "and sees its first value: return the values, and add them up in "
-                "reduce(lines)"
+                + ("reduce_values(values)" if harness.write_values else "reduce(lines)")
             )
 
 

@@ -1,6 +1,7 @@
 """Tasks that have the numbers of a range, or a point of a sweep, instead of lines."""
 
-from harness import call, explain, fail, lines_of
+import harness
+from harness import BATCH_NAMES, call, explain, fail, lines_of
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -21,7 +22,7 @@ def map_range(name: str, function: "Callable[..., object]", text: str) -> str:
         fail("a range has no rows: write map(n), or use --sweep n=START..END")
     start, end = map(int, text.split())
     numbers = range(start, end)
-    if name == "map_lines":
+    if name in BATCH_NAMES:
         return call(function, list(numbers), text)
     return "".join([call_for(f"the number {n}", function, n, str(n)) for n in numbers])
 
@@ -44,13 +45,18 @@ def parameter(text: str) -> object:
 def map_point(name: str, function: "Callable[..., object]", text: str) -> str:
     from harness_table import Row, Table
 
-    table = Table(lines_of(text), ",")
+    make_row: Callable[..., object] = Row
+    if harness.write_values:
+        import harness_typed
+
+        make_row = harness_typed.Row
+    table = Table(lines_of(text), ",", may_be_exact=False)
     _, row_text, cells = next(table.records())
     # Quotes keep a text. Without what is between them, every comma ends a cell.
     outlines = '"'.join(row_text.split('"')[::2]).split(",")
     values = [
         cell if '"' in of else parameter(cell) for cell, of in zip(cells, outlines)
     ]
-    row = Row(zip(table.names, values))
+    row = make_row(zip(table.names, values))
     place = ", ".join(map("=".join, zip(table.names, cells)))
-    return call_for(place, function, [row] if name.endswith("s") else row, row_text)
+    return call_for(place, function, [row] if name in BATCH_NAMES else row, row_text)

@@ -50,6 +50,7 @@ def prepare_snapshot(names: list[str]) -> None:
     import harness_hints  # noqa: F401
     import harness_points  # noqa: F401
     import harness_random
+    import harness_typed  # noqa: F401
     import harness_values  # noqa: F401
 
     for name in names:

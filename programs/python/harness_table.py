@@ -3,10 +3,9 @@
 The rules are those of the crate `tables`, whose comments give the reasons.
 """
 
-import _csv  # `csv` imports `re`, which takes as long as the start of Python.
-
 import harness
 from harness import call, explain, fail, fail_in_line, shortened, warn
+from harness_records import read_records
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -33,6 +32,10 @@ OTHER_MARK = {".": ",", ",": "."}
 DIGITS = "0123456789"
 NAME_THE_MARK = 'name the decimal mark with number(text, ",") or number(text, ".")'
 NAME_ALL = "name every column, or put quotes around a cell that contains the separator"
+CLOSED_LATER = (
+    "a quote in this row is closed in a later row: "
+    "remove that quote, or save the table as CSV if these lines are one cell"
+)
 EMPTY_CELL = "the cell is empty, but other cells in its column are numbers"
 
 # The table of this task.
@@ -57,17 +60,17 @@ class Row(dict[str, object]):
 
 
 class Table:
-    def __init__(self, lines: list[str], separator: str = "") -> None:
-        _csv.field_size_limit(2**31 - 1)
-        self.is_exact = not separator and is_exact(harness.task_input)
+    def __init__(
+        self, lines: list[str], separator: str = "", may_be_exact: bool = True
+    ) -> None:
+        self.is_exact = may_be_exact and is_exact(harness.task_input)
         if self.is_exact:
             # `lines` lacks the CR of a CR LF in a cell.
             lines, separator = harness.task_input.removesuffix("\n").split("\n"), ","
         self.lines = lines
         self.separator = separator or self.find_separator()
-        reader = self.reader(self.separator)
-        self.header = [cell.strip() for cell in next(reader)]
-        self.header_lines: int = reader.line_num
+        self.header_lines, header = next(read_records(lines, self.separator), (0, []))
+        self.header = [cell.strip() for cell in header]
         counts: dict[str, int] = {}
         for place, cell in enumerate(self.header, 1):
             name = written = " ".join(cell.split()) or f"column {place}"
@@ -76,29 +79,25 @@ class Table:
                 name = f"{written} ({counts[written]})"
             counts[name] = 1
         self.names = list(counts)
+        # Whether a row of empty quoted cells counts.
+        self.keeps_empty = self.is_exact
         self.marks: dict[str | None, set[str]] = {}
         self.has_hash_values: bool | None = None
         self.beside_lists: set[str] | None = None
+
+    def warn_of_header(self) -> None:
         if not self.is_exact and any(map(is_number, self.names)):
             warn("the first row has a number, but is taken as the names of the columns")
-
-    def reader(self, separator: str) -> "Any":
-        # Only an open quote makes the added line part of a record.
-        lines = (line + "\n" for line in [*self.lines, ""])
-        return _csv.reader(lines, delimiter=separator, skipinitialspace=True)
 
     def sample(self, separator: str, count: int = SAMPLE_ROWS) -> list[list[str]]:
         """The header, and so many rows that are not empty."""
         rows: list[list[str]] = []
-        try:
-            for written in self.reader(separator):
-                cells = list(map(str.strip, written))
-                if not rows or any(cells):
-                    rows.append(cells)
-                if len(rows) > count:
-                    break
-        except _csv.Error:  # `records` names the line.
-            pass
+        for _, written in read_records(self.lines, separator):
+            cells = list(map(str.strip, written))
+            if not rows or any(cells):
+                rows.append(cells)
+            if len(rows) > count:
+                break
         return rows or [[]]
 
     def columns(self) -> list[list[str]]:
@@ -148,12 +147,23 @@ class Table:
             for word, column in zip(first, self.columns())
         )
 
+    def covers_rows(self, text: str) -> bool:
+        """Whether each line of a record would be a whole row without quotes."""
+        counts = {line.count(self.separator) + 1 for line in text.split("\n") if line}
+        return len(self.names) > 1 and counts == {len(self.names)}
+
     def warn_of_row(self, text: str, cells: list[str], is_first: bool) -> None:
+        if self.is_exact or not any(cells):
+            return
         label = cells[0] or next(filter(None, cells))
         if cells == self.header:
             warn("this row repeats the header")
         elif text[0] in "#`" and self.is_comment(text, label):
             warn("this row may be a comment, but counts like the others")
+        elif "\n" in text and self.covers_rows(text):
+            warn(
+                "a quoted cell spans lines that look like rows, and counts as one cell"
+            )
         elif len(label) <= MAX_LABEL_CHARS and not TOTALS.isdisjoint(
             label.lower().rstrip(":\uff1a").split(" ")
         ):
@@ -175,25 +185,24 @@ class Table:
 
     def records(self) -> "Iterator[Record]":
         """The records that are not empty, each with a cell for each column."""
-        reader, width = self.reader(self.separator), len(self.names)
-        next(reader)
-        end = self.header_lines
-        try:
-            for written in reader:
-                line, end = end + 1, reader.line_num
-                cells = written if self.is_exact else list(map(str.strip, written))
-                text = "\n".join(self.lines[line - 1 : end])
-                if cells and end > len(self.lines):
-                    fail_in_line(line, text, "a quote in this row is never closed")
-                if any(cells[width:]):
-                    problem = f"has {len(cells)} cells, and the header only {width}"
-                    is_comment = self.is_comment(text, cells[0])
-                    advice = "remove it if it is a comment" if is_comment else NAME_ALL
-                    fail_in_line(line, text, f"this row {problem}: {advice}")
-                if any(cells) or (cells and self.is_exact):
-                    yield line, text, cells + [""] * (width - len(cells))
-        except _csv.Error:
-            fail_in_line(end + 1, self.lines[end], "a cell with a CR needs quotes")
+        reader, width = read_records(self.lines, self.separator), len(self.names)
+        next(reader, None)
+        line = self.header_lines + 1
+        for end, written in reader:
+            cells = written if self.is_exact else list(map(str.strip, written))
+            text = "\n".join(self.lines[line - 1 : end])
+            if end > line and self.separator == "\t":
+                ends = self.lines[line - 1], self.lines[end - 1]
+                if all(one.count("\t") + 1 >= width for one in ends):
+                    fail_in_line(line, text, CLOSED_LATER)
+            if any(cells[width:]):
+                problem = f"has {len(cells)} cells, and the header only {width}"
+                is_comment = self.is_comment(text, cells[0])
+                advice = "remove it if it is a comment" if is_comment else NAME_ALL
+                fail_in_line(line, text, f"this row {problem}: {advice}")
+            if any(cells) or (self.keeps_empty and '"' in text):
+                yield line, text, cells + [""] * (width - len(cells))
+            line = end + 1
 
     def map(self, function: "Callable[..., object]", gets_all: bool) -> str:
         """The lines that `map_row` or `map_rows` makes of the table."""
@@ -201,8 +210,7 @@ class Table:
         unchecked: list[int] | None = None
         for count, (line, text, cells) in enumerate(self.records()):
             harness.line_number = line
-            if not self.is_exact:
-                self.warn_of_row(text, cells, count == 0)
+            self.warn_of_row(text, cells, count == 0)
             if "" in cells:
                 unchecked = self.unchecked_numbers() if unchecked is None else unchecked
                 if empty := [self.names[at] for at in unchecked if not cells[at]]:
@@ -339,7 +347,8 @@ def read(text: str, mark: str) -> float | None:
 
 def choose_mark(text: str) -> str:
     separator = table and table.separator
-    if separator == "," or not has_mark(text):
+    is_after_stage = table is not None and table.is_exact
+    if (separator == "," and not is_after_stage) or not has_mark(text):
         return "."
     if table and "," in text and table.is_beside_lists(text):
         warn("cells like 64,32 are read as one number, but may be lists")
@@ -349,8 +358,13 @@ def choose_mark(text: str) -> str:
         return min(shown)
     shown = table.shown_marks(None) if table else set()
     usual = "," if separator == ";" else "."
-    mark = min(shown) if len(shown) == 1 else usual
-    if len(shown) > 1 or (mark not in text and shown != {usual}):
+    if is_after_stage:  # As `choose_after_stage` in `marks.rs`.
+        mark = "," if "," in shown and "," in text else "."
+        is_guess = mark == "." and ("," in shown or "," in text)
+    else:
+        mark = min(shown) if len(shown) == 1 else usual
+        is_guess = len(shown) > 1 or (mark not in text and shown != {usual})
+    if is_guess:
         reading = f"1{OTHER_MARK[mark]}200 are read as 1200, and 1{mark}200 as 1.2"
         warn(f"numbers like {reading}: {NAME_THE_MARK}")
     return mark

@@ -23,4 +23,5 @@ pub mod subset;
 pub mod time_estimate;
 pub mod time_taken;
 pub mod upload_list;
+pub mod values;
 pub mod verified_job;

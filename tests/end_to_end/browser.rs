@@ -54,5 +54,6 @@ mod tab_drafts;
 mod tabs;
 mod tampering;
 mod trusting;
+mod values;
 mod volunteers;
 mod watching;

@@ -14,4 +14,5 @@ mod rerun;
 mod results;
 pub(crate) mod staged;
 mod streaming;
+mod values;
 mod verdicts;

@@ -16,7 +16,7 @@ use page_protocol::submit::{
 use shared::api::jobs::JobView;
 use shared::ids::{HOUR_MS, JobId};
 use shared::job::{ArgvMode, Input, Job, ReuseMode, SignedJob};
-use shared::program::function::{CODE_ARG, JOB_ARGS};
+use shared::program::function::{CODE_ARG, JOB_ARGS, VALUES_ARG};
 use shared::program::manifest::Manifest;
 use std::rc::Rc;
 
@@ -94,7 +94,7 @@ async fn draft_of(api: &Api, view: &JobView, job: &Job) -> Result<Draft, PageErr
     if draft.own_function().is_some() {
         draft
             .args
-            .retain(|(name, _)| !JOB_ARGS.contains(&name.as_str()));
+            .retain(|(name, _)| !JOB_ARGS.contains(&name.as_str()) && name != VALUES_ARG);
         draft.function = function_of(api, id, job, &mut draft.args).await;
     }
     Ok(draft)

@@ -1,6 +1,7 @@
 //! Turns a draft into tasks: checks all fields, then splits and hashes the input.
 
 mod input;
+mod values;
 
 pub(super) use input::{InputCaches, PREVIEW_TASKS, PreparedInput, empty_facts, preview};
 
@@ -11,7 +12,7 @@ use super::guest::Runner;
 use super::labels::DraftLabels;
 use super::listing;
 use super::program::ChosenProgram;
-use super::table::{GUESSED_HEADER, NAMED_HEADER};
+use super::table::{GUESSED_HEADER, NAMED_HEADER, TYPED_CELLS};
 use super::task_files::{ChosenFiles, TaskFiles, refused};
 use input::DraftInput;
 use page_protocol::submit::{
@@ -24,8 +25,10 @@ use shared::ids::{Digest, JobId, JobNonce, SubmitterKey, UnixMs};
 use shared::job::input::{InputNotes, Remark, SHARED_FILE, note_unchanged};
 use shared::job::split::SplitSpec;
 use shared::job::{ArgvMode, Job, ReuseMode};
-use shared::program::function::{FunctionError, FunctionInput, FunctionNeeds, TABLE_SPLIT};
-use shared::program::manifest::{AcceptedSplits, ArgError};
+use shared::program::function::{
+    FunctionError, FunctionInput, FunctionNeeds, TABLE_SPLIT, runs_functions,
+};
+use shared::program::manifest::{AcceptedSplits, ArgError, DefaultSplit, Manifest};
 use shared::submitter::job_request::{self, JobRequest, LimitArg, Tasks};
 use shared::submitter::rows::reads_table;
 use shared::submitter::sizing::TaskSize;
@@ -60,8 +63,8 @@ pub(super) struct Prepared {
 pub(super) struct Material {
     pub(super) program: Option<Rc<ChosenProgram>>,
     pub(super) files: Vec<Blob>,
-    /// What a program that reads a table gets instead, if the files are the result of a job.
-    /// An empty file stands for a result that is no table.
+    /// If the files are the result of a job: what a program that reads a table gets instead, and
+    /// what a function on values gets. An empty file stands for the result as it is.
     pub(super) tables: Vec<Blob>,
     /// The job whose result the files are: an [`EarlierResult`] as JSON. It is a file, so that it
     /// is stored and restored together with them.
@@ -180,20 +183,22 @@ impl Prepared {
         } else {
             (common, None)
         };
-        let wants_table =
-            matches!(draft.input, InputDraft::Files { .. }) && reads_table(manifest, needs);
-        let table = material.tables.first().filter(|_| wants_table);
+        let data = input_files(draft, &material, (manifest, needs), &mut notes)?;
+        let mut default = default_split(manifest, needs, &request.args, labels.is_some());
+        if needs.needs_survey() && values::is_table(draft, &data) {
+            default = DefaultSplit::Data(TABLE_SPLIT);
+        }
         let input = DraftInput {
             draft,
             program: &program,
             splits: AcceptedSplits {
-                default: default_split(manifest, needs, &request.args, labels.is_some()),
+                default,
                 ..manifest.splits.clone()
             },
-            files: table_or_files(draft, table, material.files.clone(), &mut notes)?,
+            files: data,
             labels,
         };
-        let (input, facts, trial_input) = input.cut(api, caches, on_progress).await?;
+        let (input, facts, trial_input) = input.cut(api, caches, &on_progress).await?;
         let mut prepared = Self {
             draft: draft.clone(),
             material,
@@ -208,30 +213,34 @@ impl Prepared {
             trial_input,
         };
         prepared.complete_args(needs)?;
+        prepared
+            .complete_values(api, needs, &caches.survey, on_progress)
+            .await?;
+        prepared.check(api.status())?;
+        prepared.facts.notes.extend(notes.list());
+        prepared.facts.notes.extend(sweep_notes);
+        Ok(prepared)
+    }
+
+    /// Checks the job and its listing, and completes the facts.
+    fn check(&mut self, status: &Status) -> Result<(), PageError> {
         // Check the rules for signed jobs early, with a placeholder for the key. There may be no
         // key yet.
-        let job = prepared.job(SubmitterKey([1; 32]), JobNonce([0; 16]));
+        let job = self.job(SubmitterKey([1; 32]), JobNonce([0; 16]));
         job.check()
             .map_err(|error| PageError::new(ErrorCode::Job, error.to_string()))?;
-        let draws = prepared.program.draws(&job);
-        prepared.listing.shown = prepared.listing.shown.of_job(draws);
-        let listing = listing::make(
-            JobId([0; 32]),
-            UnixMs(0),
-            &prepared.title,
-            &prepared.listing,
-        );
+        let draws = self.program.draws(&job);
+        self.listing.shown = self.listing.shown.of_job(draws);
+        let listing = listing::make(JobId([0; 32]), UnixMs(0), &self.title, &self.listing);
         // A missing title does not keep the user from testing the draft.
         if let Err(error) = listing
             && !error.is_missing()
         {
             return Err(error);
         }
-        prepared.facts.pace = prepared.pace(api.status(), None);
-        prepared.facts.limits = job.limits;
-        prepared.facts.notes.extend(notes.list());
-        prepared.facts.notes.extend(sweep_notes);
-        Ok(prepared)
+        self.facts.pace = self.pace(status, None);
+        self.facts.limits = job.limits;
+        Ok(())
     }
 
     /// How the data is cut, if there is some.
@@ -320,26 +329,38 @@ impl Prepared {
     }
 }
 
-fn table_or_files(
+/// The user's files, or the result of a job in the form that this program reads.
+fn input_files(
     draft: &Draft,
-    table: Option<&Blob>,
-    files: Vec<Blob>,
+    material: &Material,
+    (manifest, needs): (&Manifest, FunctionNeeds),
     notes: &mut InputNotes,
 ) -> Result<Vec<Blob>, PageError> {
-    let Some(table) = table else { return Ok(files) };
-    if table.type_() == NAMED_HEADER && !draft.header_row.trim().is_empty() {
+    let converted = match draft.input {
+        InputDraft::Files { .. } if needs.gets_values() => material.tables.get(1),
+        InputDraft::Files { .. } if reads_table(manifest, needs) => material.tables.first(),
+        _ => None,
+    };
+    let Some(converted) = converted else {
+        return Ok(material.files.clone());
+    };
+    let (media_type, name) = (converted.type_(), chunks::name(converted));
+    if media_type.starts_with(NAMED_HEADER) && !draft.header_row.trim().is_empty() {
         let error = PageError::new(ErrorCode::Split, "the columns have names already");
         return Err(error.caused_by(Cause::HeaderRow));
     }
-    let is_converted = chunks::len(table) > 0;
-    if !is_converted || table.type_() == GUESSED_HEADER {
-        notes.add(Remark::ResultAsCsv, &chunks::name(table));
+    let is_unchanged = chunks::len(converted) == 0;
+    if (is_unchanged && !needs.gets_values()) || media_type.starts_with(GUESSED_HEADER) {
+        notes.add(Remark::ResultAsCsv, &name);
     }
-    if is_converted {
-        Ok(vec![table.clone()])
+    if media_type.ends_with(TYPED_CELLS) && runs_functions(manifest) {
+        notes.add(Remark::ValuesAsText, &name);
+    }
+    Ok(if is_unchanged {
+        material.files.clone()
     } else {
-        Ok(files)
-    }
+        vec![converted.clone()]
+    })
 }
 
 fn request_of(

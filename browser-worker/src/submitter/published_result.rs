@@ -4,6 +4,7 @@
 //! only if it is on the ledger, as storage nodes compare it with the outputs of the run.
 
 use super::api::{Api, cached_module};
+use super::chunks;
 use super::files::Progress;
 use super::guest::Runner;
 use super::pieces::{Outputs, Piece, joined};
@@ -11,6 +12,7 @@ use super::pinned::Pinned;
 use super::reduce::SandboxReducer;
 use super::result_error::ResultError;
 use super::stop::Stop;
+use super::table::in_format;
 use crate::ledger::Routes;
 use futures_util::{StreamExt as _, stream};
 use page_protocol::submit::{ErrorCode, PageError};
@@ -20,9 +22,11 @@ use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::Digest;
 use shared::job::Job;
 use shared::job::leaf::Leaf;
+use shared::program::function::has_values;
 use shared::program::manifest::Manifest;
 use shared::program::notes::Notes;
 use shared::submitter::folding::joining::Joining;
+use shared::submitter::values::ValueFormat;
 use std::cell::OnceCell;
 use std::pin::pin;
 use submitter::collection::Host as _;
@@ -92,7 +96,12 @@ impl PublishedResult {
             reduction.set_reducer(self.reducer(api, stop).await?);
         }
         let pieces = reduction.reduce_all(&mut outputs, pieces).await?;
-        joined(joining, &pieces)
+        let result = joined(joining, &pieces)?;
+        if !has_values(&self.job.args) {
+            return Ok(result);
+        }
+        let exact = chunks::whole(&result, chunks::len(&result)).await?;
+        chunks::blob_of(&in_format(ValueFormat::Text, &exact)?)
     }
 
     async fn fetch(

@@ -4,12 +4,13 @@ use super::chunks::{blob_of, len, whole, with_type};
 use super::pieces::{Outputs, Piece};
 use crate::spreadsheet;
 use page_protocol::submit::{
-    MAX_TABLE_BYTES, PageError, ResultTable, RowsPage, RowsQuery, TableExport,
+    ErrorCode, MAX_TABLE_BYTES, PageError, ResultTable, RowsPage, RowsQuery, TableExport,
 };
 use shared::job::sweep::{TableFormat, TextParameters};
 use shared::program::notes::ChartNotes;
 use shared::submitter::output_tree::StoredOutput;
 use shared::submitter::rows::{Layout, Rows};
+use shared::submitter::values::ValueFormat;
 use std::cell::OnceCell;
 use submitter::collection::Host as _;
 use submitter::reduction::sweep_table;
@@ -20,6 +21,8 @@ use web_sys::Blob;
 pub(super) const GUESSED_HEADER: &str = "text/csv;header=guessed";
 /// The same for a table whose columns the earlier job has named.
 pub(super) const NAMED_HEADER: &str = "text/csv;header=present";
+/// Follows the media type of a table whose cells were numbers or booleans.
+pub(super) const TYPED_CELLS: &str = ";cells=typed";
 
 /// A result in text. It is read when the page first asks for rows.
 #[derive(Debug)]
@@ -83,22 +86,28 @@ impl ResultRows {
     ) -> Result<Option<Blob>, PageError> {
         let max_bytes = match export {
             TableExport::Workbook => MAX_TABLE_BYTES,
-            TableExport::Csv | TableExport::NextStage => len(&self.result),
+            _ => len(&self.result),
         };
         let (bytes, layout) = self.values(columns, max_bytes).await?;
-        let mut csv = Vec::new();
-        let written = match export {
-            TableExport::Workbook => {
+        let converted = match (export, &layout) {
+            (TableExport::Workbook, _) => {
                 let workbook = spreadsheet::make(&layout, &bytes).await?;
                 return Piece::of_array(&workbook)?.to_blob().map(Some);
             }
-            TableExport::Csv => Rows::new(text(bytes), &layout)
-                .with_column_names()
-                .write(TableFormat::Csv, &mut csv),
-            TableExport::NextStage => return next_table(bytes, &layout),
+            (TableExport::NextStage, _) => return next_table(bytes, &layout),
+            (TableExport::NextValues, _) => return next_values(bytes, &layout),
+            (TableExport::Json, _) => in_format(ValueFormat::Json, &bytes)?,
+            (TableExport::Csv, Layout::FunctionValues { .. }) => {
+                in_format(ValueFormat::Csv, &bytes)?
+            }
+            (TableExport::Csv, _) => {
+                let (rows, mut csv) = (Rows::new(text(bytes), &layout), Vec::new());
+                let written = rows.with_column_names().write(TableFormat::Csv, &mut csv);
+                written.expect("a vector takes all bytes");
+                csv
+            }
         };
-        written.expect("a vector takes all bytes");
-        blob_of(&csv).map(Some)
+        blob_of(&converted).map(Some)
     }
 
     /// The result with its exact values, and how to read it.
@@ -109,7 +118,7 @@ impl ResultRows {
     ) -> Result<(Vec<u8>, Layout), PageError> {
         // Also refuses a sweep that is too large.
         let printed = whole(&self.result, max_bytes).await?;
-        if let Some(outputs) = &self.sweep {
+        if let (Some(outputs), Layout::Sweep) = (&self.sweep, &self.layout) {
             let mut host = Outputs::default();
             let values =
                 sweep_table(&mut host, outputs.clone(), self.texts, TableFormat::Values).await?;
@@ -121,6 +130,12 @@ impl ResultRows {
         };
         Ok((printed, layout))
     }
+}
+
+/// Converts the exact result of a function on values.
+pub(super) fn in_format(format: ValueFormat, exact: &[u8]) -> Result<Vec<u8>, PageError> {
+    let converted = format.convert(exact);
+    converted.map_err(|error| PageError::new(ErrorCode::TooLarge, error.to_string()))
 }
 
 /// The text of these bytes. Invalid UTF-8 is replaced.
@@ -143,8 +158,30 @@ fn next_table(result: Vec<u8>, layout: &Layout) -> Result<Option<Blob>, PageErro
     } else {
         NAMED_HEADER
     };
+    let cells = if rows.has_typed_cells() {
+        TYPED_CELLS
+    } else {
+        ""
+    };
     let mut csv = Vec::new();
     let written = rows.with_column_names().write_exact(&mut csv);
     written.expect("a vector takes all bytes");
-    with_type(&blob_of(&csv)?, media_type).map(Some)
+    with_type(&blob_of(&csv)?, &[media_type, cells].concat()).map(Some)
+}
+
+/// `None` if a function on values reads the result like a file.
+fn next_values(result: Vec<u8>, layout: &Layout) -> Result<Option<Blob>, PageError> {
+    if let Layout::FunctionValues { .. } = layout {
+        return blob_of(&result).map(Some);
+    }
+    let rows = layout
+        .has_named_columns()
+        .then(|| Rows::for_next_stage(result, layout));
+    let Some(rows) = rows.flatten() else {
+        return Ok(None);
+    };
+    let mut converted = Vec::new();
+    let written = rows.with_column_names().write_for_values(&mut converted);
+    written.expect("a vector takes all bytes");
+    with_type(&blob_of(&converted)?, NAMED_HEADER).map(Some)
 }

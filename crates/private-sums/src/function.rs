@@ -6,11 +6,14 @@ use crate::form::Units;
 use crate::repairs::Repairs;
 use crate::table::{Cell, Table};
 use shared::job::{BASE_MEMORY_PAGES, Limits, MAX_FUEL};
+use shared::program::function::{FunctionNeeds, VALUES_ARG, has_values};
 use shared::program::manifest::Manifest;
+use shared::submitter::values::ValueFormat;
 use shared::sum::form::{Column, Function, Values};
 use shared::sum::{Figure, FileNote, FileProblem, Statistic};
 use shared::text::json::object_fields;
 use std::collections::BTreeMap;
+use tables::{ColumnType, HeaderKey, Schema};
 
 /// Name and cells of a column that means nothing.
 const FILLER: &str = "(row)";
@@ -21,6 +24,7 @@ pub struct FunctionRun {
     pub script: String,
     /// Its input: CSV with the study's columns only, and with decimal points.
     pub input: Vec<u8>,
+    pub columns: Vec<Column>,
     pub(crate) rows: usize,
     pub(crate) notes: Vec<FileNote>,
     pub(crate) repairs: Box<Repairs>,
@@ -35,10 +39,28 @@ impl FunctionRun {
         wall_ms: 300_000,
     };
 
-    /// The args with which the program `javascript` reads a table.
-    pub fn args(manifest: &Manifest) -> Result<Vec<Vec<u8>>, FileProblem> {
-        let args = manifest.args_from_named(&[("table".to_owned(), "true".to_owned())]);
+    /// The args with which the program `javascript` runs `script` on an `input` with these columns.
+    /// The stage `reduce` needs neither.
+    pub fn args(
+        manifest: &Manifest,
+        script: &str,
+        (columns, input): (&[Column], &[u8]),
+    ) -> Result<Vec<Vec<u8>>, FileProblem> {
+        let mut named = vec![("table".to_owned(), "true".to_owned())];
+        let args = manifest.args_from_named(&named);
+        let args = args.map_err(|error| FileProblem::Function(error.to_string()))?;
+        if !FunctionNeeds::of(manifest, &args, Some(script.as_bytes())).gets_values() {
+            return Ok(args);
+        }
+        named.push((VALUES_ARG.to_owned(), schema(columns, input).to_string()));
+        let args = manifest.args_from_named(&named);
         args.map_err(|error| FileProblem::Function(error.to_string()))
+    }
+
+    /// What a function's reduce stage has returned, as text.
+    pub fn result_text(args: &[Vec<u8>], output: &[u8]) -> String {
+        let text = has_values(args).then(|| ValueFormat::Text.convert(output).ok());
+        String::from_utf8_lossy(text.flatten().as_deref().unwrap_or(output)).into_owned()
     }
 
     /// An input with one row that the rules allow. An owner tries functions on it before the rules
@@ -83,10 +105,29 @@ impl FunctionRun {
         Self {
             script: function.script.clone(),
             input: input.into_bytes(),
+            columns: columns.to_vec(),
             rows,
             notes: table.notes,
             repairs: Box::new(repairs),
         }
+    }
+}
+
+/// The study's rules decide the types, so that they are the same for all contributors.
+fn schema(columns: &[Column], input: &[u8]) -> Schema {
+    let header = input
+        .split(|byte| *byte == b'\n')
+        .next()
+        .unwrap_or_default();
+    let header = String::from_utf8_lossy(header);
+    let table = tables::Table::with_separator(&header, b',');
+    let column_type = |at: usize| match columns.get(at).map(|column| &column.values) {
+        Some(Values::Numbers(_)) => Some(ColumnType::Number),
+        Some(Values::Choices(_)) | None => Some(ColumnType::Text),
+    };
+    Schema {
+        header: HeaderKey::of(&table),
+        types: (0..table.names.len()).map(column_type).collect(),
     }
 }
 

@@ -37,6 +37,7 @@ const NOTICE: &str = include_str!("../../../programs/python/NOTICE");
 const HARNESS: &[(&str, &str)] = embedded![
     "harness.py",
     "harness_check.py",
+    "harness_codec.py",
     "harness_dbm.py",
     "harness_hints.py",
     "harness_imports.py",
@@ -49,8 +50,11 @@ const HARNESS: &[(&str, &str)] = embedded![
     "harness_packages.py",
     "harness_points.py",
     "harness_random.py",
+    "harness_records.py",
     "harness_stages.py",
     "harness_table.py",
+    "harness_text_check.py",
+    "harness_typed.py",
     "harness_values.py",
 ];
 /// Parts of Pyodide's library that need a browser or a terminal.

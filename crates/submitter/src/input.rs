@@ -7,6 +7,7 @@
 mod choice;
 mod labels;
 mod reader;
+mod survey;
 #[cfg(test)]
 pub(crate) mod tests;
 pub mod workbook;
@@ -14,6 +15,7 @@ pub mod workbook;
 pub use choice::{ChoiceError, choose_range, choose_split, default_split};
 pub use labels::Labels;
 pub use reader::TaskReader;
+pub use survey::{first_lines, survey_source, survey_split};
 
 use shared::guest::files::TaskLabel;
 use shared::ids::Digest;

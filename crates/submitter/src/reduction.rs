@@ -5,7 +5,8 @@ use crate::collection::{Collection, Host};
 use crate::error::ClientError;
 use shared::guest::files::TaskOutput;
 use shared::ids::Digest;
-use shared::job::sweep::{SweepTable, TableFormat, TextParameters};
+use shared::job::sweep::{SweepTable, TableFormat, TextParameters, write_value_rows};
+use shared::program::function::has_values;
 use shared::program::manifest::Reduce;
 use shared::submitter::folding::joining::Joining;
 use shared::submitter::folding::{Folding, Piece};
@@ -170,6 +171,9 @@ impl<P: Piece, R> Reduction<P, R> {
         if collection.is_sweep() {
             let outputs = collection.outputs();
             let texts = TextParameters::of_job(collection.job().job());
+            if has_values(&collection.job().job().args) {
+                return Ok(sweep_values(collection.host(), outputs, texts).await?);
+            }
             return Ok(vec![
                 sweep_table(collection.host(), outputs, texts, self.table_format).await?,
             ]);
@@ -203,6 +207,27 @@ impl<P: Piece, R> Reduction<P, R> {
         }
         reducer.reduce(host, joining, &[pieces]).await
     }
+}
+
+/// Stores the rows of a sweep whose function works on values, in pieces.
+async fn sweep_values<H: Host>(
+    host: &mut H,
+    outputs: Vec<StoredOutput<H::Piece>>,
+    texts: TextParameters,
+) -> Result<Vec<H::Piece>, ClientError> {
+    const PIECE_BYTES: usize = 1 << 20;
+    let (mut pieces, mut rows) = (Vec::new(), Vec::new());
+    for output in outputs {
+        if rows.len() >= PIECE_BYTES {
+            pieces.push(host.store(&rows, Digest::of(&rows))?);
+            rows.clear();
+        }
+        let values = host.load(&output.stdout).await?;
+        write_value_rows(&output.label.parameters, texts, &values, &mut rows)
+            .expect("writing to memory does not fail");
+    }
+    pieces.push(host.store(&rows, Digest::of(&rows))?);
+    Ok(pieces)
 }
 
 /// Stores the table with the parameters of each task beside its standard output.

@@ -1,6 +1,7 @@
 //! A result as a workbook (`.xlsx`). Its cells are numbers, dates, booleans or texts, never formulas.
 
 use rust_xlsxwriter::{ExcelDateTime, Format, Workbook, Worksheet, XlsxError};
+use shared::job::input::is_gap;
 use shared::submitter::rows::{Layout, Rows};
 use shared::text::cell::{Cell, SheetValue};
 
@@ -65,7 +66,10 @@ impl Look {
         let text = &*cell.text;
         let is_value = || {
             matches!(text, "true" | "false")
-                || matches!(Cell::plain(text).sheet_value(), SheetValue::Number(_))
+                || matches!(
+                    Cell::plain(text.replace(',', ".")).sheet_value(),
+                    SheetValue::Number(_)
+                )
                 || date(text).is_some()
         };
         match cell.sheet_value() {
@@ -146,10 +150,12 @@ pub fn workbook_with_warnings(
             sheet.set_column_width(at, DATE_WIDTH)?;
         }
     }
-    Ok((
-        workbook.save_to_buffer()?,
-        warnings(&columns, rows.header()),
-    ))
+    let warnings = match layout {
+        // Its strings are meant to be text.
+        Layout::FunctionValues { .. } => Vec::new(),
+        _ => warnings(&columns, rows.header()),
+    };
+    Ok((workbook.save_to_buffer()?, warnings))
 }
 
 /// Reads `2025-03-01` or `2025-03-01T14:30:00`. A spreadsheet would lose a time zone.
@@ -176,7 +182,7 @@ fn warnings(columns: &[Column], header: &[String]) -> Vec<String> {
     let quoted: Vec<_> = quoted.map(|(at, _)| name(at)).collect();
     let mut warnings = Vec::new();
     if !quoted.is_empty() {
-        warnings.push(format!("Warning: these columns are text in the workbook, because their values are strings: {}. To calculate with them, return numbers and booleans, or tab-separated lines for dates", quoted.join(", ")));
+        warnings.push(format!("Warning: these columns are text in the workbook, because their values are strings: {}. To calculate with them, name the function mapValue or map_value, which gets and returns numbers and booleans. For dates, return tab-separated lines", quoted.join(", ")));
     }
     if matches!(columns, [only] if only.look == Some(Look::CsvLine)) {
         warnings.push("Warning: each line of the result is one cell of the workbook, because only tabs separate cells. If the lines are CSV, use --output NAME.csv".to_owned());
@@ -215,7 +221,9 @@ fn survey(rows: &Rows, above: usize) -> Result<(Vec<Column>, usize), Spreadsheet
             if !cell.text.is_empty() {
                 cell_count += 1;
                 let look = Look::of(cell, cells.len() == 1);
-                if *column.look.get_or_insert(look) != look {
+                // `NA` among quoted numbers makes no column of words.
+                let is_gap = look == Look::Other && !cell.is_untyped() && is_gap(&cell.text);
+                if !is_gap && *column.look.get_or_insert(look) != look {
                     column.look = Some(Look::Other);
                 }
             }

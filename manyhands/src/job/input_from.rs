@@ -1,6 +1,6 @@
 //! `job submit --input-from`: waits for earlier jobs, and writes their verified results as input.
 
-use super::next_table::NextTable;
+use super::next_table::{NextReader, NextTable};
 use super::results::ResultsArgs;
 use super::submit::SubmitArgs;
 use crate::coordinator_args::Session;
@@ -78,7 +78,15 @@ impl InputFromArgs {
             .map(|function| &*function.source)
             .or(common.as_deref());
         let needs = FunctionNeeds::of(&manifest, &program_args, script);
-        let next_table = reads_table(&manifest, needs).then(|| NextTable {
+        args.check_function(needs)?;
+        let reader = match (needs.gets_values(), runs_functions(&manifest)) {
+            (true, _) => NextReader::FunctionOnValues,
+            (false, true) => NextReader::FunctionOnText,
+            (false, false) => NextReader::Program,
+        };
+        let converts = needs.gets_values() || reads_table(&manifest, needs);
+        let next_table = converts.then(|| NextTable {
+            reader,
             has_header_row: args.input.has_header_row(),
         });
         let mut jobs = Vec::new();

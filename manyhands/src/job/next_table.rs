@@ -1,9 +1,10 @@
-//! Converts an earlier job's result for a program that reads a table.
+//! Converts an earlier job's result for a program that reads a table, or a function on values.
 
 use crate::console::Console;
 use crate::failure::usage;
 use crate::print::plain;
 use anyhow::Result;
+use shared::job::input::{InputNotes, Remark};
 use shared::submitter::rows::{BEGINNING_BYTES, Layout, Rows};
 use shared::text::plural::counted;
 use std::fs::{self, File};
@@ -12,16 +13,53 @@ use std::path::Path;
 
 /// Characters of the column names in a message.
 const SHOWN_CHARS: usize = 200;
+const HAS_NAMES: &str = "the columns of this result have names already: leave out --header-row";
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct NextTable {
+    pub(super) reader: NextReader,
     /// Whether the user has said which row is the header.
     pub(super) has_header_row: bool,
 }
 
+/// What reads the result.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum NextReader {
+    Program,
+    FunctionOnText,
+    FunctionOnValues,
+}
+
 impl NextTable {
-    /// Replaces the result in this file by CSV, if it is a table.
+    /// Replaces the exact result in this file by what the next stage reads.
     pub(super) fn convert(self, path: &Path, layout: &Layout, console: &Console) -> Result<()> {
+        match self.reader {
+            NextReader::FunctionOnValues => self.convert_for_values(path, layout),
+            NextReader::Program | NextReader::FunctionOnText => {
+                self.convert_to_csv(path, layout, console)
+            }
+        }
+    }
+
+    fn convert_for_values(self, path: &Path, layout: &Layout) -> Result<()> {
+        if !layout.has_named_columns() {
+            return Ok(());
+        }
+        if self.has_header_row {
+            return Err(usage(HAS_NAMES));
+        }
+        let Some(rows) = Rows::for_next_stage(fs::read(path)?, layout) else {
+            return Ok(());
+        };
+        let mut out = BufWriter::new(File::create(path)?);
+        if !rows.is_empty() {
+            rows.with_column_names().write_for_values(&mut out)?;
+        }
+        Ok(out.flush()?)
+    }
+
+    /// Leaves a result as it is if it is no table.
+    fn convert_to_csv(self, path: &Path, layout: &Layout, console: &Console) -> Result<()> {
         let mut file = File::open(path)?;
         let mut result = Vec::new();
         (&mut file)
@@ -44,7 +82,7 @@ impl NextTable {
             if has_objects {
                 return Err(usage(
                     "this program reads a table, but not every line of the result is a JSON object, or \
-                     the objects share too few keys: read the result with a function map(line)",
+                     the objects share too few keys: read the result with a function mapValue",
                 ));
             }
             if !self.has_header_row {
@@ -59,9 +97,9 @@ impl NextTable {
             return Ok(fs::write(path, "")?);
         }
         if self.has_header_row {
-            rows = rows.with_first_array_as_header().ok_or_else(|| {
-                usage("the columns of this result have names already: leave out --header-row")
-            })?;
+            rows = rows
+                .with_first_array_as_header()
+                .ok_or_else(|| usage(HAS_NAMES))?;
         } else if rows.header().is_empty() {
             console.say("Warning: this result has no column names, so its first row counts as data. If that \
                  row is the header, add --header-row 1.");
@@ -81,6 +119,11 @@ impl NextTable {
             "The result is a table with {count}. Its columns: {}",
             plain(&names)
         ));
+        if self.reader == NextReader::FunctionOnText && rows.has_typed_cells() {
+            let mut notes = InputNotes::default();
+            notes.add(Remark::ValuesAsText, "this result");
+            console.say(&notes.lines().concat());
+        }
         let mut out = BufWriter::new(File::create(path)?);
         rows.write_exact(&mut out)?;
         Ok(out.flush()?)

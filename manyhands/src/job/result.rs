@@ -27,6 +27,7 @@ use shared::api::jobs::{JobReason, JobView, Warning};
 use shared::api::status::ServerLimits;
 use shared::ids::JobId;
 use shared::job::SignedJob;
+use shared::program::function::has_values;
 use shared::program::function::runs_functions;
 use shared::program::manifest::{Manifest, Reduce};
 use shared::submitter::folding::joining::Joining;
@@ -125,6 +126,7 @@ impl<'a> ResultCollector<'a> {
         if !signed.files {
             args.header_line(&job.notes)?;
         }
+        args.check_format(has_values(&signed.args))?;
         let reduction = if args.is_streamed {
             SpooledReduction::new(Reduce::None, Joining::Bytes, None)
         } else {
@@ -379,12 +381,19 @@ impl<'a> ResultCollector<'a> {
             let (bytes, replaced) = (size(written.bytes), written.replaced_words());
             format!("; result: {bytes} to {output}{replaced}")
         });
-        console.say(&format!(
-            "{verb} {} of {} ({} outvoted){where_from}{result}",
-            counted(votes.counted, "vote"),
-            counted(tasks.saturating_sub(missing + computed_here), "task"),
-            votes.outvoted,
-        ));
+        if computed_here == tasks {
+            console.say(&format!(
+                "Computed {} on this machine{result}",
+                counted(tasks, "task")
+            ));
+        } else {
+            console.say(&format!(
+                "{verb} {} of {} ({} outvoted){where_from}{result}",
+                counted(votes.counted, "vote"),
+                counted(tasks.saturating_sub(missing + computed_here), "task"),
+                votes.outvoted,
+            ));
+        }
         verdict::tell(reader, console);
         recomputed.tell(console);
         if missing > 0 {

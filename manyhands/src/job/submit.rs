@@ -436,6 +436,12 @@ impl SubmitArgs {
         self.output.check()
     }
 
+    /// Checks the options that depend on the kind of function.
+    pub(super) fn check_function(&self, needs: FunctionNeeds) -> Result<()> {
+        self.input.check_column_types(needs)?;
+        self.output.check_format(needs.gets_values())
+    }
+
     async fn find_program(
         &self,
         program: &str,
@@ -500,16 +506,24 @@ impl SubmitArgs {
         let own = function.map(|function| &*function.source);
         let needs = FunctionNeeds::of(&manifest, &args, own.or(common.as_deref()));
         let needs = needs.with_input(given.for_function());
+        self.check_function(needs)?;
         given.set_default_split(&mut manifest, (needs, &args), plan.is_some(), console);
         let mut input = match source {
             Some(version) => input_of(version, &manifest)?,
-            None => self.open_input(given, &notes, &manifest, server)?,
+            None => self.open_input(given, &notes, (&manifest, needs), server)?,
         };
         if let (Some(plan), SubmissionInput::Files(files)) = (&mut plan, &mut input) {
             plan.label(Arc::make_mut(files), &manifest, &args, console)?;
         }
         let completed =
             needs.complete_args(&manifest, &mut args, self.seed, input.split().as_ref());
+        completed.map_err(|error| usage(error.to_string()))?;
+        let surveyed = if needs.needs_survey() {
+            Box::pin(given.decide_for_job(&input, session)).await?
+        } else {
+            None
+        };
+        let completed = needs.complete_values(&manifest, &mut args, surveyed.as_ref());
         completed.map_err(|error| usage(error.to_string()))?;
         let files = match plan {
             Some(plan) => {
@@ -557,13 +571,13 @@ impl SubmitArgs {
         &self,
         given: &InputArgs,
         notes: &Notes,
-        manifest: &Manifest,
+        (manifest, needs): (&Manifest, FunctionNeeds),
         server: &ServerLimits,
     ) -> Result<SubmissionInput> {
         let mut input = if self.is_one_task {
-            given.open_one_task(manifest, server.chunk_bytes)?
+            given.open_one_task((manifest, needs), server.chunk_bytes)?
         } else {
-            given.open(manifest, server.chunk_bytes, server.tasks)?
+            given.open((manifest, needs), server.chunk_bytes, server.tasks)?
         };
         input.leave_out_result(self.output.output.as_deref());
         if let Some(proof) = &self.output.proof {

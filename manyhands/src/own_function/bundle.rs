@@ -9,7 +9,9 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
-const MAP_NAMES: [&str; 4] = ["map", "mapLines", "mapRow", "mapRows"];
+const MAP_NAMES: [&str; 6] = [
+    "map", "mapLines", "mapRow", "mapRows", "mapValue", "mapBatch",
+];
 /// The program has its own `fs`. Packages often name the others in code that never runs.
 const EXTERNAL: [&str; 7] = [
     "fs",
@@ -29,7 +31,7 @@ const AS_SCRIPT: [&str; 3] = [
     "--format=iife",
     "--global-name=bundled",
     "--footer:js=/* exported */ for (const name of \
-     ['map', 'mapLines', 'mapRow', 'mapRows', 'reduce']) {\n  \
+     ['map', 'mapLines', 'mapRow', 'mapRows', 'reduce', 'mapValue', 'mapBatch', 'reduceValues']) {\n  \
        const value = bundled?.[name] ?? bundled?.default?.[name];\n  \
        if (typeof value == 'function') globalThis[name] = value;\n\
      }\n\
@@ -242,7 +244,7 @@ fn offer_unexported(script: &str) -> String {
     let names = MAP_NAMES
         .into_iter()
         .filter(|_| !exports_map)
-        .chain(["reduce"]);
+        .chain(["reduce", "reduceValues"]);
     let offer = |name| {
         let more = if name == "reduce" {
             " && reduce.length < 2"

@@ -36,7 +36,6 @@ use shared::guest::files::TaskLabel;
 use shared::ids::JobSeed;
 use shared::job::input::ChunkPlace;
 use shared::job::split::MAX_CHUNK_LIMIT;
-use shared::job::sweep::SweepTable;
 use shared::job::{Limits, MAX_FUEL, MAX_MEMORY_PAGES, MAX_TASKS};
 use shared::program::function::{FunctionInput, FunctionNeeds};
 use shared::program::local::LocalProgram;
@@ -60,7 +59,7 @@ use submitter::input_files::{InputError, InputFiles};
 use submitter::local_trial::LocalTrial;
 use submitter::output_file::{Output, Written};
 use submitter::trial::TrialInput;
-use task_outputs::TaskOutputs;
+use task_outputs::{SweepResult, TaskOutputs};
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands program run wordcount --input book.txt --output counts.tsv\n  \
@@ -184,11 +183,11 @@ impl RunArgs {
             ProgramInput::Files(files) if wants_result => files.sweep(),
             _ => None,
         };
-        let table = sweep.map(|sweep| SweepTable::new(sweep.text_parameters()));
+        let table = sweep.map(|sweep| SweepResult::new(sweep.text_parameters(), &job.args));
         let mut kept = TaskOutputs::new(table, self.output_dir.as_deref())?;
         let output = Output::of(self.output.as_deref(), self.json || !wants_result);
         self.format.check(&output, wants_result)?;
-        let layout = Layout::of(&notes(name)?, is_sweep, "en");
+        let layout = Layout::of(&notes(name)?, &job.args, is_sweep, "en");
         let wall_ms = job_request::limits(program.manifest.limits, &self.limits).wall_ms;
         let mut comparison = native_tool.map(|tool| self.compare.begin(tool, wall_ms));
         let original: &dyn Fn() -> _ = &|| original_module(name);
@@ -306,12 +305,16 @@ impl RunArgs {
         let own = function.map(|function| &*function.source);
         let needs = FunctionNeeds::of(manifest, &job.args, own.or(job.common.as_deref()));
         let needs = needs.with_input(self.input.for_function());
+        self.input.check_column_types(needs)?;
+        let output = Output::of(self.output.as_deref(), false);
+        self.format.check_kind(&output, needs.gets_values())?;
         self.input
             .set_default_split(manifest, (needs, &job.args), plan.is_some(), console);
         let mut input = if self.whole {
-            self.input.open_whole(manifest)?
+            self.input.open_whole(manifest, needs)?
         } else {
-            self.input.open(manifest, MAX_CHUNK_LIMIT, MAX_TASKS)?
+            self.input
+                .open((manifest, needs), MAX_CHUNK_LIMIT, MAX_TASKS)?
         };
         input.leave_out_result(self.output.as_deref());
         let notes = notes(name)?;
@@ -338,6 +341,14 @@ impl RunArgs {
             }
             job.files = Some(plan.hash(job.common.take().map(Bytes::from_owner), console)?);
         }
+        let surveyed = match &input {
+            ProgramInput::Files(files) if needs.needs_survey() => {
+                Some(self.input.decide_for_files(files, console)?)
+            }
+            _ => None,
+        };
+        let completed = needs.complete_values(manifest, &mut job.args, surveyed.as_ref());
+        completed.map_err(|error| usage(error.to_string()))?;
         Ok((job, input))
     }
 

@@ -18,6 +18,7 @@ use serde_json::json;
 use shared::api::sources::SourceView;
 use shared::api::verdict::Verdict;
 use shared::guest::exit_codes::SuccessCodes;
+use shared::program::function::has_values;
 use shared::program::notes::Notes;
 use shared::submitter::rows::Layout;
 use shared::submitter::sample::Recompute;
@@ -69,6 +70,8 @@ impl ResultArgs {
                 "{label} has no outputs of a job; to get its data: manyhands source follow {name} --into DIR"
             )));
         };
+        let output = Output::of(self.output.as_deref(), session.print.is_json());
+        self.format.check_kind(&output, has_values(&job.args))?;
         let sampled = Box::pin(self.sample(&session, &view, &version)).await?;
         // The reader of the job has judged the same outputs, with more evidence.
         let taken = sampled
@@ -85,7 +88,7 @@ impl ResultArgs {
             return Err(with_exit(Exit::NotFound, words));
         };
         let notes = read_notes(&program, (client.chain(), &job), console);
-        let layout = Layout::of(&notes, false, "en");
+        let layout = Layout::of(&notes, &job.args, false, "en");
         let success = success_codes(&session, &program, notes).await?;
         let reduction = program.reduction(&job, success, || self.checks.engine.for_reducing())?;
         let mut spool = Spool::new(&session.scratch)?;
@@ -95,7 +98,6 @@ impl ResultArgs {
         let outputs = fetching.await;
         bar.finish_and_clear();
         let pieces = reduction.reduce_all(&mut spool, outputs?).await?;
-        let output = Output::of(self.output.as_deref(), session.print.is_json());
         let written = output.write(|out| {
             self.format
                 .convert(&layout, (&output, out), console, |mut out| {

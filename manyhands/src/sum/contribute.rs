@@ -279,7 +279,7 @@ impl Contribution<'_> {
             Ok(Step::Measured(measurement)) => Ok(measurement),
             Ok(Step::Run(mut run)) => {
                 let input = std::mem::take(&mut run.input);
-                function::map(&self.args.engine, &run.script, input)?
+                function::map(&self.args.engine, &run.script, (&run.columns, input))?
                     .and_then(|output| plan.measure_output(run, &output))
             }
             Err(problem) => Err(problem),

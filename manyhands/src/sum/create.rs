@@ -44,7 +44,7 @@ impl CreateArgs {
         let rules = rules_file::read(&self.rules, &self.study)?;
         for own in &rules.form.functions {
             let example = FunctionRun::example(&rules.form.columns);
-            let output = function::map(&self.engine, &own.script, example)?;
+            let output = function::map(&self.engine, &own.script, (&rules.form.columns, example))?;
             let checked = output.and_then(|output| FunctionRun::check_example(own, &output));
             checked.map_err(|problem| {
                 usage(format!(

@@ -9,11 +9,12 @@ use shared::guest::argv::Stage;
 use shared::program::JAVASCRIPT;
 use shared::program::manifest::Reduce;
 use shared::sum::FileProblem;
+use shared::sum::form::Column;
 use std::sync::Arc;
 use submitter::local_trial::blocking;
 use submitter::trial::Sandbox;
 
-fn job(engine: &EngineArgs, script: &str) -> Result<LocalJob> {
+fn job(engine: &EngineArgs, script: &str, table: (&[Column], &[u8])) -> Result<LocalJob> {
     let program = built_in_program(JAVASCRIPT)?;
     let engine = engine.for_local_run()?;
     let compiled = engine.compile(&program.module)?;
@@ -21,7 +22,7 @@ fn job(engine: &EngineArgs, script: &str) -> Result<LocalJob> {
         engine,
         compiled,
         &program.manifest,
-        FunctionRun::args(&program.manifest)?,
+        FunctionRun::args(&program.manifest, script, table)?,
     );
     job.common = Some(Arc::from(script.as_bytes()));
     job.limits = FunctionRun::LIMITS;
@@ -41,11 +42,11 @@ fn problem(failed: &GuestFailed) -> FileProblem {
 pub(super) fn map(
     engine: &EngineArgs,
     script: &str,
-    input: Vec<u8>,
+    (columns, input): (&[Column], Vec<u8>),
 ) -> Result<Result<Vec<u8>, FileProblem>> {
     let job = LocalJob {
         reduce: Reduce::None,
-        ..job(engine, script)?
+        ..job(engine, script, (columns, &input))?
     };
     let mut output = Vec::new();
     let feed =
@@ -59,7 +60,7 @@ pub(super) fn map(
 
 /// What the function's `reduce` makes of a total. `None` if it has none.
 pub(super) fn reduce(engine: &EngineArgs, script: &str, total: &[u8]) -> Result<Option<String>> {
-    let job = job(engine, script)?;
+    let job = job(engine, script, (&[], &[]))?;
     let run = blocking(Sandbox::run(
         &&job,
         Stage::Reduce,
@@ -69,7 +70,7 @@ pub(super) fn reduce(engine: &EngineArgs, script: &str, total: &[u8]) -> Result<
     ));
     match run {
         Ok(run) if run.is_success => {
-            Ok((run.output != total).then(|| String::from_utf8_lossy(&run.output).into_owned()))
+            Ok((run.output != total).then(|| FunctionRun::result_text(&job.args, &run.output)))
         }
         Ok(run) if run.has_failed() => Err(problem(&run.into()).into()),
         _ => Err(FileProblem::Function("reduce takes too long".to_owned()).into()),

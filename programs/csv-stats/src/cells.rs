@@ -3,7 +3,7 @@
 
 use crate::column::Column;
 use crate::decimal::Decimal;
-use tables::{Commas, MAY_BE_LISTS, Mark, Marks, Reading};
+use tables::{Commas, MAY_BE_LISTS, Mark, Marks, Reading, Table};
 
 const COMMAS_IN_TEXTS: &str =
     "cells like 1,5 count as texts; if they are numbers, separate the fields by semicolons";
@@ -28,16 +28,17 @@ pub(crate) struct Cells {
 
 impl Cells {
     /// Adds a cell. Where commas separate the fields, none is a decimal mark.
-    pub(crate) fn add(&mut self, cell: &str, separator: u8) {
+    pub(crate) fn add(&mut self, cell: &str, table: &Table<'_>) {
         if cell.is_empty() {
             return self.certain.add_empty();
         }
         let read = |mark: Mark| Decimal::parse(mark.normalize(cell)?.as_bytes());
         let has_comma = || cell.contains(',');
-        if separator == b',' || !cell.bytes().any(|byte| matches!(byte, b'.' | b',')) {
+        let has_no_decimal_commas = table.excludes_decimal_commas();
+        if has_no_decimal_commas || !cell.bytes().any(|byte| matches!(byte, b'.' | b',')) {
             let number = Decimal::parse(cell.as_bytes()).or_else(|| read(Mark::Point));
             self.has_other_mark |= number.is_none()
-                && separator == b','
+                && has_no_decimal_commas
                 && Reading::of(cell) == Reading::One(Mark::Comma);
             return self.certain.add(number);
         }
@@ -55,13 +56,25 @@ impl Cells {
     }
 
     /// The description, and what is doubtful about it.
-    pub(crate) fn finish(mut self, table: Marks, separator: u8) -> (Column, Option<&'static str>) {
-        let choice = self.shown.choose(table, separator);
+    pub(crate) fn finish(
+        mut self,
+        marks: Marks,
+        table: &Table<'_>,
+    ) -> (Column, Option<&'static str>) {
+        let separator = table.body.separator;
+        let choice = match (table.is_exact(), self.has_open_comma) {
+            (true, true) => self.shown.choose_after_stage(marks, Mark::Comma),
+            (true, false) => self.shown.choose_after_stage(marks, Mark::Point),
+            (false, _) => self.shown.choose(marks, separator),
+        };
         let (open, has_thousands) = match choice.mark {
             Mark::Point => (self.with_point, self.has_open_comma),
             Mark::Comma => (self.with_comma, self.has_open_point),
         };
-        let commas = self.shown.commas(table, separator);
+        // After a stage, decimal commas beside computed decimal points are no sign of lists.
+        let commas = self
+            .shown
+            .commas(marks, if table.is_exact() { b';' } else { separator });
         if commas == Commas::Lists {
             self.certain.merge(&self.maybe_lists.as_texts());
             let open = if self.has_open_comma {
@@ -85,16 +98,4 @@ impl Cells {
         };
         (self.certain, doubt)
     }
-}
-
-/// Whether a text is a number with signs around it, such as `(3.25)`, `3.25-`, `$12` or `5%`. Among
-/// numbers, `12 EUR` counts too. Elsewhere a text with letters is more likely a name.
-pub(crate) fn is_amount(cell: &str, is_among_numbers: bool) -> bool {
-    let is_sign = |char: char| match char {
-        '0'..='9' => false,
-        '(' | ')' | '-' | '−' | '%' | '$' | '€' | '£' | '¥' | '￥' | '₹' => true,
-        _ => is_among_numbers || char.is_whitespace(),
-    };
-    let bare = cell.trim_matches(is_sign);
-    bare.len() < cell.len() && !Reading::of(cell).is_number() && Reading::of(bare).is_number()
 }

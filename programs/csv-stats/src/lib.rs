@@ -9,11 +9,11 @@ mod cells;
 mod column;
 mod decimal;
 
-use cells::{Cells, is_amount};
+use cells::Cells;
 use column::Column;
 use guest::{Args, Problem, without_mark};
 use std::collections::BTreeMap;
-use tables::{EMPTY_CELL, Marks, RowDoubt, Table};
+use tables::{EMPTY_CELL, Marks, RowDoubt, Table, is_amount};
 
 const AMOUNT: &str = "amounts like (3.25), 3.25- or $12 count as texts, and are left out of the sum; write them like -3.25";
 
@@ -21,9 +21,22 @@ const AMOUNT: &str = "amounts like (3.25), 3.25- or $12 count as texts, and are 
 /// header of a file in each of its tasks.
 ///
 /// # Errors
-/// None: an empty text is a table without columns.
+/// If quotes have joined rows of a table with tabs. An empty text is a table without columns.
 pub fn map(_: &Args, input: &[u8]) -> Result<Vec<u8>, Problem> {
+    check_quotes(without_mark(input))?;
     Ok(describe(input, |warning| eprintln!("csv-stats: {warning}")))
+}
+
+fn check_quotes(text: &[u8]) -> Result<(), String> {
+    if !text.contains(&b'\t') || !text.contains(&b'"') {
+        return Ok(());
+    }
+    let text = String::from_utf8_lossy(text);
+    let table = Table::new(&text);
+    table.records().try_for_each(|record| {
+        let checked = table.check_quotes(&record);
+        checked.map_err(|problem| format!("line {} of this task's input: {problem}", record.line))
+    })
 }
 
 fn describe(input: &[u8], mut warn: impl FnMut(&str)) -> Vec<u8> {
@@ -34,7 +47,6 @@ fn describe(input: &[u8], mut warn: impl FnMut(&str)) -> Vec<u8> {
     // Checking a text is much faster than converting it.
     let text = str::from_utf8(text).map_or_else(|_| String::from_utf8_lossy(text), Into::into);
     let table = Table::new(&text);
-    let separator = table.body.separator;
     if let Some(warning) = table.header_warning() {
         warn(warning);
     }
@@ -54,14 +66,12 @@ fn describe(input: &[u8], mut warn: impl FnMut(&str)) -> Vec<u8> {
             if is_amount(cell, is_among_numbers) {
                 amounts.entry(at).or_insert(record.line);
             }
-            column.add(cell, separator);
+            column.add(cell, &table);
             if cell.is_empty() && first_empty.is_none() && is_among_numbers {
                 first_empty = table.names.get(at).map(|name| (record.line, name));
             }
         }
-        let doubt = if record.has_open_quote {
-            Some("a quote in this row is never closed")
-        } else if record.width() > columns.len() {
+        let doubt = if record.width() > columns.len() {
             Some("this row has more fields than the header; these are left out")
         } else {
             table.doubt(&record).map(RowDoubt::warning)
@@ -83,7 +93,7 @@ fn describe(input: &[u8], mut warn: impl FnMut(&str)) -> Vec<u8> {
     }
     let marks = Marks::of_columns(columns.iter().map(|cells| cells.shown));
     let described = table.names.iter().zip(columns).map(|(name, cells)| {
-        let (column, doubt) = cells.finish(marks, separator);
+        let (column, doubt) = cells.finish(marks, &table);
         if let Some(doubt) = doubt {
             warn(&format!("{name}: {doubt}"));
         }

@@ -88,6 +88,8 @@
     }
   };
 
+  const reduceCall = () => (script.getsValues ? "reduceValues(values)" : "reduce(lines)");
+
   const checkReturn = (name, run) => {
     const text = `${run}`;
     if (text.endsWith("}") && !/\b(return|yield)\b/.test(text)) {
@@ -130,6 +132,10 @@
       if (isTable && !script.getsRows && (script.read("mapRow") || script.read("mapRows"))) {
         warn(`${script.name} is called instead of mapRow or mapRows, and the input is cut as csv`);
       }
+      for (const name of script.unused ?? []) {
+        if (name === "reduceValues" && script.reduce) continue;
+        warn(`${name} is not called, because the script has ${script.name}: rename that`);
+      }
       if (!script.reduce) return;
       const text = `${script.reduce}`;
       const own = text.match(/^[^)=]*|\b(?:let|const|var)\s+(?:[\w$]+|[[{][^=;)]*?[\]}])/g);
@@ -146,14 +152,19 @@
         if (stateOf(name) !== before) {
           warn(
             `${script.name} changes the variable ${name}, but reduce runs elsewhere and sees its ` +
-              "first value: return the values, and add them up in reduce(lines)",
+              `first value: return the values, and add them up in ${reduceCall()}`,
           );
         }
       }
     },
 
     beforeReduce(isEmpty) {
-      if (isEmpty) checkReturn(script.name, script.map);
+      if (isEmpty && script.getsValues) {
+        warn(`${script.name} returned no value at all: check its return and the names of fields`);
+      } else if (isEmpty) checkReturn(script.name, script.map);
+      if (script.reduce?.length > 1 && script.getsValues) {
+        throw "reduceValues is called once, with all values: write reduceValues(values)";
+      }
       if (script.reduce?.length > 1) {
         warn("reduce is called once, with all lines: write reduce(lines), not reduce(a, b)");
       }
@@ -167,9 +178,12 @@
       }
     },
 
-    // `given` and `returned` are the first lines.
-    afterReduce(given, returned) {
-      if (returned.length === 0) checkReturn("reduce", script.reduce);
+    afterReduce(isEmpty) {
+      if (isEmpty) checkReturn(script.getsValues ? "reduceValues" : "reduce", script.reduce);
+    },
+
+    // For lines that are more than a number each. `given` and `returned` are the first ones.
+    findJoinedNumbers(given, returned) {
       const numbers = (line) => line.match(/(?<![\d.:/-])-?\d[\d.-]*(?![\d.:/-])/g) ?? [];
       const terms = given.flatMap((line) => numbers(line).slice(-1));
       const known = given.join("\n");
@@ -179,7 +193,7 @@
         (terms.length > 1 && (all.length < 20 ? sum === all : sum.startsWith(all.slice(0, 20)))) ||
         terms.slice(1).some((term) => sum.startsWith(`0${terms[0]}${term}`));
       if (returned.flatMap(numbers).some((sum) => isJoined(sum) && !known.includes(sum))) {
-        warn('reduce gets texts, and "1" + "2" is "12": make numbers of them with Number(line)');
+        warn('reduce gets text, and "1" + "2" is "12": use mapValue and reduceValues instead');
       }
     },
   };

@@ -1,4 +1,4 @@
-//! Runs a function in JavaScript over lines or rows. The script is the common file.
+//! Runs a function in JavaScript over values, lines or rows. The script is the common file.
 //!
 //! This file has the way from argv and stdin to stdout. The engine is QuickJS.
 
@@ -11,12 +11,15 @@ mod prelude;
 mod random;
 mod script;
 mod stages;
+mod text_check;
+mod values;
 
 use rquickjs::{Context, Runtime};
 use std::ffi::OsString;
 use std::io::{self, ErrorKind, Write as _};
 use std::process::ExitCode;
 use std::{env, fs, mem};
+use text_check::StepLimit;
 
 /// Where a guest finds the job's common file.
 const COMMON: &str = "/common";
@@ -52,7 +55,9 @@ fn run() -> Result<(), String> {
         _ => return Err("the first argument must be map or reduce".to_owned()),
     };
     let source = source(args)?;
-    let (runtime, context) = engine().map_err(|error| format!("cannot start QuickJS: {error}"))?;
+    let steps = Box::leak(Box::default());
+    let (runtime, context) =
+        engine(steps).map_err(|error| format!("cannot start QuickJS: {error}"))?;
     let job = stages::Job {
         source: &source,
         seed: arg(args, "seed=").unwrap_or_default(),
@@ -62,7 +67,9 @@ fn run() -> Result<(), String> {
             Some("sweep") => stages::Input::Sweep,
             _ => stages::Input::Data,
         },
+        values: arg(args, "values=").filter(|form| !form.is_empty()),
         warnings: Box::leak(Box::default()),
+        steps,
     };
     let output = context.with(|ctx| stage(&ctx, &job));
     job.warnings.write(output.is_err());
@@ -74,9 +81,10 @@ fn run() -> Result<(), String> {
     written.map_err(|error| format!("cannot write the output: {error}"))
 }
 
-fn engine() -> rquickjs::Result<(Runtime, Context)> {
+fn engine(steps: &'static StepLimit) -> rquickjs::Result<(Runtime, Context)> {
     let runtime = Runtime::new()?;
     runtime.set_max_stack_size(STACK_BYTES);
+    runtime.set_interrupt_handler(Some(Box::new(|| steps.is_exceeded())));
     runtime.set_host_promise_rejection_tracker(Some(Box::new(
         |ctx, promise, reason, is_handled| {
             prelude::track_rejection(&ctx, promise, reason, is_handled);

@@ -13,15 +13,27 @@ const MAX_WARNINGS: usize = 5;
 pub(crate) struct Warnings {
     /// Line for which the script is called now.
     pub(crate) line: Cell<Option<usize>>,
+    /// Set while the script is called only for a check. Its notes are dropped too.
+    pub(crate) is_muted: Cell<bool>,
     /// Each warning once, with the first line that caused it.
     list: RefCell<Vec<(String, Option<usize>)>>,
 }
 
 impl Warnings {
     pub(crate) fn add(&self, warning: String) {
+        if self.is_muted.get() {
+            return;
+        }
         let mut list = self.list.borrow_mut();
         if list.len() < MAX_WARNINGS && list.iter().all(|(known, _)| *known != warning) {
             list.push((warning, self.line.get()));
+        }
+    }
+
+    /// Writes what the script has logged.
+    pub(crate) fn note(&self, text: &str) {
+        if !self.is_muted.get() {
+            eprintln!("{text}");
         }
     }
 

@@ -55,7 +55,7 @@ impl NumberReader {
         let separator = self
             .table
             .map_or(NO_SEPARATOR, |table| table.body.separator);
-        if separator == b',' || !text.contains(['.', ',']) {
+        if self.table.is_some_and(Table::excludes_decimal_commas) || !text.contains(['.', ',']) {
             return Mark::Point;
         }
         let find = || self.table.map(cells_beside_lists).unwrap_or_default();
@@ -70,7 +70,11 @@ impl NumberReader {
         let find = || self.table.map(ShownMarks::of).unwrap_or_default();
         let shown = self.shown.get_or_init(find);
         let column = shown.of_cell.get(text).copied().unwrap_or_default();
-        let choice = column.choose(shown.of_table, separator);
+        let choice = match (self.table.is_some_and(Table::is_exact), text.contains(',')) {
+            (true, true) => column.choose_after_stage(shown.of_table, Mark::Comma),
+            (true, false) => column.choose_after_stage(shown.of_table, Mark::Point),
+            (false, _) => column.choose(shown.of_table, separator),
+        };
         let has_thousands = !text.contains(choice.mark.sign());
         if choice.guesses_decimals || (has_thousands && choice.guesses_thousands) {
             warnings.add(format!("{}: {NAME_THE_MARK}", choice.mark.warning()));

@@ -1,10 +1,13 @@
 // Runs before the script. It gives the script a console, and a clock and random numbers that are
 // the same on every volunteer and do not depend on how the input is split. The program calls the
-// functions that it returns. Its arguments come from `prelude.rs` and `hints.js`.
+// functions that it returns. Its arguments come from `prelude.rs`, `hints.js` and `values.js`.
 "use strict";
-(function ({ source, note, warn, random, readNumber, runJobs, makeJson }, hints) {
+(function ({ source, note, warn, random, readNumber, runJobs, makeJson }, hints, values) {
   // A script may declare these names for itself.
-  const { Map, Set, Promise, RegExp } = globalThis;
+  const { Map, Set, Promise, RegExp, Iterator, BigInt } = globalThis;
+
+  // Names of the map function on text. The first one that a script has counts.
+  const TEXT_NAMES = ["mapLines", "map", "mapRows", "mapRow"];
 
   // Without these two, results could depend on what the task did before: on its earlier calls, and
   // on when the engine collected garbage.
@@ -71,8 +74,8 @@
       return String(value);
     }
   };
-  const log = (...values) => note(values.map(noteText).join(" "));
-  const assert = (holds, ...values) => void (holds || log("Assertion failed:", ...values));
+  const log = (...parts) => note(parts.map(noteText).join(" "));
+  const assert = (holds, ...parts) => void (holds || log("Assertion failed:", ...parts));
   globalThis.console = { assert };
   for (const name of "log info debug warn error table dir trace group groupEnd".split(" ")) {
     console[name] = log;
@@ -101,21 +104,47 @@
     return Symbol.iterator in result ? Array.from(result, line).join("") : line(result);
   };
 
-  // A value of a sweep. `007` and whole numbers that would lose digits stay texts.
+  // The values that a generator yields. `undefined` for any other result.
+  const yielded = (result) => {
+    if (!isObject(result)) return undefined;
+    if (result instanceof Iterator) return Array.from(result);
+    return Symbol.asyncIterator in result ? awaited(Array.fromAsync(result)) : undefined;
+  };
+
+  const valueLines = (items) => {
+    let text = "";
+    for (const item of items) text += `${values.lineOf(awaited(item))}\n`;
+    return text;
+  };
+
+  // What a function on values returns, as text. A line ends each value of a list. So the result of
+  // `reduceValues` has no line end if it is a single value.
+  const valueText = (returned, returnsList, end) => {
+    const result = awaited(returned);
+    if (result === undefined) return "";
+    const items = returnsList && Array.isArray(result) ? result : yielded(result);
+    return items ? valueLines(items) : values.lineOf(result) + end;
+  };
+
+  // A value of a sweep. `007` stays text. So does an integer that would lose digits, unless the
+  // function gets values.
   const parameter = (text) => {
     if (/^(true|false)$/i.test(text)) return text.toLowerCase() === "true";
     const isNumber = /^(?![+-]?0\d)[\d.e+-]+$/i.test(text) && Number.isFinite(+text);
-    return isNumber && (/[.e]/i.test(text) || Number.isSafeInteger(+text)) ? +text : text;
+    if (isNumber && (/[.e]/i.test(text) || Number.isSafeInteger(+text))) return +text;
+    return values && /^[+-]?[1-9]\d*$/.test(text) ? BigInt(text) : text;
   };
 
   return {
     ...hints,
+    ...values,
 
     // The row for a point of a sweep.
     point(names, cells, quoted) {
       const value = (at) => (quoted[at] ? cells[at] : parameter(cells[at]));
       const row = Object.fromEntries(names.map((name, at) => [name, value(at)]));
-      return Object.setPrototypeOf(row, hints.rowPrototype(names));
+      const prototypeFor = values?.strictRowPrototype ?? hints.rowPrototype;
+      return Object.setPrototypeOf(row, prototypeFor(names));
     },
 
     trackRejection(promise, reason, isHandled) {
@@ -134,15 +163,36 @@
       const offered = (name) => exported(name) ?? (isModule ? undefined : own(name));
       // A module may have a helper of this name, which takes more than the lines.
       const reduce = offered("reduce") ?? (own("reduce")?.length < 2 ? own("reduce") : undefined);
-      const names = ["mapLines", "map", "mapRows", "mapRow"];
+      const any = (name) => exported(name) ?? own(name);
+      if (values) {
+        if ((reduce || any("reduceValue")) && !any("reduceValues")) {
+          const other = reduce ? "reduce" : "reduceValue";
+          throw `beside mapValue or mapBatch, ${other} must be named reduceValues`;
+        }
+        const onText = TEXT_NAMES.find(any);
+        if (onText) throw `the script has ${onText} and a function on values: rename one of them`;
+        const name = any("mapBatch") ? "mapBatch" : "mapValue";
+        const functions = { map: any(name), reduce: any("reduceValues") };
+        const found = { name, read, getsRows: false, getsAll: name === "mapBatch", ...functions };
+        hints.setScript({ ...found, getsValues: true });
+        return found;
+      }
       const unnamed = callable(exports.default ?? exports) ?? callable(last);
-      const others = [reduce, ...names.slice(2).map((name) => exported(name) ?? own(name))];
-      const candidates = [offered, own].flatMap((find) => names.map((name) => [name, find(name)]));
+      const others = [reduce, ...TEXT_NAMES.slice(2).map(any)];
+      const candidates = [offered, own].flatMap((find) =>
+        TEXT_NAMES.map((name) => [name, find(name)]),
+      );
       if (!others.includes(unnamed)) candidates.splice(2, 0, ["map", unnamed]);
       const [name, map] = candidates.find(([, run]) => run) ?? ["map"];
+      if (!map && (any("mapValue") || any("mapBatch"))) {
+        throw (
+          "the script has a function on values, but its job was posted for text: rename what is " +
+          "called map or mapRow in it, or post it with manyhands 0.6.0 or later"
+        );
+      }
       const [getsRows, getsAll] = [name.includes("Row"), name.endsWith("s")];
       const found = { name, map, reduce, read, getsRows, getsAll };
-      hints.setScript(found);
+      hints.setScript({ ...found, unused: ["mapValue", "mapBatch", "reduceValues"].filter(any) });
       return found;
     },
 
@@ -151,6 +201,13 @@
       const text = lines(run(input));
       finishJobs();
       return text.toWellFormed();
+    },
+
+    // The same for a function on values.
+    callWithValue(run, input, returnsList, isFinal) {
+      const text = valueText(run(input), returnsList, isFinal ? "" : "\n");
+      finishJobs();
+      return text;
     },
 
     // Message of what was thrown, with the innermost place in the script.

@@ -1,8 +1,9 @@
-//! What surrounds a script: `prelude.js`, `hints.js`, `json.js`, and what they need from outside.
+//! What surrounds a script: `prelude.js`, `hints.js`, `json.js`, `values.js`, and what they need
+//! from outside.
 
-use crate::messages::Warnings;
 use crate::number::NumberReader;
 use crate::random::Random;
+use crate::stages::Job;
 use crate::{bytes, files, script};
 use rquickjs::function::IntoArgs;
 use rquickjs::{
@@ -12,15 +13,24 @@ use rquickjs::{
 const SOURCE: &str = include_str!("prelude.js");
 const HINTS: &str = include_str!("hints.js");
 const JSON: &str = include_str!("json.js");
+const VALUES: &str = include_str!("values.js");
 
 /// Calls functions of the script and explains what they throw.
 pub(crate) struct Prelude<'js> {
     ctx: Ctx<'js>,
     random: Random,
-    /// `call(function, input)` in `prelude.js`.
+    /// `call` in `prelude.js`, or `callWithValue` for functions on values.
     call: Function<'js>,
     /// All functions that `prelude.js` and `hints.js` return.
     functions: Object<'js>,
+}
+
+/// Which function of a script is called. That decides what a list in its result means.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Role {
+    MapOne,
+    MapAll,
+    Reduce,
 }
 
 /// What went wrong in a script.
@@ -56,16 +66,18 @@ fn run_jobs(ctx: &Ctx<'_>) -> rquickjs::Result<()> {
 }
 
 impl<'js> Prelude<'js> {
-    /// Runs `prelude.js` and `hints.js` for the script with this source.
+    /// Runs `prelude.js` and `hints.js` for the script of a job.
     pub(crate) fn run(
         ctx: &Ctx<'js>,
-        source: &str,
-        random: Random,
+        job: &Job<'_>,
         numbers: NumberReader,
-        warnings: &'static Warnings,
     ) -> rquickjs::Result<Self> {
+        let Job {
+            source, warnings, ..
+        } = *job;
+        let random = Random::new(job.seed);
         let sequence = random.clone();
-        let note = |text: JsString<'js>| text.to_string_lossy().map(|text| eprintln!("{text}"));
+        let note = |text: JsString<'js>| text.to_string_lossy().map(|text| warnings.note(&text));
         let warn = |text: JsString<'js>| text.to_string_lossy().map(|text| warnings.add(text));
         let number = move |ctx: Ctx<'js>, text: String, mark: String| {
             numbers.read(&text, &mark, warnings).or_else(|problem| {
@@ -98,13 +110,25 @@ impl<'js> Prelude<'js> {
         }
         host.set("makeJson", ctx.eval::<Function<'js>, _>(JSON)?)?;
         let hints: Object<'js> = ctx.eval::<Function<'js>, _>(HINTS)?.call((host.clone(),))?;
-        let functions: Object<'js> = ctx.eval::<Function<'js>, _>(SOURCE)?.call((host, hints))?;
+        let (values, call) = match job.values {
+            Some(_) => (
+                Some(
+                    ctx.eval::<Function<'js>, _>(VALUES)?
+                        .call::<_, Object<'js>>(())?,
+                ),
+                "callWithValue",
+            ),
+            None => (None, "call"),
+        };
+        let functions: Object<'js> = ctx
+            .eval::<Function<'js>, _>(SOURCE)?
+            .call((host, hints, values))?;
         let track: Function<'js> = functions.get("trackRejection")?;
         ctx.store_userdata(track).map_err(|_| Error::Unknown)?;
         Ok(Self {
             ctx: ctx.clone(),
             random,
-            call: functions.get("call")?,
+            call: functions.get(call)?,
             functions,
         })
     }
@@ -123,11 +147,17 @@ impl<'js> Prelude<'js> {
     pub(crate) fn call(
         &self,
         function: &Function<'js>,
+        role: Role,
         input: impl IntoJs<'js>,
         text: &str,
     ) -> rquickjs::Result<String> {
         self.random.begin(text);
-        let lines: JsString<'js> = self.call.call((function.clone(), input))?;
+        let lines: JsString<'js> = self.call.call((
+            function.clone(),
+            input,
+            role != Role::MapOne,
+            role == Role::Reduce,
+        ))?;
         lines.to_string_lossy()
     }
 

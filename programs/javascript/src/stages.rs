@@ -1,13 +1,13 @@
 //! The stages. Map calls the script's `map(line)` or `mapRow(row)` for each line or row, or its
 //! `mapLines(lines)` or `mapRows(rows)` once for each task. Reduce calls its `reduce(lines)` with
-//! the lines of all results.
+//! the lines of all results. [`values`] has the same for functions on values.
 
-use crate::input;
 use crate::messages::{Warnings, in_line, shortened};
 use crate::number::NumberReader;
-use crate::prelude::{Failure, Prelude};
-use crate::random::Random;
+use crate::prelude::{Failure, Prelude, Role};
 use crate::script::{self, Script};
+use crate::text_check::{self, StepLimit};
+use crate::{input, values};
 use rquickjs::object::Property;
 use rquickjs::{Atom, Ctx, Function, IntoJs, Object};
 use std::collections::BTreeSet;
@@ -47,15 +47,19 @@ pub(crate) struct Job<'a> {
     /// Whether each task begins with the header of a table.
     pub(crate) is_table: bool,
     pub(crate) input: Input,
+    /// The arg `values`. `None` for a function on text.
+    pub(crate) values: Option<&'a str>,
     pub(crate) warnings: &'static Warnings,
+    pub(crate) steps: &'static StepLimit,
 }
 
 /// A script whose top level has run.
-struct Run<'js> {
-    ctx: Ctx<'js>,
-    prelude: Prelude<'js>,
-    script: Script<'js>,
-    warnings: &'static Warnings,
+pub(crate) struct Run<'js> {
+    pub(crate) ctx: Ctx<'js>,
+    pub(crate) prelude: Prelude<'js>,
+    pub(crate) script: Script<'js>,
+    pub(crate) warnings: &'static Warnings,
+    gets_values: bool,
 }
 
 /// The lines that the script makes of a task's input.
@@ -64,23 +68,29 @@ pub(crate) fn map(ctx: &Ctx<'_>, job: &Job<'_>) -> Result<String, String> {
     let input: &'static str = input::read()?.leak();
     // With the split `files`, a file keeps its byte-order mark.
     let input = input.strip_prefix('\u{feff}').unwrap_or(input);
-    let read_table = || match job.input {
-        Input::Sweep => Table::with_separator(input, b','),
-        _ => Table::new(input),
+    let (table, types) = match job.values {
+        _ if !job.is_table => (None, Vec::new()),
+        _ if job.input == Input::Sweep => (Some(Table::with_separator(input, b',')), Vec::new()),
+        Some(schemas) => {
+            values::find_table(schemas, input).map(|(table, types)| (Some(table), types))?
+        }
+        None => (Some(Table::new(input)), Vec::new()),
     };
-    let table = job.is_table.then(|| &*Box::leak(Box::new(read_table())));
+    let table = table.map(|table| &*Box::leak(Box::new(table)));
     if let Some(warning) = table.and_then(Table::header_warning) {
         job.warnings.add(warning.to_owned());
     }
     let run = Run::begin(ctx, job, table)?;
     let name = script::NAME;
     let map = run.script.map.as_ref().ok_or_else(|| {
-        format!("{name} has no function map: write function map(line) {{ return … }}, or mapRow(row) for a table")
+        format!("{name} has no function mapValue: write function mapValue(value) {{ return … }}")
     })?;
     run.explained(run.prelude.invoke::<()>("beforeMap", (job.is_table,)))?;
     let output = match table {
         _ if job.input == Input::Range => run.map_range(map, input)?,
         Some(table) if job.input == Input::Sweep => run.map_point(map, table)?,
+        Some(table) if run.gets_values => values::map_rows(&run, map, table, &types)?,
+        None if run.gets_values => values::map_lines(&run, map, input, job.values == Some("json"))?,
         Some(table) if run.script.gets_rows => run.map_rows(map, table, job.source)?,
         None if run.script.gets_rows => {
             return Err(format!(
@@ -99,8 +109,6 @@ pub(crate) fn map(ctx: &Ctx<'_>, job: &Job<'_>) -> Result<String, String> {
 /// The lines that the script makes of all results of map. Without a function `reduce` these are the
 /// result.
 pub(crate) fn reduce(ctx: &Ctx<'_>, job: &Job<'_>) -> Result<String, String> {
-    /// Lines at the beginning of the input and of the result in which mistakes are looked for.
-    const CHECKED_LINES: usize = 20;
     let run = Run::begin(ctx, job, None)?;
     let Some(reduce) = &run.script.reduce else {
         let is_empty = input::copy()? == 0;
@@ -112,12 +120,41 @@ pub(crate) fn reduce(ctx: &Ctx<'_>, job: &Job<'_>) -> Result<String, String> {
         run.prelude
             .invoke::<()>("beforeReduce", (input.is_empty(),)),
     )?;
-    let output = run.call_with_lines(reduce, &input)?;
-    let [given, returned] = [&input, &output].map(|text| {
+    let output = if run.gets_values {
+        values::reduce(&run, reduce, &input)?
+    } else {
+        reduce_text(&run, reduce, &input, job.steps)?
+    };
+    run.explained(
+        run.prelude
+            .invoke::<()>("afterReduce", (output.is_empty(),)),
+    )?;
+    Ok(output)
+}
+
+/// Calls `reduce(lines)`, and looks for signs that it takes text for numbers.
+fn reduce_text<'js>(
+    run: &Run<'js>,
+    reduce: &Function<'js>,
+    input: &str,
+    steps: &StepLimit,
+) -> Result<String, String> {
+    /// Lines at the beginning of the input and of the result in which mistakes are looked for.
+    const CHECKED_LINES: usize = 20;
+    let output = run.call_with_lines(reduce, Role::Reduce, input);
+    if let Some(numbers) = text_check::sample_of_numbers(input) {
+        text_check::warn_if_text_matters(run, reduce, &numbers, steps);
+        return output;
+    }
+    let output = output?;
+    let [given, returned] = [input, &output].map(|text| {
         let lines = text.lines().take(CHECKED_LINES);
         lines.map(shortened).collect::<Vec<_>>()
     });
-    run.explained(run.prelude.invoke::<()>("afterReduce", (given, returned)))?;
+    run.explained(
+        run.prelude
+            .invoke::<()>("findJoinedNumbers", (given, returned)),
+    )?;
     Ok(output)
 }
 
@@ -128,8 +165,7 @@ impl<'js> Run<'js> {
         job: &Job<'_>,
         table: Option<&'static Table<'static>>,
     ) -> Result<Self, String> {
-        let (random, numbers) = (Random::new(job.seed), NumberReader::new(table));
-        let prelude = Prelude::run(ctx, job.source, random, numbers, job.warnings);
+        let prelude = Prelude::run(ctx, job, NumberReader::new(table));
         let prelude = prelude.map_err(|error| format!("the prelude fails: {error}"))?;
         let script = Script::run(ctx, &prelude, job.source);
         Ok(Self {
@@ -137,21 +173,23 @@ impl<'js> Run<'js> {
             script: script.map_err(|error| prelude.explain(&error).message)?,
             prelude,
             warnings: job.warnings,
+            gets_values: job.values.is_some(),
         })
     }
 
-    fn explained<T>(&self, result: rquickjs::Result<T>) -> Result<T, String> {
+    pub(crate) fn explained<T>(&self, result: rquickjs::Result<T>) -> Result<T, String> {
         result.map_err(|error| self.prelude.explain(&error).message)
     }
 
     /// Calls a function with an input that is made of `text`.
-    fn call(
+    pub(crate) fn call(
         &self,
         function: &Function<'js>,
+        role: Role,
         input: impl IntoJs<'js>,
         text: &str,
     ) -> Result<String, Failure> {
-        let output = self.prelude.call(function, input, text);
+        let output = self.prelude.call(function, role, input, text);
         let output = output.map_err(|error| self.prelude.explain(&error))?;
         for (odd, cause) in ODD_TEXTS {
             // The script may have changed the case of a word in its input.
@@ -167,22 +205,28 @@ impl<'js> Run<'js> {
         Ok(output)
     }
 
-    fn call_with_lines(&self, function: &Function<'js>, text: &str) -> Result<String, String> {
+    fn call_with_lines(
+        &self,
+        function: &Function<'js>,
+        role: Role,
+        text: &str,
+    ) -> Result<String, String> {
         let lines: Vec<&str> = text.lines().collect();
-        self.call(function, lines, text)
+        self.call(function, role, lines, text)
             .map_err(|failure| failure.message)
     }
 
     /// A second call without the empty lines would repeat what the first one has changed.
     fn map_all_lines(&self, map: &Function<'js>, text: &str) -> Result<String, String> {
-        self.call_with_lines(map, text).inspect_err(|message| {
-            let blank = text.lines().position(|line| line.trim().is_empty());
-            if let Some(line) = blank.filter(|_| message.contains("JSON")).map(|at| at + 1) {
-                self.warnings.add(format!(
-                    "line {line} of this task's input: {LEAVE_OUT_BLANK}"
-                ));
-            }
-        })
+        self.call_with_lines(map, Role::MapAll, text)
+            .inspect_err(|message| {
+                let blank = text.lines().position(|line| line.trim().is_empty());
+                if let Some(line) = blank.filter(|_| message.contains("JSON")).map(|at| at + 1) {
+                    self.warnings.add(format!(
+                        "line {line} of this task's input: {LEAVE_OUT_BLANK}"
+                    ));
+                }
+            })
     }
 
     fn map_each_line(
@@ -194,7 +238,7 @@ impl<'js> Run<'js> {
         let mut output = String::new();
         for (line, number) in text.lines().zip(first..) {
             self.warnings.line.set(Some(number));
-            let mapped = self.call(map, line, line);
+            let mapped = self.call(map, Role::MapOne, line, line);
             match mapped {
                 Ok(lines) => output += &lines,
                 Err(failure) if line.trim().is_empty() && failure.message.contains("JSON") => {
@@ -224,11 +268,11 @@ impl<'js> Run<'js> {
         if self.script.gets_all {
             let numbers: Vec<i64> = (start..end).collect();
             return self
-                .call(map, numbers, input)
+                .call(map, Role::MapAll, numbers, input)
                 .map_err(|failure| failure.message);
         }
         let map_one = |number: i64| {
-            let mapped = self.call(map, number, &number.to_string());
+            let mapped = self.call(map, Role::MapOne, number, &number.to_string());
             mapped.map_err(|failure| format!("for the number {number}: {}", failure.message))
         };
         (start..end).map(map_one).collect()
@@ -248,11 +292,27 @@ impl<'js> Run<'js> {
                 .invoke("point", (table.names.clone(), cells, quoted)),
         )?;
         let mapped = if self.script.gets_all {
-            self.call(map, vec![row], record.text)
+            self.call(map, Role::MapAll, vec![row], record.text)
         } else {
-            self.call(map, row, record.text)
+            self.call(map, Role::MapOne, row, record.text)
         };
         mapped.map_err(|failure| format!("for {}: {}", pairs.join(", "), failure.message))
+    }
+
+    pub(crate) fn column_names(&self, table: &Table<'_>) -> Result<Vec<Atom<'js>>, String> {
+        let atom = |name: &String| Atom::from_str(self.ctx.clone(), name);
+        self.explained(table.names.iter().map(atom).collect())
+    }
+
+    /// Checks the shape of a row, and warns if it may be no data.
+    pub(crate) fn begin_row(&self, table: &Table<'_>, record: &Record<'_>) -> Result<(), String> {
+        self.warnings.line.set(Some(record.line));
+        let checked = table.check(record);
+        checked.map_err(|problem| in_line(record.line, record.text, &problem))?;
+        if let Some(doubt) = table.doubt(record) {
+            self.warnings.add(doubt.warning().to_owned());
+        }
+        Ok(())
     }
 
     fn map_rows(
@@ -263,11 +323,7 @@ impl<'js> Run<'js> {
     ) -> Result<String, String> {
         let prototype = self.prelude.invoke("rowPrototype", (table.names.clone(),));
         let prototype: Object<'js> = self.explained(prototype)?;
-        let names = table
-            .names
-            .iter()
-            .map(|name| Atom::from_str(self.ctx.clone(), name));
-        let names: Vec<Atom<'js>> = self.explained(names.collect())?;
+        let names = self.column_names(table)?;
         let row_of = |record: &Record<'_>| {
             let row = Object::new_proto(self.ctx.clone(), Some(&prototype))?;
             for (at, name) in names.iter().enumerate() {
@@ -284,13 +340,7 @@ impl<'js> Run<'js> {
         let mut unchecked = unchecked_numbers(table, source);
         for record in table.records() {
             let (line, text) = (record.line, record.text);
-            self.warnings.line.set(Some(line));
-            table
-                .check(&record)
-                .map_err(|problem| in_line(line, text, &problem))?;
-            if let Some(doubt) = table.doubt(&record) {
-                self.warnings.add(doubt.warning().to_owned());
-            }
+            self.begin_row(table, &record)?;
             if let Some((_, name)) = unchecked.iter().find(|(at, _)| record.cell(*at).is_empty()) {
                 self.warnings.add(format!("column {name}: {EMPTY_CELL}"));
                 // Further columns would displace other warnings.
@@ -301,7 +351,7 @@ impl<'js> Run<'js> {
                 rows.push(row);
                 continue;
             }
-            output += &self.call(map, row, text).map_err(|failure| {
+            output += &self.call(map, Role::MapOne, row, text).map_err(|failure| {
                 let in_cell = in_cell(&failure, table, [record].into_iter());
                 in_cell.unwrap_or_else(|| in_line(line, text, &failure.message))
             })?;
@@ -310,7 +360,7 @@ impl<'js> Run<'js> {
         if rows.is_empty() {
             return Ok(output);
         }
-        self.call(map, rows, table.body.rest)
+        self.call(map, Role::MapAll, rows, table.body.rest)
             .map_err(|failure| in_cell(&failure, table, table.records()).unwrap_or(failure.message))
     }
 }

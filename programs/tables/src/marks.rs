@@ -93,6 +93,20 @@ impl Marks {
         }
     }
 
+    /// Chooses the mark of a number with this `sign`, in a column from an earlier stage. Its
+    /// function may have computed some columns and copied others from a table with decimal commas.
+    /// So decimal commas in other columns count, but decimal points show nothing.
+    #[must_use]
+    pub fn choose_after_stage(self, table: Self, sign: Mark) -> Choice {
+        let is_open = self.only().is_none();
+        let of_table = if table.comma { sign } else { Mark::Point };
+        Choice {
+            mark: self.only().unwrap_or(of_table),
+            guesses_decimals: is_open && table.comma && sign == Mark::Point,
+            guesses_thousands: is_open,
+        }
+    }
+
     /// What the commas of this column are.
     #[must_use]
     pub fn commas(self, table: Self, separator: u8) -> Commas {

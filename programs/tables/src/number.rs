@@ -121,6 +121,19 @@ impl Reading {
     }
 }
 
+/// Whether a text is a number with signs around it, such as `(3.25)`, `3.25-`, `$12` or `5%`. Among
+/// numbers, `12 EUR` counts too. Elsewhere a text with letters is more likely a name.
+#[must_use]
+pub fn is_amount(cell: &str, is_among_numbers: bool) -> bool {
+    let is_sign = |char: char| match char {
+        '0'..='9' => false,
+        '(' | ')' | '-' | '−' | '%' | '$' | '€' | '£' | '¥' | '￥' | '₹' => true,
+        _ => is_among_numbers || char.is_whitespace(),
+    };
+    let bare = cell.trim_matches(is_sign);
+    bare.len() < cell.len() && !Reading::of(cell).is_number() && Reading::of(bare).is_number()
+}
+
 /// Whether a text is a number such as `-12.5` or `3e-4`.
 fn is_plain(text: &str) -> bool {
     fn unsigned(text: &[u8]) -> &[u8] {

@@ -1,5 +1,6 @@
 //! Cuts a text into records and cells (RFC 4180). Spaces may stand before a quote.
 
+use crate::quote::Quote;
 use std::borrow::Cow;
 
 /// Separator of a table with one column.
@@ -21,6 +22,7 @@ pub struct Record<'a> {
     /// Its text without the line end.
     pub text: &'a str,
     pub cells: Vec<Cell<'a>>,
+    /// Whether a cell begins with a quote that is never closed. That quote is read as text.
     pub has_open_quote: bool,
 }
 
@@ -69,46 +71,45 @@ impl<'a> Records<'a> {
         }
     }
 
-    /// Reads up to the next separator or line feed. `None` if a quote is never closed.
-    fn cell(&mut self) -> Option<Cell<'a>> {
+    /// Reads up to the next separator or line feed. Also returns what its first quote is, if it
+    /// begins with one.
+    fn cell(&mut self) -> (Cell<'a>, Option<Quote>) {
         let is_padded = self.rest.starts_with(' ');
         self.rest = self.rest.trim_start_matches(' ');
-        let is_quoted = self.rest.starts_with('"');
-        let mut quoted = String::new();
-        while let Some(inside) = self.rest.strip_prefix('"') {
-            let (part, rest) = inside.split_once('"')?;
-            match part.matches('\n').count() {
-                0 => quoted.push_str(part),
-                lines if self.is_exact => {
-                    self.line += lines;
-                    quoted.push_str(part);
-                }
-                lines => {
-                    self.line += lines;
-                    quoted.push_str(&part.replace("\r\n", "\n"));
-                }
-            }
-            if rest.starts_with('"') {
-                quoted.push('"');
-            }
-            self.rest = rest;
-        }
+        let quote = self
+            .rest
+            .starts_with('"')
+            .then(|| Quote::at_start_of(self.rest.as_bytes(), &[self.separator]));
+        let quoted = match quote {
+            Some(Quote::Encloses(len)) => Some(self.take_quoted(len)),
+            _ => None,
+        };
         let is_end = |byte| byte == self.separator || byte == b'\n';
         let end = self.rest.bytes().position(is_end);
         let (plain, rest) = self.rest.split_at(end.unwrap_or(self.rest.len()));
         self.rest = rest;
-        let text = if quoted.is_empty() {
-            plain.trim().into()
-        } else if self.is_exact {
-            (quoted + plain.trim_end()).into()
-        } else {
-            (quoted + plain).trim().to_owned().into()
-        };
-        Some(Cell {
-            text,
-            is_quoted,
+        let cell = Cell {
+            is_quoted: quoted.is_some(),
+            text: quoted.unwrap_or_else(|| plain.trim().into()),
             is_padded,
-        })
+        };
+        (cell, quote)
+    }
+
+    /// Reads a cell that has `len` bytes with its quotes.
+    fn take_quoted(&mut self, len: usize) -> Cow<'a, str> {
+        let (quoted, rest) = self.rest.split_at(len);
+        self.rest = rest;
+        let inside = quoted.get(1..len - 1).unwrap_or_default();
+        self.line += inside.matches('\n').count();
+        let mut text = Cow::from(if self.is_exact { inside } else { inside.trim() });
+        if text.contains('"') {
+            text = text.replace("\"\"", "\"").into();
+        }
+        if !self.is_exact && text.contains('\r') {
+            text = text.replace("\r\n", "\n").into();
+        }
+        text
     }
 }
 
@@ -121,23 +122,18 @@ impl<'a> Iterator for Records<'a> {
             return None;
         }
         let mut cells = Vec::with_capacity(self.last_len);
-        let has_open_quote = loop {
-            let Some(cell) = self.cell() else {
-                cells.push(Cell {
-                    text: std::mem::take(&mut self.rest).into(),
-                    is_quoted: true,
-                    is_padded: false,
-                });
-                break true;
-            };
+        let mut has_open_quote = false;
+        loop {
+            let (cell, quote) = self.cell();
+            has_open_quote |= quote == Some(Quote::Open);
             cells.push(cell);
             let mut rest = self.rest.chars();
             let end = rest.next();
             self.rest = rest.as_str();
             if matches!(end, None | Some('\n')) {
-                break false;
+                break;
             }
-        };
+        }
         self.line += 1;
         self.last_len = cells.len();
         let (text, _) = start.split_at(start.len() - self.rest.len());

@@ -36,6 +36,8 @@ pub enum RowDoubt {
     Comment,
     Total,
     Units,
+    /// Two quotes in different rows may have made one cell of these rows.
+    Quotes,
 }
 
 impl RowDoubt {
@@ -46,6 +48,7 @@ impl RowDoubt {
             Self::Comment => "this row may be a comment, but counts like the others",
             Self::Total => "this row may be a total, but counts like the others",
             Self::Units => "this row may contain units or more column names, but is read as data",
+            Self::Quotes => "a quoted cell spans lines that look like rows, and counts as one cell",
         }
     }
 }

@@ -9,6 +9,8 @@ use std::collections::BTreeMap;
 
 /// The warning for an empty cell in a column of numbers.
 pub const EMPTY_CELL: &str = "the cell is empty, but other cells in its column are numbers";
+const CLOSED_LATER: &str = "a quote in this row is closed in a later row: remove that quote, or \
+    save the table as CSV if these lines are one cell";
 
 #[derive(Debug, Clone)]
 pub struct Table<'a> {
@@ -22,6 +24,8 @@ pub struct Table<'a> {
     has_hash_values: bool,
     /// Line of the first row, if it looks like units or like the second row of a header.
     units_line: Option<usize>,
+    /// Whether `""` is a row. Programs write a missing value so if the table has one column.
+    keeps_empty_cell: bool,
 }
 
 impl<'a> Table<'a> {
@@ -50,11 +54,19 @@ impl<'a> Table<'a> {
             body,
             has_hash_values: false,
             units_line: None,
+            keeps_empty_cell: false,
         };
         let has_hash = |row: Record<'_>| row.cell(0).chars().next().is_none_or(|char| char == '#');
         table.has_hash_values = table.records().take(SAMPLE_ROWS).all(has_hash);
         table.units_line = table.find_units();
         table
+    }
+
+    /// The table as functions on values read it: a missing value in a single column is a row too.
+    #[must_use]
+    pub const fn for_values(mut self) -> Self {
+        self.keeps_empty_cell = self.names.len() == 1;
+        self
     }
 
     /// The line of the first row, if it has no number, and a word above nothing but numbers.
@@ -76,10 +88,10 @@ impl<'a> Table<'a> {
 
     /// The records that are not empty. In an exact table, empty cells make a row too.
     pub fn records(&self) -> impl Iterator<Item = Record<'a>> + use<'a> {
-        let is_exact = self.body.is_exact;
+        let keeps_empty = self.body.is_exact || self.keeps_empty_cell;
         self.body
             .clone()
-            .filter(move |record| record.width() > 0 || (is_exact && !record.text.is_empty()))
+            .filter(move |record| record.width() > 0 || (keeps_empty && record.text.contains('"')))
     }
 
     /// The warning for a header that may be a row of data.
@@ -95,9 +107,7 @@ impl<'a> Table<'a> {
     /// # Errors
     /// If one of its cells may be in the wrong column.
     pub fn check(&self, record: &Record<'_>) -> Result<(), String> {
-        if record.has_open_quote {
-            return Err("a quote in this row is never closed".to_owned());
-        }
+        self.check_quotes(record)?;
         let (cells, columns) = (record.cells.len(), self.names.len());
         if record.width() <= columns {
             return Ok(());
@@ -123,11 +133,66 @@ impl<'a> Table<'a> {
         if self.is_comment(record) {
             return Some(RowDoubt::Comment);
         }
+        if self.covers_rows(record) {
+            return Some(RowDoubt::Quotes);
+        }
         let label = record.texts().find(|cell| !cell.is_empty())?;
         if Summary::of(label).is_some() {
             return Some(RowDoubt::Total);
         }
         (self.units_line == Some(record.line)).then_some(RowDoubt::Units)
+    }
+
+    /// Checks that no two quotes of plain TSV have made one record of several rows. Text has commas
+    /// often enough, but hardly ever tabs and line breaks in one cell.
+    ///
+    /// # Errors
+    /// If its first and its last line would each be a whole row without quotes.
+    pub fn check_quotes(&self, record: &Record<'_>) -> Result<(), String> {
+        let is_row = |line: &str| line.split('\t').count() >= self.names.len();
+        let lines = record
+            .text
+            .split_once('\n')
+            .zip(record.text.rsplit_once('\n'));
+        let has_rows = lines.is_some_and(|((first, _), (_, last))| is_row(first) && is_row(last));
+        if self.body.separator == b'\t' && has_rows {
+            return Err(CLOSED_LATER.to_owned());
+        }
+        Ok(())
+    }
+
+    /// Whether a record has several lines, each of which would be a whole row without quotes.
+    fn covers_rows(&self, record: &Record<'_>) -> bool {
+        let separator = char::from(self.body.separator);
+        let is_row =
+            |line: &str| line.is_empty() || line.split(separator).count() == self.names.len();
+        self.names.len() > 1 && record.text.contains('\n') && record.text.lines().all(is_row)
+    }
+
+    /// Whether an earlier stage has written this table. See [`is_exact`].
+    #[must_use]
+    pub const fn is_exact(&self) -> bool {
+        self.body.is_exact
+    }
+
+    /// Whether the separator shows that a comma within a cell is no decimal mark. The cells of an
+    /// earlier stage may come from any table.
+    #[must_use]
+    pub const fn excludes_decimal_commas(&self) -> bool {
+        self.body.separator == b',' && !self.body.is_exact
+    }
+
+    /// Whether the table has one column, although most of its rows seem to have several.
+    #[must_use]
+    pub fn may_have_more_columns(&self) -> bool {
+        let is_uncut = |record: &Record<'_>| {
+            let cell = record.text;
+            // Prose has a space after its commas.
+            let has_separator = cell.contains([',', ';', '\t', '|']) && !cell.contains(", ");
+            has_separator && !cell.starts_with('"') && Reading::of(cell) == Reading::Text
+        };
+        let rows = || self.records().take(SAMPLE_ROWS);
+        self.names.len() == 1 && 2 * rows().filter(is_uncut).count() > rows().count()
     }
 
     /// Whether a record may be a comment line, or the fence of a code block in Markdown.

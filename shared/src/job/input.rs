@@ -16,6 +16,7 @@ mod packing;
 mod place;
 mod secret_files;
 mod sheet;
+mod survey;
 mod system_files;
 mod table_doubt;
 #[cfg(test)]
@@ -33,8 +34,13 @@ pub use sheet::{
     CellDoubt, MAX_SHEET_CSV_MIB, MAX_UNPACKED_WORKBOOK_MIB, MAX_WORKBOOK_MIB, SheetProblem,
     SheetReport, has_workbook_name,
 };
+pub use survey::{
+    Ambiguity, ColumnReport, Example, InputSurvey, TypeChoice, TypeError, ValueInput, ValueReport,
+    is_table,
+};
 pub use system_files::is_system_file;
 pub use table_doubt::TableDoubt;
+pub use tables::{ColumnType, is_gap};
 
 use crate::job::split::{SplitError, SplitSpec, Splitter};
 use open_file::OpenFile;
@@ -64,7 +70,7 @@ pub enum InputProblem {
         way_out: &'static str,
     },
     #[error(
-        "it is JSON or JSON Lines, and a table is needed: convert it to CSV, or read JSON Lines with a function map(line)"
+        "it is JSON or JSON Lines, and a table is needed: convert it to CSV, or read JSON Lines with a function mapValue and without options for tables"
     )]
     Json,
     #[error(

@@ -20,7 +20,7 @@ pub(crate) use halves::unit_bounds;
 pub use spec::{MAX_SEPARATOR_BYTES, ParseSplitError, SplitSpec};
 
 use crate::job::MAX_TASKS;
-use csv::CsvScanner;
+use csv::RecordEnd;
 use fasta::Fasta;
 use plain::{Fixed, WholeFile};
 use steady::SteadyCuts;
@@ -139,9 +139,9 @@ pub struct FastaFacts {
 /// - For these three kinds, the joined chunks are the input.
 /// - `csv`: the first record is the header. Every chunk begins with it, and it counts towards SIZE.
 ///   A record ends after an LF outside a quoted field (RFC 4180). A field begins at the start of a
-///   record and after a comma, semicolon or tab. It is quoted when it begins with `"`, and `""`
-///   inside stands for one quote. A quote elsewhere is text. A header without records makes no
-///   chunk.
+///   record and after a comma, semicolon or tab, if the header has that sign. It is quoted when it begins with `"` and the
+///   closing quote ends it; `""` inside stands for one quote. Any other quote is text. One that is
+///   never closed is refused, unless the header has a tab. A header without records makes no chunk.
 /// - `fasta`: a record is a line that begins with `>` and all lines up to the next such line. Lines
 ///   end with LF or CR LF. A line that begins with `;` is a comment and is left out. Residues are
 ///   the visible ASCII characters (0x21 to 0x7E) of the other lines, except `>` and `;`, in upper
@@ -193,7 +193,9 @@ impl Sink<'_> {
 
 /// Length of the header with which each chunk of a `csv` split begins.
 pub(crate) fn csv_header_len(chunk: &[u8]) -> usize {
-    CsvScanner::new().record_end(chunk).unwrap_or(chunk.len())
+    RecordEnd::of(chunk, csv::SEPARATORS)
+        .len
+        .unwrap_or(chunk.len())
 }
 
 impl Splitter {

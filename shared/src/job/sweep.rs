@@ -10,10 +10,12 @@ mod table;
 #[cfg(test)]
 mod tests;
 mod text_parameters;
+mod value_rows;
 
 pub use parameter_file::MAX_PARAMETER_FILE_BYTES;
-pub use table::{SweepTable, TableFormat, as_text, without_mark};
+pub use table::{SweepTable, TableFormat, as_text, is_formula, without_mark};
 pub use text_parameters::TextParameters;
+pub use value_rows::write_value_rows;
 
 use super::input::{InputNote, LegacyEncoding, Remark};
 use super::{MAX_ARG_BYTES, MAX_TASKS};

@@ -3,17 +3,23 @@
 //! A guest sees neither the split nor the seed of its job: its random bytes depend on its whole
 //! task. So the submitter passes both as args.
 
+mod entry_points;
+
 use super::manifest::{DefaultSplit, Manifest};
 use super::python::source::without_strings;
 use super::{JAVASCRIPT, is_python};
 use crate::ids::JobSeed;
 use crate::job::Job;
+use crate::job::input::ValueInput;
 use crate::job::split::SplitSpec;
+use entry_points::{gets_values, reads_rows};
 
 /// Arg with the script, if the job has no common file. Version 1.0.0 has no other arg.
 pub const CODE_ARG: &str = "code";
 /// Args that follow from the job: its seed, whether its split is `csv`, and its [`FunctionInput`].
 pub const JOB_ARGS: [&str; 3] = ["seed", "table", "input"];
+/// Arg that says how a function on values gets its input. Empty for a function on text.
+pub const VALUES_ARG: &str = "values";
 /// Numbers of a range for each task, unless the work is heavy. Each can give 256 bytes of output.
 pub const RANGE_CHUNK: u64 = 1 << 16;
 
@@ -64,6 +70,16 @@ pub fn gets_numbers(manifest: &Manifest, job: &Job) -> bool {
         || (runs_functions(manifest) && job.args.iter().any(|arg| arg == b"input=range"))
 }
 
+/// Whether a job with these args runs a function on values. Its outputs and its result are then
+/// [values](crate::submitter::values) too.
+pub fn has_values(args: &[impl AsRef<[u8]>]) -> bool {
+    let [code, _, _, _, values] = args else {
+        return false;
+    };
+    let form = values.as_ref().strip_prefix(b"values=");
+    code.as_ref().starts_with(b"code=") && form.is_some_and(|form| !form.is_empty())
+}
+
 /// What a function is called with.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum FunctionInput {
@@ -80,6 +96,7 @@ pub enum FunctionInput {
 #[derive(Debug, Clone, Copy, Default)]
 pub struct FunctionNeeds {
     reads_rows: bool,
+    gets_values: bool,
     input: FunctionInput,
 }
 
@@ -91,8 +108,10 @@ impl FunctionNeeds {
         if is_python(&manifest.name) {
             code = without_strings(&code).into();
         }
+        let gets_values = gets_values(&code);
         Self {
-            reads_rows: reads_rows(&code),
+            reads_rows: !gets_values && reads_rows(&code),
+            gets_values,
             input: FunctionInput::Data,
         }
     }
@@ -100,6 +119,16 @@ impl FunctionNeeds {
     #[must_use]
     pub const fn with_input(self, input: FunctionInput) -> Self {
         Self { input, ..self }
+    }
+
+    /// Whether the function is `mapValue`, `mapBatch`, or one of these in Python.
+    pub const fn gets_values(self) -> bool {
+        self.gets_values
+    }
+
+    /// Whether the submitter must [survey](crate::job::input::InputSurvey) the input.
+    pub fn needs_survey(self) -> bool {
+        self.gets_values && self.input == FunctionInput::Data
     }
 
     /// The split if the user names none.
@@ -140,19 +169,7 @@ impl FunctionNeeds {
             ("ranges and sweeps", input),
         ];
         for (name, (feature, value)) in JOB_ARGS.into_iter().zip(values) {
-            let mut known = manifest.args.iter().zip(&mut *args);
-            let Some((spec, arg)) = known.find(|(spec, _)| spec.name == name) else {
-                if value.is_some() {
-                    return Err(too_old(manifest, feature));
-                }
-                continue;
-            };
-            let default = spec.default.as_deref().unwrap_or_default();
-            let wanted = format!("{name}={}", value.as_deref().unwrap_or(default)).into_bytes();
-            if *arg != wanted && *arg != format!("{name}={default}").as_bytes() {
-                return Err(FunctionError::OwnArg(name));
-            }
-            *arg = wanted;
+            set_arg(manifest, args, (name, value), feature)?;
         }
         match split {
             Some(split) if self.reads_rows && !is_table => {
@@ -161,6 +178,45 @@ impl FunctionNeeds {
             _ => Ok(()),
         }
     }
+
+    /// Fills in [`VALUES_ARG`]. `surveyed` is needed if [`needs_survey`](Self::needs_survey) says so.
+    pub fn complete_values(
+        self,
+        manifest: &Manifest,
+        args: &mut [Vec<u8>],
+        surveyed: Option<&ValueInput>,
+    ) -> Result<(), FunctionError> {
+        if !runs_functions(manifest) {
+            return Ok(());
+        }
+        let form = match self.input {
+            _ if !self.gets_values => None,
+            FunctionInput::Data => surveyed.map(|input| input.arg.clone()),
+            FunctionInput::Range => Some("range".to_owned()),
+            FunctionInput::Sweep => Some("sweep".to_owned()),
+        };
+        set_arg(manifest, args, (VALUES_ARG, form), "functions on values")
+    }
+}
+
+/// Sets an arg that the user may not choose. Without a value it keeps its default.
+fn set_arg(
+    manifest: &Manifest,
+    args: &mut [Vec<u8>],
+    (name, value): (&'static str, Option<String>),
+    feature: &'static str,
+) -> Result<(), FunctionError> {
+    let mut known = manifest.args.iter().zip(args);
+    let Some((spec, arg)) = known.find(|(spec, _)| spec.name == name) else {
+        return value.map_or(Ok(()), |_| Err(too_old(manifest, feature)));
+    };
+    let default = spec.default.as_deref().unwrap_or_default();
+    let wanted = format!("{name}={}", value.as_deref().unwrap_or(default)).into_bytes();
+    if *arg != wanted && *arg != format!("{name}={default}").as_bytes() {
+        return Err(FunctionError::OwnArg(name));
+    }
+    *arg = wanted;
+    Ok(())
 }
 
 fn too_old(manifest: &Manifest, feature: &'static str) -> FunctionError {
@@ -174,52 +230,6 @@ fn too_old(manifest: &Manifest, feature: &'static str) -> FunctionError {
             "use a newer version of it"
         },
     }
-}
-
-/// Whether a script has a function for rows and none for lines, which would come first. Only a run
-/// can tell for certain: if this misses one, the program asks for the split `csv`.
-fn reads_rows(script: &str) -> bool {
-    let is_letter = |char: char| char.is_alphanumeric() || char == '_';
-    let lines = script
-        .lines()
-        .filter(|line| !line.trim_start().starts_with(['#', '/', '*']));
-    let has = |name: &str, is_meant: fn(&str, &str) -> bool| {
-        lines.clone().any(|line| {
-            line.match_indices(name).any(|(at, _)| {
-                let (before, rest) = line.split_at(at);
-                let (_, after) = rest.split_at(name.len());
-                let is_word = !before.ends_with(is_letter) && !after.starts_with(is_letter);
-                is_word && is_meant(before.trim_end_matches([' ', '*']), after.trim_start())
-            })
-        })
-    };
-    let is_unnamed = |line: &str| {
-        let is_arrow = line.starts_with(is_letter)
-            && line
-                .trim_start_matches(is_letter)
-                .trim_start()
-                .starts_with("=>");
-        let is_default = line.starts_with("export default") && line.contains("=>");
-        is_arrow || is_default || line.starts_with('(')
-    };
-    ["mapRow", "mapRows", "map_row", "map_rows"]
-        .iter()
-        .any(|name| has(name, |_, _| true))
-        && !["map", "mapLines", "map_lines"]
-            .iter()
-            .any(|name| has(name, defines_function))
-        && !lines.clone().any(is_unnamed)
-}
-
-/// Whether the name between these texts is given to a function.
-fn defines_function(before: &str, after: &str) -> bool {
-    let value = after.strip_prefix('=').map(str::trim_start);
-    ["function", "def", " as"]
-        .iter()
-        .any(|word| before.ends_with(word))
-        || value.is_some_and(|value| {
-            !value.starts_with(['{', '[', '=', '>']) && !value.starts_with("new ")
-        })
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 
 use crate::guest::module_check::ModuleRefusal;
 use crate::guest::rewrite::RewriteError;
-use crate::job::input::InputProblem;
+use crate::job::input::{InputProblem, TypeError};
 use crate::job::split::SplitError;
 use crate::job::sweep::SweepError;
 use crate::program::local::LocalProgramError;
@@ -87,6 +87,8 @@ pub enum Cause {
     JsonAsTable,
     /// The header row is not a filled row of a table.
     HeaderRow,
+    /// A function on values cannot get its input with these types.
+    Types(Box<TypeError>),
 }
 
 impl Cause {

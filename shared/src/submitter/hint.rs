@@ -10,15 +10,17 @@ pub enum Hint {
     UseSweep,
     MoveReduce,
     BundlePackages,
+    ChooseType,
 }
 
 impl Hint {
-    const ALL: [Self; 5] = [
+    const ALL: [Self; 6] = [
         Self::AddPackage,
         Self::AddFiles,
         Self::UseSweep,
         Self::MoveReduce,
         Self::BundlePackages,
+        Self::ChooseType,
     ];
 
     /// The advice for the command line. These words must not change.
@@ -31,6 +33,7 @@ impl Hint {
             Self::UseSweep => "use --sweep n=START..END",
             Self::MoveReduce => "move reduce to a function that gets this table as its --input",
             Self::BundlePackages => "the command line bundles packages with --function",
+            Self::ChooseType => "choose its type with --column-type NAME=TYPE",
         }
     }
 

@@ -89,8 +89,6 @@ pub struct FunctionReport {
 pub enum LikelyFault {
     /// It returned nothing at all.
     Nothing,
-    /// Numbers were joined as texts: `"1" + "2"` is `"12"`.
-    JoinedNumbers,
     /// `NaN`.
     NotANumber,
     /// `[object Object]`.

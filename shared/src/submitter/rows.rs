@@ -5,15 +5,18 @@ mod next_stage;
 pub use crate::text::cell::Cell;
 pub use next_stage::reads_table;
 
+use super::values::ValueColumns;
 use crate::job::sweep::{TableFormat, without_mark};
+use crate::program::function::has_values;
 use crate::program::notes::{Notes, column_names};
 use crate::text::json;
 use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::io::{self, Write};
 
-/// Objects with more different keys stay lines of text. Otherwise the table could grow with the
-/// square of its rows.
+/// Objects with more different keys stay lines of text, unless each has a good part of these keys.
+/// Otherwise the table could grow with the square of its rows.
 const MAX_KEYS: usize = 256;
 /// How much of a result [`Rows::is_table`] reads.
 pub const BEGINNING_BYTES: usize = 64 * 1024;
@@ -31,13 +34,16 @@ pub enum Layout {
     Sweep,
     /// A table in [`TableFormat::Values`], with its header.
     Values,
+    /// The exact result of a function on values.
+    FunctionValues { is_sweep: bool },
 }
 
 impl Layout {
     /// The layout of a job's result that is to be converted, for which a sweep writes its values.
     /// `language` chooses the names of the columns.
-    pub fn of(notes: &Notes, is_sweep: bool, language: &str) -> Self {
+    pub fn of(notes: &Notes, args: &[Vec<u8>], is_sweep: bool, language: &str) -> Self {
         match column_names(&notes.columns, language) {
+            _ if has_values(args) => Self::FunctionValues { is_sweep },
             _ if is_sweep => Self::Values,
             _ if notes.has_header => Self::HeaderLine,
             [] => Self::Unknown,
@@ -54,6 +60,7 @@ enum Format {
     /// With the column of each key.
     Objects(BTreeMap<String, usize>),
     Arrays,
+    FunctionValues(ValueColumns),
 }
 
 /// A result whose lines are rows.
@@ -67,7 +74,12 @@ pub struct Rows {
 }
 
 impl Rows {
-    pub fn new(text: String, layout: &Layout) -> Self {
+    pub fn new(mut text: String, layout: &Layout) -> Self {
+        if let Layout::FunctionValues { .. } = layout
+            && let Cow::Owned(unmarked) = json::without_bigint_marks(&text)
+        {
+            text = unmarked;
+        }
         let (mut starts, mut start) = (Vec::new(), 0);
         for line in text.split_inclusive('\n') {
             starts.push(start);
@@ -90,13 +102,23 @@ impl Rows {
                 rows.format = Format::Values;
                 rows.take_header();
             }
+            Layout::FunctionValues { .. } => rows.find_value_columns(),
             Layout::Unknown => rows.recognise(),
         }
         rows
     }
 
+    fn find_value_columns(&mut self) {
+        let columns = ValueColumns::of(&self.text);
+        if columns.are_lists() {
+            self.format = Format::Arrays;
+        } else if !columns.is_mostly_empty() {
+            (self.header, self.format) = (columns.header(), Format::FunctionValues(columns));
+        }
+    }
+
     fn recognise(&mut self) {
-        if let Some((header, columns)) = object_keys(&self.text, MAX_KEYS) {
+        if let Some((header, columns)) = object_keys(&self.text) {
             (self.header, self.format) = (header, Format::Objects(columns));
             return;
         }
@@ -166,7 +188,7 @@ impl Rows {
         let all = |is_row: fn(&str) -> bool| beginning.lines().all(is_row);
         !beginning.is_empty()
             && (all(|line| line.contains('\t'))
-                || object_keys(beginning, MAX_KEYS).is_some()
+                || object_keys(beginning).is_some()
                 || all(|line| json::array_items(line).is_some()))
     }
 
@@ -178,7 +200,10 @@ impl Rows {
     /// Gives the columns without a name the names `column 1`, `column 2` and so on.
     #[must_use]
     pub fn with_column_names(mut self) -> Self {
-        if !matches!(self.format, Format::Objects(_) | Format::Values) {
+        if !matches!(
+            self.format,
+            Format::Objects(_) | Format::Values | Format::FunctionValues(_)
+        ) {
             let width = (0..self.len()).map(|row| self.cells(row).len()).max();
             let unnamed = self.header.len() + 1..=width.unwrap_or_default();
             self.header
@@ -221,6 +246,9 @@ impl Rows {
                 .flatten()
                 .map(Cell::json)
                 .collect(),
+            Format::FunctionValues(columns) => {
+                columns.cells(line).into_iter().map(Cell::json).collect()
+            }
             Format::Objects(columns) => {
                 let mut cells = vec![Cell::default(); columns.len()];
                 for (key, value) in json::object_fields(line).into_iter().flatten() {
@@ -258,7 +286,8 @@ fn is_year(cell: &Cell<'_>) -> bool {
 
 /// The keys of all lines in the order in which they come, and the place of each. `None` unless
 /// every line is a JSON object.
-fn object_keys(text: &str, max_keys: usize) -> Option<(Vec<String>, BTreeMap<String, usize>)> {
+fn object_keys(text: &str) -> Option<(Vec<String>, BTreeMap<String, usize>)> {
+    let max_keys = MAX_KEYS.max(text.len() / text.lines().count().max(1));
     let (mut keys, mut places) = (Vec::new(), BTreeMap::new());
     for line in text.lines().filter(|line| *line != "{}") {
         for (key, _) in json::object_fields(line)? {

@@ -79,7 +79,7 @@ impl<'a> Cell<'a> {
     /// JSON from which [`decode`](Self::decode) gets text and type back. A cell of unknown type is
     /// an array of its text.
     pub fn encode(&self) -> String {
-        let quoted = || serde_json::Value::from(&*self.text).to_string();
+        let quoted = || json::string(&self.text);
         match self.kind {
             Kind::Unknown => format!("[{}]", quoted()),
             Kind::Text => quoted(),
@@ -98,6 +98,20 @@ impl<'a> Cell<'a> {
     /// Whether the result leaves it open if this is a number or a text.
     pub fn is_untyped(&self) -> bool {
         self.kind == Kind::Unknown
+    }
+
+    /// Whether the result says that this is a number or a boolean.
+    pub const fn is_number_or_boolean(&self) -> bool {
+        matches!(self.kind, Kind::Number | Kind::Boolean)
+    }
+
+    /// Its value as JSON. A cell of unknown type is read as functions read a sweep's parameters.
+    pub fn to_json(&self) -> String {
+        match self.kind {
+            Kind::Number | Kind::Boolean => self.text.to_string(),
+            Kind::Text => json::string(&self.text),
+            Kind::Unknown => guessed_json(&self.text).unwrap_or_else(|| json::string(&self.text)),
+        }
     }
 
     /// Its value, if it reads as a finite number. Words such as `inf` and `nan` are none.
@@ -135,6 +149,25 @@ impl<'a> Cell<'a> {
         } else {
             SheetValue::Text
         }
+    }
+}
+
+/// `None` for text, which includes `007`.
+fn guessed_json(text: &str) -> Option<String> {
+    if text.is_empty() {
+        return Some("null".to_owned());
+    }
+    if text.eq_ignore_ascii_case("true") || text.eq_ignore_ascii_case("false") {
+        return Some(text.to_ascii_lowercase());
+    }
+    let number = Cell::plain(text).value()?;
+    let digits = text.trim_start_matches(['+', '-']);
+    match digits.as_bytes() {
+        [b'0', b'0'..=b'9', ..] => None,
+        _ if json::is_value(text) => Some(text.to_owned()),
+        // JSON has neither `+1` nor `.5`.
+        bytes if bytes.iter().all(u8::is_ascii_digit) => Some(digits.to_owned()),
+        _ => Some(format!("{number:?}")),
     }
 }
 

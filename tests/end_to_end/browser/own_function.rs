@@ -245,18 +245,18 @@ fn typical_mistakes_are_found_in_the_test_with_a_way_out() {
             reduce("let sum = 0; for (const line of lines) sum += line.size; return sum;"),
             "NaN means",
         ),
-        (
-            reduce("return lines.reduce((sum, line) => sum + line);"),
-            "joined as text",
-        ),
     ] {
         browser.fill("#function", &function);
         browser.until_text("#hints", hint);
         browser.until_text("#tried", "It ran, but");
     }
-    browser.until_text("#hints", "Number(line)");
-    browser.until_text("#tried-result pre", "12");
     browser.assert_is_in_order_in_both_languages("own-function-hints");
+    browser.fill(
+        "#function",
+        &reduce("return lines.reduce((sum, line) => sum + line);"),
+    );
+    browser.until_text("#tried", "Use mapValue and reduceValues");
+    browser.until_text("#tried-result pre", "12");
     let right = reduce("return lines.reduce((sum, line) => sum + Number(line), 0);");
     browser.fill("#function", &right);
     browser.until_text("#tried", "It works");
@@ -276,7 +276,6 @@ fn an_error_in_reduce_is_found_before_the_job_is_posted() {
     browser.until_text("#tried", "at reduce (function.js:3:");
     browser.until_text("#error-line", "return lines[0].home.city;");
     browser.until_text("#tried-map pre", "1\n2");
-    browser.until_text("#hints", "JSON.parse(line)");
     assert!(browser.has("#function[aria-invalid=true]"));
 }
 

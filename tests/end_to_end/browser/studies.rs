@@ -134,7 +134,7 @@ fn anybody_types_an_answer_to_a_function_and_the_total_states_its_noise() {
     browser.click("#study-open");
     browser.fill("#study-questions", "1");
     browser.click("#study-one-row");
-    let script = "const mapRow = row => ({ short: row.sleep < 7 ? 1 : 0 });\nconst reduce = lines => 'has ' + Object.keys(JSON.parse(lines[0]));";
+    let script = "const mapValue = row => ({ short: row.sleep < 7 ? 1 : 0 });\nconst reduceValues = ([total]) => 'has ' + Object.keys(total);";
     browser.fill("#study-script", script);
     for (part, text) in [
         ("name", "tired"),

@@ -112,7 +112,7 @@ fn a_function_with_likely_faults_is_posted_with_hints() {
     let cluster = Cluster::start(&[]);
     cluster.user.file("numbers", "7\n1\n2\n");
     let script = "const mapLines = lines => lines.slice(1);
-        const reduce = lines => lines.reduce((sum, line) => sum + line, '');";
+        const reduce = lines => lines.reduce((sum, line) => sum + line);";
     cluster.user.file("sum.js", script);
     let args = [
         "job",
@@ -123,10 +123,7 @@ fn a_function_with_likely_faults_is_posted_with_hints() {
         "numbers",
     ];
     let ran = cluster.run(&[&args[..], &INTERPRETED].concat()).ended(0);
-    for part in [
-        "reduce returned numbers that seem to be joined",
-        "depends on where",
-    ] {
+    for part in ["gives another result on numbers", "depends on where"] {
         assert!(ran.stderr.contains(part), "{}", ran.stderr);
     }
 }

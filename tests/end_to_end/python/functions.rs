@@ -1,6 +1,7 @@
 //! Functions in both languages: tables, seeds, and warnings about results that would be wrong.
 
 mod tables;
+mod values;
 
 use super::program as python;
 use crate::programs::javascript;
@@ -104,7 +105,7 @@ fn a_row_that_cannot_be_read_is_named_by_its_line() {
         for (row, said) in [
             ("x,n/a", "column n: "),
             ("x,1,5", "this row has 3 cells"),
-            ("x,\"1", "a quote in this row is never closed"),
+            ("x,\"1", "column n: "),
         ] {
             let table = format!("a,n\n\"two\nlines\",1\n{row}\n");
             let said = format!("line 4 of this task's input: {said}");
@@ -286,7 +287,11 @@ fn javascript_names_the_cause_of_a_result_that_node_would_not_give() {
         ),
         (
             "const map = l => l, reduce = ls => ls.reduce((a, b) => a + b, 0)",
-            "Number(line)",
+            "another result on numbers",
+        ),
+        (
+            "const map = l => 'n,' + l, reduce = ls => ls.reduce((a, b) => a + b.slice(2), 0)",
+            r#""1" + "2" is "12""#,
         ),
         (
             "const map = l => Array(30).fill(l), reduce = ls => Math.max(...ls)",

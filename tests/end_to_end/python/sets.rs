@@ -108,7 +108,7 @@ fn a_submitter_needs_no_wheels_for_a_published_set_with_numpy() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);
     let added = run(&cluster, "program add-python --numpy", prepared_cache());
-    assert_eq!(added.ended(0).text(), "python-numpy@2.2.0\n");
+    assert_eq!(added.ended(0).text(), "python-numpy@2.3.0\n");
     let script = "import numpy as np\nmap_row = lambda row: np.arange(row['n']).sum()";
     cluster.user.file("own.py", script);
     let home = cluster.user.home();

@@ -27,3 +27,4 @@ editor-hint-files = tasks can read the files that you add under “More files”
 editor-hint-sweep = choose “Parameters” and enter n=START..END
 editor-hint-reduce = remove reduce, or move it to a second job that gets this table as its data
 editor-hint-bundle = only the command line can bundle packages
+editor-hint-type = choose its type under “Column types”

@@ -464,6 +464,7 @@ job-result-unvoted-what =
        *[other] { $count } tasks were computed only in this browser. Nobody checked them, and they are not in the ledger. Download the result: this page does not keep it. Computing here does not cancel the job.
     }
 job-result-csv = CSV
+job-result-json = JSON
 job-result-xlsx = Excel
 job-result-xlsx-making = Making the spreadsheet…
 job-function = Function

@@ -31,3 +31,6 @@ sheet-unnamed-column = a column with data has no name: { $files }; if the names 
 sheet-result-as-csv = a result is read like a CSV file, with its first row as the header: { $files }
 sheet-json-array = one JSON array, not JSON Lines: { $files }; to read one item per line, convert it first, for example with jq -c '.[]'
 sheet-text-among-numbers = the cell is text, but is read as a number, because its column has numbers
+sheet-one-column = the table is read as one column, because its header has no comma, semicolon or tab: { $files }; if the names are in another row, enter its number under “Header row”
+sheet-values-as-text = the function gets the numbers and booleans of { $files } as text, where "9" is more than "25" and "false" counts as true; to get them as they are, name it mapValue or map_value
+sheet-doubt-quotes = a quoted cell spans lines that look like rows, and counts as one cell

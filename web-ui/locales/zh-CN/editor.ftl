@@ -27,3 +27,4 @@ editor-hint-files = 任务可以读取您在“更多文件”中添加的文件
 editor-hint-sweep = 选择“参数扫描”并输入 n=START..END
 editor-hint-reduce = 请删除 reduce，或把它移到以此表格为数据的另一个作业中
 editor-hint-bundle = 只有命令行才能打包软件包
+editor-hint-type = 请在“列的类型”中选择它的类型

@@ -340,6 +340,7 @@ job-here-progress = 正在这里计算：{ $done } / { $count }
 job-here-done = 已在这个浏览器中算完
 job-result-unvoted-what = 有 { $count } 个任务只在这个浏览器中计算过。没有人检验过它们，账本里也没有记录。请下载结果：本页面不会保留它。在这里计算不会取消作业。
 job-result-csv = CSV
+job-result-json = JSON
 job-result-xlsx = Excel
 job-result-xlsx-making = 正在生成表格……
 job-function = 函数

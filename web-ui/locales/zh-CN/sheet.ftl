@@ -31,3 +31,6 @@ sheet-unnamed-column = 有一列包含数据但没有列名：{ $files }。如�
 sheet-result-as-csv = 结果按 CSV 文件读取，第一行被当作表头：{ $files }
 sheet-json-array = 这是一个 JSON 数组，而不是 JSON Lines：{ $files }。如需每行读取一项，请先转换，例如使用 jq -c '.[]'
 sheet-text-among-numbers = 该单元格是文本，但因所在列含有数字而按数字读取
+sheet-one-column = 表头中没有逗号、分号或制表符，因此表格被读作一列：{ $files }。如果列名在其他行，请在“表头行”中填写行号
+sheet-values-as-text = 函数得到的 { $files } 中的数字和布尔值都是文本，此时“9”大于“25”，“false”算作真。如需得到原值，请把函数命名为 mapValue 或 map_value
+sheet-doubt-quotes = 一个带引号的单元格跨越了多行，这些行看起来像数据行，但只算作一个单元格

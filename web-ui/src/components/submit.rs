@@ -3,6 +3,7 @@
 pub(crate) mod advanced;
 pub(crate) mod approval;
 mod args;
+pub(crate) mod column_types;
 mod convert;
 mod crash;
 mod deadline;

@@ -185,6 +185,9 @@ impl Reducible for Form {
                 if !form.files.is_empty() && form.draft.sweep_file.is_none() {
                     form.draft.header_row.clear();
                 }
+                if !form.files.is_empty() {
+                    form.draft.column_types.clear();
+                }
                 form.files = files;
                 form.file_choice = FileChoice::Made;
                 form.folder = folder;
@@ -343,6 +346,7 @@ impl Form {
         self.folder = None;
         self.draft.sheet.clear();
         self.draft.header_row.clear();
+        self.draft.column_types.clear();
         self.draft_changed();
     }
 

@@ -68,27 +68,17 @@ impl FunctionLanguage {
         }
     }
 
-    /// The function that gets a row of a table.
-    pub(crate) const fn map_row(self) -> &'static str {
+    pub(crate) const fn map_value(self) -> &'static str {
         match self {
-            Self::JavaScript => "mapRow(row)",
-            Self::Python => "map_row(row)",
+            Self::JavaScript => "mapValue(value)",
+            Self::Python => "map_value(value)",
         }
     }
 
-    /// Makes a number of a line.
-    pub(crate) const fn to_number(self) -> &'static str {
+    pub(crate) const fn reduce_values(self) -> &'static str {
         match self {
-            Self::JavaScript => "Number(line)",
-            Self::Python => "float(line)",
-        }
-    }
-
-    /// Makes an object of a line with its JSON.
-    pub(crate) const fn parse_json(self) -> &'static str {
-        match self {
-            Self::JavaScript => "JSON.parse(line)",
-            Self::Python => "json.loads(line)",
+            Self::JavaScript => "reduceValues(values)",
+            Self::Python => "reduce_values(values)",
         }
     }
 

@@ -10,17 +10,19 @@ use crate::submitter::guest::Runner;
 use crate::submitter::pieces::{Outputs, Piece, joined};
 use crate::submitter::posted_files::PostedFiles;
 use crate::submitter::reduce::SandboxReducer;
-use crate::submitter::table::ResultRows;
+use crate::submitter::table::{ResultRows, in_format};
 use crate::submitter::zip::OutputFiles;
 use page_protocol::submit::{
     ErrorCode, FromSubmitter, JobReader, PageError, RequestKind, ResultState,
 };
 use shared::ids::Digest;
 use shared::job::sweep::TextParameters;
+use shared::program::function::has_values;
 use shared::program::notes::column_names;
 use shared::submitter::equal_runs::EqualRuns;
 use shared::submitter::output_tree::{Destination, StoredOutput, label_text, lay_out};
 use shared::submitter::rows::{Layout, Rows};
+use shared::submitter::values::{ValueColumns, ValueFormat};
 use std::cell::OnceCell;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -231,16 +233,30 @@ impl ResultBuilder<'_> {
         missing: u32,
     ) -> Result<(), PageError> {
         let result = joined(known.reduction.joining(), pieces)?;
-        let bytes = chunks::len(&result);
-        let whole = chunks::whole(&result, bytes).await?;
+        let exact = chunks::whole(&result, chunks::len(&result)).await?;
+        let (job, is_sweep) = (known.collection().job().job(), sweep.is_some());
         let layout = match column_names(&known.columns, "en") {
-            _ if sweep.is_some() => Layout::Sweep,
+            _ if has_values(&job.args) => Layout::FunctionValues { is_sweep },
+            _ if is_sweep => Layout::Sweep,
             _ if known.has_header => Layout::HeaderLine,
             [] => Layout::Unknown,
             names => Layout::Named(names.to_vec()),
         };
-        let is_table = known.media_type == TABLE
-            || (known.media_type == "text/plain" && Rows::is_table(&whole));
+        // Values are shown as the command line prints them.
+        let (is_table, whole, shown) = if let Layout::FunctionValues { .. } = layout {
+            let text = in_format(ValueFormat::usual(is_sweep), &exact)?;
+            let shown = chunks::blob_of(&text)?;
+            (
+                ValueColumns::of(&String::from_utf8_lossy(&exact)).are_rows(),
+                text,
+                shown,
+            )
+        } else {
+            let is_table = known.media_type == TABLE
+                || (known.media_type == "text/plain" && Rows::is_table(&exact));
+            (is_table, exact, result.clone())
+        };
+        let bytes = chunks::len(&shown);
         known.result = ResultState::Ready {
             bytes,
             sha256: Digest::of(&whole),
@@ -248,9 +264,9 @@ impl ResultBuilder<'_> {
             is_table,
         };
         let texts = TextParameters::of_job(known.collection().job().job());
-        let rows = ResultRows::new(result.clone(), layout, known.chart, sweep, texts);
+        let rows = ResultRows::new(result, layout, known.chart, sweep, texts);
         self.open.set_rows(rows);
-        tell_with(self.open, known, &result);
+        tell_with(self.open, known, &shown);
         Ok(())
     }
 

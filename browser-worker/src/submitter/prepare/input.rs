@@ -1,5 +1,6 @@
 //! Cuts the input of a draft into tasks.
 
+use super::values::SurveyCache;
 use crate::submitter::api::Api;
 use crate::submitter::chunks::{header_row, too_many_tasks};
 use crate::submitter::files::CutFiles;
@@ -43,6 +44,7 @@ pub(in crate::submitter) struct InputCaches {
     /// The same files, cut by a number of lines. Sizing needs both cuts.
     counted: SplitCache,
     versions: VersionCache,
+    pub(super) survey: SurveyCache,
 }
 
 #[derive(Debug)]
@@ -219,6 +221,7 @@ pub(in crate::submitter) fn empty_facts(split: String) -> SplitFacts {
         split,
         source: None,
         notes: Vec::new(),
+        values: None,
         pace: TaskEstimate::default(),
         limits: Limits::default(),
     }

@@ -135,16 +135,13 @@ impl JobForm {
         self.material.borrow_mut().origin = None;
     }
 
-    /// Takes the result of a job, and the same as a table if it is one.
+    /// Takes the result of a job, followed by its other forms.
     pub(super) fn take_result(
         &self,
         earlier: &EarlierResult,
         mut files: Vec<Blob>,
     ) -> Result<(), PageError> {
-        let mut tables = files.split_off(files.len().min(1));
-        if tables.is_empty() {
-            tables.extend(chunks::blob_of(&[]).ok());
-        }
+        let tables = files.split_off(files.len().min(1));
         self.material.borrow_mut().set_origin(earlier)?;
         self.set_input(files, tables);
         Ok(())

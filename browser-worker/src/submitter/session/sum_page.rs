@@ -22,6 +22,7 @@ use shared::ids::{Digest, JobSeed, QuestionId};
 use shared::program::manifest::Manifest;
 use shared::program::{JAVASCRIPT, is_program_name};
 use shared::sum::form::Bins;
+use shared::sum::form::Column;
 use shared::sum::{FileProblem, Invitation, Rules, Signed, Study};
 use shared::vote::outcome::Status;
 use std::cell::RefCell;
@@ -173,7 +174,8 @@ impl SumPage {
         {
             Ok(Step::Measured(measurement)) => Ok(measurement),
             Ok(Step::Run(run)) => {
-                let output = run_function(api, &run.script, Stage::Map, &run.input).await?;
+                let output =
+                    run_function(api, &run.script, Stage::Map, (&run.columns, &run.input)).await?;
                 output.and_then(|output| sum.plan.measure_output(run, &output))
             }
             Err(problem) => Err(problem),
@@ -236,7 +238,8 @@ impl SumPage {
         let (figures, reports) = reader.total(&sum, &total, &secret).await?;
         let result = match sum.plan.function().zip(sum.plan.reduce_input(&figures)) {
             Some((function, input)) => {
-                let output = run_function(api, &function.script, Stage::Reduce, &input).await?;
+                let output =
+                    run_function(api, &function.script, Stage::Reduce, (&[], &input)).await?;
                 output.map(|output| {
                     (output != input).then(|| String::from_utf8_lossy(&output).into_owned())
                 })
@@ -254,7 +257,13 @@ impl SumPage {
 async fn create(api: &Api, rules: Rules) -> Answered {
     let example = FunctionRun::example(&rules.form.columns);
     for function in &rules.form.functions {
-        let output = run_function(api, &function.script, Stage::Map, &example).await?;
+        let output = run_function(
+            api,
+            &function.script,
+            Stage::Map,
+            (&rules.form.columns, &example),
+        )
+        .await?;
         let checked = output.and_then(|output| FunctionRun::check_example(function, &output));
         checked.map_err(|problem| PageError::new(ErrorCode::Rules, problem.to_string()))?;
     }
@@ -329,7 +338,7 @@ async fn run_function(
     api: &Api,
     script: &str,
     stage: Stage,
-    input: &[u8],
+    (columns, input): (&[Column], &[u8]),
 ) -> Result<Result<Vec<u8>, FileProblem>, PageError> {
     let unusable = |detail: String| PageError::new(ErrorCode::Program, detail);
     let view = api.program(JAVASCRIPT).await?;
@@ -340,7 +349,8 @@ async fn run_function(
         sandbox_code,
         program,
         argv_mode: manifest.argv_mode,
-        args: FunctionRun::args(&manifest).map_err(|error| unusable(error.to_string()))?,
+        args: FunctionRun::args(&manifest, script, (columns, input))
+            .map_err(|error| unusable(error.to_string()))?,
         seed: JobSeed([0; 32]),
         common: Some(script.as_bytes().to_vec()),
         files: None,
@@ -350,6 +360,10 @@ async fn run_function(
         .run_within(stage, (runner.seed, 0), input, &FunctionRun::LIMITS, &stop)
         .await?;
     Ok(match run.outcome.status {
+        // Without a reduce function, the output is the input.
+        Status::Ok if stage == Stage::Reduce && run.output.to_vec() != input => {
+            Ok(FunctionRun::result_text(&runner.args, &run.output.to_vec()).into_bytes())
+        }
         Status::Ok => Ok(run.output.to_vec()),
         Status::Exit => Err(FileProblem::Function(run.stderr.trim().to_owned())),
         status => Err(FileProblem::Function(format!(

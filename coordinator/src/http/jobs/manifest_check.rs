@@ -111,9 +111,10 @@ fn check_args(manifest: &Manifest, given: &[Vec<u8>]) -> Result<(), ApiError> {
     let args = manifest
         .args_from_named(&named)
         .map_err(|error| invalid(error.to_string()))?;
-    // Clients that were written for version 1.0.0 of these programs send only the first arg.
-    let is_first_form = runs_functions(manifest) && args.get(..1) == Some(given);
-    if args == given || is_first_form {
+    // Clients that were written for earlier versions of these programs send one arg, or four.
+    let is_earlier_form =
+        runs_functions(manifest) && matches!(given.len(), 1 | 4) && args.starts_with(given);
+    if args == given || is_earlier_form {
         return Ok(());
     }
     let texts = args

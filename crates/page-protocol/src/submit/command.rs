@@ -44,6 +44,12 @@ pub fn command_line(draft: &Draft, url: &str, files: &[String], common: Option<&
     };
     words.extend((!sheet.is_empty()).then(|| option("sheet", sheet)));
     words.extend(given("header-row", &draft.header_row));
+    words.extend(
+        draft
+            .column_types
+            .iter()
+            .map(|choice| option("column-type", choice)),
+    );
     words.extend(draft.sweep.lines().filter_map(|axis| given("sweep", axis)));
     words.extend(
         draft

@@ -6,7 +6,7 @@ use shared::api::jobs::Priority;
 use shared::api::programs::ProgramSpeed;
 use shared::guest::rewrite::Changes;
 use shared::ids::Digest;
-use shared::job::input::InputNote;
+use shared::job::input::{InputNote, ValueReport};
 use shared::job::{Limits, Policy, PolicyProgram, Shown};
 use shared::program::caveat::Caveat;
 use shared::program::notes::{PythonSet, Translation, whole_range_end};
@@ -50,6 +50,9 @@ pub struct Draft {
     /// it is guessed.
     #[serde(default)]
     pub header_row: String,
+    /// Types that the user has chosen for a function on values, each as for `--column-type`.
+    #[serde(default)]
+    pub column_types: Vec<String>,
     /// Parameters of a sweep, `NAME=VALUES` on each line.
     #[serde(default)]
     pub sweep: String,
@@ -509,6 +512,8 @@ pub struct SplitFacts {
     pub source: Option<String>,
     /// Changes, omissions and warnings about the files.
     pub notes: Vec<InputNote>,
+    /// What a function on values gets from the data.
+    pub values: Option<ValueReport>,
     /// Limits of each task.
     pub limits: Limits,
     /// Estimated time for a task.

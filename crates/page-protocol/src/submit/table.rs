@@ -21,8 +21,12 @@ pub enum TableExport {
     Workbook,
     /// CSV for people. No spreadsheet takes one of its cells for a formula.
     Csv,
-    /// CSV with the exact values, for another job.
+    /// The result of a function on values as one JSON document.
+    Json,
+    /// CSV with the exact values, for another job that reads a table.
     NextStage,
+    /// For another job whose function works on values.
+    NextValues,
 }
 
 /// Which rows a page asks for.
@@ -96,7 +100,10 @@ impl ResultTable {
         let rows = Rows::new(text, layout);
         let kinds = column_kinds(&rows);
         // The author of a program with notes has decided whether a chart helps.
-        let may_guess = matches!(layout, Layout::Unknown | Layout::Sweep);
+        let may_guess = matches!(
+            layout,
+            Layout::Unknown | Layout::Sweep | Layout::FunctionValues { .. }
+        );
         let chart = chart.or_else(|| {
             may_guess
                 .then(|| ChartChoice::guess(&rows, &kinds))

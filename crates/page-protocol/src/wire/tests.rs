@@ -292,6 +292,7 @@ fn the_tasks_of_a_draft_are_read_back_with_notes_and_advice() {
         split: "lines:64KiB".into(),
         source: None,
         notes: vec![note],
+        values: Some(shared::job::input::ValueReport::Text(None)),
         pace: TaskEstimate {
             task_ms: Some([4, 6]),
             advice: Some(advice),

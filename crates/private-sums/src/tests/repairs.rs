@@ -88,7 +88,7 @@ fn rows_beyond_the_limit_are_left_out() {
 #[test]
 fn a_table_of_only_bad_rows_gives_a_report_of_no_rows() {
     let world = by_ward(2);
-    let measurement = repaired(&world.sum.plan, b"ward,change\na,\"1\nb,2\n");
+    let measurement = repaired(&world.sum.plan, b"ward,change\na,\"1\n");
     assert_eq!(measurement.numbers, [0; 4]);
     assert_eq!(measurement.repairs.len(), 2);
     assert!(world.verify(1, &world.report(1, &measurement)).is_ok());

@@ -4,6 +4,7 @@ mod collecting;
 mod encoding;
 mod local_files;
 mod pipe;
+mod survey;
 mod task_paths;
 #[cfg(test)]
 mod tests;

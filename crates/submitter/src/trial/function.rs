@@ -12,7 +12,14 @@ use shared::submitter::reports::LikelyFault;
 use shared::submitter::sizing::QUICK_FUEL;
 
 /// Functions that get all lines of a task at once, in JavaScript and in Python.
-const OF_MANY_LINES: [&str; 4] = ["mapLines", "map_lines", "mapRows", "map_rows"];
+const OF_MANY_LINES: [&str; 6] = [
+    "mapBatch",
+    "map_batch",
+    "mapLines",
+    "map_lines",
+    "mapRows",
+    "map_rows",
+];
 /// Characters of what `map` returned that are kept for the user.
 const SHOWN_CHARS: usize = 2_000;
 

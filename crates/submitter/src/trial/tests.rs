@@ -82,13 +82,8 @@ fn found(check: impl Future<Output = Result<Findings, Infallible>>) -> Findings 
 #[test]
 fn the_quick_and_the_full_check_find_the_same_faults() {
     let with_map = |map| Stages { map, ..COPY };
-    let joins = Stages {
-        reduce: |lines| Some((lines.replace('\n', ""), 1)),
-        ..COPY
-    };
     for (stages, expected) in [
         (COPY, None),
-        (joins, Some(LikelyFault::JoinedNumbers)),
         (
             with_map(|_| Some((String::new(), 1))),
             Some(LikelyFault::Nothing),

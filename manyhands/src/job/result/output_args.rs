@@ -52,7 +52,7 @@ pub(crate) struct OutputArgs {
     /// Whether each task is printed by itself, as for `job results --stream`.
     #[arg(skip)]
     pub(in crate::job) is_streamed: bool,
-    /// Set if the result is the input of a job that reads a table.
+    /// Set if the result is the input of a job that reads a table or values.
     #[arg(skip)]
     pub(in crate::job) next_table: Option<NextTable>,
 }
@@ -116,6 +116,12 @@ impl OutputArgs {
             )),
             names => Ok(header_line(names)),
         }
+    }
+
+    /// Checks that a result of this kind can be written in the format that is asked for.
+    pub(in crate::job) fn check_format(&self, has_values: bool) -> Result<()> {
+        let output = Output::of(self.output.as_deref(), false);
+        self.format.check_kind(&output, has_values)
     }
 
     /// Checks that the files can be written, before anything is computed.

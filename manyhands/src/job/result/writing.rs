@@ -5,6 +5,7 @@ use crate::console::Console;
 use crate::coordinator_args::Session;
 use crate::output_check::write_error;
 use crate::output_dir::{check_spares_possible_input, write_output_dir};
+use crate::result_format::FormatArgs;
 use anyhow::Result;
 use shared::job::sweep::TableFormat;
 use shared::submitter::equal_runs::EqualRuns;
@@ -61,7 +62,12 @@ impl ResultCollector<'_> {
         console: &Console,
     ) -> Result<Written> {
         let (args, is_sweep) = (self.args, self.job.collection().is_sweep());
-        let layout = Layout::of(&self.job.notes, is_sweep, "en");
+        let layout = Layout::of(
+            &self.job.notes,
+            &self.job.collection().job().job().args,
+            is_sweep,
+            "en",
+        );
         // A spreadsheet always has the names of its columns.
         let header = if is_sweep || args.format.converts(output) {
             String::new()
@@ -76,11 +82,12 @@ impl ResultCollector<'_> {
         let pieces = outputs.reduce(&self.reduction, args.partial).await?;
         let (spool, joining) = (outputs.host(), self.reduction.joining());
         let written = output.write(|out| {
-            args.format
-                .convert(&layout, (output, out), console, |mut out| {
-                    out.write_all(header.as_bytes())?;
-                    spool.copy(joining, &pieces, &mut out)
-                })
+            // The next stage needs the values with their types.
+            let format = args.next_table.map_or(args.format, |_| FormatArgs::EXACT);
+            format.convert(&layout, (output, out), console, |mut out| {
+                out.write_all(header.as_bytes())?;
+                spool.copy(joining, &pieces, &mut out)
+            })
         });
         let written =
             written.map_err(|error| write_error("the result", output, &error, &self.again))?;

@@ -21,7 +21,7 @@ const UNCHECKED: &str =
     "The function takes too long for a quick check of its messages and its result.";
 const DEPENDS_ON_CUT: &str = "Warning: the result depends on where the input is cut into tasks: \
     the first lines give another result, or an error, when they are cut in two. Each task sees only \
-    its own lines. Read a table with mapRow or map_row, combine lines in reduce, or keep each file \
+    its own lines. Combine them in reduceValues or reduce_values, or keep each file \
     whole with --split files.";
 
 impl TrialOptions {
@@ -94,9 +94,6 @@ impl TrialOptions {
                     continue;
                 }
                 LikelyFault::Nothing => "nothing. Does it end with return and a value?",
-                LikelyFault::JoinedNumbers => {
-                    "numbers that seem to be joined as text: \"1\" + \"2\" is \"12\". Convert the lines to numbers before you add them."
-                }
                 LikelyFault::NotANumber => {
                     "NaN. A value in the calculation was missing or was not a number."
                 }

@@ -7,17 +7,19 @@ use crate::read_files::ReadFiles;
 use anyhow::Result;
 use shared::guest::files::{TaskLabel, TaskOutput};
 use shared::ids::Digest;
-use shared::job::sweep::SweepTable;
+use shared::job::sweep::{SweepTable, TableFormat, TextParameters, write_value_rows};
+use shared::program::function::has_values;
 use shared::submitter::equal_runs::{Answer, EqualRuns};
 use shared::submitter::folding::joining::Joining;
 use shared::submitter::output_tree::StoredOutput;
+use std::io::{self, Write};
 use std::path::Path;
 use submitter::collection::store_output;
 use submitter::spool::{Piece, Spool};
 
 #[derive(Debug)]
 pub(super) struct TaskOutputs<'a> {
-    pub(super) table: Option<SweepTable>,
+    pub(super) table: Option<SweepResult>,
     /// The names of files depend on all outputs, so these wait in a spool in their folder.
     folder: Option<(&'a Path, Spool)>,
     stored: Vec<StoredOutput<Piece>>,
@@ -26,8 +28,44 @@ pub(super) struct TaskOutputs<'a> {
     runs: Vec<(TaskLabel, Answer)>,
 }
 
+/// The result of a sweep so far.
+#[derive(Debug)]
+pub(super) enum SweepResult {
+    Table(SweepTable),
+    /// The rows of a function on values.
+    Values(TextParameters, Vec<u8>),
+}
+
+impl SweepResult {
+    pub(super) fn new(texts: TextParameters, args: &[Vec<u8>]) -> Self {
+        if has_values(args) {
+            Self::Values(texts, Vec::new())
+        } else {
+            Self::Table(SweepTable::new(texts))
+        }
+    }
+
+    fn push(&mut self, output: &TaskOutput<'_>) -> io::Result<()> {
+        match self {
+            Self::Table(table) => table.push(output),
+            Self::Values(texts, rows) => {
+                write_value_rows(&output.label.parameters, *texts, output.stdout, rows)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Values get their format later, like any result of a function on values.
+    pub(super) fn write(&self, format: TableFormat, out: &mut dyn Write) -> io::Result<()> {
+        match self {
+            Self::Table(table) => table.write(format, out),
+            Self::Values(_, rows) => out.write_all(rows),
+        }
+    }
+}
+
 impl<'a> TaskOutputs<'a> {
-    pub(super) fn new(table: Option<SweepTable>, folder: Option<&'a Path>) -> Result<Self> {
+    pub(super) fn new(table: Option<SweepResult>, folder: Option<&'a Path>) -> Result<Self> {
         Ok(Self {
             table,
             folder: folder.zip(folder.map(Spool::new).transpose()?),
@@ -41,7 +79,7 @@ impl<'a> TaskOutputs<'a> {
     pub(super) fn push(&mut self, task: u32, output: &[u8], console: &Console) -> Result<()> {
         let unpacked = TaskOutput::decode(output)?;
         if let Some(table) = &mut self.table {
-            table.push(&unpacked);
+            table.push(&unpacked)?;
         }
         if !unpacked.label.parameters.is_empty() {
             self.runs

@@ -33,6 +33,9 @@ pub(super) fn move_to_start(
     if row.is_none() && has_unnamed_column(head) {
         note(Remark::UnnamedColumn);
     }
+    if Table::new(&String::from_utf8_lossy(head)).may_have_more_columns() {
+        note(Remark::OneColumn);
+    }
     Ok(lines as u64)
 }
 

@@ -70,6 +70,10 @@ pub enum Remark {
     JsonArray,
     /// The first row of an earlier job's result is read as the header, but may be data.
     ResultAsCsv,
+    /// A table is read as one column, although most of its rows have a separator.
+    OneColumn,
+    /// Numbers or booleans in an earlier job's result reach a function on text.
+    ValuesAsText,
 }
 
 impl Remark {
@@ -147,6 +151,12 @@ impl Remark {
             ),
             Self::ResultAsCsv => format!(
                 "a result is read like a CSV file, with its first row as the header: {files}"
+            ),
+            Self::OneColumn => format!(
+                "the table is read as one column, because its header has no comma, semicolon or tab: {files}; if the names are in another row, add --header-row N"
+            ),
+            Self::ValuesAsText => format!(
+                "the function gets the numbers and booleans of {files} as text, where \"9\" is more than \"25\" and \"false\" counts as true; to get them as they are, name it mapValue or map_value"
             ),
             Self::JsonArray => format!(
                 "one JSON array, not JSON Lines: {files}; to read one item per line, convert it first, for example with jq -c '.[]'"

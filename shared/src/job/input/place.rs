@@ -47,6 +47,11 @@ impl ChunkPlace {
         place
     }
 
+    /// The number in the file of a chunk's line below its header.
+    pub(super) const fn line_in_file(&self, line: u64) -> u64 {
+        self.lines_above + self.lines_before + line
+    }
+
     /// Names the lines of the file that a chunk has, from its line `first` to `last`.
     pub fn describe(&self, first: u64, last: u64) -> String {
         let before = self.lines_above + self.lines_before;

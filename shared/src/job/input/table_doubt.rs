@@ -21,6 +21,7 @@ pub enum TableDoubt {
     WordForFalse,
     /// A text cell of a workbook, such as `1.10`, is a number like others in its column.
     TextAmongNumbers,
+    Quotes,
 }
 
 impl TableDoubt {
@@ -37,6 +38,7 @@ impl TableDoubt {
             Self::Total => RowDoubt::Total.warning(),
             Self::Comment => RowDoubt::Comment.warning(),
             Self::Units => RowDoubt::Units.warning(),
+            Self::Quotes => RowDoubt::Quotes.warning(),
             Self::ShortRow => "this row is shorter than the header; missing cells are empty",
             Self::EmptyCell => EMPTY_CELL,
             Self::MayBeLists => MAY_BE_LISTS,

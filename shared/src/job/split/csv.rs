@@ -1,66 +1,62 @@
 //! CSV records: finds their ends, which are line feeds outside quoted fields (RFC 4180).
 
+use tables::{Quote, Records};
+
 const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
+/// Those that may cut a header.
+pub(super) const SEPARATORS: &[u8] = b",;\t";
 
+/// Where the first record of some bytes ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum CsvState {
-    /// A quote here begins a quoted field.
-    FieldStart,
-    Unquoted,
-    Quoted,
-    /// After a quote inside a quoted field. Either it closed the field, or it is the first of two
-    /// that stand for one.
-    QuoteInQuoted,
+pub(super) struct RecordEnd {
+    /// Its length with the line feed. `None` if it has none yet.
+    pub(super) len: Option<usize>,
+    /// Whether it has a quote that these bytes do not close. `len` takes that quote for text.
+    pub(super) has_open_quote: bool,
 }
 
-/// Finds the ends of records in a stream.
-#[derive(Debug)]
-pub(super) struct CsvScanner {
-    place: CsvState,
-    /// Number of bytes at the start of the file that match a byte order mark; 3 once another byte
-    /// came.
-    mark: usize,
-}
-
-impl CsvScanner {
-    pub(super) const fn new() -> Self {
-        Self {
-            place: CsvState::FieldStart,
-            mark: 0,
-        }
-    }
-
-    /// Length up to and including the end of the current record, if it ends in `bytes`.
-    pub(super) fn record_end(&mut self, bytes: &[u8]) -> Option<usize> {
-        bytes
-            .iter()
-            .position(|byte| self.ends_record(*byte))
-            .map(|at| at + 1)
-    }
-
-    /// Whether the bytes so far end inside a quoted field.
-    pub(super) fn is_in_quotes(&self) -> bool {
-        self.place == CsvState::Quoted
-    }
-
-    fn ends_record(&mut self, byte: u8) -> bool {
-        if BYTE_ORDER_MARK.get(self.mark) == Some(&byte) {
-            self.mark += 1;
-            return false;
-        }
-        self.mark = BYTE_ORDER_MARK.len();
-        self.place = match (self.place, byte) {
-            (CsvState::Quoted, b'"') => CsvState::QuoteInQuoted,
-            (CsvState::Quoted, _) | (CsvState::FieldStart | CsvState::QuoteInQuoted, b'"') => {
-                CsvState::Quoted
+impl RecordEnd {
+    pub(super) fn of(bytes: &[u8], separators: &[u8]) -> Self {
+        let mut rest = bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes);
+        let (mut is_field_start, mut has_open_quote) = (true, false);
+        let len = loop {
+            let mut step = 1;
+            match rest.first() {
+                None => break None,
+                Some(b'\n') => break Some(bytes.len() - rest.len() + 1),
+                Some(b' ') => {}
+                Some(b'"') if is_field_start => {
+                    is_field_start = false;
+                    match Quote::at_start_of(rest, separators) {
+                        Quote::Encloses(len) => step = len,
+                        Quote::Text => {}
+                        Quote::Open => has_open_quote = true,
+                    }
+                }
+                Some(byte) => is_field_start = separators.contains(byte),
             }
-            (_, b'\n') => {
-                self.place = CsvState::FieldStart;
-                return true;
-            }
-            (_, b',' | b';' | b'\t') => CsvState::FieldStart,
-            _ => CsvState::Unquoted,
+            rest = rest.split_at(step).1;
         };
-        false
+        Self {
+            len,
+            has_open_quote,
+        }
+    }
+}
+
+/// The separators that a header has outside quotes. Readers take one of these, and for them no
+/// other sign begins a field. A header with one cell says nothing, so then any of them may.
+pub(super) fn separators_of(header: &[u8]) -> Vec<u8> {
+    let text = String::from_utf8_lossy(header.strip_prefix(BYTE_ORDER_MARK).unwrap_or(header));
+    let cuts = |separator: &u8| {
+        Records::new(&text, *separator)
+            .next()
+            .is_some_and(|names| names.cells.len() > 1)
+    };
+    let found: Vec<u8> = SEPARATORS.iter().copied().filter(cuts).collect();
+    if found.is_empty() {
+        SEPARATORS.to_vec()
+    } else {
+        found
     }
 }

@@ -9,7 +9,7 @@ pub fn halves(chunk: &[u8], split: &SplitSpec) -> Option<[Vec<u8>; 2]> {
     let (mut scanner, header_len) = match split {
         SplitSpec::Lines { .. } => (Scanner::lines(), 0),
         SplitSpec::Records { separator, .. } => (Scanner::records(separator), 0),
-        SplitSpec::Csv { .. } => (Scanner::csv(), csv_header_len(chunk)),
+        SplitSpec::Csv { .. } => below_header(chunk),
         SplitSpec::Bytes { .. } | SplitSpec::Fasta { .. } | SplitSpec::Files => return None,
     };
     let (header, units) = chunk.split_at(header_len);
@@ -29,7 +29,7 @@ pub fn halves(chunk: &[u8], split: &SplitSpec) -> Option<[Vec<u8>; 2]> {
 pub(crate) fn unit_bounds(chunk: &[u8], split: &SplitSpec) -> Vec<usize> {
     let (mut scanner, mut at) = match split {
         SplitSpec::Lines { .. } => (Scanner::lines(), 0),
-        SplitSpec::Csv { .. } => (Scanner::csv(), csv_header_len(chunk)),
+        SplitSpec::Csv { .. } => below_header(chunk),
         _ => return vec![0, chunk.len()],
     };
     let mut bounds = vec![at];
@@ -41,6 +41,12 @@ pub(crate) fn unit_bounds(chunk: &[u8], split: &SplitSpec) -> Vec<usize> {
     }
     bounds.push(chunk.len());
     bounds
+}
+
+/// The scanner for the rows of a table, and where they begin.
+fn below_header(chunk: &[u8]) -> (Scanner, usize) {
+    let (header, _) = chunk.split_at(csv_header_len(chunk));
+    (Scanner::csv_below(header), header.len())
 }
 
 #[cfg(test)]

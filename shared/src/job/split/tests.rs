@@ -458,3 +458,22 @@ fn a_count_ends_a_chunk_after_so_many_lines_or_rows() {
     let too_long = counted("lines:count=3", "long\nlong\nlong\n");
     assert!(matches!(too_long, Err(SplitError::CountTooHigh { .. })));
 }
+
+#[test]
+fn a_quote_that_is_text_keeps_no_rows_together() {
+    let records = |text: &str| {
+        let mut splitter = Splitter::new(&"csv:count=1".parse().unwrap(), 64).unwrap();
+        for byte in text.as_bytes().chunks(1) {
+            splitter.push(byte, drop)?;
+        }
+        splitter.finish(drop)
+    };
+    assert_eq!(records("a\tb\n1\t\"Open\n2\t12\" wide\n3\t\"Last\n"), Ok(3));
+    assert_eq!(records("a,b\n1,he said; \"hi\n2, \"two\nlines\"\n"), Ok(2));
+    let far = format!("a\tb\n1\t\"Open\n{}", "2\tplain\n".repeat(20));
+    assert_eq!(records(&far), Ok(21));
+    assert!(matches!(
+        records("a,b\n1,\"cut\n"),
+        Err(SplitError::OpenQuote { .. })
+    ));
+}

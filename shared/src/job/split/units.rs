@@ -1,6 +1,6 @@
 //! Packs units that must not be cut (lines, records, CSV records) into chunks.
 
-use super::csv::CsvScanner;
+use super::csv::{self, RecordEnd};
 use super::steady::SteadyCuts;
 use super::{Counts, Position, Sink, SplitError};
 
@@ -8,7 +8,8 @@ use super::{Counts, Position, Sink, SplitError};
 #[derive(Debug)]
 pub(super) enum Scanner {
     Separator(SeparatorScanner),
-    Csv(CsvScanner),
+    /// With the separators of fields. It needs a record from its beginning.
+    Csv(Vec<u8>),
 }
 
 impl Scanner {
@@ -20,8 +21,20 @@ impl Scanner {
         Self::Separator(SeparatorScanner::new("record", separator))
     }
 
-    pub(super) const fn csv() -> Self {
-        Self::Csv(CsvScanner::new())
+    /// For a header.
+    pub(super) fn csv() -> Self {
+        Self::Csv(csv::SEPARATORS.to_vec())
+    }
+
+    pub(super) fn csv_below(header: &[u8]) -> Self {
+        Self::Csv(csv::separators_of(header))
+    }
+
+    fn separators(&self) -> &[u8] {
+        match self {
+            Self::Separator(_) => &[],
+            Self::Csv(separators) => separators,
+        }
     }
 
     const fn unit(&self) -> &'static str {
@@ -35,18 +48,14 @@ impl Scanner {
     pub(super) fn unit_end(&mut self, bytes: &[u8]) -> Option<usize> {
         match self {
             Self::Separator(scanner) => scanner.unit_end(bytes),
-            Self::Csv(scanner) => scanner.record_end(bytes),
+            Self::Csv(separators) => RecordEnd::of(bytes, separators).len,
         }
-    }
-
-    fn is_in_quotes(&self) -> bool {
-        matches!(self, Self::Csv(scanner) if scanner.is_in_quotes())
     }
 
     fn start_file(&mut self) {
         match self {
             Self::Separator(scanner) => scanner.matched = 0,
-            Self::Csv(scanner) => *scanner = CsvScanner::new(),
+            Self::Csv(_) => *self = Self::csv(),
         }
     }
 }
@@ -122,6 +131,9 @@ pub(super) struct Units {
     position: u64,
     /// The CSV header, with which every chunk begins. Empty for other kinds.
     header: Vec<u8>,
+    /// CSV from the start of a record whose end is not known yet. What a quote means may depend on
+    /// later lines.
+    undecided: Vec<u8>,
     /// The header, whole units, then the beginning of the current unit.
     chunk: Vec<u8>,
     /// Start of the current unit in `chunk`.
@@ -148,6 +160,7 @@ impl Units {
             ended: 0,
             position: 0,
             header: Vec::new(),
+            undecided: Vec::new(),
             chunk: Vec::new(),
             whole: 0,
             unit_at: Position::START,
@@ -156,6 +169,10 @@ impl Units {
     }
 
     pub(super) fn push(&mut self, mut bytes: &[u8], sink: &mut Sink<'_>) -> Result<(), SplitError> {
+        if matches!(self.scanner, Scanner::Csv(_)) {
+            self.undecided.extend_from_slice(bytes);
+            return self.take_records(false, sink);
+        }
         while !bytes.is_empty() {
             let end = self.scanner.unit_end(bytes);
             let (piece, rest) = bytes.split_at(end.unwrap_or(bytes.len()));
@@ -169,9 +186,7 @@ impl Units {
     }
 
     pub(super) fn end_file(&mut self, sink: &mut Sink<'_>) -> Result<(), SplitError> {
-        if self.scanner.is_in_quotes() {
-            return Err(SplitError::OpenQuote { at: self.unit_at });
-        }
+        self.take_records(true, sink)?;
         if self.chunk.len() > self.whole {
             self.end_unit(sink)?;
         }
@@ -186,6 +201,36 @@ impl Units {
         self.whole = 0;
         self.unit_at = Position::START;
         self.at = Position::START;
+        Ok(())
+    }
+
+    /// Appends the CSV records whose ends are known, which at the end of a file are all.
+    fn take_records(&mut self, is_file_end: bool, sink: &mut Sink<'_>) -> Result<(), SplitError> {
+        let mut undecided = std::mem::take(&mut self.undecided);
+        let mut rest = undecided.as_slice();
+        while !rest.is_empty() {
+            // A task sees no more than this either.
+            let visible = rest.get(..self.limit).unwrap_or(rest);
+            let is_final = is_file_end || visible.len() < rest.len();
+            let end = RecordEnd::of(visible, self.scanner.separators());
+            let len = match (end.len, end.has_open_quote) {
+                (Some(len), false) => len,
+                _ if !is_final => break,
+                // Plain TSV has no quoting.
+                (len, true) if self.header.contains(&b'\t') => len.unwrap_or(rest.len()),
+                (_, true) if visible.len() == rest.len() => {
+                    return Err(SplitError::OpenQuote { at: self.unit_at });
+                }
+                // The last record of the file, or one that is too long.
+                _ => rest.len(),
+            };
+            let (record, later) = rest.split_at(len);
+            self.append(record, sink)?;
+            self.end_unit(sink)?;
+            rest = later;
+        }
+        undecided.drain(..undecided.len() - rest.len());
+        self.undecided = undecided;
         Ok(())
     }
 
@@ -219,6 +264,7 @@ impl Units {
         self.unit_at = self.at;
         if is_header {
             self.header.clone_from(&self.chunk);
+            self.scanner = Scanner::csv_below(&self.header);
             return Ok(());
         }
         self.ended += 1;

@@ -225,9 +225,10 @@ fn is_text(text: &str) -> bool {
     !text.is_empty() && !is_number(text)
 }
 
-/// Whether it is a number such as `1,200` or `−1`, which programs do not read.
+/// Whether it is a number such as `1,200`, `$12` or `−1`, which programs do not read.
 fn is_formatted_number(text: &str) -> bool {
-    number(text).is_none() && Mark::Point.normalize(text).is_some()
+    number(text).is_none()
+        && (Mark::Point.normalize(text).is_some() || tables::is_amount(text, false))
 }
 
 /// Whether a number is written as no program would print it again: `1234.50`, or `12E3`.

@@ -186,6 +186,7 @@ fn check_row(table: &Table<'_>, record: &Record<'_>) -> Result<Option<TableDoubt
         Some(RowDoubt::Comment) => Some(TableDoubt::Comment),
         Some(RowDoubt::Total) => Some(TableDoubt::Total),
         Some(RowDoubt::Units) => Some(TableDoubt::Units),
+        Some(RowDoubt::Quotes) => Some(TableDoubt::Quotes),
         None => missing
             .any(|name| !name.is_empty())
             .then_some(TableDoubt::ShortRow),

@@ -9,11 +9,13 @@ use std::borrow::Borrow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 
-/// An answer that needs columns beyond these stays in one cell. Otherwise objects with ever new
-/// keys would make the table grow with the square of its rows.
+/// An answer that needs columns beyond these stays in one cell, unless it fills half of all columns.
+/// Otherwise objects with ever new keys would make the table grow with the square of its rows.
 const MAX_COLUMNS: usize = 256;
+/// The same for answers that do. A spreadsheet has no more.
+const MAX_FILLED_COLUMNS: usize = 16_384;
 /// Column of answers that are no objects.
-const RESULT: &str = "result";
+pub(super) const RESULT: &str = "result";
 /// Column with the name of a task's input file.
 const INPUT: &str = "input";
 
@@ -150,7 +152,8 @@ impl SweepTable {
             .iter()
             .map(|(name, _)| (Origin::Answer, name.clone()));
         let added = keys.filter(|key| !self.columns.contains_key(key)).count();
-        if added > MAX_COLUMNS.saturating_sub(self.columns.len()) {
+        let most = (2 * fields.len()).clamp(MAX_COLUMNS, MAX_FILLED_COLUMNS);
+        if added > most.saturating_sub(self.columns.len()) {
             fields = vec![(RESULT.to_owned(), Cell::plain(line.to_owned()))];
         }
         let cell = |field: Field| {
@@ -178,14 +181,14 @@ impl SweepTable {
             *origin != Origin::Answer || self.shown_answers.contains(*column)
         });
         columns.sort_by_key(|((origin, _), column)| (*origin, **column));
-        let mut header = Vec::new();
+        let (mut header, mut taken) = (Vec::new(), BTreeSet::new());
         for ((_, name), _) in &columns {
             let mut name = if format == TableFormat::Values {
                 name.clone()
             } else {
                 as_text(name)
             };
-            while header.contains(&name) {
+            while !taken.insert(name.clone()) {
                 name.push_str(" (2)");
             }
             header.push(name);
@@ -228,9 +231,12 @@ pub fn without_mark(cell: &str) -> &str {
     marked.unwrap_or(cell)
 }
 
-fn is_formula(cell: &str) -> bool {
+/// Whether a spreadsheet would run a cell. `-3,5` is a number where the comma is the decimal mark.
+pub fn is_formula(cell: &str) -> bool {
     let start = cell.trim_start_matches(|char: char| char.is_whitespace() || char == '"');
-    start.starts_with(['=', '+', '-', '@']) && cell.trim().parse::<f64>().is_err()
+    let is_number =
+        |text: &str| text.parse::<f64>().is_ok() || tables::Reading::of(text).is_number();
+    start.starts_with(['=', '+', '-', '@']) && !is_number(cell.trim())
 }
 
 fn tab_fields(line: &str) -> Vec<Field> {
@@ -242,7 +248,7 @@ fn tab_fields(line: &str) -> Vec<Field> {
         ),
     };
     line.split_terminator('\t')
-        .take(MAX_COLUMNS + 1)
+        .take(MAX_FILLED_COLUMNS + 1)
         .enumerate()
         .map(field)
         .collect()

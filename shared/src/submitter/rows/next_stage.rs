@@ -1,9 +1,10 @@
 //! The result of one job as the table that another job reads.
 
-use super::{BEGINNING_BYTES, Cell, Format, Layout, Rows, is_word, object_keys};
+use super::{BEGINNING_BYTES, Cell, Format, Layout, Rows, is_word};
 use crate::job::split::SplitSpec;
 use crate::program::function::FunctionNeeds;
 use crate::program::manifest::{DefaultSplit, Manifest};
+use crate::text::json;
 use std::io::{self, Write};
 
 /// Whether a program reads a table. One that reads lines does not, even if the user chooses the
@@ -13,6 +14,17 @@ pub fn reads_table(manifest: &Manifest, needs: FunctionNeeds) -> bool {
         needs.default_split(manifest),
         DefaultSplit::Data(SplitSpec::Csv { .. })
     )
+}
+
+impl Layout {
+    /// Whether a function on values needs the result in another form: see
+    /// [`Rows::write_for_values`]. It reads any other result like a file.
+    pub const fn has_named_columns(&self) -> bool {
+        matches!(
+            self,
+            Self::Named(_) | Self::HeaderLine | Self::Sweep | Self::Values
+        )
+    }
 }
 
 impl Rows {
@@ -32,15 +44,8 @@ impl Rows {
         if !Self::may_be_next_table(&result, layout) {
             return None;
         }
-        let mut rows = Self::new(String::from_utf8(result).ok()?, layout);
+        let rows = Self::new(String::from_utf8(result).ok()?, layout);
         if !rows.is_plain_text(layout) {
-            return Some(rows);
-        }
-        // Objects may have any number of keys, as long as the table is not mostly empty cells.
-        if let Some((header, columns)) =
-            object_keys(&rows.text, rows.text.len() / rows.len().max(1))
-        {
-            (rows.header, rows.format) = (header, Format::Objects(columns));
             return Some(rows);
         }
         // R puts quotes around its names and texts, and they are no part of the values.
@@ -77,6 +82,33 @@ impl Rows {
             self.take_header();
         }
         (self.format == Format::Arrays).then_some(self)
+    }
+
+    /// Whether a function on text would get numbers or booleans as strings.
+    pub fn has_typed_cells(&self) -> bool {
+        // A sweep's function got its parameters with their types.
+        let is_typed = |cell: &Cell<'_>| {
+            cell.is_number_or_boolean()
+                || (self.format == Format::Values && cell.is_untyped() && cell.value().is_some())
+        };
+        (0..self.len()).any(|row| self.cells(row).iter().any(is_typed))
+    }
+
+    /// Writes the rows for a function on values: those of a sweep as objects, and others as a
+    /// table, whose types are then decided like those of a file.
+    pub fn write_for_values(&self, out: &mut dyn Write) -> io::Result<()> {
+        if self.format != Format::Values {
+            return self.write_exact(out);
+        }
+        let keys: Vec<String> = self.header.iter().map(|name| json::string(name)).collect();
+        for row in 0..self.len() {
+            let cells = keys.iter().zip(self.cells(row));
+            let fields: Vec<_> = cells
+                .map(|(key, cell)| format!("{key}:{}", cell.to_json()))
+                .collect();
+            writeln!(out, "{{{}}}", fields.join(","))?;
+        }
+        Ok(())
     }
 
     /// Writes CSV that programs read without trimming a cell or skipping a row: every cell is

@@ -11,7 +11,7 @@ use shared::sum::form::{Asked, Column, Form, Range, Statistics, Values};
 use shared::sum::{FileNote, Statistic, Study};
 
 /// Files whose column `rain…` has the numbers 3.5 and 2.5, and what every reader warns of.
-const FILES: [(&str, &str); 14] = [
+const FILES: [(&str, &str); 16] = [
     (
         "# station 12\n# exported 3 May, 2026\nplace,rain\nUlm,3.5\nRome,2.5\n",
         "",
@@ -30,6 +30,8 @@ const FILES: [(&str, &str); 14] = [
         "place, rain\n\"Ulm, DE\", \"3.5\"\r\n\r\n\"Rome, IT\", \"2.5\"",
         "",
     ),
+    ("place\train\n\"Open end\t3.5\nA 12\" record\t2.5\n", ""),
+    ("place,rain\n\"Best\" of all,3.5\n\"a\nb\"\u{a0},2.5\n", ""),
     ("colour,rain\n#fff,3.5\n#000,2.5\n", ""),
     ("place,rain\nUlm,3.5\n#N/A,2.5\n", ""),
     ("place,rain\nUlm,3.5\n#Rome,2.5\n", "a comment"),

@@ -79,14 +79,14 @@ fn source_link(source: &str) -> Html {
     html! { <PageLink to={Route::Source { name }}><code id="job-source">{ source }</code></PageLink> }
 }
 
-/// The arguments that the submitter chose. For a function, `table` and `input` follow from its
-/// data, and `code` and `seed` are empty unless they were given.
+/// The arguments that the submitter chose. For a function, `table`, `input` and `values` follow from
+/// its data, and `code` and `seed` are empty unless they were given.
 fn chosen_args(program: &str, args: &[String]) -> Vec<String> {
     let runs_function = program.split('@').next() == Some(JAVASCRIPT) || is_python(program);
     let is_filled_in = |arg: &str| {
         matches!(
             arg.split_once('='),
-            Some(("table" | "input", _) | ("code" | "seed", ""))
+            Some(("table" | "input" | "values", _) | ("code" | "seed", ""))
         )
     };
     let mut chosen = args.to_vec();

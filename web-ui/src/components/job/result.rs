@@ -20,6 +20,7 @@ use page_protocol::submit::{
     ErrorCode, JobUpdate, MAX_TABLE_BYTES, ResultState, TableExport, ToSubmitter,
 };
 use shared::api::jobs::Warning;
+use shared::program::function::has_values;
 use shared::submitter::equal_runs::EqualRuns;
 use shared::text::plain::plain;
 use std::rc::Rc;
@@ -216,6 +217,9 @@ fn downloads(
                 }
                 if has_rows(update) {
                     <SaveSpreadsheet {id} export={TableExport::Workbook} {columns} />
+                }
+                if has_values(&update.view.args) {
+                    <SaveSpreadsheet {id} export={TableExport::Json} columns={Vec::new()} />
                 }
                 if is_table && !is_zip_main {
                     { download(submitter, update, blob, false, texts.say("job-result-download-original")) }

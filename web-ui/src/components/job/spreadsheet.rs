@@ -1,4 +1,4 @@
-//! Button that saves a result as a workbook or as CSV.
+//! Button that saves a result as a workbook, as CSV or as JSON.
 
 use super::download::on_download;
 use crate::browser;
@@ -39,6 +39,8 @@ pub(super) fn SaveSpreadsheet(props: &SaveSpreadsheetProps) -> Html {
     let export = props.export;
     let (ending, words) = if export == TableExport::Workbook {
         ("xlsx", texts.say("job-result-xlsx"))
+    } else if export == TableExport::Json {
+        ("json", texts.say("job-result-json"))
     } else if props.is_main {
         ("csv", texts.say("job-result-download"))
     } else {

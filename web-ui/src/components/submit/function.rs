@@ -50,11 +50,10 @@ pub(super) fn OwnFunction(props: &PartProps) -> Html {
             <div class="stack">
                 <div id="function-note" class="note tight">
                     if form.draft.input == InputDraft::Parameters {
-                        <p><code>{ language.map_row() }</code>{ " " }{ texts.say("submit-function-sweep") }</p>
+                        <p><code>{ language.map_value() }</code>{ " " }{ texts.say("submit-function-sweep") }</p>
                     } else {
-                        <p><code>{ "map(line)" }</code>{ " " }{ texts.say("submit-function-map") }</p>
-                        <p><code>{ language.map_row() }</code>{ " " }{ texts.say("submit-function-map-row") }</p>
-                        <p><code>{ "reduce(lines)" }</code>{ " " }{ texts.say("submit-function-reduce") }</p>
+                        <p><code>{ language.map_value() }</code>{ " " }{ texts.say("submit-function-map") }</p>
+                        <p><code>{ language.reduce_values() }</code>{ " " }{ texts.say("submit-function-reduce") }</p>
                     }
                     <p>{ guide_link(language.guide(), &texts.say("submit-docs")) }</p>
                 </div>

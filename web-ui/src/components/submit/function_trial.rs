@@ -40,14 +40,9 @@ pub(super) fn hints(texts: &Texts, form: &Form, report: &TryReport) -> Html {
     let of_map = function.map_faults.iter().map(|fault| (MAP, fault));
     let of_reduce = function.reduce_faults.iter().map(|fault| (REDUCE, fault));
     let found = of_map.chain(of_reduce);
-    let mut hints: Vec<(&str, String)> = found
+    let hints: Vec<(&str, String)> = found
         .map(|(name, fault)| (name, fault_words(texts, language, *fault)))
         .collect();
-    // Most faults of `reduce` come from this.
-    let mut faults = function.reduce_faults.iter();
-    if has_reduce_failed(report) || faults.any(|fault| *fault != LikelyFault::Nothing) {
-        hints.push((REDUCE, lines_are_text(texts, language)));
-    }
     if hints.is_empty() {
         return Html::default();
     }
@@ -62,7 +57,6 @@ fn fault_words(texts: &Texts, language: FunctionLanguage, fault: LikelyFault) ->
     match fault {
         LikelyFault::Nothing => texts.say("submit-hint-nothing"),
         LikelyFault::DependsOnCut => texts.say("submit-hint-cut"),
-        LikelyFault::JoinedNumbers => texts.say("submit-hint-joined"),
         LikelyFault::NotANumber => texts.say("submit-hint-not-a-number"),
         LikelyFault::ObjectAsText => texts.say("submit-hint-object"),
         LikelyFault::MissingValue => texts.say_with(
@@ -70,15 +64,4 @@ fn fault_words(texts: &Texts, language: FunctionLanguage, fault: LikelyFault) ->
             [("value", language.missing_value().into())],
         ),
     }
-}
-
-/// What the lines are that `reduce` gets, and how to use them.
-fn lines_are_text(texts: &Texts, language: FunctionLanguage) -> String {
-    texts.say_with(
-        "submit-function-lines",
-        [
-            ("number", language.to_number().into()),
-            ("object", language.parse_json().into()),
-        ],
-    )
 }

@@ -14,6 +14,7 @@ pub(crate) fn with_hints(texts: &Texts, mut message: &str) -> String {
             Hint::UseSweep => texts.say("editor-hint-sweep"),
             Hint::MoveReduce => texts.say("editor-hint-reduce"),
             Hint::BundlePackages => texts.say("editor-hint-bundle"),
+            Hint::ChooseType => texts.say("editor-hint-type"),
         };
         message = after;
     }

@@ -1,5 +1,6 @@
 //! Data of the job: files, a text, numbers, parameters, or published data. Beside it, its tasks.
 
+use super::column_types::ColumnTypes;
 use super::files::Files;
 use super::input_from::InputFrom;
 use super::preview::Preview;
@@ -109,6 +110,7 @@ pub(crate) fn Input(props: &PartProps) -> Html {
             draft.sweep_sheet.clear();
         }
         draft.header_row.clear();
+        draft.column_types.clear();
         draft.input = kind.map(Kind::empty).unwrap_or_default();
     });
     // The preview keeps its height while an edit is checked, or the editor below it would jump.
@@ -129,6 +131,7 @@ pub(crate) fn Input(props: &PartProps) -> Html {
                         InputDraft::Parameters => html! { <Sweep form={form.clone()} /> },
                     } }
                     <div><HeaderRow form={form.clone()} /></div>
+                    <div><ColumnTypes form={form.clone()} /></div>
                     if form.program.as_ref().is_some_and(|program| !program.range_end.is_empty()) {
                         <p class="note">{ texts.say("submit-range-follows") }</p>
                     }

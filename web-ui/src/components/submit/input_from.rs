@@ -1,6 +1,6 @@
 //! The result of an earlier job as input: this browser waits for the job, verifies and reduces its
 //! result, and takes it like a file that the user has chosen. The user can still change the
-//! program, so a table is kept both as its lines and as CSV.
+//! program, so the result is kept as text, as CSV, and as values.
 
 use super::key::use_key;
 use super::select::Select;
@@ -33,7 +33,7 @@ use yew::prelude::*;
 /// What the worker has last said of the earlier job.
 type Report = Result<Rc<JobUpdate>, PageError>;
 
-/// The link to the earlier job, and its result followed by its table if it is one.
+/// The link to the earlier job, and its result in these three forms. One that it lacks is empty.
 type Taken = (EarlierResult, Vec<File>);
 
 /// Shows nothing to users who have no job with a result to come.
@@ -218,9 +218,13 @@ fn listener(
 ) -> impl Fn(&FromSubmitter, &JsValue) + 'static {
     // Messages before `Opened` are about the job that was open before.
     let is_open = Cell::new(false);
-    let result = Cell::new(None::<(EarlierResult, File)>);
+    let result = Cell::new(None::<Taken>);
     // The bytes come only once, and a doubt about them may end later.
     let held = Cell::new(JsValue::UNDEFINED);
+    let ask_for = move |export| {
+        let columns = Vec::new();
+        submitter.send(&ToSubmitter::Spreadsheet { export, columns });
+    };
     move |message: &FromSubmitter, attached: &JsValue| match message {
         FromSubmitter::Opened { number: opened } => is_open.set(*opened == number),
         FromSubmitter::Job(update) if is_open.get() => {
@@ -230,23 +234,30 @@ fn listener(
             } else {
                 attached.clone()
             };
-            if let Some(whole) = whole_result(update, &bytes) {
-                result.set(Some(whole));
-                submitter.send(&ToSubmitter::Spreadsheet {
-                    export: TableExport::NextStage,
-                    columns: Vec::new(),
-                });
+            if let Some((earlier, file)) = whole_result(update, &bytes) {
+                result.set(Some((earlier, vec![file])));
+                ask_for(TableExport::NextStage);
             } else {
                 held.set(bytes);
                 setter.set(Some(Ok(Rc::new((**update).clone()))));
             }
         }
         FromSubmitter::Spreadsheet(TableExport::NextStage) => {
-            if let Some((earlier, file)) = result.take() {
-                let table = file_of(attached, &file.name());
-                on_result.emit((earlier, [file].into_iter().chain(table).collect()));
+            if let Some((earlier, mut forms)) = result.take() {
+                forms.truncate(1);
+                forms.extend(converted_file(attached, &forms));
+                result.set(Some((earlier, forms)));
+                ask_for(TableExport::NextValues);
             }
         }
+        FromSubmitter::Spreadsheet(TableExport::NextValues) => match result.take() {
+            Some((earlier, mut forms)) if forms.len() == 2 => {
+                forms.extend(converted_file(attached, &forms));
+                on_result.emit((earlier, forms));
+            }
+            // This answers a request about an earlier state of the result.
+            waiting => result.set(waiting),
+        },
         FromSubmitter::OnlyProgress if is_open.get() => {
             setter.set(Some(Err(PageError::new(ErrorCode::NotFound, ""))));
         }
@@ -265,6 +276,14 @@ fn whole_result(update: &JobUpdate, attached: &JsValue) -> Option<(EarlierResult
         return None;
     }
     Some((earlier, file_of(attached, &file_name(update))?))
+}
+
+/// Another form of the result that `forms` begin with. Its name has no ending, which would say how
+/// to read it.
+fn converted_file(attached: &JsValue, forms: &[File]) -> Option<File> {
+    let name = forms.first()?.name();
+    let name = name.split('.').next()?;
+    file_of(attached, name).or_else(|| File::new_with_blob_sequence(&Array::new(), name).ok())
 }
 
 fn file_of(attached: &JsValue, name: &str) -> Option<File> {

@@ -54,6 +54,8 @@ fn remark_words(texts: &Texts, remark: Remark, about: &RemarkedFiles) -> String 
         Remark::RowNames => texts.say_with("submit-input-row-names", [("files", files.into())]),
         Remark::UnnamedColumn => texts.say_with("sheet-unnamed-column", [("files", files.into())]),
         Remark::ResultAsCsv => texts.say_with("sheet-result-as-csv", [("files", files.into())]),
+        Remark::OneColumn => texts.say_with("sheet-one-column", [("files", files.into())]),
+        Remark::ValuesAsText => texts.say_with("sheet-values-as-text", [("files", files.into())]),
         Remark::JsonArray => texts.say_with("sheet-json-array", [("files", files.into())]),
         Remark::InTable(doubt) => doubt_words(texts, doubt, about),
         Remark::CommentsLeftOut => {
@@ -111,6 +113,7 @@ fn doubt_words(texts: &Texts, doubt: TableDoubt, about: &RemarkedFiles) -> Strin
         TableDoubt::Total => texts.say("submit-doubt-total"),
         TableDoubt::Comment => texts.say("submit-doubt-comment"),
         TableDoubt::Units => texts.say("submit-doubt-units"),
+        TableDoubt::Quotes => texts.say("sheet-doubt-quotes"),
         TableDoubt::ShortRow => texts.say("submit-doubt-short-row"),
         TableDoubt::EmptyCell => texts.say("submit-doubt-empty"),
         TableDoubt::MayBeLists => texts.say("submit-doubt-lists"),
@@ -168,7 +171,7 @@ mod tests {
         Encoding, InputNotes, LegacyEncoding, PASTED_TEXT, Packing, Remark, SHARED_FILE, TableDoubt,
     };
 
-    const REMARKS: [Remark; 34] = [
+    const REMARKS: [Remark; 37] = [
         Remark::Unpacked(Packing::Gzip),
         Remark::Decoded(Encoding::Utf16Le),
         Remark::MarkRemoved,
@@ -192,6 +195,9 @@ mod tests {
         Remark::UnnamedColumn,
         Remark::JsonArray,
         Remark::ResultAsCsv,
+        Remark::OneColumn,
+        Remark::ValuesAsText,
+        Remark::InTable(TableDoubt::Quotes),
         Remark::InTable(TableDoubt::TextAmongNumbers),
         Remark::InTable(TableDoubt::Total),
         Remark::InTable(TableDoubt::Comment),
@@ -214,7 +220,7 @@ mod tests {
             }
         }
         let notes = notes.list();
-        assert_eq!(notes.len(), 24, "all changes are one note");
+        assert_eq!(notes.len(), 27, "all changes are one note");
         let [english, chinese] = Language::ALL.map(Texts::whole);
         for note in &notes {
             // The page has a button where the command line names its option.

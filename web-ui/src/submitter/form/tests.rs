@@ -164,6 +164,7 @@ fn without_a_program_no_answer_of_the_worker_says_that_the_job_can_be_posted() {
                 split: "lines:1MiB".to_owned(),
                 source: None,
                 notes: Vec::new(),
+                values: None,
                 pace: page_protocol::submit::TaskEstimate::default(),
             }),
         };

@@ -95,6 +95,7 @@ impl Example {
 
     fn fill_input(self, draft: &mut Draft) {
         let input = self.input();
+        draft.column_types.clear();
         draft.input = match self.kind() {
             FunctionInput::Data => InputDraft::Text {
                 text: input.to_owned(),
@@ -169,24 +170,22 @@ impl Example {
     const fn in_javascript(self) -> &'static str {
         match self {
             Self::Days => {
-                r#"function map(line) {
-  const [day, hour, dust] = line.split(",");
-  if (number(dust) > 25) return day;
+                r"function mapValue(row) {
+  if (row.dust > 25) return row.day;
 }
 
-function reduce(days) {
+function reduceValues(days) {
   return new Set(days).size;
 }
-"#
+"
             }
             Self::Totals => {
-                r"function mapRows(rows) {
-  return addUp(rows.map((row) => [row.place, number(row.rain)]));
+                r"function mapBatch(rows) {
+  return addUp(rows.map((row) => [row.place, row.rain]));
 }
 
-function reduce(lines) {
-  const totals = addUp(lines.map((line) => JSON.parse(line)));
-  return totals.map(([place, total]) => ({ place, total: Number(total.toFixed(6)) }));
+function reduceValues(pairs) {
+  return addUp(pairs).map(([place, total]) => ({ place, total: Number(total.toFixed(6)) }));
 }
 
 function addUp(pairs) {
@@ -199,14 +198,14 @@ function addUp(pairs) {
 "
             }
             Self::LongestWord => {
-                r#"function map(line) {
+                r#"function mapValue(line) {
   const words = line.split(" ");
   return words.reduce((longest, word) => (word.length > longest.length ? word : longest));
 }
 "#
             }
             Self::Dice => {
-                r"function map(player) {
+                r"function mapValue(player) {
   let sum = 0;
   for (let thrown = 0; thrown < 1000; thrown++) {
     sum += 1 + Math.floor(6 * Math.random());
@@ -216,20 +215,20 @@ function addUp(pairs) {
 "
             }
             Self::Primes => {
-                r"function map(n) {
+                r"function mapValue(n) {
   for (let divisor = 2; divisor * divisor <= n; divisor++) {
     if (n % divisor === 0) return;
   }
   if (n > 1) return n;
 }
 
-function reduce(primes) {
+function reduceValues(primes) {
   return primes.length;
 }
 "
             }
             Self::Queue | Self::Epidemic => {
-                r"function mapRow({ load }) {
+                r"function mapValue({ load }) {
   const duration = (rate) => -Math.log(1 - Math.random()) / rate;
   let wait = 0;
   let total = 0;
@@ -247,38 +246,33 @@ function reduce(primes) {
     const fn in_python(self) -> &'static str {
         match self {
             Self::Days => {
-                r#"def map(line):
-    day, hour, dust = line.split(",")
-    if float(dust) > 25:
-        return day
+                r#"def map_value(row):
+    if row["dust"] > 25:
+        yield row["day"]
 
 
-def reduce(days):
+def reduce_values(days):
     return len(set(days))
 "#
             }
             Self::Totals => {
-                r#"import json
+                r#"def map_batch(rows):
+    return add_up((row["place"], row["rain"]) for row in rows)
 
 
-def map_rows(rows):
-    return add_up((row["place"], number(row["rain"])) for row in rows)
-
-
-def reduce(lines):
-    totals = add_up(json.loads(line) for line in lines)
-    return [{"place": place, "total": round(total, 6)} for place, total in totals]
+def reduce_values(pairs):
+    return [{"place": place, "total": round(total, 6)} for place, total in add_up(pairs)]
 
 
 def add_up(pairs):
     totals = {}
     for place, rain in pairs:
         totals[place] = totals.get(place, 0) + rain
-    return totals.items()
+    return list(totals.items())
 "#
             }
             Self::LongestWord => {
-                r#"def map(line):
+                r#"def map_value(line):
     return max(line.split(" "), key=len)
 "#
             }
@@ -286,7 +280,7 @@ def add_up(pairs):
                 r#"import random
 
 
-def map(player):
+def map_value(player):
     thrown = [random.randint(1, 6) for _ in range(1000)]
     return f"{player}: {sum(thrown) / 1000}"
 "#
@@ -295,12 +289,12 @@ def map(player):
                 r"import math
 
 
-def map(n):
+def map_value(n):
     if n > 1 and all(n % divisor for divisor in range(2, math.isqrt(n) + 1)):
-        return n
+        yield n
 
 
-def reduce(primes):
+def reduce_values(primes):
     return len(primes)
 "
             }
@@ -308,7 +302,7 @@ def reduce(primes):
                 r#"from random import expovariate
 
 
-def map_row(row):
+def map_value(row):
     wait = total = 0
     for customer in range(2000):
         wait = max(0, wait + expovariate(1) - expovariate(row["load"]))
@@ -321,7 +315,7 @@ def map_row(row):
 from scipy.integrate import solve_ivp
 
 
-def map_row(row):
+def map_value(row):
     def change(day, people):
         healthy, ill = people
         infected = row["contacts"] * healthy * ill
@@ -338,7 +332,7 @@ def map_row(row):
     pub(crate) const fn input(self) -> &'static str {
         match self {
             Self::Days => {
-                "2026-03-01,07,31.4\n2026-03-01,08,28.0\n2026-03-02,07,12.9\n2026-03-03,07,25.5\n"
+                "day,hour,dust\n2026-03-01,7,31.4\n2026-03-01,8,28.0\n2026-03-02,7,12.9\n2026-03-03,7,25.5\n"
             }
             Self::Totals => "place,rain\nUlm,3.5\nRome,2\nUlm,1.5\nRome,0.5\n",
             Self::LongestWord => "Dear mother\nwe have arrived at last\n",

@@ -1,0 +1,159 @@
+//! The input of a function on values: decides the types of its columns.
+
+use super::{Prepared, PreparedInput, of_function};
+use crate::submitter::api::Api;
+use crate::submitter::chunks::{self, InputBlob, of_reading};
+use crate::submitter::files::Files;
+use crate::submitter::version::Version;
+use gloo_timers::future::TimeoutFuture;
+use page_protocol::submit::{Cause, Draft, ErrorCode, InputDraft, PageError};
+use shared::ids::SourceId;
+use shared::job::input::{self, InputSurvey, PASTED_TEXT, TypeChoice, TypeError};
+use shared::program::function::FunctionNeeds;
+use std::cell::RefCell;
+use std::num::NonZeroU32;
+use std::rc::Rc;
+use submitter::input::{first_lines, survey_source, survey_split};
+use web_sys::Blob;
+
+/// Let other work run after reading this many bytes.
+const YIELD_EVERY_BYTES: u64 = 4 << 20;
+
+/// The last survey. It does not depend on the function, the size of tasks or the chosen types.
+#[derive(Debug, Default)]
+pub(in crate::submitter) struct SurveyCache(RefCell<Option<(Surveyed, Rc<InputSurvey>)>>);
+
+#[derive(Debug, PartialEq)]
+enum Surveyed {
+    /// With the kind of their split, and their header row.
+    Files(Vec<Blob>, &'static str, Option<NonZeroU32>),
+    Source(SourceId),
+}
+
+/// Whether the function gets rows, unless the user names a split. `files` are the draft's.
+pub(super) fn is_table(draft: &Draft, files: &[Blob]) -> bool {
+    let names_column = draft.column_types.iter().any(|choice| choice.contains('='));
+    match &draft.input {
+        _ if names_column || !draft.header_row.trim().is_empty() => true,
+        InputDraft::Text { text, .. } => input::is_table(&[], || text.clone().into_bytes()),
+        InputDraft::Files { .. } => {
+            let names: Vec<String> = files.iter().map(chunks::name).collect();
+            let head = || first_lines(files.iter().cloned().map(InputBlob).collect());
+            input::is_table(&names, head)
+        }
+        _ => false,
+    }
+}
+
+impl Prepared {
+    /// Tells the program of a function on values how to read the input. `on_progress` gets the
+    /// bytes done and the total, and returns whether to continue.
+    pub(super) async fn complete_values(
+        &mut self,
+        api: &Api,
+        needs: FunctionNeeds,
+        cache: &SurveyCache,
+        on_progress: impl Fn(u64, u64) -> bool,
+    ) -> Result<(), PageError> {
+        let choices = self.draft.column_types.iter().map(|choice| choice.parse());
+        let choices = choices.collect::<Result<Vec<TypeChoice>, _>>();
+        let choices = choices.map_err(|error| PageError::new(ErrorCode::Split, error))?;
+        let mut decided = None;
+        if needs.needs_survey() {
+            let survey = cache.survey(api, &self.input, on_progress).await?;
+            decided = Some(survey.decide(&choices).map_err(of_types)?);
+        } else if !choices.is_empty() {
+            return Err(of_types(TypeError::NoTable));
+        }
+        let (manifest, args) = (&self.program.manifest, &mut self.request.args);
+        let completed = needs.complete_values(manifest, args, decided.as_ref());
+        completed.map_err(|error| of_function(&error))?;
+        self.facts.values = decided.map(|decided| decided.report);
+        Ok(())
+    }
+}
+
+impl SurveyCache {
+    async fn survey(
+        &self,
+        api: &Api,
+        input: &PreparedInput,
+        on_progress: impl Fn(u64, u64) -> bool,
+    ) -> Result<Rc<InputSurvey>, PageError> {
+        let wanted = match input {
+            PreparedInput::Chunks(cut) => {
+                let files = &cut.files;
+                Surveyed::Files(files.blobs.clone(), files.split.kind(), files.header_row)
+            }
+            PreparedInput::Source(version) => Surveyed::Source(version.id),
+            PreparedInput::Range(_) => return Err(of_types(TypeError::NoTable)),
+        };
+        if let Some((last, survey)) = &*self.0.borrow()
+            && *last == wanted
+        {
+            return Ok(Rc::clone(survey));
+        }
+        let survey = match input {
+            PreparedInput::Chunks(cut) => of_files(api, &cut.files, on_progress).await?,
+            PreparedInput::Source(version) => of_source(api, version, on_progress).await?,
+            PreparedInput::Range(_) => None,
+        };
+        let stopped = || PageError::new(ErrorCode::Stopped, "another draft came");
+        let survey = Rc::new(survey.ok_or_else(stopped)?);
+        self.0.replace(Some((wanted, Rc::clone(&survey))));
+        Ok(survey)
+    }
+}
+
+/// `None` if `on_progress` has stopped it.
+async fn of_files(
+    api: &Api,
+    files: &Files,
+    on_progress: impl Fn(u64, u64) -> bool,
+) -> Result<Option<InputSurvey>, PageError> {
+    let (split, limit) = survey_split(&files.split, api.status().limits.chunk_bytes);
+    let mut survey = InputSurvey::new(&split, PASTED_TEXT);
+    let files = Files {
+        split,
+        labels: None,
+        ..files.clone()
+    };
+    let total = files.blobs.iter().map(chunks::len).sum();
+    let mut tasks = files.tasks(limit)?;
+    let mut unyielded = 0;
+    while survey.wants_more()
+        && let Some(task) = tasks.next().transpose().map_err(of_reading)?
+    {
+        survey.add(&task.bytes, task.place.as_ref());
+        unyielded += task.bytes.len() as u64;
+        if unyielded >= YIELD_EVERY_BYTES {
+            unyielded = 0;
+            TimeoutFuture::new(0).await;
+            if !on_progress(tasks.bytes_read(), total) {
+                return Ok(None);
+            }
+        }
+    }
+    Ok(Some(survey))
+}
+
+async fn of_source(
+    api: &Api,
+    version: &Version,
+    on_progress: impl Fn(u64, u64) -> bool,
+) -> Result<Option<InputSurvey>, PageError> {
+    let view = api.source(&version.id.to_string()).await?;
+    let chunks = api.source_chunks(&view.version).await?;
+    let mut survey = InputSurvey::new(&version.split, &version.source.label());
+    let mut done = 0;
+    let on_chunk = |bytes| {
+        done += bytes;
+        on_progress(done, version.source.bytes)
+    };
+    let is_complete = survey_source(api, (version.id, &chunks), &mut survey, on_chunk).await?;
+    Ok(is_complete.then_some(survey))
+}
+
+fn of_types(error: TypeError) -> PageError {
+    PageError::new(ErrorCode::Split, error.to_string()).caused_by(Cause::Types(Box::new(error)))
+}

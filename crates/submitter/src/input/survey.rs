@@ -1,0 +1,64 @@
+//! Reads the input of a function on values for its [`InputSurvey`].
+
+use super::{InputFile, TaskReader};
+use crate::client::Client;
+use crate::error::ClientError;
+use crate::transport::Transport;
+use futures_util::{StreamExt as _, stream};
+use shared::ids::SourceId;
+use shared::job::input::{InputCutter, InputSurvey};
+use shared::job::leaf::Leaf;
+use shared::job::split::SplitSpec;
+use shared::program::function::TABLE_SPLIT;
+use std::pin::pin;
+
+/// Enough for the header and the first rows of a table.
+const HEAD_BYTES: u64 = 256 << 10;
+const MAX_LINE_BYTES: usize = 16 << 20;
+const FETCHES_AT_ONCE: usize = 4;
+
+/// The first lines of these files as a table would have them. Empty if they cannot be one.
+pub fn first_lines(files: Vec<impl InputFile>) -> Vec<u8> {
+    let cutter = InputCutter::new(&TABLE_SPLIT.with_size(HEAD_BYTES), MAX_LINE_BYTES)
+        .expect("the size is below the limit");
+    let first = TaskReader::new(files, cutter).next().and_then(Result::ok);
+    first.map(|task| task.bytes).unwrap_or_default()
+}
+
+/// The split and the chunk limit with which files are surveyed, given those of their job. In a small
+/// chunk of a table, the separator would be found among fewer rows.
+pub fn survey_split(split: &SplitSpec, chunk_limit: u64) -> (SplitSpec, u64) {
+    match (split, TABLE_SPLIT.size()) {
+        (SplitSpec::Csv { .. }, Some(size)) => (TABLE_SPLIT, chunk_limit.max(size)),
+        _ => (split.clone(), chunk_limit),
+    }
+}
+
+/// Downloads the chunks of shared data into `survey`. `on_chunk` gets the length of each, and
+/// returns whether to continue. Returns whether the survey is complete.
+pub async fn survey_source<T: Transport>(
+    client: &Client<T>,
+    (id, chunks): (SourceId, &[Leaf]),
+    survey: &mut InputSurvey,
+    mut on_chunk: impl FnMut(u64) -> bool,
+) -> Result<bool, ClientError> {
+    let wanted: Vec<_> = chunks
+        .iter()
+        .filter_map(|leaf| match *leaf {
+            Leaf::Chunk { sha256, len } => Some((sha256, len)),
+            Leaf::Range { .. } | Leaf::Subset { .. } => None,
+        })
+        .collect();
+    let fetched = stream::iter(wanted).map(|(sha256, len)| client.source_blob(id, sha256, len));
+    let mut fetched = pin!(fetched.buffered(FETCHES_AT_ONCE));
+    while survey.wants_more()
+        && let Some(chunk) = fetched.next().await
+    {
+        let chunk = chunk?;
+        survey.add(&chunk, None);
+        if !on_chunk(chunk.len() as u64) {
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}

@@ -1,0 +1,122 @@
+// Writes values as lines and reads them back (GUEST.md section 1, "Functions on values"). A line is
+// JSON with three additions: NaN and the infinities, integers of any length, and `5n` for a BigInt
+// that would otherwise be read as a number.
+"use strict";
+(function () {
+  // A script may declare these names for itself.
+  const { Set, BigInt, Proxy } = globalThis;
+
+  // Deeper values would overflow the engine's stack.
+  const MAX_DEPTH = 50;
+  const MAX_EXACT = Number.MAX_SAFE_INTEGER;
+  const ADVICE = {
+    Map: "Object.fromEntries(map)",
+    Date: "date.toISOString()",
+    Promise: "its awaited value",
+    undefined: "null for a missing value",
+    function: "the result of calling it",
+  };
+  // Libraries and the engine ask any object for these. Beside a column `Length`, it is a mistake.
+  const PROBED = ["then", "toJSON", "length"];
+
+  const plainPrototypes = new Set([Object.prototype, null]);
+  const isContainer = (value) =>
+    Array.isArray(value) || plainPrototypes.has(Object.getPrototypeOf(value));
+
+  // Whether `JSON.stringify` writes the line of a value. That is much faster than `encode`.
+  const isJson = (value, depth) => {
+    const type = typeof value;
+    if (type === "string" || type === "boolean" || value === null) return true;
+    if (type === "number") {
+      return value <= MAX_EXACT && value >= -MAX_EXACT && (value !== 0 || 1 / value > 0);
+    }
+    if (type !== "object" || depth >= MAX_DEPTH || !isContainer(value)) return false;
+    const items = Array.isArray(value) ? value : Object.values(value);
+    for (let at = 0; at < items.length; at++) {
+      if (!isJson(items[at], depth + 1)) return false;
+    }
+    return true;
+  };
+
+  const numberText = (number) => {
+    if (Object.is(number, -0)) return "-0.0";
+    // Digits alone would be read as a BigInt.
+    return Math.abs(number) > MAX_EXACT ? number.toExponential() : String(number);
+  };
+
+  const refuse = (value, path) => {
+    const isObject = typeof value === "object";
+    const type = isObject ? value.constructor?.name || "object" : typeof value;
+    const hasItems = isObject && Symbol.iterator in value;
+    const advice = ADVICE[type] ?? (hasItems ? "Array.from(value)" : "plain objects and arrays");
+    throw `${path} has the type ${type}, which cannot be sent: return ${advice} instead`;
+  };
+
+  const encode = (value, path, depth) => {
+    const type = typeof value;
+    if (type === "string" || type === "boolean" || value === null) return JSON.stringify(value);
+    if (type === "number") return numberText(value);
+    if (type === "bigint") return Number.isSafeInteger(Number(value)) ? `${value}n` : `${value}`;
+    if (type !== "object" || !isContainer(value)) refuse(value, path);
+    if (depth >= MAX_DEPTH) {
+      throw `the result contains itself, or is nested more than ${MAX_DEPTH} levels deep`;
+    }
+    const parts = [];
+    if (Array.isArray(value)) {
+      for (let at = 0; at < value.length; at++) {
+        parts.push(encode(value[at], `${path}[${at}]`, depth + 1));
+      }
+      return `[${parts.join(",")}]`;
+    }
+    for (const key of Object.keys(value)) {
+      parts.push(`${JSON.stringify(key)}:${encode(value[key], `${path}.${key}`, depth + 1)}`);
+    }
+    return `{${parts.join(",")}}`;
+  };
+
+  const TOKEN =
+    /"[^"\\]*(?:\\.[^"\\]*)*"|NaN|-?Infinity|-?(?:0|[1-9]\d*)(?:n|(?:\.\d+)?(?:[eE][+-]?\d+)?)/g;
+  const numberOf = (token) => {
+    if (token.endsWith("n")) return BigInt(token.slice(0, -1));
+    const number = Number(token);
+    return /^-?\d+$/.test(token) && !Number.isSafeInteger(number) ? BigInt(token) : number;
+  };
+
+  return {
+    lineOf: (value) => (isJson(value, 0) ? JSON.stringify(value) : encode(value, "result", 0)),
+
+    // For lines that are more than JSON. Each number is replaced by its place in a list, so that
+    // `JSON.parse` can read the rest.
+    readValue(line) {
+      const numbers = [];
+      const placeOf = (token) =>
+        token.startsWith('"') ? token : ` ${numbers.push(numberOf(token)) - 1} `;
+      const restore = (_, value) => (typeof value === "number" ? numbers[value] : value);
+      return JSON.parse(line.replace(TOKEN, placeOf), restore);
+    },
+
+    // Rows inherit from this. So it is asked only for columns that the table does not have.
+    strictRowPrototype(names) {
+      const known = names.join(", ").slice(0, 300);
+      const probed = PROBED.filter((word) => names.every((name) => name.toLowerCase() !== word));
+      const get = (object, name, row) => {
+        if (typeof name === "string" && !(name in object) && !probed.includes(name)) {
+          throw new Error(`the table has no column "${name}"; it has: ${known}`);
+        }
+        return Reflect.get(object, name, row);
+      };
+      const prototype = new Proxy({}, { get });
+      plainPrototypes.add(prototype);
+      return prototype;
+    },
+
+    // Makes reading this column of a row an error. A new value can still be assigned.
+    guardColumn(row, name, problem) {
+      const get = () => {
+        throw new Error(problem);
+      };
+      const set = (value) => void Object.defineProperty(row, name, { value, writable: true });
+      Object.defineProperty(row, name, { get, set, enumerable: true, configurable: true });
+    },
+  };
+})

@@ -1,0 +1,224 @@
+//! Functions on values in both languages: what travels, typed columns, and what is refused.
+
+mod random;
+
+use super::{python, run};
+use crate::programs::javascript;
+use crate::programs::job::{Job, assert_refused};
+use shared::job::input::InputSurvey;
+use shared::program::function::TABLE_SPLIT;
+
+/// Gives a job the args of a function on values.
+fn with_args(mut job: Job, args: &[&str]) -> Job {
+    job.local.args = args.iter().map(|arg| arg.as_bytes().to_vec()).collect();
+    job
+}
+
+/// Jobs of the same function in both languages.
+fn jobs(in_javascript: &str, in_python: &str, args: &[&str]) -> Vec<Job> {
+    let jobs = javascript::jobs(in_javascript).into_iter();
+    let jobs = jobs.chain([python::job(in_python)]);
+    jobs.map(|job| with_args(job, args)).collect()
+}
+
+/// The same over this table, with the types that the submitter decides.
+fn table_jobs(in_javascript: &str, in_python: &str, table: &str, choices: &[&str]) -> Vec<Job> {
+    let mut survey = InputSurvey::new(&TABLE_SPLIT, "table");
+    survey.add(table.as_bytes(), None);
+    let choices: Vec<_> = choices
+        .iter()
+        .map(|text| text.parse().expect("a choice"))
+        .collect();
+    let types = survey.decide(&choices).expect("types").arg;
+    jobs(
+        in_javascript,
+        in_python,
+        &["table=true", &format!("values={types}")],
+    )
+}
+
+#[test]
+fn both_languages_read_the_cells_of_each_type_alike() {
+    let table = "größe;n;x;y;id;big;ok\n\
+                 NA;−1 200;1.200,5;1,200.5;007;+09007199254740993;Y\n\
+                 ;n/a;-;-inf;8;\\N;0\n\
+                 \"a \"\"b\"\"\";3000000000;1,5E-2;.25;9;-0;NULL\n";
+    let expected = r#"["NA",-1200,1200.5,1200.5,"007",9007199254740993,true]
+[null,null,null,-Infinity,"8",null,false]
+["a \"b\"",3000000000,0.015,0.25,"9",0,null]
+"#;
+    for job in table_jobs(
+        "const mapValue = (row) => Object.values(row)",
+        "def map_value(row): return list(row.values())",
+        table,
+        &["big=integer", "ok=boolean"],
+    ) {
+        assert_eq!(run(&job, &[table]), (expected.to_owned(), String::new()));
+    }
+}
+
+#[test]
+fn a_missing_value_in_a_single_column_is_a_row() {
+    let table = "n\n1\n\"\"\n\n3\n";
+    for job in table_jobs(
+        "const mapValue = (row) => row.n",
+        "def map_value(row): return row['n']",
+        table,
+        &[],
+    ) {
+        assert_eq!(run(&job, &[table]).0, "1\nnull\n3\n");
+    }
+}
+
+#[test]
+fn a_column_that_is_missing_ambiguous_or_changed_is_an_error() {
+    let table = "item;kg;n\nsalt;1.200;1\n";
+    let refused = |in_javascript: &str, in_python: &str, input: &str, said: &str| {
+        let in_javascript = format!("const mapValue = (row) => ({in_javascript})");
+        let in_python = format!("def map_value(row): return {in_python}");
+        for job in table_jobs(&in_javascript, &in_python, table, &[]) {
+            assert_refused(job.run(input.as_bytes(), "files").1, said);
+        }
+    };
+    refused(
+        "row.Kg",
+        "row.get('Kg')",
+        table,
+        "no column \"Kg\"; it has: item, kg, n",
+    );
+    refused(
+        "{ ...row }",
+        "{**row}",
+        table,
+        "the column \"kg\" is ambiguous",
+    );
+    refused(
+        "1",
+        "1",
+        "item;kg;n\nsalt;1;1,5\n",
+        "column n: \"1,5\" does not fit the type integer",
+    );
+    refused("1", "1", "n;kg;item\n1;1;salt\n", "has other columns");
+}
+
+#[test]
+fn a_value_that_cannot_travel_is_named() {
+    let refused = |job: Job, said: &str| {
+        let job = with_args(job, &["values=text"]);
+        assert_refused(job.run(b"line\n", "files").1, said);
+    };
+    for (value, said) in [
+        ("{ a: [1, new Map()] }", "result.a[1] has the type Map"),
+        ("{ a: undefined }", "result.a has the type undefined"),
+        ("new (class Point {})()", "result has the type Point"),
+        ("((a) => (a.push(a), a))([])", "contains itself"),
+    ] {
+        for job in javascript::jobs(&format!("const mapValue = () => ({value})")) {
+            refused(job, said);
+        }
+    }
+    for (value, said) in [
+        ("{'a': [1, {2}]}", "result['a'][1] has the type set"),
+        ("[{1: 2}]", "result[0] has the key 1"),
+    ] {
+        refused(
+            python::job(format!("def map_value(_): return {value}")),
+            said,
+        );
+    }
+}
+
+#[test]
+fn generators_and_batches_give_several_values_and_a_list_is_otherwise_one() {
+    let args = ["input=range", "values=range"];
+    for (in_javascript, in_python, expected) in [
+        (
+            "const mapValue = async (n) => [n]",
+            "async def map_value(n): return [n]",
+            "[0]\n[1]\n",
+        ),
+        (
+            "function* mapValue(n) { if (n) { yield n; yield null; } }",
+            "def map_value(n):\n if n: yield n; yield None",
+            "1\nnull\n",
+        ),
+        (
+            "const mapBatch = (all) => all; const reduceValues = (all) => ({ all })",
+            "def map_batch(all): return all\ndef reduce_values(all): return {'all': all}",
+            "{\"all\":[0,1]}",
+        ),
+    ] {
+        for job in jobs(in_javascript, in_python, &args) {
+            assert_eq!(run(&job, &["0 2\n"]).0, expected);
+        }
+    }
+    let small = "const mapValue = (n) => BigInt(n);
+        const reduceValues = (all) => [all.reduce((a, b) => a + b, 2n ** 64n), ...all]";
+    for job in javascript::jobs(small) {
+        let (result, _) = run(&with_args(job, &args), &["0 2\n"]);
+        assert_eq!(result, "18446744073709551617\n0n\n1n\n");
+    }
+}
+
+#[test]
+fn a_reduce_on_text_is_warned_only_if_numbers_change_its_result() {
+    for (in_javascript, in_python, is_warned) in [
+        (
+            "lines.reduce((a, b) => (a > b ? a : b))",
+            "max(lines)",
+            true,
+        ),
+        (
+            "Math.max(...lines)",
+            "max(float(line) for line in lines)",
+            false,
+        ),
+        (
+            "(console.log('once'), calls++)",
+            "print('once') or next(calls)",
+            false,
+        ),
+        (
+            "{ while (lines[0] !== '9'); return 1 }",
+            "next(1 for _ in iter(int, 1) if lines[0] == '9')",
+            false,
+        ),
+    ] {
+        let in_javascript = format!(
+            "let calls = 0; const map = (line) => line; const reduce = (lines) => {in_javascript}"
+        );
+        let in_python = format!(
+            "calls = iter(range(9))\ndef map(line): return line\ndef reduce(lines): return {in_python}"
+        );
+        for job in jobs(&in_javascript, &in_python, &[]) {
+            let (_, notes) = run(&job, &["9\n10\n"]);
+            assert_eq!(
+                notes.contains("another result on numbers"),
+                is_warned,
+                "{in_python}: {notes}"
+            );
+            assert!(notes.matches("once").count() <= 1, "{notes}");
+        }
+    }
+}
+
+#[test]
+fn decimal_commas_from_an_earlier_stage_are_read_by_the_cells_around_them() {
+    // `twice` was computed, and the other columns were copied from a table with decimal commas.
+    let table =
+        "\"kg\",\"price\",\"twice\"\r\n\"1,250\",\"3,5\",\"2.5\"\n\"2,125\",\"1,75\",\"4.25\"\n";
+    for job in super::table_jobs(
+        "const mapRow = (row) => [number(row.kg), number(row.twice)]",
+        "def map_row(row): return [number(row['kg']), number(row['twice'])]",
+    ) {
+        assert_eq!(
+            run(&job, &[table]),
+            ("1.25\n2.5\n2.125\n4.25\n".to_owned(), String::new())
+        );
+    }
+    let stats = Job::of("csv-stats", &[]).text(table.as_bytes(), "files");
+    assert!(
+        stats.contains("kg\t2\t0\t0\t1.25\t2.125\t3.375\t"),
+        "{stats}"
+    );
+}

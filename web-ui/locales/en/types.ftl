@@ -1,0 +1,29 @@
+## What a function on values gets from the data
+
+types-title = Column types
+types-text = Text
+types-integer = Integer
+types-number = Number (1.5)
+types-decimal-comma = Number (1,5)
+types-boolean = True or false
+types-choose = Choose a type
+types-missing = Missing values: { $count }
+types-more = More columns: { $count }
+types-place = “{ $text }” in line { $line } of { $file }
+types-mixed = The column looks like numbers or booleans, but { $cell } can’t be read so. If your function reads it, correct the file or choose a type.
+types-string-field = The field { $name } looks like numbers, but { $cell } is a string, and reaches your function as one.
+types-table-as-lines = This data is a table, but it is split into lines. To get rows, use or publish it with the split csv:1MiB.
+types-two-readings = { $cell } can be read in two ways. Choose a type if your function reads this column.
+types-may-be-list = { $cell } may be a number or a list. Choose a type if your function reads this column.
+types-differ = The column has different types in different files. Choose one if your function reads it.
+types-line = Your function gets each line as
+types-line-value = a JSON value, such as a number or an object
+types-line-string = a string
+types-strings = Your function gets each line as a string.
+types-strings-because = Your function gets each line as a string, because { $cell } is not JSON.
+types-read-as-text = Read each line as a string
+types-reset = Reset the column types
+types-not-json = { $cell } is not JSON. JSON Lines has one whole value in each line.
+types-misfit = The type that you chose for the column { $name } doesn’t fit { $cell }.
+types-outdated = The column types that you chose don’t fit this data or this function.
+types-too-many = The tables have too many different headers or column types for one job. Post them in several jobs.

@@ -1,0 +1,29 @@
+## What a function on values gets from the data
+
+types-title = 列的类型
+types-text = 文本
+types-integer = 整数
+types-number = 数字（1.5）
+types-decimal-comma = 数字（1,5）
+types-boolean = 布尔值
+types-choose = 请选择类型
+types-missing = 缺失值：{ $count }
+types-more = 其余列数：{ $count }
+types-place = { $file }第 { $line } 行的“{ $text }”
+types-mixed = 此列看起来是数字或布尔值，但{ $cell }无法这样读取。如果函数要读取此列，请更正文件或选择类型。
+types-string-field = 字段 { $name } 看起来是数字，但{ $cell }是字符串，函数得到的也是字符串。
+types-table-as-lines = 这些数据是表格，但按文本行拆分。如需得到表格的行，请使用或以 csv:1MiB 的拆分方式发布。
+types-two-readings = { $cell }有两种读法。如果函数要读取此列，请选择类型。
+types-may-be-list = { $cell }可能是数字，也可能是列表。如果函数要读取此列，请选择类型。
+types-differ = 此列在不同文件中的类型不同。如果函数要读取此列，请选择一种类型。
+types-line = 函数得到的每一行是
+types-line-value = JSON 值，例如数字或对象
+types-line-string = 字符串
+types-strings = 函数得到的每一行都是字符串。
+types-strings-because = 函数得到的每一行都是字符串，因为{ $cell }不是 JSON。
+types-read-as-text = 将每一行读作字符串
+types-reset = 重置列的类型
+types-not-json = { $cell }不是 JSON。JSON Lines 的每一行都应是一个完整的值。
+types-misfit = 您为 { $name } 列选择的类型不适用于{ $cell }。
+types-outdated = 您选择的列类型不适用于当前的数据或函数。
+types-too-many = 这些表格的表头或列类型过多，无法放在一个作业中。请分成几个作业提交。
