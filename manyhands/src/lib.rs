@@ -270,7 +270,11 @@ async fn perform(command: Command) -> Result<()> {
         Command::Toolchain(args) => return args.run(),
         Command::Interruptible(command) => *command,
     };
-    let console = Console::default();
+    // A variable, because older commands would refuse a flag.
+    let console = match std::env::var_os("MANYHANDS_CLIENT") {
+        Some(_) => Console::for_client(),
+        None => Console::default(),
+    };
     console.quit_on_interrupt();
     let done = match command {
         InterruptibleCommand::Job(command) => command.run(&console).await,

@@ -2,8 +2,11 @@
 
 import pytest
 
+import eager
 import without_server
-from manyhands import Executor, _batch
+from manyhands import Executor, _batch, _job
+from manyhands._auto import offer
+from manyhands._report import report
 
 
 @pytest.fixture(autouse=True)
@@ -15,9 +18,25 @@ def no_sample(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.fixture
 def here(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_batch.Batch, "post", without_server.post)
+    monkeypatch.setattr(_job.Server, "count_volunteers", lambda *_: 2)
 
 
 @pytest.fixture(params=["here", pytest.param("volunteers", marks=pytest.mark.server)])
 def anywhere(request: pytest.FixtureRequest) -> None:
     if request.param == "here":
         request.getfixturevalue("here")
+
+
+@pytest.fixture
+def fresh_report():
+    report.reset()
+    yield
+    report.reset()
+
+
+@pytest.fixture
+def placed_eagerly(monkeypatch: pytest.MonkeyPatch) -> None:
+    eager.install(monkeypatch.setattr)
+    # The probes are then the last two calls.
+    monkeypatch.setattr(offer.secrets, "choice", lambda pieces: pieces[0])
+    monkeypatch.setattr(without_server.Job, "cancel", lambda _: None)

@@ -145,7 +145,7 @@ def unused_imports_get_stand_ins_and_fallbacks_work(pool):
     kinds, here = pool.submit(model.kinds), pool.submit(report, "unused_here")
     undrawn, drawn = (pool.submit(report, "maybe_draw", one) for one in (False, True))
     missing, grid = pool.submit(absent), pool.submit(lambda: len(filled.GRID))
-    assert "plots" not in _job_files.Code(pool._batches[-1]).used
+    assert "plots" not in _job_files.Code(pool._poster._batches[-1]).used
     yield
     assert kinds.result() == ("pure", "slow", "wrapper", None, None)
     assert here.result() == "fine" and undrawn.result() is True
@@ -179,7 +179,7 @@ def a_shared_argument_is_sent_once(pool):
     rows[0] = -1.0
     changed = pool.submit(take, 0, rows, alias=[rows])
     with tempfile.TemporaryDirectory() as folder:
-        _job_files.write(pool._batches[-1], Path(folder))
+        _job_files.write(pool._poster._batches[-1], Path(folder))
         assert len(list(Path(folder, "manyhands/arguments").iterdir())) == 1
         lines = Path(folder, "manyhands/calls").iterdir()
         # Only the changed list is in a line.
@@ -281,7 +281,7 @@ if __name__ == "__main__":
     FIGURE = plots.Figure()
     if "MANYHANDS_URL" not in os.environ:
         manyhands._batch.Batch.post = without_server.post
-    with manyhands.Executor() as pool, pool._changed:
+    with manyhands.Executor() as pool, pool._poster._changed:
         checks = [globals()[name](pool) for name in sys.argv[2:]]
         for check in checks:
             next(check)

@@ -5,10 +5,15 @@ runs only probes.
 """
 
 from manyhands._auto import dispatcher, offer, placing
+from manyhands._report import report
+
+
+def counts():
+    return tuple(report.totals[name] for name in ("home", "volunteers", "compared"))
 
 
 def install(patch=setattr):
-    def take_for_home(self):
+    def take_for_home(self, *_):
         waiting = [one for one in dict.fromkeys(self.queue) if one.is_waiting]
         taken = [one for one in waiting if one.is_probe or not one.profile.shares]
         is_filling = len(waiting) < 8 and not any(one.profile.calls for one in waiting)
@@ -32,6 +37,9 @@ def install(patch=setattr):
     patch(placing, "PIECE_S", 3600)
     patch(offer, "SETTLE_S", 0)
     patch(offer, "CHECK_S", 3600)
+    patch(offer, "REACH_S", 3600)
+    patch(offer, "ONE_IN", 1 << 60)
+    patch(placing, "SHORTEST_PIECE_S", 0)
     patch(placing.Backlog, "take_for_home", take_for_home)
     patch(placing.Profile, "would_gain", would_gain)
     then_feed(dispatcher.Dispatcher, "run_job")

@@ -29,12 +29,13 @@ def set_scale(scale):
 
 def logged(n):
     print(f"call {n}\n", end="", flush=True)
-    with open("results/log", "a") as log:
-        log.write(f"{n}\n")
     if n == 1 and is_remote():
         raise multiprocessing.TimeoutError("only there")
     if n == 2:
-        open("stray", "w").close()
+        with open("results/log", "a") as log:
+            log.write(f"{n}\n")
+    if n == 4:
+        print("past any redirection", file=sys.__stdout__, flush=True)
     return len(glob.glob("data/*")) if n == 3 else n
 
 
@@ -44,7 +45,7 @@ def differing(n):
 
 def drawn(_):
     numbers = [random.random(), DRAW.random(), random.Random().random()]
-    random.seed(os.getpid() + time.time_ns())
+    random.seed()
     return [*numbers, random.random()]
 
 

@@ -54,7 +54,9 @@ def each_submit_sees_the_state_of_its_moment(pool):
     def submit():
         calls.append((pool.submit(scaled), scaled()))
 
-    with pool._changed:  # One job, even if this process stalls between the calls.
+    with (
+        pool._poster._changed
+    ):  # One job, even if this process stalls between the calls.
         submit()
         CONFIG["rate"] = 2
         submit()
@@ -77,7 +79,7 @@ def each_submit_sees_the_state_of_its_moment(pool):
         submit()
     for future, expected in calls:
         assert future.result() == expected
-    assert [len(batch.snapshots) for batch in pool._batches] == [5]
+    assert [len(batch.snapshots) for batch in pool._poster._batches] == [5]
 
 
 def what_cannot_travel_or_is_not_reached_stays_here(pool):
@@ -94,7 +96,7 @@ def what_cannot_travel_or_is_not_reached_stays_here(pool):
         assert list(pool.map(look, [0])) == [(True, None, None)]
     guard, token = (str(one.message) for one in said)
     assert "settings.GUARD" in guard and "variable TOKEN" in token
-    assert b"not for volunteers" not in pool._batches[0].setup
+    assert b"not for volunteers" not in pool._poster._batches[0].setup
 
 
 def a_seed_is_kept_and_calls_without_one_differ(pool):
@@ -102,7 +104,7 @@ def a_seed_is_kept_and_calls_without_one_differ(pool):
         warnings.simplefilter("always")
         assert list(pool.map(Simulation(2).run, [0])) == [Simulation(2).run(0)]
         assert not said
-        with pool._changed:
+        with pool._poster._changed:
             seeded = [pool.submit(lambda: SEEDED.random()) for _ in range(2)]
             shared = Simulation(None)
             draws = [lambda: UNSEEDED.random(), functools.partial(shared.run, 0)]
@@ -141,7 +143,7 @@ def numpy_has_the_same_rules(pool):
 
     with warnings.catch_warnings():
         warnings.filterwarnings("ignore", ".*with a seed")
-        with pool._changed:
+        with pool._poster._changed:
             futures = [pool.submit(draw, n) for n in range(3)]
         columns = list(zip(*(future.result() for future in futures)))
     assert list(map(len, map(set, columns))) == [1, 1, 1, 3, 3]

@@ -1,11 +1,9 @@
 """Pools that use both places. `eager` decides where each call runs."""
 
-import functools
 import itertools
 import mmap
 import multiprocessing as standard
 import os
-import random
 import subprocess
 import sys
 import threading
@@ -14,42 +12,18 @@ from pathlib import Path
 
 import pytest
 
-import eager
 import manyhands
 import placed
 import without_server
-from manyhands import _batch, _job, multiprocessing
-from manyhands._auto import offer, packing, placing, variables, worker
-from manyhands._report import line, report
+from eager import counts
+from manyhands import _job, multiprocessing
+from manyhands._auto import objects, packing, placing
+from manyhands._report import line
 from test_executor import until
 
 Pool = multiprocessing.get_context("fork").Pool
 NUMBERS = list(range(8))
-
-
-@pytest.fixture(autouse=True)
-def fresh_report():
-    report.reset()
-    yield
-    report.reset()
-
-
-@pytest.fixture
-def placed_eagerly(monkeypatch):
-    eager.install(monkeypatch.setattr)
-    # The probes are then the last two calls.
-    monkeypatch.setattr(offer.secrets, "choice", lambda pieces: pieces[0])
-
-
-@pytest.fixture
-def here(monkeypatch, placed_eagerly):
-    monkeypatch.setattr(_batch.Batch, "post", without_server.post)
-    monkeypatch.setattr(_job.Server, "count_volunteers", lambda *_: 2)
-    monkeypatch.setattr(without_server.Job, "cancel", lambda _: None)
-
-
-def counts():
-    return tuple(report.totals[name] for name in ("home", "volunteers", "compared"))
+pytestmark = pytest.mark.usefixtures("fresh_report")
 
 
 def python(*args):
@@ -67,11 +41,11 @@ def test_each_call_has_its_effects_once(tmp_path, monkeypatch, capfd):
     with Pool(1, outputs=["results"]) as pool:
         assert pool.map(placed.logged, NUMBERS, 1) == [0, 1, 2, 1, 4, 5, 6, 7]
     printed, said = capfd.readouterr()
-    assert sorted(printed.splitlines()) == [f"call {n}" for n in NUMBERS]
-    assert sorted(map(int, Path("results/log").read_text().split())) == NUMBERS
-    assert Path("stray").exists() and counts() == (6, 2, 2)
+    lines = [*(f"call {n}" for n in NUMBERS), "past any redirection"]
+    assert sorted(printed.splitlines()) == lines
+    assert Path("results/log").read_text() == "2\n" and counts() == (6, 2, 2)
     assert "will see the code" in said.splitlines()[0]
-    for reason in ("only there", "stray would not come back", 'files=["data"]'):
+    for reason in ("only there", "they write results/log", 'files=["data"]'):
         assert said.count(reason) == 1
 
 
@@ -83,13 +57,13 @@ def test_a_function_without_a_seed_is_compared_and_repeats_no_numbers(recwarn):
     assert not [one for one in recwarn if "same numbers" in str(one.message)]
 
 
-@pytest.mark.usefixtures("here")
+@pytest.mark.usefixtures("here", "placed_eagerly")
 @pytest.mark.parametrize(
     ("function", "reason"),
     [
         (placed.differing, "first at result[1]:\n  this machine: 0."),
         (placed.unreturnable, "cannot travel back"),
-        (placed.timed, "they read the clock"),
+        (placed.timed, "it reads the clock"),
         (placed.with_program, "it starts a program"),
     ],
 )
@@ -100,16 +74,16 @@ def test_a_function_stays_at_home(function, reason, capfd):
     assert counts()[:2] == (16, 0) and capfd.readouterr().err.count(reason) == 1
 
 
-@pytest.mark.usefixtures("here")
+@pytest.mark.usefixtures("here", "placed_eagerly")
 @pytest.mark.parametrize("method", ["fork", "spawn"])
 def test_a_variable_that_workers_lack_is_not_sent(method, monkeypatch, capfd):
     with multiprocessing.get_context(method).Pool(1) as pool:
         monkeypatch.setattr(placed, "SCALE", 2)
-        assert pool.map(placed.scaled, NUMBERS, 1) == NUMBERS and not pool.jobs
-    assert "placed.SCALE is not the same" in capfd.readouterr().err
+        assert pool.map(placed.scaled, NUMBERS, 1) == NUMBERS
+    assert "placed.SCALE is not the same" in capfd.readouterr().err and not counts()[1]
 
 
-@pytest.mark.usefixtures("here")
+@pytest.mark.usefixtures("here", "placed_eagerly")
 def test_single_calls_share_a_job_and_have_the_initializer_and_one_callback_thread():
     seen = []
     with Pool(1, placed.set_scale, [3]) as pool:
@@ -126,7 +100,7 @@ def test_single_calls_share_a_job_and_have_the_initializer_and_one_callback_thre
     assert counts() == (3, 5, 2) and len(pool.jobs) == 1
 
 
-@pytest.mark.usefixtures("here")
+@pytest.mark.usefixtures("here", "placed_eagerly")
 @pytest.mark.parametrize("function", [placed.cached, placed.deleting, placed.shelling])
 def test_no_call_loses_a_file_or_an_effect(function, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
@@ -146,7 +120,7 @@ def test_a_call_that_ignores_a_failed_program_runs_at_home(tmp_path, monkeypatch
     assert not Path("3").exists() and counts()[1]
 
 
-@pytest.mark.usefixtures("here")
+@pytest.mark.usefixtures("here", "placed_eagerly")
 def test_a_file_that_workers_keep_open_is_not_replaced(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     os.mkdir("results")
@@ -156,14 +130,14 @@ def test_a_file_that_workers_keep_open_is_not_replaced(tmp_path, monkeypatch):
     assert pool.jobs and counts() == (8, 0, 0)
 
 
-@pytest.mark.usefixtures("here")
+@pytest.mark.usefixtures("here", "placed_eagerly")
 def test_what_cannot_travel_stays_at_home(capfd):
     with Pool(1, id, [standard.get_context("fork").Queue()]) as pool:
         assert pool.map(abs, NUMBERS, 1) == NUMBERS and not pool.jobs
     assert "initargs cannot travel" in capfd.readouterr().err
 
 
-@pytest.mark.usefixtures("here")
+@pytest.mark.usefixtures("here", "placed_eagerly")
 def test_without_volunteers_nothing_is_posted(monkeypatch, capfd):
     monkeypatch.setattr(_job.Server, "count_volunteers", lambda *_: 1)
     with Pool(1) as pool:
@@ -178,7 +152,7 @@ def test_without_a_server_all_calls_run_at_home(capfd):
     assert capfd.readouterr().err.count("pass url=") == 1
 
 
-@pytest.mark.usefixtures("here")
+@pytest.mark.usefixtures("here", "placed_eagerly")
 def test_a_map_waits_for_the_final_check_and_raises_its_failure(monkeypatch):
     tasks = without_server.Job._tasks
 
@@ -201,7 +175,7 @@ def test_a_map_waits_for_the_final_check_and_raises_its_failure(monkeypatch):
     assert raised.value.calls == (2, 3, 4, 5)
 
 
-@pytest.mark.usefixtures("here")
+@pytest.mark.usefixtures("here", "placed_eagerly")
 def test_a_difference_that_is_a_lie_is_raised(monkeypatch):
     def recompute(*_):
         raise manyhands.VerificationFailed("a lie")
@@ -211,7 +185,7 @@ def test_a_difference_that_is_a_lie_is_raised(monkeypatch):
         pool.map(placed.differing, NUMBERS, 1)
 
 
-@pytest.mark.usefixtures("here")
+@pytest.mark.usefixtures("here", "placed_eagerly")
 def test_terminate_cancels_the_job(monkeypatch):
     cancelled = threading.Event()
 
@@ -277,9 +251,9 @@ def test_a_pool_with_options_keeps_the_flags_of_the_command(tmp_path):
         script := tmp_path / "script.py"
     ).write_text("""import manyhands.multiprocessing as mp
 with mp.get_context("fork").Pool(1, trust=5) as pool:
-    print(pool._dispatcher.witness, pool._dispatcher.base.url)""")
+    print(pool._dispatcher.is_auto, pool._dispatcher.base.url)""")
     ran = python("-m", "manyhands", "--where=home", "--url=http://127.0.0.1:1", script)
-    assert ran.stdout == "None http://127.0.0.1:1\n"
+    assert ran.stdout == "False http://127.0.0.1:1\n"
     assert ran.stderr.startswith("manyhands: 0 calls ran at home and 0 on volunteers")
 
 
@@ -326,78 +300,11 @@ def test_an_executor_at_home_has_no_server_and_reports_a_dead_worker():
             list(pool.map(os._exit, NUMBERS))
 
 
-def test_a_chunk_is_cut_unless_its_calls_share_state():
-    items = []
-    for function, rows, count in [
-        (abs, zip(NUMBERS), 1),
-        (random.Random.random, zip(map(random.Random, NUMBERS)), 1),
-        (items.count, zip(NUMBERS), 1),
-        (items.append, zip(NUMBERS), 8),
-        (list.append, [(items, n) for n in NUMBERS], 8),
-        (functools.partial(slice, random.Random(1)), zip(NUMBERS), 8),
-    ]:
-        assert len(worker.run(function, list(rows), {}, 0)[0]) == count
-
-
-def test_the_rest_of_a_cut_chunk_runs_once(monkeypatch):
-    monkeypatch.setattr(placing, "PIECE_S", 1e-9)
-    monkeypatch.setattr(placing, "FIRST_JOB_S", 1e9)
-    with Pool(2) as pool:
-        assert pool.map(abs, range(50)) == list(range(50))
-    assert counts() == (50, 0, 0)
-
-
 def test_writable_arrays_in_shared_memory_are_found():
     import numpy
 
     for memory in (mmap.mmap(-1, 16), standard.RawArray("d", 2)):
         data = [threading.Lock(), numpy.ones(2), {"out": numpy.frombuffer(memory)[1:]}]
-        (found,) = variables.find(data, packing.is_shared_array)
+        (found,) = objects.find(data, packing.is_shared_array)
         found.flags.writeable = False
-        assert not variables.find(data, packing.is_shared_array)
-
-
-def backlog_of(calls, call_s):
-    backlog, piece = (
-        placing.Backlog(2),
-        placing.Piece(abs, range(calls), None, 0, print),
-    )
-    backlog.add([piece], profile := backlog.profile_of(abs))
-    piece.cutting = placing.Cutting()
-    piece.cutting.piece_s = 0.5
-    profile.measure(1, call_s)
-    return backlog, profile
-
-
-@pytest.mark.parametrize(
-    ("calls", "call_s", "posts"),
-    [(1000, 0.1, True), (100, 0.1, False), (6, 600, False), (10**6, 0.001, False)],
-)
-def test_calls_are_posted_only_if_enough_work_remains(calls, call_s, posts):
-    _, profile = backlog_of(calls, call_s)
-    assert profile.wants_job(2) == posts
-    profile.back_off(calls * call_s)
-    assert not profile.wants_job(2)
-
-
-def test_home_takes_over_posted_calls_and_then_the_job_ends():
-    backlog, profile = backlog_of(100, 0.125)
-    taken, events = backlog.take_for_home(), []
-    share = placing.Share(profile, events.append)
-    backlog.assign(share, backlog.choose_for_job(profile))
-    assert backlog.claim(share.pieces[-1]) and not profile.unposted
-    while not events:
-        backlog.running -= 1
-        (piece,) = backlog.take_for_home()
-        taken.append(piece)
-    assert [row for piece in taken for row in piece.rows] == list(range(96))
-    assert events == ["end"] and not backlog.claim(taken[-1])
-
-
-def test_the_idle_process_of_joblib_can_be_stopped():
-    from joblib.externals.loky.backend import get_context
-
-    witness = variables.Witness(get_context("loky"), ())
-    witness.spawn()
-    witness.stop()
-    assert not witness.process.is_alive()
+        assert not objects.find(data, packing.is_shared_array)

@@ -318,7 +318,7 @@ def endless(path):
     signal.pause()
 
 check = Check()
-check.start(manyhands.Executor(check=True)._batch_of(endless, [sys.argv[1:]], None))
+check.start(manyhands.Executor(check=True)._poster._batch_of(endless, [sys.argv[1:]], None))
 if input() == "stop":
     check.stop()
     input()

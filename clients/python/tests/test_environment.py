@@ -157,7 +157,7 @@ def test_a_function_that_measures_time_gets_one_warning(monkeypatch):
 
     monkeypatch.setattr(answers, "timing_functions", set())
     with pytest.warns(RuntimeWarning) as caught, manyhands.Executor() as pool:
-        with pool._changed:  # One job, even if this process stalls.
+        with pool._poster._changed:  # One job, even if this process stalls.
             futures = [
                 pool.submit(one) for one in (measure, measure, benchmark, innocent)
             ]
@@ -187,7 +187,7 @@ import os, manyhands
 os.environ.update(dict(LOADED_RATE="2"))
 def read(name):
     return os.getenv(name)
-manyhands.Executor()._batch_of(read, [], None)
+manyhands.Executor()._poster._batch_of(read, [], None)
 """)
     ran = subprocess.run([sys.executable, script], capture_output=True, text=True)
     assert "do not see the environment variable LOADED_RATE" in ran.stderr

@@ -15,8 +15,7 @@ import pytest
 
 import manyhands
 import travelling
-from manyhands._command import Command
-from manyhands._job import warning_in
+from manyhands._command import Command, Event
 
 # Tasks wait, because this needs three volunteers.
 UNMET_TRUST = 5
@@ -72,7 +71,9 @@ def test_map_keeps_the_order_reads_files_and_gives_equal_calls_other_numbers(
 @pytest.mark.server
 def test_each_call_has_its_own_exception_and_a_limit_ends_only_its_task():
     with manyhands.Executor(limits={"output": "4KiB"}) as pool:
-        with pool._changed:  # One job, even if this process stalls between the calls.
+        with (
+            pool._poster._changed
+        ):  # One job, even if this process stalls between the calls.
             fine, divides, is_odd, is_large = (
                 pool.submit(travelling.inverse, 4),
                 pool.submit(lambda n: travelling.inverse(n), 0),
@@ -100,17 +101,20 @@ def test_each_call_has_its_own_exception_and_a_limit_ends_only_its_task():
     assert list(map(type, elsewhere.values(errors="return"))) == kinds
 
 
-def test_a_warning_keeps_its_text_and_that_of_a_trial_is_not_repeated():
+def test_the_warnings_of_an_older_command_are_events_but_not_those_of_its_trial():
     text = "<fit 0>:2: RuntimeWarning: did not converge"
     of_tasks = f"Warnings in 1 of 2 tasks: {text}"
     lines = [f"Warning: {text}", f"  {text}", of_tasks]
-    assert list(map(warning_in, lines)) == [text, None, of_tasks]
+    events = map(Event.of_line, lines)
+    assert [one.message for one in events if one.code == "warning"] == [text, of_tasks]
 
 
 @pytest.mark.server
 def test_a_job_ends_when_its_last_future_is_cancelled():
     with manyhands.Executor(trust=UNMET_TRUST) as pool:
-        with pool._changed:  # One job, even if this process stalls between the calls.
+        with (
+            pool._poster._changed
+        ):  # One job, even if this process stalls between the calls.
             futures = [pool.submit(abs, n) for n in range(2)]
         (job,) = until(lambda: pool.jobs)
         assert futures[0].cancel() and job.status()["state"] != "cancelled"
@@ -175,7 +179,9 @@ def test_ctrl_c_cancels_the_job():
 def test_joblib_posts_all_its_calls_as_one_job():
     with manyhands.Executor() as pool, joblib.parallel_config(backend=pool.joblib()):
         calls = (joblib.delayed(travelling.inverse)(n=n) for n in [1, 2, 4])
-        with pool._changed:  # One job, even if this process stalls between the calls.
+        with (
+            pool._poster._changed
+        ):  # One job, even if this process stalls between the calls.
             values = joblib.Parallel(return_as="generator")(calls)
         assert list(values) == [1, 0.5, 0.25]
     assert len(pool.jobs) == 1

@@ -314,7 +314,7 @@ def test_errors_and_warnings_name_the_option(here: None) -> None:
     }
     with pytest.warns(UserWarning) as caught:
         # One job, even if this process stalls.
-        with manyhands.Executor(outputs="results") as pool, pool._changed:
+        with manyhands.Executor(outputs="results") as pool, pool._poster._changed:
             futures = [pool.submit(use, *case) for case in cases]
             pool.submit(use, "out/a", "w")
             pool.submit(use, "out/b", "w")

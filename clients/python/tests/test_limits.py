@@ -90,7 +90,7 @@ def test_the_simulation_of_the_guide_catches_up_after_a_restart(tmp_path):
 @pytest.mark.server
 def test_a_trial_groups_quick_calls_and_its_estimate_is_accepted():
     executor = manyhands.Executor(trust=UNMET_TRUST)
-    firsts = _sizing.first_calls(executor._batch_of(abs, zip(range(300)), None))
+    firsts = _sizing.first_calls(executor._poster._batch_of(abs, zip(range(300)), None))
     for _ in range(2):
         job = executor.start(abs, range(300))
         sizes = [len(task.lines) for task in job._all_tasks(["--with-input"])]
@@ -276,7 +276,7 @@ def test_a_pool_remembers_the_fuel_of_each_function(script):
 def test_the_remedy_for_few_proven_volunteers_is_shown_once_without_a_bar(capsys):
     server, bar = _job.Server((), False), tqdm(disable=True)
     for state in ["being recorded", "1 s left; node trust-room", "node trust-room"]:
-        server.show_state(state, bar)
+        server.show_state(state, bar, is_urgent="trust-room" in state)
     assert capsys.readouterr().err == "manyhands: 1 s left; node trust-room\n"
 
 

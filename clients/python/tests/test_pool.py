@@ -59,7 +59,7 @@ def gate(here: object, monkeypatch: pytest.MonkeyPatch) -> Iterator[threading.Ev
 
 def test_futures_end_with_their_tasks(gate: threading.Event) -> None:
     executor = manyhands.Executor()
-    with executor._changed:  # One job, even if this process stalls.
+    with executor._poster._changed:  # One job, even if this process stalls.
         slow, *quick = [executor.submit(inverse, n) for n in (1, 2, 0)]
     waited = concurrent.futures.wait([slow, *quick], 240, "FIRST_EXCEPTION")
     assert waited == (set(quick), {slow})
@@ -75,7 +75,7 @@ def test_a_job_that_has_delivered_results_ends_when_no_future_waits(
     cancelled = threading.Event()
     monkeypatch.setattr(without_server.Job, "cancel", lambda _: cancelled.set())
     executor = manyhands.Executor()
-    with executor._changed:  # One job, even if this process stalls.
+    with executor._poster._changed:  # One job, even if this process stalls.
         slow, quick = [executor.submit(inverse, n) for n in (1, 2)]
         if is_cancelled_first:
             slow.cancel()
@@ -86,17 +86,17 @@ def test_a_job_that_has_delivered_results_ends_when_no_future_waits(
 @pytest.mark.usefixtures("here")
 def test_a_failed_call_does_not_lose_the_finished_calls_of_its_task() -> None:
     with manyhands.Executor() as executor:
-        batch = executor._batch_of(inverse, [[0], [2]], 2)
+        batch = executor._poster._batch_of(inverse, [[0], [2]], 2)
         # As `map` does, but before this thread could be too late for it.
         batch.calls[0][2].add_done_callback(lambda _: batch.cancel())
-        executor._launch(batch)
+        executor._poster._launch(batch)
     assert [call.value for call in executor.jobs[0].finished()] == [None, 0.5]
 
 
 @pytest.mark.usefixtures("gate")
 def test_an_exit_in_the_thread_of_a_job_leaves_no_future_waiting() -> None:
     executor = manyhands.Executor()
-    with executor._changed:  # One job, even if this process stalls.
+    with executor._poster._changed:  # One job, even if this process stalls.
         slow, quick = [executor.submit(inverse, n) for n in (1, 2)]
         quick.add_done_callback(lambda _: sys.exit())
     assert "SystemExit" in str(slow.exception(60))
@@ -260,7 +260,7 @@ def test_counts_of_workers_never_hold_calls_back(
     with manyhands.Executor(100) as executor:
         list(executor.map(abs, range(200)))
         with joblib.Parallel(1, executor.joblib(), return_as="generator") as parallel:
-            with executor._changed:  # One job, even if this process stalls.
+            with executor._poster._changed:  # One job, even if this process stalls.
                 values = parallel(joblib.delayed(abs)(n) for n in range(5))
             list(values)
     assert (here[0][:100], here[1:]) == ([1] * 100, [[1] * 5])

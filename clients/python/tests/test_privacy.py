@@ -187,7 +187,7 @@ def with_attribute(n): pass
 def ignore(*args): pass
 def refused(function, *args, **options):
     try:
-        manyhands.Executor(**options)._batch_of(function, [args], None)
+        manyhands.Executor(**options)._poster._batch_of(function, [args], None)
     except manyhands.CannotTravel as error:
         print(error)
         return "environment" in str(error)
@@ -255,7 +255,7 @@ def read(_):
     os.getenv("ABSENT"), os.getenv("PRESENT"), os.getenv("KEPT"), os.getenv("EXTENDED")
     os.getenv("SKIPPED"), os.getenv("REMOVED")
 with warnings.catch_warnings(record=True) as said:
-    batch = manyhands.Executor(environment=["LISTED", "UNSET"])._batch_of(read, [[0]], None)
+    batch = manyhands.Executor(environment=["LISTED", "UNSET"])._poster._batch_of(read, [[0]], None)
 print(*batch.snapshots[0].state[1].items())
 print(*(str(one.message).split('"')[1] for one in said))
 """
@@ -281,7 +281,7 @@ def test_the_option_takes_only_names(given):
 def warnings_of(function, *args, **options):
     with warnings.catch_warnings(record=True) as said:
         warnings.simplefilter("always")
-        manyhands.Executor(**options)._batch_of(function, [args], None)
+        manyhands.Executor(**options)._poster._batch_of(function, [args], None)
     return "\n".join(str(one.message) for one in said)
 
 

@@ -338,7 +338,7 @@ def study(tmp_path, monkeypatch):
 
 def job_of(function, folder, **options):
     """The flags for Python, and the modules that the job's script names."""
-    batch = manyhands.Executor(**options)._batch_of(function, [()], None)
+    batch = manyhands.Executor(**options)._poster._batch_of(function, [()], None)
     flags = _job_files.write(batch, folder)
     lines = (folder / "manyhands_job.py").read_text().splitlines()
     return (
@@ -394,7 +394,7 @@ def test_a_refused_package_is_named_with_its_import(study, monkeypatch):
 
     process = types.SimpleNamespace(returncode=2)
     command = types.SimpleNamespace(
-        answer=refuse, messages=[], process=process, interrupt=id
+        answer=refuse, events=[], process=process, interrupt=id
     )
     monkeypatch.setattr(manyhands._job.Server, "command", lambda *_: command)
     with pytest.raises(

@@ -132,7 +132,7 @@ def test_the_fitting_of_sklearn_runs_where_joblib_would_run_it(monkeypatch):
         return {*Parallel(**options)(delayed(place)(1) for _ in range(3))}
 
     # New processes would take seconds to import scikit-learn.
-    from manyhands._joblib import ORIGINALS
+    from manyhands._joblib_calls import ORIGINALS
 
     monkeypatch.setitem(ORIGINALS, "loky", ORIGINALS["multiprocessing"])
     monkeypatch.setattr(

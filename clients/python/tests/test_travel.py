@@ -199,13 +199,13 @@ def test_a_large_change_between_two_calls_begins_another_job(monkeypatch):
     def first_byte():
         return data[0]
 
-    with manyhands.Executor() as pool, pool._changed:
+    with manyhands.Executor() as pool, pool._poster._changed:
         futures = []
         for first in (1, 1, 2):
             data[0] = first
             futures.append(pool.submit(first_byte))
     assert [future.result() for future in futures] == [1, 1, 2]
-    assert len(pool._batches) == 2
+    assert len(pool._poster._batches) == 2
 
 
 @pytest.mark.parametrize(

@@ -20,7 +20,7 @@ import without_server
 from manyhands import _batch, _hints, _job, _processes, _report
 from manyhands.__main__ import make_parser
 from manyhands._check import comparison
-from manyhands._command import Command
+from manyhands._command import Command, Event
 from manyhands._guest import wire
 from manyhands._results import sample
 from test_executor import until
@@ -401,11 +401,11 @@ def test_compute_here_is_refused_where_calls_run_at_home(where):
 
 @pytest.mark.parametrize(
     ("before", "start"),
-    [("", "A job stands still."), (f"Job {'0' * 64}: In doubt. ", "In doubt.")],
+    [("", "A job stands still."), ("In doubt. ", "In doubt.")],
 )
 @pytest.mark.parametrize("option", ["compute_here=True", "--compute-here", None])
 def test_a_standstill_names_its_remedy_once(script, before, start, option, capsys):
-    script.said = [before + REMEDY] * 2
+    script.said = [Event("standstill", before + REMEDY, before and "0" * 64)] * 2
     base = manyhands.Executor(check=False, progress=False, compute_here=not option)
     base._settings.outputs.has_flags = option == "--compute-here"
     manyhands.Pool(executor=base).map(abs, [0])
@@ -415,7 +415,7 @@ def test_a_standstill_names_its_remedy_once(script, before, start, option, capsy
 
 
 def test_warnings_and_errors_spell_the_options_for_python(script):
-    script.said = [f"Warning: In doubt. {REMEDY}"]
+    script.said = [Event("warning", f"In doubt. {REMEDY}")]
     with pytest.warns(UserWarning, match=r"^In doubt\..*pass compute_here=True"):
         six_calls()
     said = f"{REMEDY}\nTo use the result anyway, add --accept-doubt --recompute 0."

@@ -1,5 +1,6 @@
 """Computes the jobs of executors in this machine's Python, with a process for each job."""
 
+import contextlib
 import itertools
 import json
 import subprocess
@@ -9,7 +10,7 @@ import warnings
 from pathlib import Path
 
 from manyhands import _job, _job_files, _sizing
-from manyhands._command import Command
+from manyhands._command import Command, Event
 from manyhands._results import answers, finished, suspects
 
 # Like the program python, it seeds `random` with each line.
@@ -45,6 +46,9 @@ class Job(_job.Job):
             own, records = finished.split(dict(itertools.islice(pairs, calls)))
             yield finished.Task(number, own, [], records=records)
 
+    def _cancelled_if_killed(self):
+        return contextlib.nullcontext()
+
     def _why_unfinished(self):
         return "the process of the job has failed"
 
@@ -57,19 +61,19 @@ def post(batch, _):
 def play(script, monkeypatch):
     """Each command prints what `script.run` yields.
 
-    An object with `kind` is its error, and a string is a line on stderr.
+    An object with `kind` is its error, and an `Event` is a message.
     """
 
     class Scripted(Command):
-        def __init__(self, args, folder=None, on_message=None):
+        def __init__(self, args, folder=None, on_event=None):
             self.printed = script.run(args, folder)
             self.process, self.returncode = self, 0
-            self.interrupt, self.on_message = script.interrupted.set, on_message
+            self.interrupt, self.on_event = script.interrupted.set, on_event
 
         def lines(self):
             for one in self.printed:
-                if isinstance(one, str):
-                    self.on_message(one)
+                if isinstance(one, Event):
+                    self.on_event(one)
                     continue
                 if "kind" in one:
                     self.error, self.returncode = one, 7

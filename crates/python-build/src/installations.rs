@@ -14,6 +14,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
+use terminal::event::Code;
 use terminal::failure::{Exit, given_exit, in_words, with_exit};
 
 const RESOLVED_FOR: Duration = Duration::from_hours(24);
@@ -165,7 +166,9 @@ fn install_with_cache(
     if let Some(installed) = fresh.and_then(read) {
         return Ok(installed);
     }
-    sources.console.say("Installing the packages…");
+    sources
+        .console
+        .report(Code::State, "Installing the packages…");
     remove_old(&cache);
     let scratch = sources.scratch()?;
     let installed = installer::install(list, python, pins, scratch.path())?;

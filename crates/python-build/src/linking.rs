@@ -23,6 +23,7 @@ use shared::text::plain::plain;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
+use terminal::event::Code;
 
 macro_rules! embedded {
     ($($name:literal),* $(,)?) => {
@@ -150,11 +151,14 @@ impl Linking<'_> {
             let pending: Vec<&FileStream> = packages.iter().chain([&library]).collect();
             size::check_program(&without_files, &pending, &unpacked)?;
         }
-        console.say(&format!(
-            "Linking {} with Python {}, once on this machine…",
-            self.set.name(),
-            release.python()
-        ));
+        console.report(
+            Code::State,
+            &format!(
+                "Linking {} with Python {}, once on this machine…",
+                self.set.name(),
+                release.python()
+            ),
+        );
 
         let mut sources = Archive::default();
         sources.add(&library_folder, &library);
@@ -195,7 +199,9 @@ impl Linking<'_> {
 
     /// Imports the packages and compares some answers. Returns what is wrong.
     fn check(self, original: &[u8]) -> Result<Option<String>> {
-        self.sources.console.say("Checking the linked program…");
+        self.sources
+            .console
+            .report(Code::State, "Checking the linked program…");
         let modules = Vec::from_iter(self.set.contents().modules).join(" ");
         let (engine, module) = (self.engine()?, self.rewritten(original)?);
         let stage = Stage::new(&engine, &module, &["check", &format!("modules={modules}")])?;

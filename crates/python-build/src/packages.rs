@@ -15,6 +15,7 @@ use shared::program::notes::PythonSet;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use terminal::console::Console;
+use terminal::event::Code;
 
 /// Folder of the job's files in which `harness_packages.py` looks for packages.
 pub const FOLDER: &str = "site-packages";
@@ -95,7 +96,10 @@ impl Packages {
         let compiled = if let Some(compiled) = FileStream::read(&path) {
             compiled
         } else {
-            console.say("Compiling the packages, once for these versions…");
+            console.report(
+                Code::State,
+                "Compiling the packages, once for these versions…",
+            );
             let engine = Engine::in_processes(engine.clone())?;
             let stage = Stage::new(&engine, module, &["compile"])?;
             let compiled = FileStream::from(stage.compile(self.sources.parts(true), console)?);

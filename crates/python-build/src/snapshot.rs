@@ -10,6 +10,7 @@ use shared::ids::Digest;
 use std::collections::BTreeSet;
 use std::path::Path;
 use terminal::console::Console;
+use terminal::event::Code;
 
 /// `programs/python/runtime/start.c` looks for it.
 const SNAPSHOT: &str = "site-packages/.snapshot";
@@ -29,7 +30,10 @@ pub fn take(
     let files: Vec<_> = files.collect();
     let key = format!("snapshot {} {imports} {files:?}", Digest::of(module));
     let memory = get_or_make(cache, &key, || {
-        console.say("Importing the packages once, so that tasks start quickly…");
+        console.report(
+            Code::State,
+            "Importing the packages once, so that tasks start quickly…",
+        );
         let engine = Engine::in_processes(engine.clone())?;
         let stage = Stage::new(&engine, module, &["snapshot", &imports])?;
         Ok(stage.with_files(packages)?.run()?)

@@ -1,7 +1,9 @@
 //! Messages on stderr, above progress bars, and what Ctrl-C prints when it ends a command.
 
+use crate::event::{Code, Event};
 use indicatif::MultiProgress;
 use platform::signals::Signals;
+use shared::ids::JobId;
 use shared::text::plain::plain_lines;
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{RecvTimeoutError, sync_channel};
@@ -21,9 +23,31 @@ pub struct Console {
     bars: MultiProgress,
     /// Temporary files and folders, each folder before what is in it.
     temporaries: Arc<Mutex<Vec<PathBuf>>>,
+    /// Whether messages are lines of JSON.
+    has_client: bool,
 }
 
 impl Console {
+    /// For a command that a client program has started. It prints events, and on Unix it ends when
+    /// its standard input closes, so that it never outlives the client.
+    pub fn for_client() -> Self {
+        let console = Self {
+            has_client: true,
+            ..Self::default()
+        };
+        // On Windows, a waiting read blocks every other use of the pipe's handle.
+        if cfg!(unix) {
+            let orphan = console.clone();
+            std::thread::spawn(move || {
+                // An error ends the input too.
+                let _ = std::io::copy(&mut std::io::stdin(), &mut std::io::sink());
+                orphan.remove_temporaries();
+                std::process::exit(INTERRUPTED)
+            });
+        }
+        console
+    }
+
     /// Sets what to tell the user after an interruption, such as how to continue.
     pub fn set(&self, words: impl Into<String>) {
         *self.words.lock().unwrap_or_else(PoisonError::into_inner) = words.into();
@@ -44,8 +68,42 @@ impl Console {
     /// Prints a message without breaking a progress bar. Parts of it may come from coordinators and
     /// guests.
     pub fn say(&self, words: &str) {
+        self.report(Code::Note, words);
+    }
+
+    /// Like [`Self::say`], for a message that a client acts on.
+    pub fn report(&self, code: Code, words: &str) {
+        self.print(code, None, words);
+    }
+
+    /// Like [`Self::report`]. People read the job's id before the words.
+    pub fn report_on(&self, job: JobId, code: Code, words: &str) {
+        self.print(code, Some(job), words);
+    }
+
+    /// Lets a client cancel the job, whatever becomes of this command.
+    pub fn report_posted(&self, job: JobId) {
+        if self.has_client {
+            self.report_on(job, Code::Posted, "posted");
+        }
+    }
+
+    fn print(&self, code: Code, job_id: Option<JobId>, words: &str) {
         let words = plain_lines(words);
-        self.bars.suspend(|| eprintln!("{words}"));
+        self.bars.suspend(|| match job_id {
+            _ if self.has_client => {
+                for message in words.lines() {
+                    let event = Event {
+                        code,
+                        job_id,
+                        message,
+                    };
+                    eprintln!("{}", event.to_json());
+                }
+            }
+            Some(job) => eprintln!("Job {job}: {words}"),
+            None => eprintln!("{words}"),
+        });
     }
 
     /// Does `work` on this thread, and prints a message if it takes long.
@@ -54,7 +112,7 @@ impl Console {
         std::thread::scope(|scope| {
             scope.spawn(move || {
                 if is_done.recv_timeout(NOTICE_AFTER) == Err(RecvTimeoutError::Timeout) {
-                    self.say(words);
+                    self.report(Code::State, words);
                 }
             });
             let result = work();
@@ -104,13 +162,17 @@ impl Console {
         let words = self.words.lock().unwrap_or_else(PoisonError::into_inner);
         // If the bar cannot be cleared, it only stays on the screen.
         let _ = self.bars.clear();
+        self.remove_temporaries();
+        eprintln!("Interrupted. {words}");
+        std::process::exit(INTERRUPTED)
+    }
+
+    fn remove_temporaries(&self) {
         let paths = self.temporaries.lock();
         let paths = paths.unwrap_or_else(PoisonError::into_inner);
         for path in paths.iter().rev() {
             // It may not exist yet, or no longer.
             let _ = std::fs::remove_file(path).or_else(|_| std::fs::remove_dir(path));
         }
-        eprintln!("Interrupted. {words}");
-        std::process::exit(INTERRUPTED)
     }
 }

@@ -5,6 +5,7 @@
 extern crate platform;
 
 pub mod console;
+pub mod event;
 pub mod failure;
 pub mod progress;
 pub mod small_file;

@@ -16,6 +16,7 @@ use shared::program::manifest::Manifest;
 use shared::program::python::trusted_pythons;
 use shared::submitter::job_files::check_support;
 use submitter::publication::publish;
+use terminal::event::Code;
 use tokio::task::spawn_blocking;
 
 /// Adds the function's packages to `plan`.
@@ -81,9 +82,10 @@ async fn publish_once(set: &PackageSet, module: Vec<u8>, session: &Session) -> R
     }
     let size = crate::print::size(module.len() as u64);
     let name = set.name();
-    session
-        .console
-        .say(&format!("Publishing {name} ({size}), once on this server…"));
+    session.console.report(
+        Code::State,
+        &format!("Publishing {name} ({size}), once on this server…"),
+    );
     let rewriting = spawn_blocking(move || LocalProgram::new(module, None));
     let program = rewriting.await.context("rewriting has panicked")??;
     Ok(publish(&program, client, true).await?)

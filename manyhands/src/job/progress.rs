@@ -8,6 +8,7 @@ use shared::api::jobs::{Activity, JobView, WaitingReason};
 use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 use submitter::submission::Progress;
+use terminal::event::Code;
 use terminal::progress::{byte_bar, task_bar};
 
 /// Without a terminal, new numbers are printed after a tenth of the wait so far, within these bounds.
@@ -122,14 +123,22 @@ impl TaskBar {
         if !self.bar.is_hidden() {
             self.bar.set_prefix(activity.line());
         } else if let Some(line) = self.log.line_if_due(&activity, self.began.elapsed()) {
-            self.console.say(&format!("Job {}: {line}", job.job_id));
+            let lacks_proven = activity
+                .reason()
+                .is_some_and(|reason| reason.lacks_proven());
+            let code = if lacks_proven {
+                Code::FewProven
+            } else {
+                Code::State
+            };
+            self.console.report_on(job.job_id, code, line);
         }
         let standstill = job.waiting.filter(WaitingReason::can_be_finished_here);
         let since = self.stands_still_since.unwrap_or_else(Instant::now);
         self.stands_still_since = standstill.map(|_| since);
         if self.advises && standstill.is_some() && since.elapsed() >= ADVICE_AFTER {
             self.advises = false;
-            self.console.say(&compute_here(whole));
+            self.console.report(Code::Standstill, &compute_here(whole));
         }
     }
 

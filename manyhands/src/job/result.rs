@@ -43,6 +43,7 @@ use submitter::guest_reducer::{SpooledCollection, SpooledReduction};
 use submitter::output_file::{Output, Written};
 use submitter::program_of::JobProgram;
 use submitter::reader::{Machine as _, Stage, Wait};
+use terminal::event::Code;
 
 /// Reads a job, and delivers its result as the user's options say.
 #[derive(Debug)]
@@ -436,8 +437,8 @@ async fn print_warnings(
         if let Some(first) = reported.texts.first() {
             let (id, all_tasks) = (job.id(), counted(job.job().task_count, "task"));
             let (warned, task) = (reported.tasks, first.task);
-            session.console.say(&format!(
-                "Warnings in {warned} of {all_tasks}: {}. The whole log of a task: manyhands job log {id} --task {task}",
+            session.console.report(Code::Warning, &format!(
+"Warnings in {warned} of {all_tasks}: {}. The whole log of a task: manyhands job log {id} --task {task}",
                 listed(&reported.texts)
             ));
         }

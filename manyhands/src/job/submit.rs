@@ -657,6 +657,7 @@ impl SubmitArgs {
         session.console.say(&notice);
         let submitted = prepared.submit(client).await.map_err(explain_refusal)?;
         let id = prepared.id();
+        session.console.report_posted(id);
         session.console.set(format!(
             "Job {id} was submitted, but some of its inputs are missing. Cancel it with: manyhands job cancel {id}"
         ));

@@ -31,6 +31,7 @@ use submitter::input_files::InputFiles;
 use submitter::local_trial::{LocalTrial, blocking};
 use submitter::submission::{PreparedJob, Submission, SubmissionInput};
 use submitter::trial::can_measure;
+use terminal::event::Code;
 
 #[derive(Debug, Default, Args)]
 pub(super) struct TrialArgs {
@@ -255,7 +256,7 @@ impl TrialOptions {
             choice = self.measure(trial, debuggee);
         }
         for warning in trial.sandbox.lost_files().warnings() {
-            self.console.say(&warning);
+            self.console.report(Code::LostFiles, &warning);
         }
         Ok(choice)
     }

@@ -11,6 +11,7 @@ use shared::ids::JobId;
 use std::collections::BTreeSet;
 use submitter::error::ClientError;
 use submitter::reader::Appealed;
+use terminal::event::Code;
 
 /// Says why a command waits for a repair, but not again for each repaired result.
 #[derive(Debug, Default)]
@@ -25,11 +26,12 @@ impl VerdictLog {
             return;
         }
         self.told = stage;
-        let mut words = format!("Job {job}: {}", status(verdict));
         if verdict.evidence.obstacle.is_some() {
-            words = format!("{words} {}", compute_here(job));
+            let words = format!("{} {}", status(verdict), compute_here(job));
+            console.report_on(job, Code::Standstill, &words);
+        } else {
+            console.report_on(job, Code::State, &status(verdict));
         }
-        console.say(&words);
     }
 }
 

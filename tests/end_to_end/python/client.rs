@@ -97,6 +97,16 @@ fn pools_share_their_calls_between_home_and_volunteers() {
 }
 
 #[test]
+fn calls_that_are_unsafe_on_volunteers_run_at_home() {
+    pytest("test_auto_safety.py", &cluster(&["ann", "bob"]));
+}
+
+#[test]
+fn the_jobs_of_a_killed_script_are_cancelled() {
+    pytest("test_auto_at_home.py", &cluster(&["ann", "bob"]));
+}
+
+#[test]
 fn calls_that_miss_a_module_on_volunteers_run_at_home() {
     let cluster = cluster(&["ann", "bob"]);
     pytest("test_privacy.py::test_missed_modules", &cluster);

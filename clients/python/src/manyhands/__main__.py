@@ -20,8 +20,9 @@ from typing import Any
 from . import _dry_run
 from ._auto.executor import HomeExecutor
 from ._auto.pool import Mixin, subclass_of
-from ._executor import DEFAULT_URL, Executor
+from ._executor import Executor
 from ._pool import Pool
+from ._poster import DEFAULT_URL
 from ._processes import ProcessExecutor
 from ._report import report, say
 from .multiprocessing import Pool as AutoPool

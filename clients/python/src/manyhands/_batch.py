@@ -26,7 +26,7 @@ from ._errors import Error, VerificationFailed
 from ._guest import wire
 from ._guest.loading import call_all
 from ._guest.values import text
-from ._job import CANCELLED, JOB_ID, Job, Server
+from ._job import CANCELLED, Job, Server
 from ._paths import Outputs
 from ._report import report
 from ._results.answers import Call
@@ -180,6 +180,8 @@ class Batch:
         self.task_of: dict[int, int] = {}
         # A wrong result that the check has led to, possibly in its own thread.
         self.failure: VerificationFailed | None = None
+        # See `_guest.state.observed`.
+        self.observed: tuple[Any, dict[str, Any]] | None = None
 
     def sibling(self) -> "Batch":
         """An empty batch of the same `map`, with the variables that `complete` has fixed."""
@@ -499,8 +501,9 @@ class Batch:
                 bar.total = posted["task_count"]
             except BaseException as error:
                 # It may have been posted before the command was ended.
-                if found := JOB_ID.search("\n".join(posting.messages)):
-                    cancel_quietly(Job(server, found[1]))
+                ids = (one.job_id for one in posting.events if one.code == "posted")
+                if job_id := next(ids, None):
+                    cancel_quietly(Job(server, job_id))
                 elif type(error) is Error and posting.process.returncode == REFUSED:
                     places = _job_files.Code(self).used
                     error.args = (package_plan.explain_refusal(str(error), places),)

@@ -6,6 +6,9 @@ from typing import Any
 class Error(Exception):
     """A job was refused or has failed, or the server cannot be reached."""
 
+    # The `kind` of the command's error, if it has led to this one.
+    _kind = ""
+
 
 class VerificationFailed(Error):
     """A result is known to be wrong, was revoked, or is forged."""

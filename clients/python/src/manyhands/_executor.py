@@ -1,32 +1,25 @@
-"""The executor: posts calls and programs as jobs."""
+"""The executor: takes the options, chooses where calls run, and posts jobs of programs."""
 
 import concurrent.futures
 import contextlib
-import dataclasses
 import json
 import os
 import posixpath
 import tempfile
-import threading
-import time
-import warnings
-from collections import deque
 from collections.abc import Callable, Generator, Iterable, Iterator, Mapping
-from itertools import islice
 from pathlib import Path
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
 
 from . import _dry_run, _hints, _progress, _windows
 from ._auto.dispatcher import check_where
-from ._batch import Batch, History, Settings
-from ._capture.pickling import Outdated
-from ._errors import Error, VerificationFailed
+from ._batch import Settings
+from ._errors import VerificationFailed
 from ._job import Job, Priority, Server
 from ._paths import Outputs
-from ._results.answers import Call
+from ._poster import Poster, check_count
+from ._processes import ProcessExecutor
 from ._results.sample import Budget, Recompute, Sample, check_recompute
-from ._sizing import Sizing
 
 if TYPE_CHECKING:
     from ._auto.executor import HomeExecutor
@@ -34,16 +27,6 @@ if TYPE_CHECKING:
 P = ParamSpec("P")
 T = TypeVar("T")
 PathLike = str | os.PathLike[str]
-
-# The default of the command's flag `--url`.
-DEFAULT_URL = "http://127.0.0.1:8080"
-# Calls of `submit` become one job until none has come for so long, or until the first
-# has waited so long. Seconds.
-QUIET, LONGEST_WAIT = 0.05, 2.0
-REPEATED = (
-    "this map repeats an earlier one, so any random numbers are the same again: "
-    "for new ones, use manyhands.Pool or pass the number of the round as an argument"
-)
 
 
 def flags_of(**options: object) -> list[str]:
@@ -123,30 +106,6 @@ def variable_names(given: Iterable[str]) -> tuple[str, ...]:
             "name environment variables without their values, and set these in os.environ"
         )
     return tuple(names)
-
-
-def check_count(name: str, count: int | None) -> None:
-    if count is not None and count < 1:
-        raise ValueError(f"{name} must be greater than 0")
-
-
-def buffered(
-    calls: "Iterator[concurrent.futures.Future[T]]", size: int, end: float | None
-) -> Iterator[T]:
-    """Keeps so many calls ahead of the results. `end` is a deadline by `time.monotonic`."""
-    futures = deque(islice(calls, size))
-
-    def results() -> Iterator[T]:
-        try:
-            while futures:
-                futures.extend(islice(calls, 1))
-                yield futures[0].result(None if end is None else end - time.monotonic())
-                futures.popleft()
-        finally:
-            for future in futures:
-                future.cancel()
-
-    return results()
 
 
 class Executor(concurrent.futures.Executor):
@@ -249,7 +208,7 @@ class Executor(concurrent.futures.Executor):
         self.url = url
         named = {job_path(one): os.fspath(one) for one in several(files)}
         needed = [one for one in (requirements, *paths.values()) if one is not None]
-        self._settings = Settings(
+        settings = Settings(
             Server(
                 tuple(flags),
                 _progress.is_wanted(progress),
@@ -274,26 +233,21 @@ class Executor(concurrent.futures.Executor):
             environment=variable_names(environment),
             is_dry_run=dry_run or _dry_run.is_demanded(),
         )
+        self._poster = Poster(settings, max_workers)
         self._check, self._where, self._progress = check, where, progress
         check_where("volunteers" if where is None else where, self)
         self._is_mixed, self._workers = where in ("auto", "home"), max_workers
-        # Scripts read this attribute of `ProcessPoolExecutor`, for lack of a public one.
-        self._max_workers = max_workers or os.cpu_count() or 1
+        self._max_workers = self._poster._max_workers
         self._home: HomeExecutor | None = None
-        self._changed = threading.Condition()
-        self._batches: list[Batch] = []
-        # The batches that take more calls, by the argument `template` of `_add`.
-        self._open: dict[Batch | None, Batch] = {}
-        self._history = History()
-        self._map_digests: set[bytes] = set()
-        self._has_started = self._is_shut_down = False
-        # Whether Python may exit before the jobs end. None is as for the calling thread.
-        self._is_daemon: bool | None = None
+
+    @property
+    def _settings(self) -> Settings:
+        return self._poster._settings
 
     @property
     def jobs(self) -> list[Job]:
         """The jobs that `map` and `submit` have posted so far."""
-        return [batch.job for batch in self._batches if batch.job]
+        return self._poster.jobs
 
     def submit(
         self, fn: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs
@@ -302,11 +256,7 @@ class Executor(concurrent.futures.Executor):
 
         Calls that follow each other closely become one job.
         """
-        if isinstance(fn, concurrent.futures.Future):
-            return fn  # See `_observed`.
-        if self._is_mixed:
-            return self._at_home().submit(fn, *args, **kwargs)
-        return self._add(Call(fn, args, kwargs), None)
+        return self._place().submit(fn, *args, **kwargs)
 
     def map(  # type: ignore[override, unused-ignore]
         self,
@@ -320,24 +270,9 @@ class Executor(concurrent.futures.Executor):
 
         With `buffersize`, it reads only so many chunks ahead, and posts several jobs.
         """
-        end = None if timeout is None else time.monotonic() + timeout
-        if buffersize is not None:
-            return self._map_lazily(fn, zip(*iterables), end, chunksize, buffersize)
-        if self._is_mixed:
-            size = 1 if chunksize is None else chunksize
-            return self._at_home().map(fn, *iterables, timeout=timeout, chunksize=size)
-        batch = self._batch_of(fn, zip(*iterables), chunksize)
-        self._warn_if_repeated(batch)
-        futures = list(map(self._observed, self._launch(batch)))
-
-        def results() -> Iterator[T]:
-            try:
-                for future in futures:
-                    yield future.result(None if end is None else end - time.monotonic())
-            finally:
-                batch.cancel()
-
-        return results()
+        return self._place().map(
+            fn, *iterables, timeout=timeout, chunksize=chunksize, buffersize=buffersize
+        )
 
     def start(
         self,
@@ -348,18 +283,7 @@ class Executor(concurrent.futures.Executor):
         """Posts the job of `map` and returns at once. It runs without this program."""
         if self._is_mixed:
             raise ValueError('start() needs where="volunteers"')
-        batch = self._batch_of(fn, zip(*iterables), chunksize)
-        if batch.settings.is_dry_run:
-            batch.listing.show(batch)
-            raise Error("this is a dry run, so start() has no job to return")
-        batch.is_followed = False
-        with _progress.bar(is_shown=self._settings.server.shows_progress) as bar:
-            job = batch.post(bar)
-        if not job:
-            raise Error("the iterables are empty, so there is nothing to compute")
-        # Nothing in this process receives its calls.
-        job._finished = None
-        return job
+        return self._poster.start(fn, *iterables, chunksize=chunksize)
 
     def job(self, id: str) -> Job:
         """Returns to a job that was posted with the same key.
@@ -463,7 +387,6 @@ class Executor(concurrent.futures.Executor):
         """
         from ._auto.backend import backend_for
         from ._joblib import Backend
-        from ._processes import ProcessExecutor
 
         check_where(where := where or self._where or "volunteers", self)
         if where == "volunteers":
@@ -473,20 +396,10 @@ class Executor(concurrent.futures.Executor):
         return backend
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
-        with self._changed:
-            self._is_shut_down = True
-            self._changed.notify_all()
+        self._poster.shutdown(wait=False, cancel_futures=cancel_futures)
         if self._home:
             self._home.shutdown(wait, cancel_futures=cancel_futures)
-        for batch in self._batches if cancel_futures else []:
-            batch.cancel()
-        try:
-            for batch in self._batches if wait else []:
-                batch.ended.wait()
-        except KeyboardInterrupt:
-            if not cancel_futures:
-                self.shutdown(cancel_futures=True)
-            raise
+        self._poster.shutdown(wait, cancel_futures=cancel_futures)
 
     def terminate_workers(self) -> None:
         """Cancels all calls and shuts down, without waiting."""
@@ -506,13 +419,6 @@ class Executor(concurrent.futures.Executor):
         """After an exception, volunteers need not finish what nobody will read."""
         self.shutdown(cancel_futures=error is not None)
 
-    def _observed(self, future: T) -> T:
-        """Shows a call of `map` to `process_map`, which advances its bar by wrapping `submit`."""
-        submit: Any = self.submit
-        if getattr(submit, "__module__", None) == "tqdm.contrib.concurrent":
-            submit(future)
-        return future
-
     def _server(self) -> Server:
         if self._where == "home":
             raise ValueError('this needs a server, and where="home" uses none')
@@ -520,115 +426,19 @@ class Executor(concurrent.futures.Executor):
             raise ValueError("this needs a server, and a dry run uses none")
         return self._settings.server
 
-    def _at_home(self) -> "HomeExecutor":
+    def _place(self) -> "Poster | HomeExecutor":
+        """The executor that takes the calls."""
+        if not self._is_mixed:
+            return self._poster
         from ._auto.executor import HomeExecutor
 
-        with self._changed:
-            self._check_running()
+        with self._poster._changed:
+            self._poster._check_running()
             self._home = self._home or HomeExecutor(self, self._workers)
             return self._home
 
     def _bar_of_calls(self) -> Any:
         return _progress.bar_of_calls() if self._progress else None
-
-    def _check_running(self) -> None:
-        if self._is_shut_down:
-            raise RuntimeError("cannot schedule new futures after shutdown")
-
-    def _start(self) -> Settings:
-        """Calls keep the working directory in which worker processes would have started."""
-        with self._changed:
-            if not self._has_started:
-                outputs = self._settings.outputs.in_working_directory()
-                self._settings = dataclasses.replace(self._settings, outputs=outputs)
-                self._has_started = True
-            return self._settings
-
-    def _add(
-        self, call: Call, template: Batch | None
-    ) -> "concurrent.futures.Future[Any]":
-        """Adds a call to the next job of `submit`, or to that of the template's `map`."""
-        with self._changed:
-            self._check_running()
-            if template in self._open:
-                with contextlib.suppress(Outdated):
-                    return self._open[template].add(call)
-            batch = (
-                template.sibling() if template else Batch(self._start(), self._history)
-            )
-            future = batch.add(call)
-            self._open[template] = batch
-            self._begin(batch, lambda batch: self._gather(batch, template))
-            return future
-
-    def _map_lazily(
-        self,
-        fn: object,
-        rows: Iterator[tuple[Any, ...]],
-        end: float | None,
-        chunksize: int | None,
-        buffersize: int,
-    ) -> Iterator[Any]:
-        if not isinstance(buffersize, int):
-            raise TypeError("buffersize must be an integer or None")
-        check_count("buffersize", buffersize)
-        check_count("chunksize", chunksize)
-        if self._is_mixed:
-            return self._at_home().map_lazily(fn, rows, end, chunksize or 1, buffersize)
-        template = Batch(self._start(), self._history, fn, chunksize)
-        template.warn(template.complete())
-        calls = (
-            self._observed(self._add(Call(None, args, {}), template)) for args in rows
-        )
-        return buffered(calls, buffersize * (chunksize or 1), end)
-
-    def _launch(self, batch: Batch) -> "list[concurrent.futures.Future[Any]]":
-        """Runs a closed batch in the background."""
-        futures: list[Any] = [future for _, _, future in batch.calls]
-        if futures:
-            with self._changed:
-                self._check_running()
-                batch.sizing = Sizing(batch)
-                self._begin(batch, Batch.run)
-        return futures
-
-    def _begin(self, batch: Batch, work: Callable[[Batch], None]) -> None:
-        self._batches.append(batch)
-        threading.Thread(
-            target=work, args=[batch], name="manyhands", daemon=self._is_daemon
-        ).start()
-
-    def _gather(self, batch: Batch, template: Batch | None) -> None:
-        """Waits for more calls of `_add`, and then runs them."""
-        end, count = time.monotonic() + LONGEST_WAIT, 0
-        with self._changed:
-            while count < len(batch.calls) and time.monotonic() < end:
-                count = len(batch.calls)
-                self._changed.wait_for(lambda: self._is_shut_down, QUIET)
-            if self._open.get(template) is batch:
-                del self._open[template]
-        batch.run()
-
-    def _batch_of(
-        self, fn: object, rows: Iterable[Iterable[Any]], chunksize: int | None
-    ) -> Batch:
-        """Each row has the arguments of one call."""
-        check_count("chunksize", chunksize)
-        batch = Batch(self._start(), self._history_of_map(), fn, chunksize)
-        for args in rows:
-            batch.add(Call(None, tuple(args), {}))
-        batch.close()
-        return batch
-
-    def _history_of_map(self) -> History:
-        """Each `map` counts its calls from 0, so that a repeated one reuses results."""
-        return History(generators=self._history.generators)
-
-    def _warn_if_repeated(self, batch: Batch) -> None:
-        if batch.calls and batch.may_draw_numbers():
-            if (digest := batch.digest()) in self._map_digests:
-                warnings.warn(REPEATED, stacklevel=3)
-            self._map_digests.add(digest)
 
     def _given_files(self) -> list[str]:
         given = self._settings.outputs.files

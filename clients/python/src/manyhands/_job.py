@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from . import _hints, _progress
 from ._capture.pickling import Pickles
-from ._command import Command
+from ._command import Command, Event, run_if_killed
 from ._errors import Error, VerificationFailed
 from ._paths import Outputs
 from ._results import finished, singles
@@ -30,16 +30,6 @@ if TYPE_CHECKING:
 
 Priority = Literal["low", "normal", "high"]
 
-# What the command line is busy with, or why a job waits.
-STATE = re.compile(r"(.*…)|Job \w{64}: (?!\d+ tasks?$)(.*)")
-# How it announces that tasks run again with a higher limit.
-RERUN = "Rerun: "
-# The remedy for too few proven volunteers. It is shown even without a bar.
-TRUST_ROOM = "node trust-room"
-# The trial's advice does not apply to a job of calls, whose tasks report lost files themselves.
-LOST_FILES = "Warning: files that tasks write outside out/"
-# What the command line says of a job that it has posted.
-JOB_ID = re.compile(r"(?:Job |\"job_id\": ?\")([0-9a-f]{64})")
 CANCELLED = "the job was cancelled"
 NO_MAP = "this job did not run a Python map: call result()"
 
@@ -80,39 +70,41 @@ class Server:
     ) -> Command:
         """The first two of `args` name the command."""
 
-        def on_message(message: str) -> None:
-            if folder and message.startswith(LOST_FILES):
-                return
-            if warning := warning_in(message):
-                warning = _hints.in_remedy(warning, has_flags=has_flags)
-                warnings.warn(warning, stacklevel=1)
-            elif _hints.COMPUTE_HERE.search(message):
-                self.show_standstill(_hints.in_remedy(message, has_flags=has_flags))
-            elif message.startswith(RERUN):
-                _progress.say(message)
-            elif bar is not None and (found := STATE.fullmatch(message)):
-                self.show_state(found[1] or found[2], bar)
+        def on_event(event: Event) -> None:
+            code, text = (
+                event.code,
+                _hints.in_remedy(event.message, has_flags=has_flags),
+            )
+            # The tasks of a job of calls report lost files themselves, with other advice.
+            if code == "warning" or (code == "lost_files" and not folder):
+                warnings.warn(text, stacklevel=1)
+            elif code == "standstill":
+                self.show_standstill(
+                    text if event.job_id else f"A job stands still. {text}"
+                )
+            elif code == "rerun":
+                _progress.say(text)
+            elif bar is not None and code in ("state", "few_proven"):
+                self.show_state(text, bar, is_urgent=code == "few_proven")
 
         noun, verb, *rest = args
-        return Command([noun, verb, "--json", *self.flags, *rest], folder, on_message)
+        return Command([noun, verb, "--json", *self.flags, *rest], folder, on_event)
 
     def count_volunteers(self, job_flags: Iterable[str]) -> int:
         """Those that would take a job with these flags now."""
         project = [one for one in job_flags if one.startswith("--project=")]
         return int(self.command(["node", "count", *project]).answer()["able"])
 
-    def show_state(self, state: str, bar: "tqdm[Any]") -> None:
+    def show_state(
+        self, state: str, bar: "tqdm[Any]", *, is_urgent: bool = False
+    ) -> None:
+        """An urgent state is shown once even without a bar."""
         bar.set_postfix_str(state)
-        kind = TRUST_ROOM if TRUST_ROOM in state else re.sub(r"\d+", "", state)
-        needs_line = kind == TRUST_ROOM or not _progress.fits(bar, state)
-        if needs_line:
-            self.say_once(kind, state)
+        if is_urgent or not _progress.fits(bar, state):
+            self.say_once("urgent" if is_urgent else re.sub(r"\d+", "", state), state)
 
-    def show_standstill(self, message: str) -> None:
-        """The message ends with the remedy. A stalled repair has its verdict before that."""
+    def show_standstill(self, notice: str) -> None:
         if self.needs_volunteers and not self.computes_here:
-            found = STATE.fullmatch(message)
-            notice = found[2] if found else f"A job stands still. {message}"
             self.say_once(re.sub(r"\d+", "", notice), notice)
 
     def say_once(self, kind: str, notice: str) -> None:
@@ -210,6 +202,9 @@ class Job:
             return sorted(received, key=lambda call: call.index)
         tasks = self._all_tasks(["--with-input"])
         return list(finished.calls_of(tasks, self._value, with_input=True))
+
+    def _cancelled_if_killed(self) -> contextlib.AbstractContextManager[None]:
+        return run_if_killed(["job", "cancel", *self._server.flags, "--", self.id])
 
     def _give_up(self) -> None:
         """Ends the commands that would compute the rest of a cancelled job here."""
@@ -432,17 +427,6 @@ def older_verdict(summary: dict[str, Any]) -> str:
     if doubts is None:
         state += " (this server does not report caught liars)"
     return state
-
-
-def warning_in(message: str) -> str | None:
-    """The text of a warning, if this line of the command is one.
-
-    The indented log of a trial is left out, because the tasks report the same again.
-    """
-    if message.startswith("Warning: "):
-        return message.removeprefix("Warning: ")
-    is_of_tasks = message.startswith("Warnings in ") and "Warning: " in message
-    return message if is_of_tasks else None
 
 
 def count(watch: Command, bar: "tqdm[Any]") -> None:

@@ -39,6 +39,7 @@ state.own_modules += {own!a}
 clock.uses_now = {uses_now!a}
 state.may_climb = {may_climb!a}
 state.may_tell = {may_tell!a}
+state.observed = {observed!a}
 task.start({layout!a}, {places!a}, {has_all_modules!a})
 map = task.run
 """
@@ -170,12 +171,16 @@ def write(batch: "Batch", folder: Path) -> list[str]:
     sources = list(code.sources)
     for snapshot in batch.snapshots:
         sources += [one["source"] for one in snapshot.pickles.definitions]
+    # The tasks of `_auto` observe their calls, so nothing is guessed from the source.
+    if batch.observed:
+        sources = []
     script = SCRIPT.format(
+        observed=batch.observed,
         own=sorted(own),
         places=code.places(),
         has_all_modules=code.is_whole,
         uses_now=any(".now(" in one or ".utcnow(" in one for one in sources),
-        may_climb=may_climb(sources),
+        may_climb=bool(batch.observed) or may_climb(sources),
         may_tell=any(".tell()" in one or "fstat(" in one for one in sources),
         folders=copied,
         absent=imports.absent(code.modules),

@@ -7,40 +7,22 @@ import warnings
 import weakref
 from collections.abc import Iterator
 from concurrent.futures import Executor, Future, ThreadPoolExecutor
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import joblib  # type: ignore[import-untyped]
-from joblib.parallel import BACKENDS, ParallelBackendBase  # type: ignore[import-untyped]
+from joblib.parallel import ParallelBackendBase  # type: ignore[import-untyped]
 
-from . import _executor
+from ._auto.backend import backend_for
 from ._guest.loading import call_all
+from ._joblib_calls import ORIGINALS, SCORING, sklearn_name, without_idle_callbacks
 from ._processes import ProcessExecutor
 from ._report import report
 
+if TYPE_CHECKING:
+    from . import _executor
+
 # joblib hands out twice as many calls as there are workers. A job should get all.
 WORKERS = 500_000
-# The functions of scikit-learn that return scores or predictions. Its others return fitted
-# estimators, as for the trees of a forest, or change shared arrays. Those run on this machine.
-SCORING = ("_fit_and_predict", "_fit_and_score", "_permutation_test_score")
-# scikit-learn 1.9 gives these to `_fit_and_score`, and earlier versions do not take them.
-CALLBACK_ARGUMENTS = ("caller", "callback_ctx", "callback_params")
-# The classes of joblib's own back ends by name, before `replace_process_backends`.
-ORIGINALS = dict(BACKENDS)
-
-
-def sklearn_name(function: object) -> str | None:
-    """Its name, if it is a private part of scikit-learn that scikit-learn hands to joblib."""
-    is_wrapped = type(function).__module__ == "sklearn.utils.parallel"
-    if is_wrapped and str(function.__module__).startswith("sklearn."):
-        return str(getattr(function, "__name__", ""))
-    return None
-
-
-def without_idle_callbacks(function: Any, args: Any, kwargs: dict[str, Any]) -> Any:
-    has_callbacks = getattr(kwargs.get("callback_ctx"), "_callbacks", None)
-    if sklearn_name(function) == "_fit_and_score" and not has_callbacks:
-        kwargs = {key: kwargs[key] for key in kwargs if key not in CALLBACK_ARGUMENTS}
-    return function, args, kwargs
 
 
 class Backend(ParallelBackendBase):  # type: ignore[misc]
@@ -142,7 +124,7 @@ class ProcessBackend(Backend):
     # A task has only one thread.
     supports_inner_max_num_threads = True
 
-    def __init__(self, base: _executor.Executor, name: str, **options: Any) -> None:
+    def __init__(self, base: "_executor.Executor", name: str, **options: Any) -> None:
         super().__init__(base)
         self.base, self.name, self.options = base, name, options
 
@@ -171,7 +153,7 @@ class ProcessBackend(Backend):
         return super().configure(n_jobs, parallel, **options)
 
 
-def replace_process_backends(base: _executor.Executor) -> None:
+def replace_process_backends(base: "_executor.Executor") -> None:
     if not hasattr(ParallelBackendBase, "supports_retrieve_callback"):
         warnings.warn(
             f"the calls of joblib {joblib.__version__} run on this machine: "
@@ -179,8 +161,6 @@ def replace_process_backends(base: _executor.Executor) -> None:
             stacklevel=1,
         )
         return
-    from ._auto.backend import backend_for
-
     make: Any = functools.partial(ProcessBackend, base)
     if base._is_mixed:
         make = functools.partial(backend_for, base, str(base._where))

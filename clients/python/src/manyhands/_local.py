@@ -9,7 +9,7 @@ import weakref
 from pathlib import Path
 from typing import Any
 
-from ._command import Command, piped, start
+from ._command import Command, Event, piped, start
 from ._errors import Error
 from ._executor import Executor, flags_of, wheels_of
 
@@ -60,12 +60,12 @@ def require_server() -> None:
 def program(flags: list[str]) -> str:
     """The file of the program. Making it takes a while, once, so the user is told."""
 
-    def tell(message: str) -> None:
-        if not message.startswith("Now "):
-            print(message, file=sys.stderr)
+    def tell(event: Event) -> None:
+        if event.code != "note":
+            print(event.message, file=sys.stderr)
 
     args = ["program", "add-python", "--local", "--json", *flags]
-    file: str = Command(args, on_message=tell).answer()["file"]
+    file: str = Command(args, on_event=tell).answer()["file"]
     return file
 
 

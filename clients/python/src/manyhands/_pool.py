@@ -10,9 +10,10 @@ from typing import Any, NoReturn, TypeVar
 
 from . import multiprocessing
 from ._batch import Batch
-from ._executor import Executor, check_count
+from ._executor import Executor
 from ._job import Job
 from ._pool_results import AsyncResult, IMapIterator, State
+from ._poster import check_count
 from ._processes import ProcessExecutor
 from ._results.answers import Call
 
@@ -70,8 +71,9 @@ class Pool:
                 raise ValueError("maxtasksperchild must be a positive int or None")
         if executor and options:
             raise TypeError(f"give {', '.join(options)} to the executor, not the pool")
+        self._base = executor or Executor(**options)
         self._executor = ProcessExecutor(
-            executor or Executor(**options),
+            self._base,
             processes,
             initializer=initializer,
             initargs=initargs,
@@ -102,7 +104,7 @@ class Pool:
 
     def job(self, id: str) -> Job:
         """See `Executor.job`."""
-        return self._executor.job(id)
+        return self._base.job(id)
 
     def apply(
         self,

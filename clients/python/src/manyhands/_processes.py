@@ -2,16 +2,19 @@
 
 import dataclasses
 from collections.abc import Callable, Iterable
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ._batch import Batch, History
-from ._executor import Executor, check_count
+from ._poster import Poster, check_count
+
+if TYPE_CHECKING:
+    from ._executor import Executor
 
 # New processes draw new random numbers, also those of another pool. So all count together.
 HISTORY = History()
 
 
-class ProcessExecutor(Executor):
+class ProcessExecutor(Poster):
     """Has the server and the options of `base`, and the arguments of `ProcessPoolExecutor`.
 
     `mp_context` says how to start processes on this machine, and none is started.
@@ -19,7 +22,7 @@ class ProcessExecutor(Executor):
 
     def __init__(
         self,
-        base: Executor,
+        base: "Executor",
         /,
         max_workers: int | None = None,
         mp_context: object = None,
@@ -28,7 +31,7 @@ class ProcessExecutor(Executor):
         *,
         max_tasks_per_child: int | None = None,
     ) -> None:
-        super().__init__(base.url, max_workers=max_workers)
+        check_count("max_workers", max_workers)
         check_count("max_tasks_per_child", max_tasks_per_child)
         settings = base._settings
         if initializer is not None:
@@ -39,13 +42,14 @@ class ProcessExecutor(Executor):
             settings = dataclasses.replace(
                 settings, initializer=initializer, initargs=tuple(initargs)
             )
-        self._settings = dataclasses.replace(
+        settings = dataclasses.replace(
             settings,
             workers=max_workers or settings.workers,
             most_calls=max_tasks_per_child,
             check=base._check,
         )
-        self._history, self._base = HISTORY, base
+        super().__init__(settings, max_workers)
+        self._history, self._base = HISTORY, base._poster
 
     def _check_running(self) -> None:
         super()._check_running()

@@ -33,7 +33,7 @@ impl Task {
                 calls += time_of(&call)?;
                 // With `where="auto"` it is a piece, and those of slow calls have one each.
                 let value = if call.contains(";auto") {
-                    "[\"list\",1]"
+                    r#"["list",1],"findings":{"obstacle":null,"state":{}}"#
                 } else {
                     "1"
                 };

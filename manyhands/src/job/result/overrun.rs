@@ -21,6 +21,7 @@ use shared::vote::outcome::Outcome;
 use std::ops::Range;
 use std::time::Duration;
 use submitter::this_machine::ThisMachine;
+use terminal::event::Code;
 
 /// The search for a slow call stops at one that takes longer than a whole task should, seconds.
 const SLOW_SECONDS: u64 = 20;
@@ -85,8 +86,8 @@ impl ResultCollector<'_> {
             sandbox?.run_part(task, job.limits, input).await
         };
         if sandbox.is_some() {
-            session.console.say(&format!(
-                "Searching task {task} for the cause on this machine (--recompute 0 skips this)…"
+            session.console.report(Code::State, &format!(
+"Searching task {task} for the cause on this machine (--recompute 0 skips this)…"
             ));
         }
         let search = tokio::time::timeout(SEARCH_TIME, bisect(units.units(), kind, most, run));

@@ -13,6 +13,7 @@ use shared::text::plural::counted;
 use std::time::{Duration, Instant};
 use submitter::reader::Stage;
 use submitter::rerun::post_subset;
+use terminal::event::Code;
 
 /// How long a rerun waits for volunteers who offer its limits.
 const PATIENCE: Duration = Duration::from_mins(1);
@@ -41,7 +42,7 @@ impl AutoReruns {
         {
             let id = rerun.job_id;
             let notice = format!("Rerun: {reason}. To give up: manyhands job cancel {id}");
-            session.console.say(&notice);
+            session.console.report(Code::Rerun, &notice);
         }
         if !self.is_enabled || !self.is_stuck(rerun.waiting, Instant::now()) {
             return;
@@ -53,7 +54,7 @@ impl AutoReruns {
         if client.cancel(job_id, &CancelJob { cancel }).await.is_ok() {
             self.is_enabled = false;
             let notice = "Rerun: cancelled, because too few volunteers can take it.";
-            session.console.say(notice);
+            session.console.report(Code::Rerun, notice);
         }
     }
 
@@ -133,14 +134,17 @@ impl ResultCollector<'_> {
             }
             Ok(posted) => {
                 resume::remember(session, parent.job());
-                session.console.say(&notice);
+                session.console.report(Code::Rerun, &notice);
                 let view = client.job(posted.id()).await?;
                 self.job.reader.add_rerun(posted, view);
             }
             Err(error) if has_ended => {
-                session.console.say(&format!(
-                    "Rerun: tasks need a higher limit, but could not be posted again: {error}"
-                ));
+                session.console.report(
+                    Code::Rerun,
+                    &format!(
+                        "Rerun: tasks need a higher limit, but could not be posted again: {error}"
+                    ),
+                );
                 self.reruns.is_enabled = false;
             }
             Err(_) => self.reruns.is_deferred = true,

@@ -1,6 +1,5 @@
 """A job of pieces, whose answers have no effect on this machine until they are accepted."""
 
-import contextlib
 import dataclasses
 import json
 import threading
@@ -12,6 +11,7 @@ from .. import _hints, _job_files
 from .._batch import Batch, Settings
 from .._capture import own_modules
 from .._errors import Error, VerificationFailed
+from .._guest.obstacles import CLOCK
 from .._job import Job
 from .._paths import Outputs
 from .._processes import HISTORY
@@ -20,10 +20,8 @@ from .._results.delivery import Delivery, Record
 from .._results.finished import Task
 from .._results.searches import Searches
 from .placing import Piece
+from .shapes import Shape
 
-SHARED_FILE = (
-    'they would replace {}, which other calls write too: open it with the mode "a"'
-)
 CREDENTIALS = (
     "it would send what looks like a credential: {}. Keep credentials out of the data and the "
     "modules that it uses. If nothing of this is secret, rename it or pass {}."
@@ -48,46 +46,19 @@ class StrictSearches(Searches):
 
 
 class StrictDelivery(Delivery):
-    """Saves the files of one piece, unless it has missed or lost any."""
+    """Refuses a piece that has missed or written a file. It saves nothing."""
 
-    def __init__(self, outputs: Outputs, busy_since: float | None = None) -> None:
-        """Without `Dispatcher.busy_since`, it only checks."""
+    def __init__(self, outputs: Outputs) -> None:
         super().__init__(outputs)
-        self.busy_since = busy_since
         self.searches = StrictSearches(outputs, lambda _: False)
-
-    def add(
-        self, record: Record, key: bytes, kind: str, name: str, path: str, encoded: str
-    ) -> None:
-        if kind == "lasting":
-            raise Unusable(SHARED_FILE.format(path), SHARED_FILE)
-        super().add(record, key, kind, name, path, encoded)
 
     def warn(self, path: Path, folder: str | None) -> None:
         if not path.is_dir():
-            advice = self.outputs.advice_to_write(path)
-            raise Unusable(
-                f"{self.outputs.shown(path)} would not come back: {advice}", advice
-            )
+            raise Unusable(f"they write {self.outputs.shown(path)}", "writing")
 
     def store_all(self, record: Record, refused: dict[bytes, Error]) -> None:
-        if refused:
-            raise Unusable("they update a file that volunteers cannot see")
-        if any(file.kind == "link" for file in record.files.values()):
-            raise Unusable("links do not come back")
-        if self.busy_since is None:
-            return
-        for (folder, inner), file in record.files.items():
-            if file.kind == "write" and (path := folder / inner).is_file():
-                if path.stat().st_mtime >= self.busy_since:
-                    raise Unusable(
-                        SHARED_FILE.format(self.outputs.shown(path)), SHARED_FILE
-                    )
-        # If a file cannot be saved, the piece runs at home, which would append a second time.
-        files = sorted(record.files.items(), key=lambda one: one[1].kind == "append")
-        for place, file in files:
-            if not self.errors:
-                super().store_all(Record({place: file}), {})
+        for folder, inner in record.files:
+            self.warn(folder / inner, None)
 
     def receive(self, task: Task) -> None:
         super().receive(task)
@@ -98,16 +69,19 @@ class StrictDelivery(Delivery):
 @dataclasses.dataclass
 class Answer:
     job: Job
-    # It has only this piece's record of files.
-    task: Task
-    text: bytes
+    task: int
+    # The values, and the same as `_guest.values` has encoded them.
     values: list[Any]
+    encoded: list[Any]
+    shape: Shape
+    # The checksums of the state that the calls have seen.
+    state: dict[str, int]
     # Functions that show what the calls have printed.
     output: list[Callable[[], object]]
 
 
 class PieceBatch(Batch):
-    """Each of its calls is a piece. It reports the events "answered" and "ended"."""
+    """Each of its calls is a piece. It reports its events to `Offer`."""
 
     def __init__(
         self, settings: Settings, mapped: object, notify: Callable[..., object]
@@ -148,9 +122,11 @@ class PieceBatch(Batch):
 
     def follow(self, job: Job, bar: Any) -> None:
         job._finished = None
-        self.on_post(job)
         try:
-            if last := super().follow(job, bar):
+            with job._cancelled_if_killed():
+                self.on_post(job)
+                last = super().follow(job, bar)
+            if last:
                 self.deliver(job, last)
         except Exception:
             self.is_finishing = False
@@ -164,7 +140,11 @@ class PieceBatch(Batch):
         """Cancels the job in the background. Its final check goes on if it `verifies`."""
         self.is_finishing = True
         job = self.job
-        in_background((lambda: cancel(job)) if verifies and job else self.cancel)
+        if verifies and job:
+            notify = self.notify
+            in_background(lambda: cancel(job) and notify("reached"))
+        else:
+            in_background(self.cancel)
 
     def deliver(self, job: Job, task: Task) -> None:
         # A variable can carry what a piece has missed to the later pieces of its task.
@@ -213,15 +193,18 @@ class PieceBatch(Batch):
             raise error
         if type(values) is not list or len(values) != piece.count:
             raise Error(answers.MALFORMED)
-        if b',"clock":' in text:
-            raise Unusable(
-                "they read the clock, which is simulated on volunteers: measure time in your script"
-            )
-        if b'["cut"' in text and any(
-            one[0] == "cut" for one in json.loads(text).get("output", [])
-        ):
+        data = json.loads(text)
+        try:
+            findings, encoded = data["findings"], data["value"][1:]
+            obstacle = findings["obstacle"] or ("clock" in data and CLOCK)
+            shape, state = Shape(encoded), dict(findings["state"])
+        except Exception:  # noqa: BLE001
+            raise Error(answers.MALFORMED) from None
+        if obstacle:
+            raise Unusable(str(obstacle)[:1000])
+        if any(one[0] == "cut" for one in data.get("output", [])):
             raise Unusable("they print more than a task can return")
-        return Answer(job, task, text, values, output)
+        return Answer(job, task.number, values, encoded, shape, state, output)
 
     def check_modules(self, answer: bytes) -> None:
         if b',"missed":' not in answer:
@@ -237,9 +220,13 @@ class PieceBatch(Batch):
             )
 
 
-def cancel(job: Job) -> None:
-    with contextlib.suppress(Error):  # It has ended already.
+def cancel(job: Job) -> bool:
+    """Returns whether the server has answered, if only that the job has ended already."""
+    try:
         job.cancel()
+    except Error as error:
+        return error._kind != "unreachable"
+    return True
 
 
 def in_background(work: Callable[[], object]) -> None:

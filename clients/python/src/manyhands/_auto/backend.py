@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING, Any
 import joblib  # type: ignore[import-untyped]
 
 from .._guest.pieces import call
-from .._joblib import ORIGINALS, SCORING, sklearn_name
+from .._joblib_calls import ORIGINALS, SCORING, sklearn_name
 from . import placing
 from .dispatcher import Dispatcher, Done, initializer_of
 from .executor import pass_on, piece_with_future
+from .objects import size_of
 from .pool import Base
-from .variables import size_of
 
 if TYPE_CHECKING:
     from .._executor import Executor
@@ -101,7 +101,7 @@ class Mixin(Base):  # type: ignore[misc]
         is_default = str(parallel.pre_dispatch).replace(" ", "") == "2*n_jobs"
         while (
             is_default
-            and dispatcher.witness
+            and dispatcher.is_auto
             and parallel._original_iterator is not None
             and profile.piece_s >= SHORTEST_BATCH_S
             and not (profile.stays_home or dispatcher.is_stopped)

@@ -11,7 +11,7 @@ import time
 from collections.abc import Callable
 from concurrent.futures import BrokenExecutor
 from multiprocessing import util
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from .. import _dry_run
 from .._errors import Error
@@ -19,7 +19,6 @@ from .._forking import NO_FORK
 from .._report import report
 from . import placing, worker
 from .placing import Backlog, Piece, Profile, Share
-from .variables import Witness
 
 if TYPE_CHECKING:
     from .._executor import Executor
@@ -30,6 +29,8 @@ if TYPE_CHECKING:
 Done = Callable[[bool, Any], object]
 # How long the end of the script waits for the server to cancel jobs, in seconds.
 CANCEL_S = 5.0
+# A callback is slow after so many seconds.
+SLOW_CALLBACK_S = 0.05
 UNCUT = (
     "share a random generator or change a common object, so their chunks stay whole and are too "
     "long for volunteers: pass a small chunksize= if the calls do not depend on each other"
@@ -65,6 +66,23 @@ def initializer_of(
     return base._settings.initializer, base._settings.initargs
 
 
+def working_directory() -> str | None:
+    try:
+        return os.getcwd()
+    except FileNotFoundError:
+        return None
+
+
+class ChunkLink(Protocol):
+    def send_chunk(
+        self, calls: tuple[Any, ...], on_progress: Callable[[Any], object], done: Done
+    ) -> None:
+        """Has a worker run the calls as a `worker.Chunk`."""
+
+    def recall(self, *, is_wanted: bool) -> None:
+        """Tells the workers whether to hand back the rest of their chunks."""
+
+
 class Dispatcher:
     """Each pool has one. Create it before the pool's workers, and then call `attach`."""
 
@@ -76,20 +94,29 @@ class Dispatcher:
         initializer: Any,
         initargs: Any,
         most_pieces: int | None,
+        make_base: "Callable[[], Executor] | None" = None,
     ) -> None:
-        """`base` has the options for volunteers. `most_pieces` is `maxtasksperchild`."""
+        """`base` has the options for volunteers, or else `make_base` gives the default ones.
+
+        `most_pieces` is `maxtasksperchild`.
+        """
         check_where(where, base)
         self.base, self.initializer, self.initargs = base, initializer, initargs
-        self.most_pieces, self.folder = most_pieces, os.getcwd()
+        self.make_base, self.most_pieces = make_base, most_pieces
+        self.is_auto, self.folder = where == "auto", working_directory()
+        # Spawned workers have the script's variables only as an import sets them.
+        self.start_method: str = context.get_start_method()
+        # Set for a pool whose workers can report on their chunks, and hand back the rest.
+        self.chunks: ChunkLink | None = None
         self.backlog = Backlog(0)
         # Guards the backlog and the attributes below. No user's code runs while it is held.
         self.lock = threading.RLock()
         self.changed = threading.Condition(self.lock)
         # The calls whose results have not been delivered.
         self.unfinished = 0
-        # When that number was last 0, by `time.time`.
-        self.busy_since = 0.0
-        self.is_feeding = self.is_stopped = False
+        self.is_feeding = self.is_stopped = self.watches_callbacks = False
+        # Since when the thread that reads results has been delivering one, by `time.monotonic`.
+        self.delivering_since: float | None = None
         # A `VerificationFailed` that no call has raised yet.
         self.failure: Exception | None = None
         self.threads: dict[Share, threading.Thread] = {}
@@ -98,14 +125,13 @@ class Dispatcher:
         self.has_volunteers, self.ask_at = False, 0.0
         self.bar: Any = base._bar_of_calls() if base else None
         main = sys.modules["__main__"]
-        is_imported = context.get_start_method() in ("spawn", "forkserver")
+        is_imported = self.start_method in ("spawn", "forkserver")
         is_imported &= type(context).__module__.startswith("multiprocessing.")
         self.lacks_main = is_imported and not hasattr(main, "__file__")
-        self.witness = Witness(context, initargs) if where == "auto" else None
-        if self.witness:
+        if self.is_auto:
             report.enable()
         self.preview: Preview | None = None
-        if self.witness and (
+        if self.is_auto and (
             base._settings.is_dry_run if base else _dry_run.is_demanded()
         ):
             from . import preview
@@ -124,6 +150,11 @@ class Dispatcher:
         # Before the pool's own finalizer, whose priority is 15.
         self.stop = util.Finalize(pool, self.end, exitpriority=20)
 
+    def options(self) -> "Executor":
+        if not self.base and self.make_base:
+            self.base = self.make_base()
+        return cast("Executor", self.base)
+
     def check_function(self, function: Any) -> None:
         """The standard pool would wait for ever."""
         module = getattr(placing.unwrapped(function), "__module__", None)
@@ -140,8 +171,9 @@ class Dispatcher:
             self.preview.add(pieces, profile)
         with self.lock:
             self.backlog.add(pieces, profile)
-            if not self.unfinished:
-                self.busy_since = time.time()
+            if not self.unfinished and self.backlog.is_cutting:
+                self.backlog.is_cutting = False
+                self.recall(is_wanted=False)
             self.unfinished += (count := sum(piece.count for piece in pieces))
             if self.bar is not None:
                 self.bar.total += count
@@ -150,7 +182,7 @@ class Dispatcher:
     def feed(self, profile: Profile | None = None) -> None:
         """Only one thread sends at a time, so that workers get the pieces in their order."""
         with self.lock:
-            if profile and self.witness and profile.wants_job(self.backlog.workers):
+            if profile and self.is_auto and profile.wants_job(self.backlog.workers):
                 self.start_job(profile)
             pieces = [] if self.is_feeding else self.take()
         try:
@@ -164,7 +196,12 @@ class Dispatcher:
 
     def take(self) -> list[Piece]:
         with self.lock:
-            pieces = [] if self.is_stopped else self.backlog.take_for_home()
+            since = self.delivering_since
+            unread_s = (
+                time.monotonic() - since if since and self.watches_callbacks else 0
+            )
+            unread_s *= unread_s >= SLOW_CALLBACK_S
+            pieces = [] if self.is_stopped else self.backlog.take_for_home(unread_s)
             self.is_feeding = bool(pieces)
             return pieces
 
@@ -174,38 +211,70 @@ class Dispatcher:
         if piece.begin and not piece.begin():
             done(False, None)
         elif piece.is_probe and piece.share:
-            self.send(worker.probe, (*calls, piece.share.modules), done)
+            self.send(worker.probe, (*calls, piece.share.reach), done)
+        elif (
+            self.chunks
+            and piece.cutting
+            and piece.count > 1
+            and not piece.profile.stays_home
+        ):
+            self.chunks.send_chunk(
+                calls, functools.partial(self.on_progress, piece), done
+            )
         else:
-            may_cut = piece.cutting and self.witness and not piece.profile.stays_home
-            self.send(worker.run, (*calls, placing.PIECE_S if may_cut else None), done)
+            self.send(worker.run, calls, done)
 
-    def receive(self, piece: Piece, has_run: bool, outcome: Any) -> None:
-        if not has_run:
-            outcome = [], outcome, 0.0, None, None
-        values, error, seconds, piece_s, findings = outcome
-        profile, calls = piece.profile, len(values) + (error is not None)
+    def recall(self, *, is_wanted: bool) -> None:
+        if self.chunks:
+            self.chunks.recall(is_wanted=is_wanted)
+
+    def on_progress(self, piece: Piece, progress: tuple[Any, ...]) -> None:
+        self.measure(piece, *progress)
+        self.feed(piece.profile)
+
+    def measure(
+        self,
+        piece: Piece,
+        calls: int,
+        seconds: float,
+        piece_s: float | None,
+        settings: dict[str, Any] | None,
+    ) -> None:
+        """Takes a `worker.Progress`."""
+        profile = piece.profile
         with self.lock:
-            self.backlog.running -= 1
-            if has_run:
-                profile.measure(calls, seconds)
-                report.count("home", calls)
+            profile.measure(calls, seconds)
+            profile.settings = settings or profile.settings
             if piece_s is not None and piece.cutting:
                 piece.cutting.piece_s = max(piece.cutting.piece_s, piece_s)
-            if piece_s is not None and error is None and calls < piece.count:
-                self.backlog.hand_back(piece, calls)
-        if piece_s == math.inf and seconds > placing.FIRST_JOB_S / 2:
+        report.count("home", calls)
+        if (
+            piece_s == math.inf
+            and piece.count * profile.call_s > placing.FIRST_JOB_S / 2
+        ):
             report.say_once((profile.name, UNCUT), f"calls of {profile.name} {UNCUT}")
+
+    def receive(self, piece: Piece, has_run: bool, outcome: Any) -> None:
+        values, error, progress, findings = (
+            outcome if has_run else ([], outcome, (), None)
+        )
+        if has_run:
+            self.measure(piece, *progress)
+        with self.lock:
+            self.backlog.running -= 1
+            if has_run and error is None and len(values) < piece.count:
+                self.backlog.hand_back(piece, len(values))
         if isinstance(error, BrokenExecutor) and not has_run:
             # Its `submit` would wait for a lock that this thread holds (`terminate_broken`).
             self.fail_waiting(error)
         elif self.backlog.queue:
-            self.feed(profile)
+            self.feed(piece.profile)
         if piece.is_probe and piece.share:
             from .probes import Probe
 
             # Now, because the user may change the values.
             piece.share.notify(
-                "ran", piece, findings and Probe(piece, values, error, *findings)
+                "ran", piece, findings and Probe(piece, values, error, findings)
             )
         self.finish(piece, values, error)
 
@@ -257,9 +326,11 @@ class Dispatcher:
             if values or error is not None:
                 if self.failure and (piece.share or error is self.failure):
                     error, self.failure = self.failure, None
+                self.delivering_since = time.monotonic()
                 piece.deliver(piece, values, error)
         finally:
             with self.lock:
+                self.delivering_since = None
                 self.unfinished -= piece.count
                 if self.bar is not None:
                     self.bar.update(piece.count)
@@ -267,6 +338,27 @@ class Dispatcher:
                 is_due = not self.unfinished or len(self.backlog.queue) % 64 == 0
                 if is_due or piece.profile.piece_s > placing.SHORTEST_PIECE_S:
                     self.changed.notify_all()
+
+    def watch_callbacks(self) -> None:
+        """The standard pool's workers go on during a slow callback, so a thread feeds ours."""
+        with self.lock:
+            # Python 3.12 starts no thread while it exits.
+            with contextlib.suppress(RuntimeError):
+                if not self.watches_callbacks:
+                    threading.Thread(
+                        target=self.feed_during_callbacks, name="manyhands", daemon=True
+                    ).start()
+                    self.watches_callbacks = True
+
+    def feed_during_callbacks(self) -> None:
+        while True:
+            time.sleep(SLOW_CALLBACK_S)
+            with self.lock:
+                self.watches_callbacks = bool(self.unfinished) and not self.is_stopped
+                if not self.watches_callbacks:
+                    return
+            if self.delivering_since:
+                self.feed()
 
     def start_job(self, profile: Profile) -> None:
         profile.stays_home |= profile.key in report.differing
@@ -300,6 +392,12 @@ class Dispatcher:
                 share.profile.shares.remove(share)
                 del self.threads[share]
 
+    def interrupt(self) -> None:
+        """After Ctrl-C, the waiting calls stay at home."""
+        with self.lock:
+            self.backlog.interrupt()
+            self.cancel_jobs()
+
     def cancel_jobs(self) -> None:
         """Their pieces stay at home."""
         with self.lock:
@@ -325,7 +423,5 @@ class Dispatcher:
         self.cancel_jobs()
         if self.preview:
             self.preview.show()
-        if self.witness:
-            self.witness.stop()
         if self.bar is not None:
             self.bar.close()

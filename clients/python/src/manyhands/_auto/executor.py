@@ -2,15 +2,19 @@
 
 import functools
 import threading
+import time
 import weakref
 from collections.abc import Callable, Iterator
 from concurrent.futures import CancelledError, Future, ProcessPoolExecutor, process
 from itertools import count, islice
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from .._executor import Executor, buffered
+from .._poster import buffered, check_buffersize
 from .dispatcher import Dispatcher, Done, initializer_of
 from .placing import Piece
+
+if TYPE_CHECKING:
+    from .._executor import Executor
 
 executors: "weakref.WeakSet[HomeExecutor]" = weakref.WeakSet()
 
@@ -53,7 +57,7 @@ def send(
 class HomeExecutor(ProcessPoolExecutor):
     def __init__(
         self,
-        base: Executor,
+        base: "Executor",
         /,
         max_workers: int | None = None,
         mp_context: Any = None,
@@ -88,19 +92,24 @@ class HomeExecutor(ProcessPoolExecutor):
         dispatcher.add([piece], fn)
         return future
 
-    def map_lazily(
+    def map(  # type: ignore[override, unused-ignore]
         self,
         fn: Any,
-        rows: Iterator[Any],
-        end: float | None,
-        chunksize: int,
-        buffersize: int,
+        *iterables: Any,
+        timeout: float | None = None,
+        chunksize: int | None = None,
+        buffersize: int | None = None,
     ) -> Iterator[Any]:
-        """The inherited `map` has no `buffersize` before Python 3.14."""
+        """The inherited method has no `buffersize` before Python 3.14."""
+        size = 1 if chunksize is None else chunksize
+        if buffersize is None:
+            return super().map(fn, *iterables, timeout=timeout, chunksize=size)
+        check_buffersize(buffersize, size)
+        end = None if timeout is None else time.monotonic() + timeout
+        rows = zip(*iterables)
         run = functools.partial(process._process_chunk, fn)
         calls = (
-            self.submit(run, one)
-            for one in iter(lambda: [*islice(rows, chunksize)], [])
+            self.submit(run, one) for one in iter(lambda: [*islice(rows, size)], [])
         )
         return (value for chunk in buffered(calls, buffersize, end) for value in chunk)
 
@@ -127,7 +136,7 @@ class HomeExecutor(ProcessPoolExecutor):
         for future in self._futures.copy():
             future.cancel()
         if self._dispatcher:
-            self._dispatcher.cancel_jobs()
+            self._dispatcher.interrupt()
             self._dispatcher.fail_waiting(CancelledError())
 
     def _start(self) -> Dispatcher:

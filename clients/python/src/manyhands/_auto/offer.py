@@ -1,4 +1,4 @@
-"""Posts waiting pieces, and uses the answers once some have agreed with those from home.
+"""Posts waiting pieces, and uses the answers that are like those that have agreed with home.
 
 One thread handles all events of a job, each in the method `on_` with the event's name.
 """
@@ -9,33 +9,43 @@ import os
 import queue
 import secrets
 import time
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from .._errors import Error, RemoteTraceback, VerificationFailed
-from .._executor import DEFAULT_URL
-from .._guest import replay
+from .._guest import pieces as guest
+from .._guest import settings
 from .._job import Job
+from .._poster import DEFAULT_URL
 from .._report import report, say
 from .._results.answers import Call
 from .._results.console import printable
-from . import locking, packing, placing
-from .answers import Answer, PieceBatch, StrictDelivery, Unusable, cancel, in_background
-from .dispatcher import Dispatcher
+from . import packing, placing, worker_state
+from .answers import Answer, PieceBatch, Unusable, cancel, in_background
 from .placing import Piece, Share
 from .probes import Probe
+from .shapes import Experience, Shape, WideningDecoder
 
-# This many pieces of each job must agree.
-PROBES = 2
+if TYPE_CHECKING:
+    from .dispatcher import Dispatcher
+
+# This many pieces of each job must agree before any is used. Later, one in so many is compared.
+PROBES, ONE_IN = 2, 50
 # A function stays at home once this many pieces have failed for each that has not.
 FAILURES = 8
 # Seconds: for the timings after a slow first call, between questions to the server, and for the
 # final check of a job beyond the time of its tasks.
 SETTLE_S, ASK_EVERY_S, CHECK_S = 0.5, 30.0, 30.0
+# A server gets at least so many seconds to show that it is still there.
+REACH_S = 1.0
+AMBIGUOUS = (
+    "their 32-bit integers have either width on your machine: "
+    "convert them with astype(np.int64)"
+)
 
 
 class Offer:
     def __init__(
-        self, pool: Dispatcher, share: Share, events: "queue.SimpleQueue[Any]"
+        self, pool: "Dispatcher", share: Share, events: "queue.SimpleQueue[Any]"
     ) -> None:
         self.pool, self.events = pool, events
         self.share, self.profile = share, share.profile
@@ -46,15 +56,22 @@ class Offer:
         self.failed: set[Piece] = set()
         # The probes without a verdict, each with its run at home once that has ended.
         self.probes: dict[Piece, Probe | None] = {}
-        self.replayed: set[Piece] = set()
+        # The first answers of the probes that volunteers have repeated with a tape.
+        self.replayed: dict[Piece, Shape] = {}
+        self.profile.experience = self.profile.experience or Experience()
+        self.experience: Experience = self.profile.experience
+        # The checksums of the script's code, and of the state of a worker after a probe.
+        self.code: dict[str, int] = {}
+        self.state: dict[str, int] = {}
+        self.saved_s, self.has_reached_server = 0.0, False
         # The number of probes that have yet to agree.
         self.missing = PROBES
-        self.is_ending, self.failure = False, list[VerificationFailed]()
+        self.is_ending = self.is_cancelled = False
+        self.failure: list[VerificationFailed] = []
         # Since when the last result has waited for the final check, and whether workers are idle.
         self.blocked_at: float | None = None
         self.is_idle = False
         self.main: PieceBatch | None = None
-        self.locks: list[Any] = []
 
     def run(self) -> None:
         work_s = self.profile.unposted * self.profile.call_s
@@ -78,28 +95,32 @@ class Offer:
         pool, backlog, share = self.pool, self.pool.backlog, self.share
         with contextlib.suppress(queue.Empty):
             return not self.next_event(0 if self.profile.has_agreed else SETTLE_S)
-        if not (pool.witness and self.profile.would_gain(backlog.workers)):
+        if not self.profile.would_gain(backlog.workers):
             return False
-        self.executor = packing.executor_of(pool)
-        url = self.executor.url or os.environ.get("MANYHANDS_URL") or DEFAULT_URL
+        self.executor = packing.poster_of(pool)
+        url = pool.options().url or os.environ.get("MANYHANDS_URL") or DEFAULT_URL
         if not self.finds_volunteers(url):
             return False
         with pool.lock:
             gains = self.profile.would_gain(backlog.workers)
-            pieces = backlog.choose_for_job(self.profile) if gains else []
+            pieces, cuts = backlog.plan_job(self.profile) if gains else ([], {})
         if len(pieces) <= PROBES:
             return False
         self.main = batch = packing.pack(pieces, self.executor._settings, share.notify)
-        packing.check_variables(batch, pool.witness)
-        share.modules = sorted(getattr(batch.snapshots[0].changes, "own", ()))
-        self.locks = locking.common_locks(batch, share.modules)
+        share.reach = batch.observed and batch.observed[0]
+        self.code = worker_state.code(share.reach)
+        self.classes = batch.snapshots[0].pickles.classes
         with pool.lock:
-            if (
-                not self.events.empty()
-                or sum(one.is_waiting for one in batch.pieces) <= PROBES
-            ):
+            taken = {
+                one for whole in cuts if not whole.is_waiting for one in cuts[whole]
+            }
+            waiting = [
+                one for one in batch.pieces if one.is_waiting and one not in taken
+            ]
+            if not self.events.empty() or len(waiting) <= PROBES:
                 return False
-            backlog.assign(share, batch.pieces)
+            backlog.assign(share, batch.pieces, cuts)
+            pool.recall(is_wanted=True)
             # Later inputs tend to be larger, and volunteers cannot foresee the other probe.
             self.add_probes([share.pieces[0], secrets.choice(share.pieces[1:])])
         calls = sorted(
@@ -147,13 +168,10 @@ class Offer:
         self.running.add(batch)
 
     def follow(self) -> None:
-        while self.running or (self.held and not self.is_ending):
-            wait_s = None
-            # A user who has chosen the size of the sample waits for all of it.
-            if self.blocked_at and not self.executor._settings.server.recompute:
-                task_s = max(packing.LONGEST_TASK_S, self.profile.piece_s)
-                end = self.blocked_at + CHECK_S + 2 * placing.SLOWDOWN * task_s
-                wait_s = max(0, end - time.monotonic())
+        while (
+            self.running or self.awaits_verdict() or (self.held and not self.is_ending)
+        ):
+            wait_s = self.patience_s()
             try:
                 name, *args = self.next_event(wait_s)
             except queue.Empty:
@@ -162,8 +180,31 @@ class Offer:
                 )
                 return self.on_cancel()
             getattr(self, f"on_{name}")(*args)
-            if not self.is_ending:
-                self.advance()
+            self.advance()
+
+    def awaits_verdict(self) -> bool:
+        """Whether a comparison that is under way could still discredit values."""
+        is_needed = self.share.used and not (
+            self.is_cancelled or self.profile.stays_home
+        )
+        return bool(is_needed) and not self.held.keys().isdisjoint(self.probes)
+
+    def patience_s(self) -> float | None:
+        """How much longer the last result may wait for the job's final check."""
+        if not self.blocked_at:
+            return None
+        if not self.has_reached_server:
+            limit_s = max(REACH_S, self.saved_s)
+        # A user who has chosen the size of the sample waits for all of it.
+        elif self.executor._settings.server.recompute:
+            return None
+        else:
+            task_s = max(packing.LONGEST_TASK_S, self.profile.piece_s)
+            limit_s = CHECK_S + 2 * placing.SLOWDOWN * task_s
+        return max(0, self.blocked_at + limit_s - time.monotonic())
+
+    def on_reached(self) -> None:
+        self.has_reached_server = True
 
     def on_answered(self, piece: Piece, answer: Answer | Exception) -> None:
         if isinstance(answer, Answer):
@@ -174,8 +215,10 @@ class Offer:
     def on_ran(self, piece: Piece, probe: Probe | None) -> None:
         if probe and probe.obstacle:
             self.keep_home(probe.obstacle)
+        elif probe and (name := self.first_other(self.code, probe.findings.code)):
+            self.keep_home(self.not_as_in_workers(name))
         elif probe and piece in self.probes:
-            self.probes[piece] = probe
+            self.probes[piece], self.state = probe, probe.findings.state
         else:
             self.probes.pop(piece, None)
 
@@ -201,6 +244,7 @@ class Offer:
             self.stop(verifies=bool(self.share.used))
 
     def on_cancel(self) -> None:
+        self.is_cancelled = True
         self.stop(verifies=False)
 
     def stop(self, *, verifies: bool) -> None:
@@ -219,38 +263,87 @@ class Offer:
         self.running.add(work)
         in_background(run)
 
+    def first_other(self, sent: dict[str, int], home: dict[str, int]) -> str | None:
+        """The first part of the state on volunteers that a worker does not share."""
+        # loky sends the script's functions with their present variables.
+        skips_script = self.pool.start_method == "loky"
+        for name, checksum in sent.items():
+            if name.startswith("__main__."):
+                is_same = skips_script or home.get(name) == checksum
+            else:
+                # A worker may not have loaded the same modules.
+                is_same = home.get(name, checksum) == checksum
+            if not is_same:
+                return name
+        return None
+
+    def not_as_in_workers(self, name: str) -> str:
+        if not name.startswith("__main__."):
+            advice = (
+                "" if name in vars(settings).values() else ": pass it as an argument"
+            )
+            return (
+                f"{name[:200]} is not the same on volunteers as in your workers{advice}"
+            )
+        is_forked = self.pool.start_method == "fork"
+        when = "before you create the pool" if is_forked else "on import"
+        return (
+            f"{name.removeprefix('__main__.')[:200]} is not the same on volunteers as in your "
+            f"workers: set it {when}, or pass it as an argument"
+        )
+
     def advance(self) -> None:
         for piece, probe in list(self.probes.items()):
-            if probe and piece in self.held and not self.is_ending:
-                self.judge(probe, self.held.pop(piece))
+            if probe and piece in self.held:
+                if self.awaits_verdict() or not self.is_ending:
+                    self.judge(probe, self.held.pop(piece))
+        if self.is_ending:
+            return
         if len(self.probes) < self.missing:
             self.add_probes(list(self.held))
         for piece in [] if self.missing else list(self.held):
-            if not self.is_ending:
+            if not (self.is_ending or piece in self.probes or self.must_wait(piece)):
                 self.profile.has_agreed = True
                 self.accept(piece, self.held.pop(piece))
 
-    def add_probes(self, pieces: list[Piece]) -> None:
+    def must_wait(self, piece: Piece) -> bool:
+        """Compares unusual answers, such as the hits of a search, and some others by chance."""
+        if not piece.is_waiting:
+            return False
+        if self.experience.unusual(self.held[piece].shape):
+            # Their verdicts may make this answer a usual one.
+            if len(self.probes) < max(PROBES, self.pool.backlog.workers):
+                self.add_probe(piece)
+            return True
+        is_drawn = not self.probes and not secrets.randbelow(ONE_IN)
+        return is_drawn and self.add_probe(piece)
+
+    def add_probe(self, piece: Piece) -> bool:
         with self.pool.lock:
-            for piece in pieces:
-                if len(self.probes) < self.missing and self.pool.backlog.make_probe(
-                    piece
-                ):
-                    self.probes[piece] = None
+            if is_added := self.pool.backlog.make_probe(piece):
+                self.probes[piece] = None
+        return is_added
+
+    def add_probes(self, pieces: list[Piece]) -> None:
+        for piece in pieces:
+            if len(self.probes) < self.missing:
+                self.add_probe(piece)
 
     def judge(self, probe: Probe, answer: Answer) -> None:
-        piece, difference = probe.piece, probe.difference(answer.text)
-        if difference and probe.tape and piece not in self.replayed:
-            self.replayed.add(piece)
-            play = functools.partial(replay.play)
-            batch = PieceBatch(self.executor._settings, play, self.share.notify)
-            batch.add(Call(None, (*packing.arguments(piece), probe.tape), {}))
-            batch.pieces.append(piece)
-            return self.launch(batch)
+        piece, tape = probe.piece, probe.findings.tape
+        if name := self.first_other(answer.state, probe.findings.state):
+            del self.probes[piece]
+            return self.keep_home(self.not_as_in_workers(name))
+        difference = probe.difference(answer.encoded, answer.shape)
+        if difference and tape and piece not in self.replayed:
+            return self.replay(piece, tape, answer)
         report.count("compared", piece.count)
         del self.probes[piece]
         if not difference:
-            self.missing -= 1
+            self.experience.learn(answer.shape, probe.shape)
+            first = self.replayed.get(piece, answer.shape)
+            self.experience.features.update(first.features | answer.shape.features)
+            self.missing = max(0, self.missing - 1)
             return None
         # The volunteers may have lied, which only the sandbox can tell.
         self.share.is_verifying = True
@@ -267,38 +360,49 @@ class Offer:
         )
         report.differing.add(self.profile.key)
         recompute = answer.job._suspects.recompute
-        self.start(
-            lambda: recompute([answer.task.number], "differs from this Python").strip()
-        )
+        self.start(lambda: recompute([answer.task], "differs from this Python").strip())
+
+    def replay(self, piece: Piece, tape: dict[str, Any], answer: Answer) -> None:
+        """Has volunteers repeat a probe with the random numbers that it has drawn at home."""
+        if self.is_ending:
+            del self.probes[piece]
+            return
+        self.replayed[piece] = answer.shape
+        run = functools.partial(guest.run)
+        batch = PieceBatch(self.executor._settings, run, self.share.notify)
+        batch.add(Call(None, (*packing.arguments(piece), tape), {}))
+        batch.pieces.append(piece)
+        batch.observed = self.share.reach, self.profile.settings
+        self.launch(batch)
 
     def accept(self, piece: Piece, answer: Answer) -> None:
-        pool = self.pool
+        pool, values = self.pool, answer.values
         if self.profile.stays_home or self.profile.key in report.differing:
             return self.on_end()
+        if not piece.is_waiting:
+            return None
+        if name := self.first_other(answer.state, self.state):
+            return self.reject(piece, Unusable(self.not_as_in_workers(name)))
+        if (narrow := self.experience.to_widen(answer.shape)) is None:
+            return self.reject(piece, Unusable(AMBIGUOUS))
+        if narrow:
+            decoder = WideningDecoder(self.classes, narrow)
+            values = list(map(decoder.decode, answer.encoded))
         if not pool.claim(piece):
             return None
-        try:
-            if answer.task.records:
-                outputs = self.executor._settings.outputs
-                with locking.holding(self.locks, packing.arguments(piece)):
-                    StrictDelivery(outputs, pool.busy_since).receive(answer.task)
-        except (Error, OSError) as unsaved:
-            self.reject(piece, unsaved)
-            with pool.lock:
-                pool.backlog.running += 1
-            return pool.run_at_home(piece)
-        error = None
-        try:
-            for show in answer.output:
+        for show in answer.output:
+            try:
                 show()
-        except Exception as raised:  # noqa: BLE001
-            error = raised  # A filter has turned a warning into an exception.
+            except Exception as raised:  # noqa: BLE001
+                # The script has a filter or a log handler that its workers lack.
+                say(printable(f"a call of {self.profile.name} reports: {raised}"))
         self.share.is_verifying = True
         self.share.used.append(range(piece.start, piece.start + piece.count))
         report.count("volunteers", piece.count)
         mean_s = self.profile.seconds / self.profile.calls
-        report.count("saved_s", piece.count * mean_s / pool.backlog.workers)
-        pool.call_soon(functools.partial(pool.finish, piece, answer.values, error))
+        self.saved_s += (saved_s := piece.count * mean_s / pool.backlog.workers)
+        report.count("saved_s", saved_s)
+        pool.call_soon(functools.partial(pool.finish, piece, values, None))
         pool.feed(self.profile)
 
     def reject(self, piece: Piece, error: Exception) -> None:

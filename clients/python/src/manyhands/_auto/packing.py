@@ -1,26 +1,32 @@
-"""Turns pieces into the calls of a job, unless volunteers would see other data than workers."""
+"""Turns pieces into the calls of a job, and lists what their tasks must observe."""
 
 import dataclasses
 import dis
 import functools
 import secrets
+import sys
 import types
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from .._batch import Settings
+from .._capture.changes import REFLECTION
+from .._capture.pickling import global_names
 from .._capture.sharing import is_shared_array
 from .._capture.snapshot import Snapshot
-from .._executor import Executor
+from .._capture.source_code import codes_in
 from .._guest import pieces as guest
 from .._processes import ProcessExecutor
 from .._results.answers import Call
 from . import placing
 from .answers import PieceBatch, Unusable
-from .dispatcher import Dispatcher
+from .objects import find
 from .placing import Piece
-from .variables import INITARGS, Place, Witness, find
+
+if TYPE_CHECKING:
+    from .._guest.scopes import Reach
+    from .dispatcher import Dispatcher
 
 # A job takes no more pieces once its calls have so many bytes.
 JOB_BYTES = 64 << 20
@@ -30,9 +36,10 @@ BYTES_PER_S = 5 << 20
 LONGEST_TASK_S, TASKS = 4.0, 512
 
 
-def executor_of(pool: Dispatcher) -> Executor:
-    pool.base = pool.base or Executor()
-    executor = ProcessExecutor(pool.base, max_tasks_per_child=pool.most_pieces)
+def poster_of(pool: "Dispatcher") -> ProcessExecutor:
+    if pool.folder is None:
+        raise Unusable("the working directory has been deleted")
+    executor = ProcessExecutor(pool.options(), max_tasks_per_child=pool.most_pieces)
     settings = executor._start()
     settings.outputs.working = Path(pool.folder)
     # As at home, each run of a script without a seed gets new random numbers.
@@ -55,7 +62,7 @@ def executor_of(pool: Dispatcher) -> Executor:
 def arguments(piece: Piece) -> tuple[Any, Any, Any]:
     rows = piece.rows
     if piece.function is guest.call:
-        from .._joblib import without_idle_callbacks
+        from .._joblib_calls import without_idle_callbacks
 
         rows = [without_idle_callbacks(*row) for row in rows]
     return piece.function, rows, piece.kwargs
@@ -88,21 +95,21 @@ def pack(
     batch.calls.reverse()
     batch.pieces.reverse()
     batch.close()
+    batch.observed = reach_of(batch.snapshots[0]), pieces[0].profile.settings
     seconds = sum(one.count for one in batch.pieces) * pieces[0].profile.call_s
     if size + len(batch.setup) > max(1, seconds) * BYTES_PER_S:
         raise Unusable("sending its data would take longer than its calls")
     task_s = max(placing.PIECE_S, min(LONGEST_TASK_S, seconds / TASKS))
     count = max(1, round(task_s * len(batch.pieces) / seconds))
     batch.chunksize = min(count, settings.most_calls or count)
+    check_arrays(batch)
     return batch
 
 
-def check_variables(batch: PieceBatch, witness: Witness) -> None:
-    snapshot, settings = batch.snapshots[0], batch.settings
-    data = [*snapshot.pickles.values.values(), settings.initargs]
-    data += (
-        one.value for one in (snapshot.changes.attributes() if snapshot.changes else [])
-    )
+def check_arrays(batch: PieceBatch) -> None:
+    snapshot = batch.snapshots[0]
+    data = [*snapshot.pickles.values.values(), batch.settings.initargs]
+    data += snapshot.attributes.values()
     # Only joblib's workers share the arrays among their arguments.
     data += (piece.rows for piece in batch.pieces if piece.function is guest.call)
     if any(find(one, is_shared_array) for one in data):
@@ -110,53 +117,31 @@ def check_variables(batch: PieceBatch, witness: Witness) -> None:
             "it could write to an array in shared memory or in a mapped file: if it only "
             "reads, make the array read-only"
         )
-    places = set(places_in(snapshot)) - assigned_by(settings.initializer)
-    if witness.method == "loky":
-        # It sends the script's functions with their present variables.
-        places = {place for place in places if place[0] != "__main__"}
-    changed = witness.first_changed([INITARGS, *sorted(places)])
-    for name, value in snapshot.state[1].items():
-        if witness.environment.get(name) != value:
-            changed = (f"the environment variable {name}",)
-    if changed:
-        when = "before you create the pool" if witness.method == "fork" else "on import"
-        raise Unusable(
-            f"{'.'.join(changed).removeprefix('__main__.')} is not the same in your script as "
-            f"in its worker processes: set it {when}, or pass it as an argument"
-        )
 
 
-def places_in(snapshot: Snapshot) -> Iterator[Place]:
-    """The places of the variables, functions and attributes that calls can reach."""
-    # Every class statement reads `__name__`, which is "__mp_main__" in a spawned worker.
-    yield from (one for one in snapshot.pickles.variables if one[1] != "__name__")
+def reach_of(snapshot: Snapshot) -> "Reach":
+    variables, changes = set[str](), snapshot.analysis()
     for thing, _ in snapshot.pickles.known.values():
-        yield (place := (thing.__module__, *thing.__qualname__.split(".")))
-        members = vars(thing).items()
-        yield from (
-            (*place, name) for name, one in members if type(one) is types.FunctionType
-        )
-    if changes := snapshot.changes:
-        paths = [(one.root, one.path) for one in snapshot.settings(changes)]
-        for scope in changes.scopes:
-            paths += (
-                (scope.root, (*scope.path, one[0])) for one in changes.reachable(scope)
-            )
-        for root, path in paths:
-            yield (
-                *(["__main__"] if isinstance(root, type) else []),
-                root.__name__,
-                *path,
-            )
-
-
-def assigned_by(initializer: Any) -> set[Place]:
-    function = placing.unwrapped(initializer)
-    steps = (
-        dis.get_instructions(function) if hasattr(function, "__code__") else iter(())
-    )
-    return {
-        (function.__module__, one.argval)
-        for one in steps
-        if one.opname == "STORE_GLOBAL"
+        if thing.__module__ == "__main__":
+            members = vars(thing).values() if isinstance(thing, type) else [thing]
+            functions = (getattr(one, "__func__", one) for one in members)
+            for code in (one.__code__ for one in functions if hasattr(one, "__code__")):
+                variables |= global_names(code) | assigned_names(code)
+            if vars(sys.modules["__main__"]).get(name := thing.__name__) is thing:
+                variables.add(name)
+    variables |= {
+        name for module, name in snapshot.pickles.variables if module == "__main__"
     }
+    return {
+        "modules": sorted(changes.own),
+        "variables": sorted(one for one in variables if not one.endswith("__")),
+        "names": sorted(changes.names)
+        if REFLECTION.isdisjoint(changes.names)
+        else None,
+        "environment": sorted(snapshot.state[1]),
+    }
+
+
+def assigned_names(code: types.CodeType) -> set[str]:
+    steps = (step for one in codes_in(code) for step in dis.get_instructions(one))
+    return {step.argval for step in steps if step.opname == "STORE_GLOBAL"}

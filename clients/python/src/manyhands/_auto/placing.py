@@ -5,11 +5,12 @@ through a job from its back. A piece belongs to the place that claims it first.
 """
 
 import functools
+import weakref
 from collections import deque
 from collections.abc import Callable
 from typing import Any
 
-# Seconds at home. A worker hands back the rest of a map's chunk after this time.
+# Seconds at home. A map's chunks are cut into pieces of this length for a job.
 PIECE_S = 0.5
 # What a job costs beside its calls, in seconds: the first of a function, and later ones.
 FIRST_JOB_S, LATER_JOB_S = 10.0, 4.0
@@ -44,6 +45,10 @@ class Profile:
         # The calls that wait, and have never been posted.
         self.unposted = 0
         self.stays_home = self.has_agreed = False
+        # Those of the worker that has reported last (`_guest.settings`).
+        self.settings: dict[str, Any] = {}
+        # A `shapes.Experience`, from the first job on.
+        self.experience: Any = None
         self.shares: list[Share] = []
         # After a useless job, `seconds` or the waiting work must reach these.
         self.retry_at_s = self.retry_work_s = 0.0
@@ -89,7 +94,8 @@ class Profile:
 class Cutting:
     """How the chunks of one map may be cut."""
 
-    # The length of a piece. It is 0 until a worker has tried, and infinite if one has refused.
+    # The length of a piece. It is 0 until a worker has examined its chunk, and infinite if
+    # one has refused.
     piece_s = 0.0
 
 
@@ -138,6 +144,10 @@ class Piece:
         return list(map(self.part, starts, [*starts[1:], self.count]))
 
 
+# The chunks that a job would cut, each with its parts.
+Cuts = dict[Piece, list[Piece]]
+
+
 class Share:
     """The pieces of one job."""
 
@@ -148,8 +158,8 @@ class Share:
         self.waiting = self.unfinished = 0
         # The positions of the calls whose values have come from volunteers.
         self.used: list[range] = []
-        # The user's modules, in which a probe looks for random generators.
-        self.modules: list[str] = []
+        # What probes examine in their workers, as a `_guest.scopes.Reach`.
+        self.reach: Any = None
         # While the job may still turn out wrong, the last result is kept in `last`.
         self.is_verifying = False
         self.last: tuple[Piece, list[Any], BaseException | None] | None = None
@@ -165,6 +175,10 @@ class Backlog:
         self.profiles: dict[object, Profile] = {}
         # The number of pieces that the workers have.
         self.running = 0
+        # Whether workers get long chunks in pieces too. Until a job is posted, they never do.
+        self.is_cutting = False
+        # The `deliver` of each map whose wait the user has interrupted.
+        self.interrupted: weakref.WeakSet[Deliver] = weakref.WeakSet()
 
     def profile_of(self, function: Any) -> Profile:
         function = unwrapped(function)
@@ -175,8 +189,22 @@ class Backlog:
     def add(self, pieces: list[Piece], profile: Profile) -> None:
         for piece in pieces:
             piece.profile = profile
-            profile.unposted += piece.count
+            self.count_unposted(piece, 1)
         self.queue += pieces
+
+    def may_post(self, piece: Piece) -> bool:
+        return not (self.interrupted and piece.deliver in self.interrupted)
+
+    def count_unposted(self, piece: Piece, sign: int) -> None:
+        if self.may_post(piece):
+            piece.profile.unposted += sign * piece.count
+
+    def interrupt(self) -> None:
+        """Nothing more is posted for the maps that have waiting pieces."""
+        waiting = [one for one in dict.fromkeys(self.queue) if one.is_waiting]
+        for piece in (one for one in waiting if not one.share):
+            self.count_unposted(piece, -1)
+        self.interrupted.update(piece.deliver for piece in waiting)
 
     def claim(self, piece: Piece) -> bool:
         if not piece.is_waiting:
@@ -187,11 +215,14 @@ class Backlog:
             if not share.waiting:
                 share.notify("end")
         else:
-            piece.profile.unposted -= piece.count
+            self.count_unposted(piece, -1)
         return True
 
-    def take_for_home(self) -> list[Piece]:
-        """Short pieces queue up at the workers, so that these never wait for this process."""
+    def take_for_home(self, unread_s: float = 0) -> list[Piece]:
+        """Short pieces queue up at the workers, so that these never wait for this process.
+
+        Nobody has read their results for `unread_s`, so they need that much more work.
+        """
         taken, queue = [], self.queue
         while queue:
             piece, profile = queue[0], queue[0].profile
@@ -202,10 +233,14 @@ class Backlog:
             depth = (
                 8 if seconds < SHORTEST_PIECE_S else 2 if seconds < 4 * PIECE_S else 1
             )
-            if self.running >= depth * self.workers:
+            # A callback that blocks on the first results leaves no timings.
+            unread = unread_s / max(seconds if profile.calls else PIECE_S, 1e-9)
+            if self.running >= (depth + unread) * self.workers:
                 break
-            piece, *rest = queue.popleft().split(1)
-            queue.extendleft(rest)
+            queue.popleft()
+            if self.is_cutting and len(parts := piece.split(1)) > 1:
+                piece.is_waiting, piece = False, parts[0]
+                queue.appendleft(parts[1])
             self.claim(piece)
             self.running += 1
             taken.append(piece)
@@ -213,35 +248,45 @@ class Backlog:
 
     def hand_back(self, piece: Piece, done: int) -> None:
         rest, piece.count = piece.part(done, piece.count), done
-        piece.profile.unposted += rest.count
+        self.count_unposted(rest, 1)
         self.queue.appendleft(rest)
 
-    def choose_for_job(self, profile: Profile) -> list[Piece]:
-        """The first pieces that were never posted. They are not cut any further."""
+    def plan_job(self, profile: Profile) -> tuple[list[Piece], Cuts]:
+        """The first pieces that were never posted. The queue changes only in `assign`."""
         chosen: list[Piece] = []
+        cuts: Cuts = {}
+        for piece in dict.fromkeys(self.queue):
+            if not (room := JOB_PIECES - len(chosen)):
+                break
+            is_free = piece.is_waiting and not piece.share and self.may_post(piece)
+            if is_free and piece.profile is profile:
+                parts = piece.split(room)
+                if len(parts) > 1:
+                    cuts[piece] = parts
+                chosen += (one for one in parts[:room] if not one.is_too_long())
+        return chosen, cuts
+
+    def assign(self, share: Share, pieces: list[Piece], cuts: Cuts) -> None:
+        """The pieces of a job are not cut any further."""
         earlier, self.queue = self.queue, deque()
         for piece in (one for one in earlier if one.is_waiting):
-            parts, room = [piece], JOB_PIECES - len(chosen)
-            if piece.profile is profile and not piece.share and room:
-                parts = piece.split(room)
-                chosen += (one for one in parts[:room] if not one.is_too_long())
-            self.queue += parts
-        for piece in chosen:
-            piece.cutting = None
-        return chosen
-
-    def assign(self, share: Share, pieces: list[Piece]) -> None:
+            self.queue += cuts.get(piece, [piece])
+        for whole, parts in cuts.items():
+            for part in parts:
+                part.is_waiting = whole.is_waiting
+            whole.is_waiting = False
         share.pieces = [piece for piece in pieces if piece.is_waiting]
         share.waiting = share.unfinished = len(share.pieces)
         for piece in share.pieces:
-            piece.share = share
-            share.profile.unposted -= piece.count
+            piece.share, piece.cutting = share, None
+            self.count_unposted(piece, -1)
+        self.is_cutting = True
 
     def unassign(self, pieces: list[Piece]) -> None:
         """Lets a later job have the pieces that an ended one has not answered."""
         for piece in (one for one in pieces if one.is_waiting):
             piece.share, piece.is_probe = None, False
-            piece.profile.unposted += piece.count
+            self.count_unposted(piece, 1)
 
     def make_probe(self, piece: Piece) -> bool:
         """Home runs it next."""

@@ -17,16 +17,15 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import TYPE_CHECKING, Any
 
 from .._errors import VerificationFailed
-from . import placing
+from . import placing, worker
 from .dispatcher import Dispatcher, Done, initializer_of
+from .objects import IMMUTABLE, size_of
 from .placing import Piece
-from .variables import size_of
 
 if TYPE_CHECKING:
     from .._executor import Executor
     from .._job import Job
 
-IMMUTABLE = {int, float, str, bytes, bool, type(None), types.FunctionType}
 HOOKS = {"__reduce__", "__reduce_ex__", "__setstate__"}
 DATA_PACKAGES = {"numpy", "pandas", "scipy", "sklearn", *sys.stdlib_module_names} - {
     "multiprocessing"
@@ -67,13 +66,15 @@ def copied(thing: Any, most_bytes: float = PIPE_BYTES) -> tuple[Any, int]:
 class Channel:
     """Sends calls to a pool's workers. It must not keep the pool alive."""
 
-    def __init__(self, pool: Any) -> None:
+    def __init__(self, pool: Any, pipe: Any) -> None:
+        """`pipe` has both ends of `worker.recall`, if workers have it."""
         self.cache, self.tasks, self.results = (
             pool._cache,
             pool._taskqueue,
             pool._outqueue,
         )
         self.numbers, self.waiting = pool._module.job_counter, dict[int, Done]()
+        self.pipe, self.listeners = pipe, dict[int, Callable[[Any], object]]()
 
     def expect(self, done: Done) -> int:
         number: int = next(self.numbers)
@@ -81,12 +82,32 @@ class Channel:
         return number
 
     def _set(self, number: int, result: tuple[bool, Any]) -> None:
+        """A report on a running chunk has the negative of its number, minus 1."""
+        if number < 0:
+            self.listeners[~number](result[1])
+            return
         del self.cache[number]
+        self.listeners.pop(number, None)
         self.waiting.pop(number)(*result)
 
     def send(self, function: Any, args: tuple[Any, ...], done: Done) -> None:
-        number = self.expect(done)
+        self.put(self.expect(done), function, args)
+
+    def send_chunk(
+        self, calls: tuple[Any, ...], on_progress: Callable[[Any], object], done: Done
+    ) -> None:
+        self.listeners[number := self.expect(done)] = on_progress
+        self.put(number, worker.run, (*calls, number))
+
+    def put(self, number: int, function: Any, args: tuple[Any, ...]) -> None:
         self.tasks.put(([(number, number, function, args, {})], None))
+
+    def recall(self, *, is_wanted: bool) -> None:
+        reader, writer = self.pipe
+        if is_wanted and not reader.poll():
+            writer.send_bytes(b"1")
+        elif not is_wanted and reader.poll():
+            reader.recv_bytes()
 
     def call_soon(self, call: Callable[[], object]) -> None:
         number = self.expect(lambda *_: call())
@@ -135,7 +156,7 @@ def interruptible(kind: Any) -> Any:
             return real(self, timeout)
         except KeyboardInterrupt:
             if pool := self._pool:
-                pool._dispatcher.cancel_jobs()
+                pool._dispatcher.interrupt()
             raise
 
     return type(kind.__name__, (kind,), dict.fromkeys(names, wait))
@@ -167,12 +188,18 @@ class Mixin(Base):  # type: ignore[misc]
         *,
         where: str,
         base: "Executor | None",
+        make_base: "Callable[[], Executor] | None" = None,
     ) -> None:
         if processes is None and base:
             processes = base._workers
         context = context or self._module.get_context()
         setup = *initializer_of(base, initializer, initargs), maxtasksperchild
-        self._dispatcher = dispatcher = Dispatcher(where, base, context, *setup)
+        self._dispatcher = dispatcher = Dispatcher(
+            where, base, context, *setup, make_base
+        )
+        # Each piece of a cut chunk would count as a task, and so replace workers earlier.
+        may_cut = dispatcher.is_auto and not maxtasksperchild
+        pipe = context.Pipe(False) if may_cut else None
         make, started = self.Process, list[Any]()
 
         def make_worker(*args: Any, **kwargs: Any) -> Any:
@@ -180,6 +207,9 @@ class Mixin(Base):  # type: ignore[misc]
                 started.remove(process)
                 if process.exitcode or not maxtasksperchild:
                     dispatcher.replace_worker()
+            if pipe:
+                kwargs["args"] = pipe[0], kwargs["target"], *kwargs["args"]
+                kwargs["target"] = worker.serve
             started.append(make(*args, **kwargs))
             return started[-1]
 
@@ -189,7 +219,8 @@ class Mixin(Base):  # type: ignore[misc]
         except BaseException:
             dispatcher.end()
             raise
-        channel, self._numbers = Channel(self), itertools.count()
+        channel, self._numbers = Channel(self, pipe), itertools.count()
+        dispatcher.chunks = channel if pipe else None
         dispatcher.attach(self, self._processes, channel.send, channel.call_soon)
 
     @property
@@ -199,9 +230,7 @@ class Mixin(Base):  # type: ignore[misc]
 
     def job(self, id: str) -> "Job":
         """See `Executor.job`."""
-        from .._executor import Executor
-
-        return (self._dispatcher.base or Executor()).job(id)
+        return self._dispatcher.options().job(id)
 
     def apply_async(
         self,
@@ -222,6 +251,8 @@ class Mixin(Base):  # type: ignore[misc]
         result = interruptible(self._module.ApplyResult)(self, callback, error_callback)
         deliver = functools.partial(set_value, result)
         self._dispatcher.add([Piece(*call, next(self._numbers), deliver)], func)
+        if callback or error_callback:
+            self._dispatcher.watch_callbacks()
         return result
 
     def map(self, func: Any, iterable: Any, chunksize: int | None = None) -> Any:
@@ -246,7 +277,7 @@ class Mixin(Base):  # type: ignore[misc]
         try:
             super().join()
         except KeyboardInterrupt:
-            self._dispatcher.cancel_jobs()
+            self._dispatcher.interrupt()
             raise
         self._dispatcher.stop()
         self._dispatcher.raise_failure()
@@ -286,10 +317,13 @@ class Mixin(Base):  # type: ignore[misc]
         result = kind(self, count, count, callback, error_callback)
         deliver = Gathering(result, count)
         pieces = [Piece(func, rows[n : n + size], kwargs, n, deliver) for n in starts]
-        cutting = placing.Cutting() if chunksize is None else None
+        may_cut = chunksize is None and self._dispatcher.chunks
+        cutting = placing.Cutting() if may_cut else None
         for piece in pieces:
             piece.cutting = cutting
         self._dispatcher.add(pieces, func)
+        if callback or error_callback:
+            self._dispatcher.watch_callbacks()
         return result
 
     def _imap(self, kind: Any, func: Any, iterable: Any, chunksize: int | None) -> Any:
@@ -323,7 +357,7 @@ def read(
         result._set(piece.start // size, (error is None, value))
 
     def has_room() -> bool:
-        is_slow = dispatcher.witness and profile.piece_s >= placing.SHORTEST_PIECE_S
+        is_slow = dispatcher.is_auto and profile.piece_s >= placing.SHORTEST_PIECE_S
         most = 16 * placing.JOB_PIECES if is_slow else PIPE_CALLS
         most = min(most, AHEAD_BYTES * number // (size_bytes or 1))
         is_idle = not dispatcher.backlog.queue

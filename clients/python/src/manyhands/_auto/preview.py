@@ -54,7 +54,7 @@ class Preview:
 
     def show_job(self, pieces: list[Piece]) -> int:
         """Returns how many of the pieces fit into it."""
-        batch, _ = packing.fill(pieces, packing.executor_of(self.pool)._settings, id)
+        batch, _ = packing.fill(pieces, packing.poster_of(self.pool)._settings, id)
         batch.close()
         batch.listing.show(batch)
         return len(batch.pieces)

@@ -2,12 +2,18 @@
 
 import contextlib
 import json
+from collections.abc import Iterator
 from typing import Any
 
-from .._check.differences import Difference, brief, first_difference, shown
-from .._guest import values
+from .._check.differences import STRICT, Difference, brief, shown
+from .._guest import fingerprints, objects, values
 from .._results.answers import Call
+from .._results.decoding import Decoder
 from .placing import Piece
+from .shapes import Shape
+from .worker import Findings
+
+ATOMS = (type(None), bool, int, float, str, bytes)
 
 
 class Probe:
@@ -18,28 +24,32 @@ class Probe:
         piece: Piece,
         returned: list[Any],
         error: BaseException | None,
-        tape: dict[str, Any],
-        effect: str | None,
+        findings: Findings,
     ) -> None:
-        self.piece, self.tape = piece, tape
+        self.piece, self.findings = piece, findings
         self.raised = None if error is None else f"raises {brief(error)}"
         # Why the function must stay at home, whatever volunteers return.
-        self.obstacle = effect
+        self.obstacle = findings.obstacle
         try:
-            text = values.to_json(values.encode_result(returned))
-            self.encoded = json.loads(text)[1:]
+            encoded = json.loads(values.to_json(values.encode_result(returned)))
+            self.encoded = encoded[1:]
+            self.shape = Shape(self.encoded)
+            for lost in lost_types(returned, Decoder({}).decode(encoded)):
+                raise TypeError(f"a value of the type {lost} cannot travel back")
         except Exception as problem:  # noqa: BLE001
             self.obstacle = str(problem)
 
-    def difference(self, answer: bytes) -> str | None:
-        """The answer has a value for each call."""
-        for index, theirs in enumerate(json.loads(answer)["value"][1:]):
+    def difference(self, theirs: list[Any], shape: Shape) -> str | None:
+        """`theirs` has an encoded value for each call."""
+        for index, value in enumerate(theirs):
             if index == len(self.encoded):
-                return self.describe(
-                    index, Difference("", str(self.raised), shown(theirs))
-                )
-            if found := first_difference(self.encoded[index], theirs):
+                found = Difference("", str(self.raised), shown(value))
                 return self.describe(index, found)
+            if differing := STRICT.first_difference(self.encoded[index], value):
+                return self.describe(index, differing)
+        if types := shape.other_type(self.shape):
+            both = (f"a value of the type {one}" for one in types)
+            return self.describe(0, Difference("", *both))
         return None
 
     def describe(self, index: int, found: Difference) -> str:
@@ -53,3 +63,26 @@ class Probe:
             f"{name} gives different results{place}:\n"
             f"  this machine: {found.ours}\n  volunteers:   {found.theirs}\n"
         )
+
+
+def lost_types(real: Any, copy: Any) -> Iterator[str]:
+    """The classes that a value has, and its copy through the encoding has not."""
+    kind = type(real)
+    if kind is not type(copy):
+        yield kind.__name__
+    elif kind not in ATOMS:
+        for pair in zip(parts(real), parts(copy)):
+            yield from lost_types(*pair)
+
+
+def parts(value: Any) -> list[Any]:
+    if isinstance(value, dict):
+        return [*value, *value.values()]
+    if isinstance(value, (list, tuple)):
+        return list(value)
+    kind = type(value)
+    if kind.__name__ == "SimpleNamespace" or objects.is_simple(
+        kind, objects.is_own_module
+    ):
+        return [one for _, one in sorted(fingerprints.attributes_of(value).items())]
+    return []

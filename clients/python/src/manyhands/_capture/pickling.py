@@ -382,6 +382,8 @@ class Pickles:
         found = sorted(names & scope.keys())
         for name in found:
             key, value = (scope.get("__name__", "__main__"), name), scope[name]
+            if type(value).__name__ == "lazy_import":  # PEP 810
+                value = value.resolve()
             description = f"{user} uses {name}, which"
             # Under any other name, `environment.uses` would not see which variables are read.
             if name == "environ" and value is os.environ:

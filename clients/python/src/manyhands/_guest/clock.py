@@ -41,9 +41,12 @@ def user_frame() -> FrameType | None:
     helpers = ("timeit", "multiprocessing.process")
     while frame and frame.f_globals.get("__name__") in helpers:
         frame = frame.f_back
-    module = str(frame and frame.f_globals.get("__name__"))
-    is_own = module in state.scopes or module.partition(".")[0] in state.own_modules
-    return frame if is_own else None
+    return frame if frame and is_users(frame) else None
+
+
+def is_users(frame: FrameType) -> bool:
+    module = str(frame.f_globals.get("__name__"))
+    return module in state.scopes or module.partition(".")[0] in state.own_modules
 
 
 def may_seed(frame: FrameType) -> bool:
@@ -73,8 +76,8 @@ def watch_clock(name: str) -> None:
         global readings
         if readings < 2 and (frame := user_frame()):
             if frame.f_code.co_name != "<module>":
-                # A single reading is harmless only as a seed.
-                readings += 1 if may_seed(frame) else 2
+                # A single reading is harmless only as a seed, and that is a guess.
+                readings += 1 if not state.observed and may_seed(frame) else 2
         return real(*args)
 
     # Like a built-in function, it must not become a method in a class.

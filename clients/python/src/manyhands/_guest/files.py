@@ -6,7 +6,6 @@ The record of a call is a list of entries, for `_results.delivery`. Each is one 
     ["folder", "remove" or "link", output folder, path in it, ""]
     ["absent", output folder, path in it, ""]       what is written assumes there is no such file
     ["lost", "write" or "append", path, ""]         it was written outside the output folders
-    ["lasting", "", path, ""]       for `_auto.answers`: it is no log, and not one call's own file
     ["missing", "read", "write", "append" or "output", path, ""]     for a FileNotFoundError
     ["missing", "search", path, pattern below it or ""]              see `lookups`
 """
@@ -36,8 +35,6 @@ code_folders: set[str] = set()
 start = state.ROOT
 # The real paths that may have changed since the last call, each as the call has spelled it.
 touched: dict[str, str] = {}
-# The paths that imports or the initializer have changed.
-of_setup: set[str] = set()
 # Paths that were created by appending. The user's machine may have their beginning.
 appended: set[str] = set()
 # The sources and destinations of renaming, since the last call.
@@ -114,8 +111,6 @@ def touch(given: object, flags: int, event: str) -> None:
     if isinstance(given, (str, bytes, os.PathLike)) and (text := os.fsdecode(given)):
         path = os.path.realpath(text)
         touched[path] = spelled(text)
-        if state.entered is None:
-            of_setup.add(path)
         if event == "os.rename":
             moved.add(path)
         if event in ("os.rename", "os.rmdir") and os.path.isdir(path):
@@ -223,15 +218,12 @@ def end_call(entries: list[list[str]], endings: Endings) -> str:
         elif is_lost(path):
             kind = kind_of(path)
             lost[os.path.dirname(path), kind] = ["lost", kind, given, ""]
-        elif state.reports_all_writes and is_left_behind(path):
+        elif state.observed and is_left_behind(path):
             lost[path, "write"] = ["lost", "write", given, ""]
     # Later calls can write to a file that stays open, such as a log.
     files = [path for path in touched if path in sent and os.path.isfile(path)]
     inodes = open_inodes() if files else set()
     kept = {path: touched[path] for path in files if os.stat(path).st_ino in inodes}
-    if state.reports_all_writes:
-        lasting = {*kept, *of_setup.intersection(files)} - logs
-        entries += (["lasting", "", touched[path], ""] for path in sorted(lasting))
     for table in (moved, removed, touched):
         table.clear()
     touched.update(kept)

@@ -89,7 +89,7 @@ def observe(event: str, args: tuple[Any, ...], frame: FrameType) -> None:
     elif event in state.WRITING:
         observe_change(event, text, args, callers)
     elif event == "shutil.rmtree":
-        if state.reports_all_writes:
+        if state.observed:
             search(text, "**" if os.path.isdir(text) else "", callers)
         discard(text)
     elif event == "glob.glob/2":
@@ -128,7 +128,7 @@ def observe_change(
     event: str, text: str, args: tuple[Any, ...], callers: set[str]
 ) -> None:
     if event == "os.remove" and args[1] == -1:  # Otherwise it has a `dir_fd`.
-        if state.reports_all_writes:
+        if state.observed:
             look(text, callers)
         discard(text)
     elif event == "os.truncate":
@@ -226,7 +226,7 @@ def report(text: str, path: str, pattern: str, callers: set[str]) -> None:
         is_start = path == files.start and os.path.isabs(text)
         spelled = "." if is_start and not state.may_climb else files.spelled(text)
         table = setup_searches if state.entered is None else searches
-        if len(table) < MOST_SEARCHES or state.reports_all_writes:
+        if len(table) < MOST_SEARCHES or state.observed:
             table[spelled, pattern] = None
 
 
@@ -235,7 +235,7 @@ def end_call(error: FileNotFoundError | None) -> str:
     global reported_bytes
     entries = []
     for path, pattern in {**setup_searches, **searches}:
-        has_room = reported_bytes < TASK_BYTES or state.reports_all_writes
+        has_room = reported_bytes < TASK_BYTES or state.observed
         # A call that creates a missing folder has not looked for data.
         if has_room and (pattern or not os.path.isdir(path)):
             entries.append(["missing", "search", path, pattern])

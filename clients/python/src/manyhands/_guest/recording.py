@@ -27,6 +27,8 @@ is_recording: bool | None = None
 of_initializer, initializer_bytes = "", 0
 # The argument of `log_handler.connect`, until that has been called.
 logging_settings: Any = None
+# Dropping these would close the task's real output.
+REAL_STREAMS = sys.__stdout__, sys.__stderr__
 
 
 class Stream(io.BufferedIOBase):
@@ -59,6 +61,7 @@ def install() -> None:
         io.TextIOWrapper(stream, "utf-8", "backslashreplace", write_through=True)  # type: ignore[type-var, unused-ignore]
         for stream in (Stream("out", sys.stdout), Stream("err", sys.stderr))
     )
+    vars(sys).update(__stdout__=sys.stdout, __stderr__=sys.stderr)
     warnings.showwarning = add_warning
     if "logging" in sys.modules:
         connect_logging()

@@ -12,51 +12,42 @@ import os
 import pickle
 import random
 import sys
-import time
 
-from . import pieces, state
+from . import scopes, state
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Iterator
     from typing import Any
 
-    # Takes a source's name, a function that reads it, and the caller's frame if that matters.
-    Reader = Callable[[str, Callable[[], Any], Any], Any]
+    # Takes a source's name and a function that reads it.
+    Reader = Callable[[str, Callable[[], Any]], Any]
 
-# The clock and the process id count only in a line that makes a seed. Elsewhere, replaying them
-# would hide a real difference.
-SEEDING = r"(?i:seed)\w*\s*(\(|=[^=])|(rng|Random|RandomState|PCG64)\("
 NUMPY = "numpy.random"
 
 
 def record(own: list[str], stack: contextlib.ExitStack) -> dict[str, Any]:
     """The tape is complete once the stack is closed."""
-    import linecache
-    import re
-
     tape: dict[str, Any] = {}
 
-    def read(source: str, real: Callable[[], Any], frame: Any) -> Any:
-        value = real()
-        line = frame and linecache.getline(frame.f_code.co_filename, frame.f_lineno)
-        if not frame or re.search(SEEDING, line):
-            tape.setdefault(key_of(source, frame), []).append(value)
+    def read(source: str, real: Callable[[], Any]) -> Any:
+        tape.setdefault(source, []).append(value := real())
         return value
 
     def keep_if_used(name: str, generator: Any, first: Any) -> None:
-        if pickle.dumps(pieces.state_of(generator)) != pickle.dumps(first):
+        if pickle.dumps(scopes.state_of(generator)) != pickle.dumps(first):
             tape[name] = first
 
     for name, generator in all_generators(own, "numpy" in sys.modules).items():
-        stack.callback(keep_if_used, name, generator, pieces.state_of(generator))
+        stack.callback(keep_if_used, name, generator, scopes.state_of(generator))
     intercept(own, read, stack)
     return tape
 
 
-def play(function: Any, rows: Any, kwargs: Any, tape: dict[str, Any]) -> list[Any]:
-    def read(source: str, real: Callable[[], Any], frame: Any) -> Any:
-        values = tape.get(key_of(source, frame))
+@contextlib.contextmanager
+def playing(tape: dict[str, Any]) -> Iterator[None]:
+    def read(source: str, real: Callable[[], Any]) -> Any:
+        values = tape.get(source)
         return values.pop(0) if values else real()
 
     has_numpy = any(name.startswith(NUMPY) for name in tape)
@@ -64,52 +55,43 @@ def play(function: Any, rows: Any, kwargs: Any, tape: dict[str, Any]) -> list[An
         for name, generator in all_generators(state.own_modules, has_numpy).items():
             if name in tape:
                 # Otherwise the task would warn that calls share a seeded generator.
-                stack.callback(pieces.set_state, generator, pieces.state_of(generator))
-                pieces.set_state(generator, tape[name])
+                stack.callback(scopes.set_state, generator, scopes.state_of(generator))
+                scopes.set_state(generator, tape[name])
         intercept(state.own_modules, read, stack)
-        return pieces.results(function, rows, kwargs)
-
-
-def key_of(source: str, frame: Any) -> str:
-    """Tasks have other line numbers, and `co_firstlineno` counts decorators only at home."""
-    if not frame:
-        return source
-    code = frame.f_code
-    last = max(line or 0 for _, _, line in code.co_lines())
-    return f"{source} {code.co_name} {last - frame.f_lineno}"
+        yield
 
 
 def all_generators(own: list[str], has_numpy: bool) -> dict[str, Any]:
-    found = {**pieces.generators(own), "random": vars(random)["_inst"]}
+    found = {**scopes.generators(own), "random": vars(random)["_inst"]}
     if has_numpy:
         found[NUMPY] = importlib.import_module(NUMPY).mtrand._rand
     return found
 
 
 def intercept(own: list[str], read: Reader, stack: contextlib.ExitStack) -> None:
-    scopes = pieces.scopes(own).values()
+    own_scopes = scopes.own_scopes(own).values()
 
     def replace(owner: Any, name: str, new: Any) -> None:
         real = getattr(owner, name)
         stack.callback(setattr, owner, name, real)
         setattr(owner, name, new)
-        # As after `from time import time`.
-        for scope in (one for one in scopes if one.get(name) is real):
+        # As after `from os import urandom`.
+        for scope in (one for one in own_scopes if one.get(name) is real):
             stack.callback(scope.__setitem__, name, real)
             scope[name] = new
 
-    def watch(owner: Any, name: str, *, is_seed: bool = False) -> None:
+    def watch(owner: Any, name: str) -> None:
         real, source = getattr(owner, name), f"{owner.__name__}.{name}"
 
         def watched(*args: Any) -> Any:
-            return read(source, lambda: real(*args), not is_seed and sys._getframe(1))
+            return read(source, lambda: real(*args))
 
         # Like a built-in function, it must not become a method in a class.
         replace(owner, name, staticmethod(watched))
 
     def or_entropy(seed: Any) -> Any:
         draw = random.SystemRandom().getrandbits
-        return read("entropy", lambda: draw(128), None) if seed is None else seed
+        return read("entropy", lambda: draw(128)) if seed is None else seed
 
     def seed_own(self: Any, a: Any = None, version: int = 2) -> None:
         real_own(self, or_entropy(a), version)
@@ -122,13 +104,7 @@ def intercept(own: list[str], read: Reader, stack: contextlib.ExitStack) -> None
     # numba recognises this function by its identity.
     if "numba.core" not in sys.modules:
         replace(random, "seed", seed_module)
-    for owner, name in [
-        (time, "time"),
-        (time, "time_ns"),
-        (os, "getpid"),
-        (os, "urandom"),
-    ]:
-        watch(owner, name)
+    watch(os, "urandom")
     # `SeedSequence` takes its entropy from this name (numpy/random/bit_generator.pyx).
     if hasattr(bits := sys.modules.get(f"{NUMPY}.bit_generator"), "randbits"):
-        watch(bits, "randbits", is_seed=True)
+        watch(bits, "randbits")

@@ -61,9 +61,11 @@ AMBIGUOUS_FOLDERS = ("/bin/", "/dev/", "/etc/", "/lib/")
 may_climb = False
 # Whether the user's code asks an open file for its position or its size.
 may_tell = False
-# Whether to report temporary files, new folders, deletions and every search too, because the
-# client can run the call at home instead.
-reports_all_writes = False
+# Set for the jobs of `_auto`, whose calls can run at home instead: a `scopes.Reach`, and the
+# `settings` of a worker. Such tasks also report temporary files, deletions and every search.
+observed: Any = None
+# What `pieces` has found out about the present call.
+findings: dict[str, object] = {}
 # Whether `files` has anything to look at after the present call.
 has_used_files = False
 # The real paths of output files that were created by appending, and so may be longer at home.

@@ -30,6 +30,7 @@ snapshots: list[Any] = []
 snapshot_of: dict[str, int] = {}
 # What `map` calls with each input.
 mapped: Any = None
+has_used_mapped = False
 # The original traceback of `state.setup_error`.
 setup_trace: types.TracebackType | None = None
 # False while this package itself uses files.
@@ -154,6 +155,15 @@ def enter(index: int) -> None:
     state.entered = index
 
 
+def mapped_function() -> Any:
+    """Like a worker at home, each piece of `_auto` gets its own copy of a method's object."""
+    global mapped, has_used_mapped
+    if state.observed and has_used_mapped:
+        _, _, mapped = load(snapshots[0][-1])
+    has_used_mapped = True
+    return mapped
+
+
 def run(line: str) -> str:
     global is_watching
     counter, encoded, *parts = line.split()
@@ -173,18 +183,22 @@ def run(line: str) -> str:
             function, args, kwargs = arguments.load(pickled, parts, key)
         else:
             function, args, kwargs = load(pickled)
+        function = mapped_function() if function is None else function
         if state.generators or state.module_seeds:
             from . import randomness
 
             states = randomness.begin(key)
         recording.record()
-        function = mapped if function is None else function
         clock.begin_call(key)
         try:
             value = function(*args, **kwargs)
         finally:
             timing = clock.end_call(function)
         answer = f'"value":{to_json(value)}'
+        if state.observed:
+            from . import values
+
+            answer += f',"findings":{values.to_json(state.findings)}'
     except BaseException as error:  # noqa: BLE001
         is_watching = False
         from . import errors, values

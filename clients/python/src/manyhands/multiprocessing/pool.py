@@ -61,7 +61,9 @@ class Pool(Mixin, _standard.Pool):  # type: ignore[misc, unused-ignore]
                 "to use only volunteers, derive your class from manyhands.Pool"
             )
         setup = initializer, initargs, maxtasksperchild, context
-        super().__init__(processes, *setup, where=where, base=base)
+        super().__init__(
+            processes, *setup, where=where, base=base, make_base=new_executor
+        )
 
     @classmethod
     def _place(cls, where: str | None, executor: "Executor | None") -> str:
@@ -76,9 +78,14 @@ class Pool(Mixin, _standard.Pool):  # type: ignore[misc, unused-ignore]
             return executor or cls._default
         if executor:
             raise TypeError(f"give {', '.join(options)} to the executor, not the pool")
-        from .._executor import Executor
+        return new_executor(**{**cls._flags, **options})
 
-        return Executor(**{**cls._flags, **options})
+
+def new_executor(**options: Any) -> "Executor":
+    """Cheap maps must not pay for importing it."""
+    from .._executor import Executor
+
+    return Executor(**options)
 
 
 def __getattr__(name: str) -> Any:

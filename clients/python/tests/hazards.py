@@ -1,0 +1,178 @@
+"""Functions for test_auto_safety.py. Most misbehave only for 3, which is never a first probe."""
+
+import collections
+import contextlib
+import datetime
+import decimal
+import functools
+import logging
+import os
+import random
+import sys
+import time
+import warnings
+
+ROWS = []
+TOTAL = 0
+LOG = logging.getLogger(__name__)
+DRAW = random.Random()
+
+
+class Tally:
+    count = 0
+
+
+class Zone(datetime.tzinfo):
+    def utcoffset(self, _):
+        return datetime.timedelta(hours=1)
+
+
+def is_remote():
+    return "manyhands._auto" not in sys.modules
+
+
+def appending(n):
+    if n == 3:
+        ROWS.append(n)
+    return n
+
+
+def assigning(n):
+    global TOTAL
+    if n == 3:
+        TOTAL += 1
+    return n
+
+
+def counting(n):
+    if n == 3:
+        Tally.count += 1
+    return n
+
+
+def remembering(n, seen=[]):  # noqa: B006
+    if n == 3:
+        seen.append(n)
+    return n
+
+
+def rounding(n):
+    if n == 3:
+        decimal.getcontext().prec = 5
+    return n
+
+
+def exporting(n):
+    if n == 3:
+        os.environ["HAZARD"] = "3"
+    return n
+
+
+def changes():
+    seen, digits = remembering.__defaults__[0], decimal.getcontext().prec
+    return ROWS, TOTAL, Tally.count, seen, digits, os.environ.get("HAZARD")
+
+
+def saving(n):
+    if n == 3:
+        with open("results/3", "w") as file:
+            file.write(str(is_remote()))
+    return n
+
+
+def with_default(n):
+    return collections.defaultdict(int, a=n) if n == 3 else {"a": n}
+
+
+def with_twins(n):
+    row = [n]
+    return [row, row if n == 3 else [n]]
+
+
+def with_zone(n):
+    zone = Zone() if n == 3 else datetime.timezone.utc
+    return datetime.datetime(2024, 3, 30, tzinfo=zone)
+
+
+def fitting(n):
+    try:
+        if n == 3:
+            warnings.warn("did not converge", RuntimeWarning, stacklevel=1)
+    except RuntimeWarning:
+        return -n
+    return n
+
+
+def trapping(n):
+    import numpy
+
+    if n == 3:
+        with contextlib.suppress(FloatingPointError), numpy.errstate(all="raise"):
+            return float(1 / numpy.float64(0))
+    return float(n)
+
+
+def recursing(n):
+    @functools.cache
+    def routes(k):
+        return 1 if k < 2 else (routes(k - 1) + routes(k - 2)) % 1009
+
+    try:
+        return routes(200 if n == 3 else n)
+    except Exception:  # noqa: BLE001
+        return 1
+
+
+def dating(n):
+    return datetime.date.today().year if n == 3 else n
+
+
+def rooting(n):
+    return str(decimal.Decimal(n + 2).sqrt())
+
+
+@functools.lru_cache
+def square(n):
+    return n * n
+
+
+def ordinary(n):
+    LOG.warning("call %d", n)
+    print(n)
+    return square(n % 2) + int(DRAW.random() + random.random() > 2)
+
+
+def sleeping(n):
+    time.sleep(0)
+    return n
+
+
+def searching(n):
+    return [n + is_remote()] if n == 3 else []
+
+
+def tiny(n):
+    return (1 + is_remote()) * 1e-12
+
+
+def retyped(n):
+    return float(n) if is_remote() else n
+
+
+def default_integers(values):
+    """As on a 32-bit machine, also if `without_server` runs the task."""
+    import numpy
+
+    return numpy.array(values, "int32" if is_remote() else "int64")
+
+
+def counted(n):
+    import numpy
+
+    return default_integers([n, 100_000]), numpy.array([n], "int32")
+
+
+def of_either_width(n):
+    import numpy
+
+    return default_integers([n]) if n % 2 else numpy.array([n], "int32")

@@ -1,0 +1,140 @@
+"""A volunteer's value is used only if the standard pool would have had the same.
+
+With `eager`, the first of eight calls runs at home, and the last two are compared.
+"""
+
+import decimal
+import multiprocessing as standard
+import os
+import pickle
+import warnings
+from pathlib import Path
+
+import pytest
+
+import hazards
+from eager import counts
+from manyhands import multiprocessing
+from manyhands._auto import offer, placing
+
+Pool = multiprocessing.get_context("fork").Pool
+NUMBERS = list(range(8))
+pytestmark = pytest.mark.usefixtures("fresh_report", "placed_eagerly")
+
+
+@pytest.fixture(autouse=True)
+def task_for_each_call(placed_eagerly, monkeypatch):
+    monkeypatch.setattr(placing, "PIECE_S", 0)
+
+
+def assert_usual(function, inputs=NUMBERS):
+    """Pickles also show types, widths and shared parts."""
+    runs = []
+    for kind in (standard.get_context("fork").Pool, Pool):
+        with kind(1) as pool:
+            values = pool.map(function, inputs, 1)
+            # The standard method, because `eager` would wait for more calls.
+            changes = standard.pool.Pool.apply_async(pool, hazards.changes).get()
+            runs.append((list(map(pickle.dumps, values)), changes))
+    assert runs[1] == runs[0]
+
+
+@pytest.mark.usefixtures("anywhere")
+@pytest.mark.parametrize(
+    ("function", "reason"),
+    [
+        (hazards.appending, "it changes hazards.ROWS"),
+        (hazards.assigning, "it changes hazards.TOTAL"),
+        (hazards.counting, "it changes hazards.Tally"),
+        (hazards.remembering, "it changes hazards.remembering"),
+        (hazards.rounding, "it changes the decimal context"),
+        (hazards.exporting, "it changes the environment"),
+        (hazards.with_default, "the default of a defaultdict cannot travel back"),
+        (hazards.with_twins, "a list that occurs twice in one result"),
+        (hazards.with_zone, "the time zone of a date cannot travel back"),
+        (hazards.trapping, "floating-point errors into exceptions"),
+    ],
+)
+def test_only_the_unsafe_call_runs_at_home(function, reason, capfd):
+    assert_usual(function)
+    assert capfd.readouterr().err.count(reason) == 1 and counts()[1] >= 2
+
+
+@pytest.mark.server
+@pytest.mark.parametrize(
+    ("function", "reason"),
+    [(hazards.recursing, "RecursionError"), (hazards.dating, "it reads the clock")],
+)
+def test_a_call_that_has_met_the_sandbox_runs_at_home(function, reason, capfd):
+    assert_usual(function)
+    assert capfd.readouterr().err.count(reason) == 1 and counts()[1] >= 2
+
+
+@pytest.mark.usefixtures("anywhere")
+def test_a_warning_that_a_filter_would_raise_is_raised_within_the_call():
+    with warnings.catch_warnings():
+        warnings.simplefilter("error", RuntimeWarning)
+        with Pool(1) as pool:
+            assert pool.map(hazards.fitting, NUMBERS, 1) == [0, 1, 2, -3, 4, 5, 6, 7]
+    assert counts()[1] == 4
+
+
+@pytest.mark.usefixtures("anywhere")
+def test_a_file_is_written_at_home(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    os.mkdir("results")
+    with Pool(1, outputs=["results"]) as pool:
+        assert pool.map(hazards.saving, NUMBERS, 1) == NUMBERS
+    assert Path("results/3").read_text() == "False" and counts()[1] == 4
+
+
+@pytest.mark.usefixtures("anywhere")
+def test_volunteers_take_the_settings_of_the_workers():
+    with decimal.localcontext() as context:
+        context.prec = 60
+        assert_usual(hazards.rooting)
+    assert counts()[1] == 5
+
+
+@pytest.mark.usefixtures("anywhere")
+@pytest.mark.parametrize("method", ["fork", "spawn", "forkserver"])
+def test_caches_loggers_prints_and_generators_keep_nothing_at_home(method):
+    with multiprocessing.get_context(method).Pool(1) as pool:
+        assert pool.map(hazards.ordinary, range(1, 17, 2), 1) == [1] * 8
+    assert counts() == (3, 5, 2)
+
+
+@pytest.mark.usefixtures("here")
+@pytest.mark.parametrize(
+    ("function", "shown"),
+    [
+        (hazards.searching, "searching(3) gives different results"),
+        (hazards.tiny, "volunteers:   2e-12"),
+        (hazards.retyped, "volunteers:   a value of the type float"),
+    ],
+)
+def test_a_hit_a_small_value_and_a_type_are_compared(function, shown, capfd):
+    assert_usual(function)
+    assert shown in capfd.readouterr().err
+
+
+@pytest.mark.usefixtures("here")
+def test_a_share_of_the_later_calls_is_compared(monkeypatch):
+    monkeypatch.setattr(offer, "ONE_IN", 1)
+    assert_usual(hazards.sleeping)
+    assert counts()[2] > offer.PROBES
+
+
+@pytest.mark.usefixtures("anywhere")
+def test_default_integers_are_widened_and_chosen_ones_are_not():
+    with Pool(1) as pool:
+        rows = pool.map(hazards.counted, NUMBERS, 1)
+    assert {(str(a.dtype), str(b.dtype)) for a, b in rows} == {("int64", "int32")}
+    assert [(a**2).sum() - 10**10 for a, _ in rows] == [n * n for n in NUMBERS]
+    assert counts()[1] == 5
+
+
+@pytest.mark.usefixtures("here")
+def test_integers_that_may_have_either_width_stay_at_home(capfd):
+    assert_usual(hazards.of_either_width)
+    assert "either width" in capfd.readouterr().err and not counts()[1]
