@@ -8,12 +8,13 @@ import functools
 import logging
 import os
 import random
+import signal
 import sys
 import time
 import warnings
 
 ROWS = []
-TOTAL = 0
+TOTAL = 1e10
 LOG = logging.getLogger(__name__)
 DRAW = random.Random()
 
@@ -25,6 +26,14 @@ class Tally:
 class Zone(datetime.tzinfo):
     def utcoffset(self, _):
         return datetime.timedelta(hours=1)
+
+
+class Node:
+    def __init__(self, number, following):
+        self.number, self.next, self.near = number, following, {following}
+
+
+CHAIN = functools.reduce(lambda last, n: Node(n, last), range(2000), None)
 
 
 def is_remote():
@@ -62,6 +71,20 @@ def rounding(n):
     return n
 
 
+def extending(n):
+    if n == 3:
+        sys.path.append("plugins")
+    return n
+
+
+def registering(n):
+    if n == 3:
+        import registry
+
+        registry.NAME = "three"
+    return n
+
+
 def exporting(n):
     if n == 3:
         os.environ["HAZARD"] = "3"
@@ -70,7 +93,9 @@ def exporting(n):
 
 def changes():
     seen, digits = remembering.__defaults__[0], decimal.getcontext().prec
-    return ROWS, TOTAL, Tally.count, seen, digits, os.environ.get("HAZARD")
+    outside = os.environ.get("HAZARD"), sys.path[-1]
+    is_registered = hasattr(sys.modules.get("registry"), "NAME")
+    return ROWS, TOTAL, Tally.count, seen, digits, outside, is_registered
 
 
 def saving(n):
@@ -127,6 +152,28 @@ def dating(n):
     return datetime.date.today().year if n == 3 else n
 
 
+def timing_out(n):
+    try:
+        return n + signal.alarm(0) if n == 3 else n
+    except AttributeError:
+        return 1
+
+
+def dividing(n):
+    return n + os.cpu_count() if n == 3 else n
+
+
+def smallest(n):
+    return min([n] * (n != 3), default=sys.maxsize)
+
+
+def following(n):
+    node = CHAIN
+    for _ in range(n):
+        node = node.next
+    return node.number
+
+
 def rooting(n):
     return str(decimal.Decimal(n + 2).sqrt())
 
@@ -157,6 +204,10 @@ def tiny(n):
 
 def retyped(n):
     return float(n) if is_remote() else n
+
+
+def reordered(n):
+    return dict.fromkeys([n, -1][:: -1 if is_remote() else 1])
 
 
 def default_integers(values):

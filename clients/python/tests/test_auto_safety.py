@@ -7,6 +7,7 @@ import decimal
 import multiprocessing as standard
 import os
 import pickle
+import sys
 import warnings
 from pathlib import Path
 
@@ -48,11 +49,24 @@ def assert_usual(function, inputs=NUMBERS):
         (hazards.counting, "it changes hazards.Tally"),
         (hazards.remembering, "it changes hazards.remembering"),
         (hazards.rounding, "it changes the decimal context"),
+        (hazards.extending, "it changes sys.path"),
+    ],
+)
+def test_a_function_that_changes_its_state_stays_at_home(function, reason, capfd):
+    assert_usual(function)
+    assert capfd.readouterr().err.count(f"stays at home: {reason}") == 1
+
+
+@pytest.mark.usefixtures("anywhere")
+@pytest.mark.parametrize(
+    ("function", "reason"),
+    [
+        (hazards.registering, "they load registry.NAME"),
         (hazards.exporting, "it changes the environment"),
         (hazards.with_default, "the default of a defaultdict cannot travel back"),
         (hazards.with_twins, "a list that occurs twice in one result"),
         (hazards.with_zone, "the time zone of a date cannot travel back"),
-        (hazards.trapping, "floating-point errors into exceptions"),
+        (hazards.trapping, "it catches numpy's floating-point errors"),
     ],
 )
 def test_only_the_unsafe_call_runs_at_home(function, reason, capfd):
@@ -63,7 +77,12 @@ def test_only_the_unsafe_call_runs_at_home(function, reason, capfd):
 @pytest.mark.server
 @pytest.mark.parametrize(
     ("function", "reason"),
-    [(hazards.recursing, "RecursionError"), (hazards.dating, "it reads the clock")],
+    [
+        (hazards.recursing, "RecursionError"),
+        (hazards.dating, "it reads the clock"),
+        (hazards.timing_out, "has no attribute 'alarm'"),
+        (hazards.dividing, "it counts your machine's cores"),
+    ],
 )
 def test_a_call_that_has_met_the_sandbox_runs_at_home(function, reason, capfd):
     assert_usual(function)
@@ -96,6 +115,19 @@ def test_volunteers_take_the_settings_of_the_workers():
     assert counts()[1] == 5
 
 
+@pytest.mark.server
+def test_volunteers_have_the_largest_size_of_the_workers():
+    with Pool(1) as pool:
+        assert pool.map(hazards.smallest, NUMBERS, 1)[3] == sys.maxsize
+    assert counts()[1] == 5
+
+
+@pytest.mark.usefixtures("anywhere")
+def test_a_long_chain_of_objects_keeps_nothing_at_home():
+    assert_usual(hazards.following)
+    assert counts()[1] == 5
+
+
 @pytest.mark.usefixtures("anywhere")
 @pytest.mark.parametrize("method", ["fork", "spawn", "forkserver"])
 def test_caches_loggers_prints_and_generators_keep_nothing_at_home(method):
@@ -110,10 +142,11 @@ def test_caches_loggers_prints_and_generators_keep_nothing_at_home(method):
     [
         (hazards.searching, "searching(3) gives different results"),
         (hazards.tiny, "volunteers:   2e-12"),
+        (hazards.reordered, "volunteers:   the key -1"),
         (hazards.retyped, "volunteers:   a value of the type float"),
     ],
 )
-def test_a_hit_a_small_value_and_a_type_are_compared(function, shown, capfd):
+def test_hits_small_values_orders_and_types_are_compared(function, shown, capfd):
     assert_usual(function)
     assert shown in capfd.readouterr().err
 

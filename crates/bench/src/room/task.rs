@@ -33,7 +33,7 @@ impl Task {
                 calls += time_of(&call)?;
                 // With `where="auto"` it is a piece, and those of slow calls have one each.
                 let value = if call.contains(";auto") {
-                    r#"["list",1],"findings":{"obstacle":null,"state":{}}"#
+                    r#"["list",1],"findings":{"obstacle":null,"changed":null,"state":{},"imported":[]}"#
                 } else {
                     "1"
                 };

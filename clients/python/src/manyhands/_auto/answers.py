@@ -36,6 +36,10 @@ class Unusable(Error):
         self.topic = topic or text
 
 
+class Stateful(Unusable):
+    """A call has changed a variable, so the values of other calls may depend on it."""
+
+
 class StrictSearches(Searches):
     def warn(self, spelled: str, pattern: str, start: Path, path: Path) -> None:
         advice, shown = (
@@ -76,6 +80,8 @@ class Answer:
     shape: Shape
     # The checksums of the state that the calls have seen.
     state: dict[str, int]
+    # The variables among it whose modules the calls have imported, and may have changed unseen.
+    imported: list[str]
     # Functions that show what the calls have printed.
     output: list[Callable[[], object]]
 
@@ -154,7 +160,7 @@ class PieceBatch(Batch):
                 piece = self.pieces[index]
                 outcome = missed or self.outcome(job, task, key, piece)
                 missed = outcome if isinstance(outcome, Unusable) else None
-                if piece.is_waiting or piece.is_probe:
+                if piece.is_waiting or piece.is_probe or isinstance(outcome, Stateful):
                     self.notify("answered", piece, outcome)
 
     def outcome(
@@ -198,13 +204,17 @@ class PieceBatch(Batch):
             findings, encoded = data["findings"], data["value"][1:]
             obstacle = findings["obstacle"] or ("clock" in data and CLOCK)
             shape, state = Shape(encoded), dict(findings["state"])
+            changed, imported = findings["changed"], [*map(str, findings["imported"])]
         except Exception:  # noqa: BLE001
             raise Error(answers.MALFORMED) from None
+        if changed:
+            name = str(changed)[:200].removeprefix("__main__.")
+            raise Stateful(f"it changes {name}, which workers keep between calls")
         if obstacle:
             raise Unusable(str(obstacle)[:1000])
         if any(one[0] == "cut" for one in data.get("output", [])):
             raise Unusable("they print more than a task can return")
-        return Answer(job, task.number, values, encoded, shape, state, output)
+        return Answer(job, task.number, values, encoded, shape, state, imported, output)
 
     def check_modules(self, answer: bytes) -> None:
         if b',"missed":' not in answer:

@@ -20,7 +20,7 @@ from .._report import report, say
 from .._results.answers import Call
 from .._results.console import printable
 from . import packing, placing, worker_state
-from .answers import Answer, PieceBatch, Unusable, cancel, in_background
+from .answers import Answer, PieceBatch, Stateful, Unusable, cancel, in_background
 from .placing import Piece, Share
 from .probes import Probe
 from .shapes import Experience, Shape, WideningDecoder
@@ -209,6 +209,8 @@ class Offer:
     def on_answered(self, piece: Piece, answer: Answer | Exception) -> None:
         if isinstance(answer, Answer):
             self.held[piece] = answer
+        elif isinstance(answer, Stateful):
+            self.keep_home(f"{answer}. {self.doubt_of_earlier()}".rstrip())
         elif not self.is_ending:
             self.reject(piece, answer)
 
@@ -350,10 +352,7 @@ class Offer:
         self.stop(verifies=True)
         has_flags = self.executor._settings.outputs.has_flags
         option = "--where volunteers" if has_flags else 'where="volunteers"'
-        earlier = (
-            "Its earlier values from volunteers may differ too. "
-            * self.profile.has_agreed
-        )
+        earlier = self.doubt_of_earlier()
         self.keep_home(
             f"{difference}{earlier}The page /docs/python-differences.md of your server lists the "
             f"usual causes. If the difference does not matter, pass {option}.",
@@ -361,6 +360,12 @@ class Offer:
         report.differing.add(self.profile.key)
         recompute = answer.job._suspects.recompute
         self.start(lambda: recompute([answer.task], "differs from this Python").strip())
+
+    def doubt_of_earlier(self) -> str:
+        text = (
+            "Its earlier values from volunteers may differ from those of your workers. "
+        )
+        return text * self.profile.has_agreed
 
     def replay(self, piece: Piece, tape: dict[str, Any], answer: Answer) -> None:
         """Has volunteers repeat a probe with the random numbers that it has drawn at home."""
@@ -383,6 +388,9 @@ class Offer:
             return None
         if name := self.first_other(answer.state, self.state):
             return self.reject(piece, Unusable(self.not_as_in_workers(name)))
+        for name in (one for one in answer.imported if one not in self.state):
+            why = f"they load {name[:200]}, which the compared calls have not loaded"
+            return self.reject(piece, Unusable(why, "imported"))
         if (narrow := self.experience.to_widen(answer.shape)) is None:
             return self.reject(piece, Unusable(AMBIGUOUS))
         if narrow:

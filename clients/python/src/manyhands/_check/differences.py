@@ -47,6 +47,9 @@ class Comparer:
     # The relative and the absolute tolerance. The second pair is for floats below 64 bits.
     tolerance: tuple[float, float]
     short_tolerance: tuple[float, float]
+    # Whether the order of a mapping counts. That of strings never does, because it may come from
+    # a set, whose order changes from run to run.
+    keeps_order: bool = False
 
     def first_difference(
         self, ours: Any, theirs: Any, place: str = ""
@@ -105,7 +108,11 @@ class Comparer:
     ) -> Difference | None:
         """Both have the same kind and length."""
         kind = ours[0]
-        for index, (one, other) in enumerate(zip(parts_of(ours), parts_of(theirs))):
+        pairs = zip(parts_of(ours), parts_of(theirs))
+        if self.keeps_order and kind in MAPPINGS:
+            if not all(isinstance(key, str) for key, _ in ours[1:]):
+                pairs = zip(ours[1:], theirs[1:])
+        for index, (one, other) in enumerate(pairs):
             if one == other:
                 continue
             if kind in SETS:
@@ -228,7 +235,7 @@ class Comparer:
 
 # For a check that can only warn, rounding near zero is no difference.
 LENIENT = Comparer((1e-6, 1e-9), (1e-3, 1e-5))
-STRICT = Comparer((1e-6, 0), (1e-3, 0))
+STRICT = Comparer((1e-6, 0), (1e-3, 0), keeps_order=True)
 first_difference = LENIENT.first_difference
 
 

@@ -10,18 +10,25 @@ import marshal
 import sys
 import types
 from _pickle import Pickler
+from array import array
 from binascii import crc32
+from itertools import chain, compress, repeat
 
 from . import scopes
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator
+    from collections.abc import Callable, Collection, Iterable
     from typing import Any
 
     from .scopes import Reach
 
-EXACT = {type(None), bool, int, str, bytes}
+# A walk handles the values of each of these groups at once. Other types are the last group.
+GROUPS: dict[type, int] = {
+    **dict.fromkeys([type(None), bool, int, str, bytes], 0),
+    **{float: 1, tuple: 2, list: 3, dict: 4},
+}
+OBJECTS = 5
 # Their objects have nothing to compare. The last three are those of this package.
 STATELESS = (
     *("logging", "_thread", "threading", "multiprocess", "io", "_io", "typing", "tqdm"),
@@ -31,8 +38,11 @@ STATELESS = (
 # Their classes show their whole value as text.
 SPELLED = ("datetime", "decimal", "fractions", "pathlib", "re", "zoneinfo")
 NAMESPACES = ("Namespace", "SimpleNamespace")
-# The last bits of an array's floats that do not count, by their size in bytes.
+# The last bits of floats that do not count, by their size in bytes.
 NOISY_BITS = {4: 8, 8: 22}
+
+# The slots and the cached properties of each class so far.
+layouts: dict[type, tuple[list[str], set[str]]] = {}
 
 
 class Unobservable(Exception):
@@ -49,9 +59,8 @@ def take(reach: Reach, main: dict[str, Any]) -> dict[str, tuple[int, int]]:
 
 
 def fingerprint(name: str, value: object, reach: Reach) -> tuple[int, int]:
-    walk = Walk(reach)
     try:
-        return walk.checksum(value), walk.private
+        return Walk(reach).run(value)
     except Exception as error:  # noqa: BLE001
         raise Unobservable(f"changes to {name} cannot be observed: {error}") from None
 
@@ -72,72 +81,136 @@ def is_stateless(value: object) -> bool:
     return (is_listed and not is_buffer) or scopes.is_generator(value)
 
 
-def of_plain(*values: Any) -> int:
-    """Version 2 of `marshal` has no references, which depend on the interpreter's state."""
-    return crc32(marshal.dumps(values, 2))
+def rounded(floats: bytes) -> bytes:
+    """Doubles without their noisy bits. One long integer does the work for all of them."""
+    ones = int.from_bytes((1).to_bytes(8, "little") * (len(floats) // 8), "little")
+    # Cutting the bits off without rounding would tell 1.0 from the float before it.
+    number = int.from_bytes(floats, "little") + (ones << NOISY_BITS[8] - 1)
+    number &= ones * ((1 << 64) - (1 << NOISY_BITS[8]))
+    return number.to_bytes(len(floats), "little")
 
 
 class Walk:
-    """Goes through one variable."""
+    """Goes through one variable, level by level.
+
+    So long chains of objects need no stack, and large tables need few steps of the interpreter.
+    """
 
     def __init__(self, reach: Reach) -> None:
-        self.reach, self.private = reach, 0
-        # Each object's checksum by its id, with the object itself to keep that id taken.
-        self.known: dict[int, tuple[int, object]] = {}
+        self.reach, self.checksum, self.private = reach, 0, 0
+        # The next level, and the values whose order or form depends on the process.
+        self.next: list[Any] = []
+        self.hidden: list[Any] = []
+        # The number of each mutable object by its id, and the objects, to keep those ids taken.
+        self.numbers: dict[int, int] = {}
+        self.seen: list[object] = []
+        self.adders: dict[type, Callable[[Any], None]] = {}
 
-    def checksum(self, value: Any) -> int:
-        if type(value) in EXACT:
-            return of_plain(value)
-        if type(value) is float:
-            return of_plain(0, f"{value:.9g}")
-        if id(value) not in self.known:
-            # This stands for it within itself.
-            self.known[id(value)] = 0, value
-            self.known[id(value)] = of_plain(*self.describe(value)), value
-        return self.known[id(value)][0]
+    def run(self, value: object) -> tuple[int, int]:
+        self.add_levels([value])
+        shared = self.checksum
+        while self.hidden:
+            level, self.hidden = self.hidden, []
+            self.add_levels(level)
+        return shared, self.checksum << 32 | self.private
 
-    def of_items(self, items: Iterable[Any]) -> int:
-        items = tuple(items)
-        kinds = set(map(type, items))
-        if kinds <= EXACT:
-            return of_plain(items)
-        if kinds == {float}:
-            return of_plain("%.9g " * len(items) % items)
-        return of_plain(*map(self.checksum, items))
+    def add(self, *plain: Any) -> None:
+        """Version 2 of `marshal` has no references, which depend on the interpreter's state."""
+        self.checksum = crc32(marshal.dumps(plain, 2), self.checksum)
 
-    def describe(self, value: Any) -> Iterator[object]:
-        """Plain values that stand for this one."""
+    def add_private(self, data: Any) -> None:
+        self.private = crc32(data, self.private)
+
+    def add_levels(self, level: list[Any]) -> None:
+        adders = self.add, self.add_floats, self.add_tuples, self.add_lists
+        adders_by_group = *adders, self.add_dicts, self.add_objects
+        while level:
+            self.next = []
+            self.add(
+                groups := bytes(map(GROUPS.get, map(type, level), repeat(OBJECTS)))
+            )
+            for group, add in enumerate(adders_by_group):
+                if group in groups:
+                    is_member = groups.translate(
+                        bytes(group) + b"\1" + bytes(255 - group)
+                    )
+                    add(list(compress(level, is_member)))
+            level = self.next
+
+    def unseen(self, things: list[Any]) -> list[Any]:
+        """The others count by their numbers."""
+        numbers = self.numbers
+        new = {id(one): one for one in things if id(one) not in numbers}
+        numbers.update(zip(new, range(len(numbers), len(numbers) + len(new))))
+        self.seen += new.values()
+        self.add(list(map(numbers.get, map(id, things))))
+        return list(new.values())
+
+    def add_floats(self, floats: Iterable[float]) -> None:
+        self.add_private(data := array("d", floats).tobytes())
+        self.add(rounded(data))
+
+    def add_tuples(self, rows: list[Any]) -> None:
+        self.add(list(map(len, rows)))
+        self.next += chain.from_iterable(rows)
+
+    def add_lists(self, lists: list[Any]) -> None:
+        self.add_tuples(self.unseen(lists))
+
+    def add_dicts(self, dicts: list[Any]) -> None:
+        self.add_tuples(dicts := self.unseen(dicts))
+        self.next += chain.from_iterable(map(dict.values, dicts))
+
+    def add_objects(self, things: list[Any]) -> None:
+        adders = self.adders
+        for kind, one in dict(zip(map(type, things), things)).items():
+            if kind not in adders:
+                adders[kind] = self.adder_for(one)
+        has_state = [adders[type(one)] != self.add_nothing for one in things]
+        self.add(has_state)
+        for thing in self.unseen(list(compress(things, has_state))):
+            adders[type(thing)](thing)
+
+    def adder_for(self, value: Any) -> Callable[[Any], None]:
+        """It depends only on the value's type."""
         kind = type(value)
         package = str(kind.__module__).partition(".")[0]
         if kind.__name__ == "lazy_import":  # PEP 810
-            yield from self.describe(value.resolve())
-        elif is_module(value) or is_stateless(value):
-            return
-        elif isinstance(value, type):
-            yield value.__name__, self.of_class(value)
-        elif callable(value) and not self.is_own(kind):
-            yield from self.describe_callable(value)
-        elif package == "numpy" and hasattr(value, "tobytes"):
-            yield from self.describe_array(value)
-        elif package in SPELLED or kind in (range, slice, bytearray):
-            yield str(getattr(value, "pattern", value)).replace("\\", "/")
-        elif kind is complex:
-            yield self.of_items([value.real, value.imag])
-        elif hasattr(kind, "_member_map_"):
-            yield value._name_
-        elif kind in (classmethod, property):
-            yield self.checksum(getattr(value, "fget", None) or value.__func__)
-        elif package == "pandas" and hasattr(value, "to_numpy"):
-            yield from self.describe_table(value)
-        else:
-            yield from self.describe_object(value)
+            return lambda one: self.next.append(one.resolve())
+        if is_module(value) or is_stateless(value):
+            return self.add_nothing
+        if isinstance(value, type):
+            return self.add_class
+        if callable(value) and not self.is_own(kind):
+            return self.add_callable
+        if package == "numpy" and hasattr(value, "tobytes"):
+            return self.add_array
+        if kind.__name__ == "Pattern":
+            return lambda one: self.add(one.pattern, one.flags)
+        if package in SPELLED or kind in (range, slice, bytearray):
+            return lambda one: self.add(str(one).replace("\\", "/"))
+        if kind is complex:
+            return lambda one: self.add_floats([one.real, one.imag])
+        if hasattr(kind, "_member_map_"):
+            return lambda one: self.add(one._name_)
+        if kind in (classmethod, property):
+            return lambda one: self.next.append(
+                getattr(one, "fget", None) or one.__func__
+            )
+        if package == "pandas" and hasattr(value, "to_numpy"):
+            return self.add_table
+        return self.add_instance
 
     def is_own(self, kind: type) -> bool:
         return scopes.is_own(str(kind.__module__), self.reach)
 
-    def of_class(self, kind: type) -> int:
+    def add_nothing(self, _: object) -> None:
+        pass
+
+    def add_class(self, kind: Any) -> None:
+        self.add(kind.__name__)
         if hasattr(kind, "_member_map_"):
-            return self.checksum({one.name: one.value for one in kind})  # type: ignore[attr-defined]
+            return self.add_attributes({one.name: one.value for one in kind})
         members = {
             name: member
             for base in reversed(kind.__mro__)
@@ -145,85 +218,92 @@ class Walk:
             for name, member in vars(base).items()
             if scopes.is_reached(name, self.reach) and name != "_abc_impl"
         }
-        return self.of_attributes(members)
+        return self.add_attributes(members)
 
-    def of_attributes(self, attributes: dict[str, Any]) -> int:
-        names = sorted(attributes)
-        return of_plain(names, self.of_items(map(attributes.get, names)))
+    def add_attributes(self, attributes: dict[str, Any]) -> None:
+        self.add(names := sorted(attributes))
+        self.next += map(attributes.get, names)
 
-    def describe_callable(self, function: Any) -> Iterator[object]:
+    def add_callable(self, function: Any) -> None:
         """Packages wrap functions in other ways on volunteers, so wrappers do not count."""
         kind = type(function)
         if kind is types.FunctionType and scopes.is_own(
             function.__globals__.get("__name__", ""), self.reach
         ):
+            self.add(function.__name__)
             cells = [cell.cell_contents for cell in function.__closure__ or ()]
-            defaults = function.__defaults__, function.__kwdefaults__
-            attributes = {
-                name: one
-                for name, one in vars(function).items()
-                if not name.startswith("__")
-            }
-            yield function.__name__, self.checksum([cells, defaults, attributes])
+            self.next += cells, function.__defaults__, function.__kwdefaults__
+            self.add_attributes(attributes_of(function))
         elif (wrapped := getattr(function, "__wrapped__", None)) is not None:
-            yield from self.describe(wrapped)
+            self.adder_for(wrapped)(wrapped)
         elif kind.__name__ == "partial":
-            yield self.checksum([function.func, function.args, function.keywords])
+            self.next += function.func, function.args, function.keywords
         else:
-            yield str(getattr(function, "__name__", ""))
-            if (owner := getattr(function, "__self__", None)) is not None:
-                yield from [] if is_module(owner) else [self.checksum(owner)]
+            self.add(str(getattr(function, "__name__", "")))
+            if (owner := getattr(function, "__self__", None)) is None:
+                self.add_foreign(function)
+            elif not is_module(owner):
+                self.next.append(owner)
 
-    def describe_array(self, array: Any) -> Iterator[object]:
+    def add_array(self, values: Any) -> None:
         numpy = sys.modules["numpy"]
-        kind, size = array.dtype.kind, array.dtype.itemsize
-        yield array.shape, kind
-        if kind in "OVU" or hasattr(array, "mask"):
-            yield self.checksum(array.tolist())
+        kind, size = values.dtype.kind, values.dtype.itemsize
+        self.add(values.shape, kind)
+        if kind in "OVU" or hasattr(values, "mask"):
+            self.next.append(values.tolist())
             return
-        items = numpy.ascontiguousarray(array).reshape(-1)
+        items = numpy.ascontiguousarray(values).reshape(-1)
         if kind in "iu" and size == 4:
             items = items.astype(f"{kind}8")
         elif kind in "mM":
             items = items.astype(f"{kind}8[us]")
         elif kind in "fc" and (size := size // (1 + (kind == "c"))) in NOISY_BITS:
-            # Rounded, because cutting the bits off would tell 1.0 from the float before it.
+            self.add_private(items.view("u1"))
+            # As in `rounded`.
             items = items.view(f"u{size}") + (1 << NOISY_BITS[size] - 1)
             items >>= NOISY_BITS[size]
-        yield crc32(items.view("u1"))
+        self.add(crc32(items.view("u1")))
 
-    def describe_table(self, table: Any) -> Iterator[object]:
+    def add_table(self, table: Any) -> None:
         if hasattr(table, "columns"):
             columns = [column for _, column in table.items()]
-            yield self.of_items([table.index, table.columns, *columns])
+            self.next.append((table.index, table.columns, *columns))
         else:
             is_series = type(table).__name__ == "Series"
-            yield self.of_items([table.to_numpy(), table.index if is_series else None])
+            self.next.append((table.to_numpy(), table.index if is_series else None))
 
-    def describe_object(self, value: Any) -> Iterator[object]:
+    def add_instance(self, value: Any) -> None:
         kind = type(value)
         has_items = True
         if isinstance(value, dict):
-            yield self.of_items(dict.keys(value)), self.of_items(dict.values(value))
+            self.next.append((*dict.keys(value), *dict.values(value)))
         elif isinstance(value, (set, frozenset)):
-            yield sorted(map(self.checksum, value))
+            self.add_set(value)
         elif isinstance(value, (list, tuple)) or kind.__name__ in ("deque", "array"):
-            yield isinstance(value, tuple), self.of_items(value)
+            self.next.append(tuple(value))
         else:
             has_items = False
         if self.is_own(kind) or kind.__name__ in NAMESPACES:
-            yield self.checksum(kind), self.of_attributes(attributes_of(value))
+            self.next.append(kind)
+            self.add_attributes(attributes_of(value))
         elif not has_items:
-            self.add_private(value)
+            self.add_foreign(value)
 
-    def add_private(self, value: object) -> None:
+    def add_set(self, items: Any) -> None:
+        """Only values and flat tuples have a text by which they can be sorted."""
+        parts = chain.from_iterable(
+            one if type(one) is tuple else [one] for one in items
+        )
+        if {*map(type, parts)} <= GROUPS.keys() - {tuple}:
+            self.add(sorted(map(repr, items)))
+        else:
+            self.add(len(items))
+            self.hidden += items
+
+    def add_foreign(self, value: object) -> None:
         """The insides of other packages' objects depend on their versions."""
-
-        def write(data: Any) -> None:
-            self.private = crc32(data, self.private)
-
         try:
-            Inspector(types.SimpleNamespace(write=write), 4).dump(value)
+            Inspector(types.SimpleNamespace(write=self.add_private), 4).dump(value)
         except Exception:
             if hasattr(value, "__next__"):
                 raise
@@ -239,14 +319,21 @@ class Inspector(Pickler):
 
 def attributes_of(instance: Any) -> dict[str, Any]:
     """Without what `functools.cached_property` has stored."""
-    found = dict(getattr(instance, "__dict__", {}))
-    for base in type(instance).__mro__:
-        for name, member in vars(base).items():
-            if type(member).__name__ == "cached_property":
-                found.pop(name, None)
-            elif type(member) is types.MemberDescriptorType and base is not object:
-                found[name] = getattr(instance, name, None)
-    return {name: one for name, one in found.items() if not name.startswith("__")}
+    kind = type(instance)
+    if kind not in layouts:
+        members = [one for base in kind.__mro__[:-1] for one in vars(base).items()]
+        layouts[kind] = (
+            [name for name, one in members if type(one) is types.MemberDescriptorType],
+            {name for name, one in members if type(one).__name__ == "cached_property"},
+        )
+    slots, cached = layouts[kind]
+    found = {name: getattr(instance, name, None) for name in slots}
+    found.update(getattr(instance, "__dict__", {}))
+    return {
+        name: one
+        for name, one in found.items()
+        if name not in cached and not name.startswith("__")
+    }
 
 
 def first_changed(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 import warnings
+from types import ModuleType
 
 from . import state
 from .clock import is_users
@@ -20,15 +21,15 @@ LASTING = {
     **dict.fromkeys(["os.putenv", "os.unsetenv"], "the environment"),
     "os.chdir": "the working directory",
 }
-FLOAT_TRAPS = (
-    "it turns numpy's floating-point errors into exceptions, which volunteers cannot do"
-)
+FLOAT_TRAPS = "it catches numpy's floating-point errors, which volunteers cannot do"
+CORES = "it counts your machine's cores, which volunteers cannot do"
 CLOCK = (
     "it reads the clock, which is simulated on volunteers: measure time in your script"
 )
 # The user's code may mean these, or may have met the sandbox. Missing files have their own record.
 SUSPECT = (ImportError, NameError, NotImplementedError, OSError, OverflowError)
 ORDINARY = (FileExistsError, FileNotFoundError, IsADirectoryError, NotADirectoryError)
+WATCHED = (*SUSPECT, AttributeError, MemoryError, RuntimeError)
 # These read the clock in C: the first always, and the others without an argument.
 DATES = ("now", "today", "utcnow", "strftime")
 TIMES = ("asctime", "ctime", "gmtime", "localtime")
@@ -120,9 +121,11 @@ def watch_sandbox() -> None:
 
 def on_raise(code: CodeType, _: int, error: BaseException) -> None:
     """It is called for each frame that an exception reaches, so also for one that catches it."""
+    if not isinstance(error, WATCHED):
+        return
     if isinstance(error, (RecursionError, MemoryError)):
         note(f"it meets a limit of volunteers: {type(error).__name__}")
-    elif isinstance(error, (*SUSPECT, RuntimeError)):
+    else:
         frame = sys._getframe(1)
         if frame.f_globals.get("__name__") == "subprocess":
             on_audit("subprocess.Popen", ())
@@ -132,7 +135,12 @@ def on_raise(code: CodeType, _: int, error: BaseException) -> None:
 
 def may_be_limit(error: BaseException) -> bool:
     if isinstance(error, ImportError):
-        return str(error.name).partition(".")[0] not in state.absent_modules
+        # The user's modules have their own record.
+        package = str(error.name).partition(".")[0]
+        return package not in (*state.absent_modules, *state.own_modules)
+    if isinstance(error, AttributeError):
+        owner = error.obj
+        return type(owner) is ModuleType and owner.__name__ in sys.stdlib_module_names
     if isinstance(error, SUSPECT):
         return not isinstance(error, ORDINARY)
     return error.args == ("can't start new thread",)
@@ -145,14 +153,16 @@ def on_start(code: CodeType, _: int) -> object:
 
 
 def on_call(code: CodeType, _: int, function: Any, first: object) -> object:
-    """Each place in the user's code is looked at once, unless it reads the clock."""
+    """Each place in the user's code is looked at once, unless it is an obstacle."""
     if type(function).__name__ not in ("builtin_function_or_method", "method"):
         return monitoring.DISABLE
     name, owner = getattr(function, "__name__", ""), function.__self__
+    if name == "cpu_count":
+        return note(CORES)  # type: ignore[func-returns-value]
     is_source = owner is sys.modules["time"] or hasattr(owner, "fromtimestamp")
     if is_source and (name in DATES or (name in TIMES and first is monitoring.MISSING)):
         # The methods of an instance only format it.
-        if isinstance(owner, (type, type(sys))):
+        if isinstance(owner, (type, ModuleType)):
             return note(CLOCK)  # type: ignore[func-returns-value]
     return monitoring.DISABLE
 
@@ -162,8 +172,8 @@ def watch_filters() -> None:
     add_filter = vars(warnings)["_add_filter"]
 
     def on_filter(*item: Any, append: bool) -> None:
-        is_strict = item[0] == "error" and issubclass(RuntimeWarning, item[2])
-        if is_strict and "numpy" in sys.modules and is_users(sys._getframe(2)):
+        catches = item[0] in ("error", "always") and issubclass(RuntimeWarning, item[2])
+        if catches and "numpy" in sys.modules and is_users(sys._getframe(2)):
             note(FLOAT_TRAPS)
         add_filter(*item, append=append)
 

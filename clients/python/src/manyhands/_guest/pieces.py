@@ -7,7 +7,9 @@ the client can decide the first, so the answer has checksums of the state.
 
 from __future__ import annotations
 
-from . import scopes, state
+import sys
+
+from . import scopes, settings, state
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -15,8 +17,10 @@ if TYPE_CHECKING:
 
     from .scopes import Reach
 
-# What only this process compares: the functions and classes that travel as source.
+# The functions and classes that travel as source.
 DEFINITIONS = "a function or a class of your script"
+# These are compared only before and after the calls, because they differ from those at home.
+LOCAL = (DEFINITIONS, "sys.path", settings.STRICT_WARNINGS, settings.MAXSIZE)
 
 
 def call(function: Any, args: Any, kwargs: Any) -> Any:
@@ -32,7 +36,7 @@ def results(function: Any, rows: Any, kwargs: Any) -> list[Any]:
 
 def run(function: Any, rows: Any, kwargs: Any, tape: Any = None) -> list[Any]:
     """With a `tape`, the calls draw the random numbers that they have drawn at home."""
-    from . import fingerprints, obstacles, settings
+    from . import fingerprints, obstacles
 
     reach, home = state.observed
     settings.adopt(home)
@@ -50,31 +54,30 @@ def run(function: Any, rows: Any, kwargs: Any, tape: Any = None) -> list[Any]:
     finally:
         obstacle = obstacles.stop()
     after = observe(reach)
-    if changed := fingerprints.first_changed(before, after, modules):
-        name = changed.removeprefix("__main__.")
-        obstacle = obstacle or f"it changes {name}, which workers keep between calls"
     state.findings = {
         "obstacle": obstacle or obstacle_in(home) or loss_in(values),
-        "state": {name: after[name][0] for name in after if name != DEFINITIONS},
+        "changed": fingerprints.first_changed(before, after, modules),
+        "state": {name: after[name][0] for name in after if name not in LOCAL},
+        "imported": [name for name in after if name not in before],
     }
     return values
 
 
 def observe(reach: Reach) -> dict[str, tuple[int, int]]:
-    from . import fingerprints, settings
+    from . import fingerprints
 
     built = [one for one in state.built.values() if one is not None]
     main = {one.__name__: one for one in built} | state.scopes["__main__"]
     found = fingerprints.take(reach, main)
-    for name, value in [(DEFINITIONS, built), *settings.present().items()]:
-        if name != settings.STRICT_WARNINGS:
-            found[name] = fingerprints.fingerprint(name, value, reach)
+    others = {DEFINITIONS: built, "sys.path": sys.path, **settings.present()}
+    for name, value in others.items():
+        found[name] = fingerprints.fingerprint(name, value, reach)
     return found
 
 
 def obstacle_in(home: dict[str, Any]) -> str | None:
     """Whether the settings of a worker would have made the calls raise an exception."""
-    from . import obstacles, recording, settings
+    from . import obstacles, recording
 
     strictness = home.get(settings.STRICT_WARNINGS)
     if modes := settings.present().get(settings.FLOAT_ERRORS):

@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import sys
+import types
 import warnings
+
+from .clock import is_users
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -12,6 +15,7 @@ if TYPE_CHECKING:
 DECIMAL, DIGITS = "the decimal context", "the limit on the digits of integers"
 FLOAT_ERRORS, PRINTING = "numpy's handling of errors", "numpy's print options"
 RECURSION, ASSERTIONS = "the recursion limit", "the option -O"
+MAXSIZE = "sys.maxsize"
 # It is true if a filter turns any warning into an exception, and "runtime" for numpy's too.
 STRICT_WARNINGS = "the warning filters"
 CONTEXT = ("prec", "rounding", "Emin", "Emax", "capitals", "clamp")
@@ -25,6 +29,7 @@ def present() -> dict[str, Any]:
     found: dict[str, Any] = {
         RECURSION: min(sys.getrecursionlimit(), MOST_LEVELS),
         ASSERTIONS: __debug__,
+        MAXSIZE: sys.maxsize,
         STRICT_WARNINGS: strictness(),
     }
     if hasattr(sys, "get_int_max_str_digits"):
@@ -54,6 +59,8 @@ def adopt(home: dict[str, Any]) -> None:
     other = {name: home[name] for name in own if home.get(name, own[name]) != own[name]}
     if RECURSION in other:
         sys.setrecursionlimit(other[RECURSION])
+    if MAXSIZE in other:
+        show_maxsize(other[MAXSIZE])
     if DIGITS in other:
         sys.set_int_max_str_digits(other[DIGITS])
     if DECIMAL in other:
@@ -67,3 +74,13 @@ def adopt(home: dict[str, Any]) -> None:
     if home.get(STRICT_WARNINGS):
         # Each warning is recorded then, and sends its call home.
         warnings.simplefilter("always")
+
+
+def show_maxsize(home: int) -> None:
+    """Scripts use it as a large number, whereas packages learn the width of pointers from it."""
+
+    def maxsize(_: object) -> Any:
+        return home if is_users(sys._getframe(1)) else vars(sys)["maxsize"]
+
+    # See "Customizing module attribute access" in Python's data model.
+    sys.__class__ = type("module", (types.ModuleType,), {"maxsize": property(maxsize)})

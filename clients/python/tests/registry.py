@@ -1,0 +1,1 @@
+"""A module that only some calls of hazards.py import."""
