@@ -246,6 +246,30 @@ def test_an_unedited_script_uses_both_places(tmp_path):
     assert "9 calls ran at home and 15 on volunteers; 6 compared" in ran.stderr
 
 
+IMPORTING = """
+{keyword}import json
+import eager, without_server
+from manyhands import _batch, _job, multiprocessing
+def spell(n):
+    return json.dumps([n])
+eager.install()
+_batch.Batch.post, _job.Server.count_volunteers = without_server.post, lambda *_: 2
+with multiprocessing.get_context("fork").Pool(1) as pool:
+    print(*pool.map(spell, range(8), 1), sep="")
+"""
+
+
+def test_a_module_travels_even_if_its_import_is_lazy(tmp_path, monkeypatch):
+    """Python 3.15 has introduced the keyword (PEP 810)."""
+    keyword = "lazy " if sys.version_info >= (3, 15) else ""
+    (script := tmp_path / "script.py").write_text(IMPORTING.format(keyword=keyword))
+    monkeypatch.setenv("PYTHONPATH", os.pathsep.join(sys.path))
+    ran = python(script)
+    assert (
+        ran.stdout == "[0][1][2][3][4][5][6][7]\n" and "5 on volunteers" in ran.stderr
+    )
+
+
 def test_a_pool_with_options_keeps_the_flags_of_the_command(tmp_path):
     (
         script := tmp_path / "script.py"

@@ -12,7 +12,7 @@ fn the_form_shows_the_types_of_columns_and_lets_the_user_choose_an_ambiguous_one
     let mut cluster = Cluster::start(&[]);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);
     let browser = Browser::start();
-    browser.open(&format!("{}/submit", cluster.url()));
+    browser.open(&format!("{}/jobs/new", cluster.url()));
     browser.press("Your own function");
     browser.fill("#function", SUM_KG);
     browser.fill(

@@ -28,6 +28,6 @@ fn the_client_works_on_python_3_10() {
 }
 
 #[test]
-fn the_client_works_on_python_3_14() {
-    assert_all_pass("MANYHANDS_NEWEST_PYTHON", "3.14");
+fn the_client_works_on_python_3_15() {
+    assert_all_pass("MANYHANDS_NEWEST_PYTHON", "3.15");
 }

@@ -18,7 +18,7 @@ const RULES: [&str; 4] = ["guest-abi", "page-protocol", "private-sums", "shared"
 /// Versions of Python, with the variables that name their environments.
 const OTHER_PYTHONS: [(&str, &str); 2] = [
     ("MANYHANDS_OLDEST_PYTHON", "3.10"),
-    ("MANYHANDS_NEWEST_PYTHON", "3.14"),
+    ("MANYHANDS_NEWEST_PYTHON", "3.15"),
 ];
 
 /// A prerequisite of tests. They are prepared in this order, and those after `Pages` use the binary.

@@ -1,6 +1,6 @@
 """A subclass of the standard pool whose calls pass through a dispatcher.
 
-It relies on these parts of multiprocessing/pool.py, which are the same from Python 3.10 to 3.14:
+It relies on these parts of multiprocessing/pool.py, which are the same from Python 3.10 to 3.15:
 `_taskqueue` takes lists of calls, the result thread passes each result to the `_set` method of
 an entry of `_cache`, and a closed pool keeps its workers until `_cache` is empty.
 """

@@ -6,9 +6,10 @@ their methods runs.
 
 import cmath
 import contextlib
-import os
+import operator
 import reprlib
 from dataclasses import dataclass
+from itertools import takewhile
 from typing import Any
 
 from .._errors import UnknownClass
@@ -76,7 +77,8 @@ class Comparer:
             if self.are_close(decode(ours), decode(theirs)):
                 return None
         elif isinstance(ours, str) and isinstance(theirs, str):
-            if (start := len(os.path.commonprefix([ours, theirs]))) > LONGEST_TEXT // 2:
+            start = sum(takewhile(bool, map(operator.eq, ours, theirs)))
+            if start > LONGEST_TEXT // 2:
                 place, ours, theirs = f"{place}[{start}:]", ours[start:], theirs[start:]
         elif kind == other_kind == "object" and ours[:3] == theirs[:3]:
             return self.first_difference(ours[3], theirs[3], f"{place}.__dict__")

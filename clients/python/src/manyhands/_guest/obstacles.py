@@ -91,6 +91,8 @@ def watch_audit_events() -> None:
 
 
 def on_audit(event: str, _: object) -> None:
+    if not watcher:
+        return
     if event in PROGRAMS:
         note("it starts a program, which volunteers cannot do")
     elif event in NETWORK:
