@@ -79,7 +79,7 @@ fn an_error_is_marked_at_its_line_and_a_button_puts_the_cursor_there() {
 /// Tries each example with the data that comes with it. `row` and `totals` are what `map` and
 /// `reduce` of the second one return, which languages write in different ways. Ends with a sweep.
 pub(super) fn tries_examples(browser: &Browser, row: &str, totals: &str) {
-    let days = "2026-03-01\n2026-03-01\n2026-03-03";
+    let days = "\"2026-03-01\"\n\"2026-03-01\"\n\"2026-03-03\"";
     for (title, mapped, result) in [
         ("Days above", Some(days), "2"),
         ("Total per group", Some(row), totals),
