@@ -179,15 +179,13 @@ fn js_value<'js>(run: &Run<'js>, value: tables::Value<'_>) -> Result<Value<'js>,
         tables::Value::Text(text) => run.explained(text.into_js(&ctx)),
         tables::Value::Boolean(value) => Ok(Value::new_bool(ctx, value)),
         tables::Value::Number(number) => Ok(Value::new_float(ctx, number)),
-        tables::Value::Integer(digits) => match digits.parse::<i32>() {
-            Ok(small) => Ok(Value::new_int(ctx, small)),
-            Err(_) => {
-                let sign = if digits.starts_with('-') { "-" } else { "" };
-                decode(
-                    run,
-                    &[sign, digits.trim_start_matches(['+', '-', '0'])].concat(),
-                )
+        tables::Value::Integer(digits) => {
+            if let Ok(small) = digits.parse::<i32>() {
+                return Ok(Value::new_int(ctx, small));
             }
-        },
+            let sign = if digits.starts_with('-') { "-" } else { "" };
+            let digits = digits.trim_start_matches(['+', '-', '0']);
+            decode(run, &[sign, digits].concat())
+        }
     }
 }
