@@ -1,4 +1,5 @@
-/* The program's table of descriptors. It adds `dup` and the files of /dev to those of the host. */
+/* The program's table of descriptors. It adds `dup`, the files of /dev and positions in standard
+ * input to what the host has. */
 
 #include "runtime.h"
 #include <string.h>
@@ -8,27 +9,58 @@
  * without files, where libc would otherwise not even try to open a path. */
 enum { CLOSED = -1, NO_FILES = -2, DEV_NULL = -3, DEV_ZERO = -4, DEV_RANDOM = -5 };
 enum { ROOT = 3, MAX_DESCRIPTORS = 1024 };
+/* Targets from this one on are standard input. As on Linux, each has its own position, and opening
+ * /dev/stdin makes a new one. The host's descriptor 0 stays open for input.c. */
+enum { INPUT = 1 << 20 };
 
 typedef __wasi_iovec_t Buffer;
 
 /* Only the first `used` are valid. */
 static int targets[MAX_DESCRIPTORS];
 static int used;
+static uint64_t input_positions[MAX_DESCRIPTORS];
 
+bool __manyhands_is_in_build;
 void (*__manyhands_on_transfer)(int, off_t, size_t, bool);
 
+static int first_target(int descriptor) {
+    if (descriptor == 0 && !__manyhands_is_in_build) return INPUT;
+    return descriptor <= ROOT ? descriptor : CLOSED;
+}
+
 static void set_target(int descriptor, int target) {
-    for (; used <= descriptor; used++) targets[used] = used <= ROOT ? used : CLOSED;
+    for (; used <= descriptor; used++) targets[used] = first_target(used);
     targets[descriptor] = target;
 }
 
 static int target_of(int descriptor) {
     if (descriptor < 0) return CLOSED;
-    if (descriptor < used) return targets[descriptor];
-    return descriptor <= ROOT ? descriptor : CLOSED;
+    return descriptor < used ? targets[descriptor] : first_target(descriptor);
 }
 
 static bool is_device(int target) { return target <= DEV_NULL; }
+static bool is_input(int target) { return target >= INPUT; }
+static uint64_t *position_of(int input) { return &input_positions[input - INPUT]; }
+
+/* The target for a call that has nothing to do with positions. */
+static int plain_target_of(int descriptor) {
+    int target = target_of(descriptor);
+    return is_input(target) ? 0 : target;
+}
+
+static bool is_open(int target) {
+    for (int descriptor = 0; descriptor < used || descriptor <= ROOT; descriptor++)
+        if (target_of(descriptor) == target) return true;
+    return false;
+}
+
+/* The caller has a free descriptor, so a position is free too. */
+static int open_input(void) {
+    int target = INPUT;
+    while (is_open(target)) target++;
+    *position_of(target) = 0;
+    return target;
+}
 
 static int lowest_free(void) {
     int descriptor = 0;
@@ -42,9 +74,7 @@ HOST(fd_close, int);
 static int replace(int descriptor, int target) {
     int old = target_of(descriptor);
     set_target(descriptor, target);
-    for (int other = 0; other < used || other <= ROOT; other++)
-        if (target_of(other) == old) return 0;
-    return old < 0 ? 0 : host(fd_close)(old);
+    return old < 0 || is_input(old) || is_open(old) ? 0 : host(fd_close)(old);
 }
 
 int INTERCEPT(fd_close)(int descriptor) {
@@ -106,7 +136,7 @@ static int device_at(int folder, const char *path, size_t length) {
 /* Why no path can be looked up in a descriptor, or 0. */
 static int folder_error(int descriptor) {
     int target = target_of(descriptor);
-    if (target >= 0) return 0;
+    if (target >= 0 && !is_input(target)) return 0;
     return target == CLOSED ? EBADF : target == NO_FILES ? ENOENT : ENOTDIR;
 }
 
@@ -129,6 +159,8 @@ int INTERCEPT(path_open)(int folder, int lookup, const char *path, size_t length
         return ENOTDIR;
     } else if (how & __WASI_OFLAGS_EXCL) {
         return EEXIST;
+    } else if (is_input(target)) {
+        target = open_input();
     }
     set_target(*descriptor = number, target);
     return 0;
@@ -136,6 +168,12 @@ int INTERCEPT(path_open)(int folder, int lookup, const char *path, size_t length
 
 HOST(fd_filestat_get, int, __wasi_filestat_t *);
 static int describe(int target, __wasi_filestat_t *file) {
+    if (is_input(target)) {
+        /* No file of the host has this inode. */
+        *file = (__wasi_filestat_t){.ino = UINT64_MAX, .filetype = __WASI_FILETYPE_REGULAR_FILE,
+                                    .nlink = 1, .size = __manyhands_input_size()};
+        return 0;
+    }
     if (target >= 0) return host(fd_filestat_get)(target, file);
     if (!is_device(target)) return EBADF;
     *file = (__wasi_filestat_t){
@@ -159,6 +197,12 @@ int INTERCEPT(path_filestat_get)(int folder, int lookup, const char *path, size_
 HOST(fd_fdstat_get, int, __wasi_fdstat_t *);
 int INTERCEPT(fd_fdstat_get)(int descriptor, __wasi_fdstat_t *state) {
     int target = target_of(descriptor);
+    if (is_input(target)) {
+        int error = host(fd_fdstat_get)(0, state);
+        state->fs_filetype = __WASI_FILETYPE_REGULAR_FILE;
+        state->fs_rights_base |= __WASI_RIGHTS_FD_SEEK | __WASI_RIGHTS_FD_TELL;
+        return error;
+    }
     if (target >= 0) return host(fd_fdstat_get)(target, state);
     if (target == CLOSED) return EBADF;
     /* With the right to seek, libc does not take a device for a terminal. */
@@ -188,6 +232,22 @@ static int read_device(int target, const Buffer *buffers, size_t count, size_t *
     return 0;
 }
 
+static int read_input(uint64_t *position, const Buffer *buffers, size_t count, size_t *done) {
+    for (*done = 0; count--; buffers++)
+        *done += __manyhands_read_input(buffers->buf, buffers->buf_len, *position + *done);
+    *position += *done;
+    return 0;
+}
+
+static int seek_input(uint64_t *position, int64_t offset, int whence, uint64_t *result) {
+    if (whence < __WASI_WHENCE_SET || whence > __WASI_WHENCE_END) return EINVAL;
+    int64_t base = whence == __WASI_WHENCE_CUR ? *position : 0;
+    if (whence == __WASI_WHENCE_END) base = __manyhands_input_size();
+    if (__builtin_add_overflow(base, offset, &offset) || offset < 0) return EINVAL;
+    *result = *position = offset;
+    return 0;
+}
+
 static int write_device(int target, const Buffer *buffers, size_t count, size_t *done) {
     *done = total(buffers, count);
     return is_device(target) ? 0 : EBADF;
@@ -201,6 +261,7 @@ HOST(fd_read, int, const Buffer *, size_t, size_t *);
 int INTERCEPT(fd_read)(int descriptor, const Buffer *buffers, size_t count, size_t *done) {
     int target = target_of(descriptor);
     if (target < 0) return read_device(target, buffers, count, done);
+    if (is_input(target)) return read_input(position_of(target), buffers, count, done);
     tell_mappings(descriptor, -1, total(buffers, count), false);
     return host(fd_read)(target, buffers, count, done);
 }
@@ -210,13 +271,14 @@ int INTERCEPT(fd_pread)(int descriptor, const Buffer *buffers, size_t count, off
                         size_t *done) {
     int target = target_of(descriptor);
     if (target < 0) return read_device(target, buffers, count, done);
+    if (is_input(target)) return read_input(&(uint64_t){offset}, buffers, count, done);
     tell_mappings(descriptor, offset, total(buffers, count), false);
     return host(fd_pread)(target, buffers, count, offset, done);
 }
 
 HOST(fd_write, int, const Buffer *, size_t, size_t *);
 int INTERCEPT(fd_write)(int descriptor, const Buffer *buffers, size_t count, size_t *done) {
-    int target = target_of(descriptor);
+    int target = plain_target_of(descriptor);
     if (target < 0) return write_device(target, buffers, count, done);
     int error = host(fd_write)(target, buffers, count, done);
     if (!error) tell_mappings(descriptor, -1, *done, true);
@@ -226,7 +288,7 @@ int INTERCEPT(fd_write)(int descriptor, const Buffer *buffers, size_t count, siz
 HOST(fd_pwrite, int, const Buffer *, size_t, off_t, size_t *);
 int INTERCEPT(fd_pwrite)(int descriptor, const Buffer *buffers, size_t count, off_t offset,
                          size_t *done) {
-    int target = target_of(descriptor);
+    int target = plain_target_of(descriptor);
     if (target < 0) return write_device(target, buffers, count, done);
     int error = host(fd_pwrite)(target, buffers, count, offset, done);
     if (!error) tell_mappings(descriptor, offset, *done, true);
@@ -235,6 +297,7 @@ int INTERCEPT(fd_pwrite)(int descriptor, const Buffer *buffers, size_t count, of
 
 int INTERCEPT(fd_seek)(int descriptor, int64_t offset, int whence, uint64_t *position) {
     int target = target_of(descriptor);
+    if (is_input(target)) return seek_input(position_of(target), offset, whence, position);
     if (target >= 0) return host(fd_seek)(target, offset, whence, position);
     *position = 0;
     return is_device(target) ? 0 : EBADF;
@@ -253,7 +316,7 @@ int INTERCEPT(poll_oneoff)(const __wasi_subscription_t *asked, __wasi_event_t *e
         __wasi_subscription_clock_t *clock = &own[i].u.u.clock;
         if (own[i].u.tag != __WASI_EVENTTYPE_CLOCK) {
             /* Devices are always ready, and so is standard error. */
-            int target = target_of(own[i].u.u.fd_read.file_descriptor);
+            int target = plain_target_of(own[i].u.u.fd_read.file_descriptor);
             own[i].u.u.fd_read.file_descriptor = is_device(target) ? 2 : target;
         } else if (clock->flags & __WASI_SUBCLOCKFLAGS_SUBSCRIPTION_CLOCK_ABSTIME) {
             uint64_t offset = __manyhands_clock_offset(clock->id);
@@ -269,7 +332,7 @@ int INTERCEPT(poll_oneoff)(const __wasi_subscription_t *asked, __wasi_event_t *e
 #define FORWARD(name, error, arguments, ...) \
     HOST(name, __VA_ARGS__);                 \
     int INTERCEPT(name)(__VA_ARGS__) { return (error) ? (error) : host(name) arguments; }
-#define A target_of(a)
+#define A plain_target_of(a)
 /* A device answers with `answer`. */
 #define OF_FILE(name, answer, arguments, ...)                                         \
     HOST(name, __VA_ARGS__);                                                          \

@@ -24,6 +24,8 @@ static uint64_t filled[BINS / 64];
 /* A used block of size 0 behind the newest region. */
 static Block *end;
 
+void (*__manyhands_free_spare_memory)(void);
+
 static size_t size_of(const Block *block) { return block->size & ~(size_t)USED; }
 static Block *at(void *base, size_t offset) { return (Block *)((uintptr_t)base + offset); }
 static Block *after(Block *block) { return at(block, size_of(block)); }
@@ -132,6 +134,10 @@ void *malloc(size_t bytes) {
     size_t size = size_for(bytes);
     Block *block = find(size);
     if (!block) block = grow(size);
+    if (!block && __manyhands_free_spare_memory) {
+        __manyhands_free_spare_memory();
+        return malloc(bytes);
+    }
     if (!block) return fail(ENOMEM);
     remove_from_bin(block);
     return use(block, size);

@@ -34,6 +34,15 @@ uint64_t __manyhands_elapsed(void);
 /* Called when the program has read a clock or slept, while an alarm is set. */
 extern void (*__manyhands_on_time)(void);
 
+/* Whether the program runs during a build, where its streams and files are real. */
+extern bool __manyhands_is_in_build;
+
+uint64_t __manyhands_input_size(void);
+/* Reads standard input at an offset, and returns the number of bytes. */
+size_t __manyhands_read_input(uint8_t *into, size_t length, uint64_t offset);
+/* Set while the runtime holds memory that `malloc` may take back. It resets itself. */
+extern void (*__manyhands_free_spare_memory)(void);
+
 /* descriptors.c is part of every module, so it leaves the usual names to files.c. */
 int OWN(dup)(int from);
 int OWN(dup2)(int from, int to);

@@ -22,8 +22,9 @@ static Thread *current;
 static void run_next(void) {
     Thread *thread = queue, *waiting = current;
     if (!thread) {
-        fputs("threads wait for each other, but run one after the other here: "
-              "tell the program to use one thread\n", stderr);
+        fputs("threads wait for each other, but run one after the other here: tell the program "
+              "to use no worker threads. If it always uses a thread pool, even with one worker, "
+              "replace the pool by a loop\n", stderr);
         abort();
     }
     queue = thread->next;

@@ -2,10 +2,11 @@
 //! and with settings that keep Autotools, CMake, Meson and pkg-config away from this machine's
 //! libraries.
 
-use super::c_runtime::Runtime;
+use super::c_runtime::{Runtime, boinc};
 use super::configure_script::BUILD_PROCESS;
 use super::driver::{BUILT_IN_LIBRARIES, HOW_TO_BUILD_A_LIBRARY, MISSING_LIST, prefix};
 use super::launcher::{quoted, script, write_executable};
+use super::work_unit;
 use super::zig::Zig;
 use anyhow::{Context as _, Result, bail};
 use platform::private_file;
@@ -48,7 +49,7 @@ const NATIVE_VARIABLES: [&str; 8] = [
 const MISSING_SHOWN: usize = 3;
 
 /// Runs a shell command in the current folder. `data` is absolute.
-pub fn run(command: &str, zig: Zig, data: &Path) -> Result<()> {
+pub fn run(command: &str, work_unit: Option<&str>, zig: Zig, data: &Path) -> Result<()> {
     let runtime = Runtime::unpack(zig, data)?;
     let (folder, prefix) = (runtime.folder(), prefix(data));
     let written = write_toolchain(&runtime, data);
@@ -69,6 +70,9 @@ pub fn run(command: &str, zig: Zig, data: &Path) -> Result<()> {
     shell
         .args(["-c", command])
         .envs(TOOLS)
+        .env_remove(work_unit::VARIABLE)
+        .envs(work_unit.map(|name| (work_unit::VARIABLE, name)))
+        .env("MANYHANDS_BOINC", folder.join(boinc::FOLDER))
         .env("PATH", std::env::join_paths(path)?)
         .env("MANYHANDS_NATIVE_PATH", &native_path)
         .env("MANYHANDS_PREFIX", &prefix)
@@ -121,7 +125,11 @@ fn write_toolchain(runtime: &Runtime, data: &Path) -> Result<()> {
     let version = version.and_then(|(_, rest)| rest.split('"').next());
     let version = version.context("zlib.h has no version")?;
     // CMake looks for the file of a library. These are empty archives.
-    let libraries = BUILT_IN_LIBRARIES.map(|name| (format!("lib/lib{name}.a"), "!<arch>\n"));
+    let libraries = BUILT_IN_LIBRARIES.map(|name| format!("lib/lib{name}.a"));
+    let libraries = libraries
+        .into_iter()
+        .chain(boinc::ARCHIVES.map(str::to_owned));
+    let libraries = libraries.map(|name| (name, "!<arch>\n"));
     let settings = SETTINGS.map(|(name, text)| (name.to_owned(), text));
     for (name, text) in settings.into_iter().chain(libraries) {
         let text = text.replace("@PREFIX@", &prefix);

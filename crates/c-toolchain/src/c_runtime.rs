@@ -1,8 +1,6 @@
 //! Compiles C and C++ against `runtime/`, which adds what ordinary tools miss in WASI.
 //! The data directory keeps its files, and the libraries that are made of them.
 
-mod zlib;
-
 use super::zig::{self, Compilation, Zig};
 use anyhow::{Context as _, Result};
 use platform::private_file;
@@ -13,15 +11,19 @@ use std::process::Command;
 
 macro_rules! embedded {
     ($($name:literal),* $(,)?) => {
-        &[$(($name, include_str!(concat!("../runtime/", $name)))),*]
+        &[$(($name, include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/runtime/", $name)))),*]
     };
 }
+
+pub(crate) mod boinc;
+mod zlib;
 
 const HEADERS: &[(&str, &str)] = embedded![
     "checks.h",
     "include/__typedef_sigset_t.h",
     "include/arpa/inet.h",
     "include/immintrin.h",
+    "include/malloc.h",
     "include/omp.h",
     "include/pthread.h",
     "include/signal.h",
@@ -40,6 +42,7 @@ const HEADERS: &[(&str, &str)] = embedded![
 const OBJECTS: &[(&str, &str)] = embedded![
     "clock.c",
     "descriptors.c",
+    "input.c",
     "malloc.c",
     "math.c",
     "start.c",
@@ -49,6 +52,7 @@ const OBJECTS: &[(&str, &str)] = embedded![
 /// Sources of an archive, so that a program may use their names for other things. Functions of
 /// different headers should be in different files.
 const MEMBERS: &[(&str, &str)] = embedded![
+    "boinc.c",
     "conversions.c",
     "files.c",
     "getopt.c",
@@ -65,15 +69,18 @@ const MEMBERS: &[(&str, &str)] = embedded![
     "time.c",
     "times.c",
 ];
-const LIBCXX_CONFIG: &[(&str, &str)] = embedded!["libcxx_config.h"];
+const FOR_LIBCXX: &[(&str, &str)] = embedded!["libcxx_config.h", "libcxx_iostream.cpp"];
 /// What a program also links if it can run during a build.
 const FOR_BUILDS: &[(&str, &str)] = embedded!["working_directory.c"];
-const FILES: [&[(&str, &str)]; 6] = [
+const FOR_WORK_UNITS: &[(&str, &str)] = embedded!["work_unit.c"];
+const FILES: [&[(&str, &str)]; 8] = [
     HEADERS,
     OBJECTS,
     MEMBERS,
     FOR_BUILDS,
-    LIBCXX_CONFIG,
+    FOR_WORK_UNITS,
+    FOR_LIBCXX,
+    boinc::HEADERS,
     zlib::FILES,
 ];
 
@@ -99,7 +106,11 @@ const LIBCXX: [&str; 4] = [
     "libcxx/src/ryu",
     "libcxxabi/src",
 ];
-const NOT_OF_LIBCXX: [&str; 2] = ["cxa_noexception.cpp", "stdlib_new_delete.cpp"];
+const NOT_OF_LIBCXX: [&str; 3] = [
+    "cxa_noexception.cpp",
+    "iostream.cpp",
+    "stdlib_new_delete.cpp",
+];
 
 /// The versions of SSE: flag, macro and header. Each includes those before it.
 const SSE: [(&str, &str, &str); 6] = [
@@ -199,6 +210,17 @@ impl Runtime {
         .concat())
     }
 
+    /// Compiles the object that gives a task's input this file name, into `folder`.
+    pub(crate) fn work_unit(&self, name: &str, folder: &Path) -> Result<Vec<PathBuf>> {
+        let escaped: Vec<_> = name.bytes().map(|byte| format!("\\{byte:03o}")).collect();
+        let source = std::iter::once(self.folder.join("work_unit.c"));
+        objects(folder, source, |_| {
+            let mut compiler = self.own_compiler(OWN_FLAGS);
+            compiler.arg(format!("-DWORK_UNIT=\"{}\"", escaped.concat()));
+            compiler
+        })
+    }
+
     /// `flags` override ours, and their folders are searched first.
     fn compiler<'a>(&self, flags: impl Iterator<Item = &'a str>, has_cpp: bool) -> Command {
         let mut compiler = self.zig.tool("cc");
@@ -220,11 +242,13 @@ impl Runtime {
     fn own_objects(&self, files: &[(&str, &str)], flags: &str) -> Result<Vec<PathBuf>> {
         let paths = files.iter().map(|(name, _)| self.folder.join(name));
         let sources = paths.filter(|path| path.extension() != Some("h".as_ref()));
-        objects(&self.folder, sources, |_| {
-            let mut compiler = self.compiler(flags.split(' '), false);
-            compiler.arg("-I").arg(self.folder.join("include"));
-            compiler
-        })
+        objects(&self.folder, sources, |_| self.own_compiler(flags))
+    }
+
+    fn own_compiler(&self, flags: &str) -> Command {
+        let mut compiler = self.compiler(flags.split(' '), false);
+        compiler.arg("-I").arg(self.folder.join("include"));
+        compiler
     }
 
     fn archive(&self, path: &Path, objects: Vec<PathBuf>) -> Result<()> {
@@ -234,7 +258,7 @@ impl Runtime {
     /// zig's own libc++ for WASI has no exceptions, so we compile its sources again. That takes
     /// minutes, so it has a folder of its own, which outlasts changes to the rest of the runtime.
     pub(crate) fn libcxx(&self) -> Result<PathBuf> {
-        let recipe = (&self.zig.version, LIBCXX_CONFIG, FLAGS, LIBCXX_FLAGS);
+        let recipe = (&self.zig.version, FOR_LIBCXX, FLAGS, LIBCXX_FLAGS);
         let name = Digest::of(format!("{recipe:?}").as_bytes());
         let own = self.folder.with_file_name(format!("libcxx-{name}"));
         let _lock = lock_folder(&own).with_context(|| format!("cannot write {}", own.display()))?;
@@ -253,6 +277,7 @@ impl Runtime {
             }
         }
         sources.sort();
+        sources.push(self.folder.join("libcxx_iostream.cpp"));
         let objects = objects(&own, sources.into_iter(), |source| {
             let standard = is_cpp(source).then_some("-std=c++23");
             let mut compiler = self.compiler(LIBCXX_FLAGS.split(' ').chain(standard), true);

@@ -1,11 +1,11 @@
 //! Stands in for gcc, both for a list of files and in a tool's own build: compiles and links with
 //! zig and our runtime, and never uses a library of this machine.
 
-use super::c_runtime::Runtime;
+use super::c_runtime::{Runtime, boinc};
 use super::debug_info::{self, MODULE_START};
 use super::gcc_flags::{Call, Input, Product};
 use super::zig::{self, Zig};
-use super::{common_symbols, cpuid, launcher, negative_floats, widths};
+use super::{common_symbols, cpuid, launcher, negative_floats, widths, work_unit};
 use anyhow::{Context as _, Result, bail};
 use std::fs;
 use std::io::Write as _;
@@ -19,9 +19,26 @@ use terminal::failure::unreadable;
 /// systems hide the compiler's messages during their checks.
 pub(crate) const MISSING_LIST: &str = "MANYHANDS_MISSING";
 /// Values of `-l` for what every module can use.
-pub(crate) const BUILT_IN_LIBRARIES: [&str; 16] = [
-    "atomic", "c", "c++", "c++abi", "c++fs", "dl", "gcc", "gcc_s", "gomp", "m", "omp", "pthread",
-    "rt", "stdc++", "stdc++fs", "z",
+pub(crate) const BUILT_IN_LIBRARIES: [&str; 19] = [
+    "atomic",
+    "boinc",
+    "boinc_api",
+    "boinc_graphics2",
+    "c",
+    "c++",
+    "c++abi",
+    "c++fs",
+    "dl",
+    "gcc",
+    "gcc_s",
+    "gomp",
+    "m",
+    "omp",
+    "pthread",
+    "rt",
+    "stdc++",
+    "stdc++fs",
+    "z",
 ];
 /// Further values of `-l` that zig takes for parts of its C library. A list of files may name them,
 /// but a build would conclude that it has these libraries.
@@ -57,15 +74,23 @@ pub(super) struct Driver {
     /// Where libraries are installed.
     prefix: PathBuf,
     caller: Caller,
+    /// Value of `--work-unit`.
+    work_unit: Option<String>,
     scratch: TempDir,
 }
 
 impl Driver {
-    pub(super) fn new(zig: Zig, data: &Path, caller: Caller) -> Result<Self> {
+    pub(super) fn new(
+        zig: Zig,
+        data: &Path,
+        caller: Caller,
+        work_unit: Option<&str>,
+    ) -> Result<Self> {
         Ok(Self {
             runtime: Runtime::unpack(zig, data)?,
             prefix: prefix(data),
             caller,
+            work_unit: work_unit.map(str::to_owned),
             scratch: tempfile::tempdir()?,
         })
     }
@@ -89,6 +114,10 @@ impl Driver {
         self.runtime.unlock()?;
         let output = call.output.as_deref();
         let mut stdout = std::io::stdout();
+        if let Some(name) = &call.wanted_file {
+            writeln!(stdout, "{}", self.path_of_library(name).display())?;
+            return Ok(true);
+        }
         match call.product {
             // Meson chooses its flags by this answer, and older releases do not know zig's.
             Product::LinkerVersion => writeln!(stdout, "LLD 22.1.0 (compatible with GNU linkers)")?,
@@ -115,6 +144,14 @@ impl Driver {
         Ok(true)
     }
 
+    /// Like gcc, answers with the bare name if there is no such file.
+    fn path_of_library(&self, name: &str) -> PathBuf {
+        let folders = [self.prefix.as_path(), self.runtime.folder()];
+        let paths = folders.map(|folder| folder.join("lib").join(name));
+        let found = paths.into_iter().find(|path| path.is_file());
+        found.unwrap_or_else(|| name.into())
+    }
+
     fn scratch(&self, name: &str) -> PathBuf {
         self.scratch.path().join(name)
     }
@@ -133,6 +170,9 @@ impl Driver {
             .chain(call.flags.iter().flatten().map(String::as_str));
         let mut compiler = self.runtime.compiler_for_tool(flags, call.has_cpp);
         compiler.arg("-isystem").arg(self.prefix.join("include"));
+        for folder in boinc::header_folders(self.runtime.folder(), call) {
+            compiler.arg("-idirafter").arg(folder);
+        }
         if self.caller == Caller::Check {
             let header = self.runtime.folder().join("checks.h");
             compiler.arg("-include").arg(header);
@@ -316,13 +356,16 @@ impl Driver {
                 compiler.arg(flag);
             }
         }
+        if let Some(name) = &self.work_unit {
+            compiler.args(self.runtime.work_unit(name, self.scratch.path())?);
+        }
         // The module contains the name of this file.
         let linked = self.scratch("tool.wasm");
         if !run_noting_headers(compiler.args(libraries).arg("-o").arg(&linked))? {
             return Ok(None);
         }
         let module = debug_info::remove(&fs::read(linked)?).context("zig has made no module")?;
-        Ok(Some(module))
+        Ok(Some(work_unit::record(module, self.work_unit.as_deref())))
     }
 
     /// A module cannot load a shared library, so it becomes an archive under the same name. The

@@ -76,6 +76,8 @@ pub(super) struct Call {
     /// `-fcommon`
     pub(super) has_common_symbols: bool,
     pub(super) output: Option<String>,
+    /// Value of `-print-file-name`.
+    pub(super) wanted_file: Option<String>,
     pub(super) inputs: Vec<Input>,
     /// Values of `-I` and `-isystem`, each with its flag.
     pub(super) header_folders: Vec<(&'static str, String)>,
@@ -143,6 +145,8 @@ pub(super) fn parse(args: &[String], is_cpp: bool) -> Result<Call> {
             if product == Product::Text {
                 call.flags.push(vec![arg.to_owned()]);
             }
+        } else if let Some(name) = wanted_file(arg) {
+            call.wanted_file = Some(name.to_owned());
         } else if arg == "-r" {
             return Err(usage("objects cannot be joined with -r: use ar"));
         } else if arg == "-Xlinker" {
@@ -193,6 +197,11 @@ fn product_of(flag: &str) -> Option<Product> {
     })
 }
 
+fn wanted_file(flag: &str) -> Option<&str> {
+    let flags = ["-print-file-name=", "--print-file-name="];
+    flags.into_iter().find_map(|start| flag.strip_prefix(start))
+}
+
 /// A flag that the driver handles itself, and the value that is joined to it.
 fn split_flag(arg: &str) -> Option<(&'static str, &str)> {
     let mut flags = ["-o", "-l", "-L", "-x", "-z", "-I", "-isystem"].into_iter();
@@ -227,6 +236,7 @@ impl Call {
             // gcc preprocesses standard input as C.
             None if path == "-" => Some(if is_cpp { "c++" } else { "c" }),
             None if !OTHER_SOURCE_ENDINGS.contains(&ending) => {
+                self.has_cpp |= Path::new(path).ends_with("libstdc++.a");
                 return self.inputs.push(Input::File(path.into()));
             }
             language => language,
@@ -347,7 +357,12 @@ mod tests {
 
     #[test]
     fn cpp_is_recognised_as_gcc_does() {
-        for line in ["a.cc", "-x c++ a.txt", "a.o -lstdc++"] {
+        for line in [
+            "a.cc",
+            "-x c++ a.txt",
+            "a.o -lstdc++",
+            "a.o lib/libstdc++.a",
+        ] {
             assert!(call(line, false).has_cpp, "{line}");
         }
         let source = Input::Source {

@@ -19,6 +19,7 @@ mod gcc_flags;
 pub mod launcher;
 mod negative_floats;
 pub mod widths;
+pub mod work_unit;
 pub mod zig;
 
 use anyhow::{Context as _, Result};
@@ -43,13 +44,17 @@ pub fn compile(args: &[String], is_cpp: bool, zig: &Path, data: &Path) -> Result
     } else {
         Caller::Build
     };
-    Ok(i32::from(!Driver::new(zig, data, caller)?.run(&call)?))
+    let work_unit = std::env::var_os(work_unit::VARIABLE).filter(|_| caller == Caller::Build);
+    let work_unit = work_unit.as_ref().and_then(|name| name.to_str());
+    let driver = Driver::new(zig, data, caller, work_unit)?;
+    Ok(i32::from(!driver.run(&call)?))
 }
 
 /// Compiles and links the user's files, and returns the module.
 pub fn build_files(
     files: &[PathBuf],
     flags: &[String],
+    work_unit: Option<&str>,
     zig: Zig,
     data: &Path,
     console: &Console,
@@ -73,6 +78,6 @@ pub fn build_files(
         let dropped = dropped.join(" ");
         console.say(&format!("These flags are not used for a module: {dropped}"));
     }
-    let module = Driver::new(zig, data, Caller::User)?.module(&call)?;
+    let module = Driver::new(zig, data, Caller::User, work_unit)?.module(&call)?;
     module.context("the compiler has failed: see above")
 }

@@ -7,7 +7,7 @@ use crate::module_file::read_module;
 use crate::print;
 use anyhow::{Context as _, Result};
 use c_toolchain::zig::Zig;
-use c_toolchain::{build_system, built_program, cargo, debug_info, widths};
+use c_toolchain::{build_system, built_program, cargo, debug_info, widths, work_unit};
 use clap::Args;
 use shared::text::shell::quoted;
 use std::path::{Path, PathBuf};
@@ -19,6 +19,11 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands program build Cargo.toml --output tool.wasm -- --bin tool";
 
 const COMPILING: &str = "Compiling. The first build also compiles libraries, for a minute or two.";
+const TRY_WITH_INPUT: &str = "--input FILE -- ARGS\n\
+    Before a large job, add --compare NATIVE_TOOL to check that it gives the same output as the \
+    native tool.";
+const TRY_WITH_WORK_UNITS: &str = "--input FOLDER --split files --output-dir DIR\n\
+    Before a large job, check that the native tool writes the same files.";
 
 #[derive(Debug, Args)]
 pub(crate) struct BuildArgs {
@@ -38,6 +43,10 @@ pub(crate) struct BuildArgs {
         conflicts_with = "files"
     )]
     from: Option<PathBuf>,
+    /// For a C or C++ tool with fixed file names: it finds each task's input under this name, and
+    /// the files that it writes are the results
+    #[arg(long, value_name = "NAME", value_parser = work_unit::parse, requires = "output")]
+    work_unit: Option<String>,
     /// Write the module to this file
     #[arg(short, long, value_name = "FILE.wasm", required_unless_present = "run")]
     output: Option<PathBuf>,
@@ -99,6 +108,7 @@ impl BuildArgs {
             }
             (None, _) => self.compile_files(console)?,
         };
+        let boinc_warning = work_unit::check(&module, self.work_unit.as_deref())?;
         let (module, width_warning) = widths::take_warning(&module)?;
         let written = std::fs::write(path, &module);
         if written.is_err() && self.run.is_some() {
@@ -112,17 +122,20 @@ impl BuildArgs {
                  crashes at that call. Declare it correctly, or include its header."
             ));
         }
-        if let Some(warning) = width_warning {
-            console.say(&warning);
+        for warning in width_warning.as_deref().into_iter().chain(boinc_warning) {
+            console.say(warning);
         }
         let (size, word) = (
             print::size(module.len() as u64),
             quoted(&output.to_string()),
         );
+        let rest = if self.work_unit.is_some() {
+            TRY_WITH_WORK_UNITS
+        } else {
+            TRY_WITH_INPUT
+        };
         console.say(&format!(
-            "{output} has {size}. Try it: manyhands program run {word} --input FILE -- ARGS\n\
-             Before a large job, add --compare NATIVE_TOOL to check that it gives the same output \
-             as the native tool."
+            "{output} has {size}. Try it: manyhands program run {word} {rest}"
         ));
         Ok(())
     }
@@ -135,13 +148,17 @@ impl BuildArgs {
         }
         let zig = Zig::find()?;
         console.say(COMPILING);
-        build_system::run(command, zig, &std::path::absolute(self.data.directory()?)?)
+        let data = std::path::absolute(self.data.directory()?)?;
+        build_system::run(command, self.work_unit.as_deref(), zig, &data)
     }
 
     /// Returns the module.
     fn compile_files(&self, console: &Console) -> Result<Vec<u8>> {
         let sources = self.files.iter().map(|file| Source::of(file));
         match sources.collect::<Result<Vec<_>>>()?.as_slice() {
+            [Source::Cargo(_)] if self.work_unit.is_some() => {
+                Err(usage("--work-unit is only for C and C++"))
+            }
             [Source::Cargo(manifest)] => {
                 let built = cargo::build(manifest, &self.flags, self.rustflags.as_deref())?;
                 Ok(std::fs::read(built)?)
@@ -152,7 +169,8 @@ impl BuildArgs {
             _ => {
                 let (zig, data) = (Zig::find()?, self.data.directory()?);
                 console.say(COMPILING);
-                c_toolchain::build_files(&self.files, &self.flags, zig, &data, console)
+                let work_unit = self.work_unit.as_deref();
+                c_toolchain::build_files(&self.files, &self.flags, work_unit, zig, &data, console)
             }
         }
     }

@@ -81,6 +81,56 @@ fn a_job_without_files_has_devices_and_a_tool_keeps_its_own_names() {
 }
 
 #[test]
+fn standard_input_is_a_file_whose_copy_gives_way_to_the_program() {
+    let user = CommandLine::default();
+    user.file("tool.c", include_str!("build/input.c"));
+    let printed = build_and_run(&user, "tool.c -- -Werror", "1\n2\n3\n4\n");
+    assert_eq!(printed, "2.5 2.5\n");
+    user.file("large.txt", "x".repeat(3 << 20));
+    let run = |memory: &str, mode: &str| {
+        let line = "program run tool.wasm --input large.txt --split files --limit";
+        with_tools(&user, &format!("{line} memory={memory} -- {mode}"))
+    };
+    // The stack has 8 MiB, and the program allocates 2. The copy fits at first, or never.
+    for memory in ["12MiB", "11MiB"] {
+        assert_eq!(run(memory, "once").unwrap(), "3145728\n");
+    }
+    assert_eq!(run("16MiB", "again").unwrap(), "3211264\n");
+    let said = run("12MiB", "again").unwrap_err();
+    assert!(said.contains("cannot read standard input again"), "{said}");
+}
+
+#[test]
+fn a_tool_with_fixed_file_names_takes_one_work_unit_a_task() {
+    let user = CommandLine::default();
+    fs::create_dir_all(user.home().join("data/units")).unwrap();
+    user.file("data/units/a", "2");
+    user.file("data/units/b", "3");
+    user.file("data/factor", "7");
+    user.file("tool.c", include_str!("build/fixed_names.c"));
+    with_tools(&user, "program build tool.c -o tool.wasm --work-unit in").unwrap();
+    let line = "program run tool.wasm --input data/units --split files";
+    let said = with_tools(&user, line).unwrap_err();
+    assert!(said.contains("needs a job with files"), "{said}");
+    with_tools(&user, &format!("{line} --files data --output-dir results")).unwrap();
+    assert_eq!(user.read_text("results/data/units/a/out"), "14\n");
+    assert_eq!(user.read_text("results/data/units/b/out"), "21\n");
+}
+
+#[test]
+fn a_thread_that_waits_forever_gets_advice_for_thread_pools() {
+    let user = CommandLine::default();
+    let source = "#include <pthread.h>
+        pthread_mutex_t lock;
+        pthread_cond_t changed;
+        int main(void) { return pthread_cond_wait(&changed, &lock); }";
+    user.file("tool.c", source);
+    with_tools(&user, "program build tool.c -o tool.wasm").unwrap();
+    let said = with_tools(&user, "program run tool.wasm --input tool.c").unwrap_err();
+    assert!(said.contains("replace the pool by a loop"), "{said}");
+}
+
+#[test]
 fn with_fcommon_two_files_share_a_variable() {
     let user = CommandLine::default();
     user.file(
@@ -104,7 +154,7 @@ fn cpp_catches_what_its_library_throws() {
         "tool.cpp -- -fopenmp -Wall -Wextra -Werror",
         "7\nseven\n",
     );
-    assert_eq!(printed, "left 7\nleft no number\n");
+    assert_eq!(printed, "left 7\nleft no number\n2 even\n");
 }
 
 #[test]

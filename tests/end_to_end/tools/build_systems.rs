@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::path::PathBuf;
-use tests::command_line::CommandLine;
+use tests::command_line::{CommandLine, words};
 
 /// What the project's tool prints if every check of its build has got a true answer.
 const TRUE_ANSWERS: &str = "generated, long has 4 bytes, 42, strdup, zlib\n";
@@ -19,11 +19,14 @@ fn user_with_project() -> CommandLine {
 
 /// Returns the messages, as an error if the build has failed. The runtime outlasts the test.
 fn build(user: &CommandLine, command: &str, from: Option<&str>) -> Result<String, String> {
+    let options = from.map(|from| ["--from", from, "--output", "tool.wasm"]);
+    build_with(user, command, options.as_slice().as_flattened())
+}
+
+fn build_with(user: &CommandLine, command: &str, options: &[&str]) -> Result<String, String> {
     let data = PathBuf::from(tests::prepared("MANYHANDS_EXAMPLES")).join("data");
     let mut build = user.command(&["program", "build", "--run", command]);
-    if let Some(from) = from {
-        build.args(["--from", from, "--output", "tool.wasm"]);
-    }
+    build.args(options);
     build.envs(std::env::vars_os()).env("MANYHANDS_DATA", data);
     let ran = build.output().expect("manyhands starts");
     let said = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();
@@ -142,6 +145,39 @@ fn a_makefile_that_names_gxx_gets_the_library_of_cpp() {
         "a.out: a.cpp\n\tg++ -c a.cpp\n\tg++ a.o\n\ttest `./a.out` = 42\n",
     );
     assert_eq!(build_and_run(&user, "make", "a.out"), "42");
+}
+
+#[test]
+fn a_boinc_application_builds_with_the_makefile_of_a_checkout() {
+    let user = CommandLine::default();
+    user.file("app.cpp", include_str!("build/boinc_app.cpp"));
+    let makefile = "app: libstdc++.a $(BOINC)/api/libboinc_api.a $(BOINC)/lib/libboinc.a\n\
+        \tg++ -std=c++11 -Wall -Wextra -Werror -I$(BOINC)/api -I$(BOINC)/lib -o app app.cpp $^\n\
+        libstdc++.a:\n\
+        \tln -s `g++ -print-file-name=libstdc++.a`\n";
+    user.file("Makefile", makefile);
+    let command = r#"make BOINC="$MANYHANDS_BOINC""#;
+    let options = words("--from app -o app.wasm --work-unit unit.txt");
+    build_with(&user, command, &options).unwrap();
+    user.file("a", "abc");
+    let line = "program run app.wasm --input a --split files --output-dir results";
+    let _ = user.run(&words(line)).ended(0);
+    assert_eq!(user.read_text("results/a/result.txt"), "ABC 2 2.5 0.5 1");
+    let said = build(&user, command, Some("app")).unwrap_err();
+    assert!(said.contains("with --work-unit unit.txt"), "{said}");
+}
+
+#[test]
+fn our_headers_of_boinc_hide_no_others_and_appear_only_on_request() {
+    let user = CommandLine::default();
+    let source = "#include <boinc_api.h>\nint main(void) { return boinc_finish(boinc_init()); }";
+    user.file("a.c", source);
+    user.file("b.c", "#include <config.h>\nint main(void) { return 0; }");
+    fs::create_dir(user.home().join("real")).unwrap();
+    user.file("real/boinc_api.h", "the_real_header");
+    let command = "cc a.c -lboinc_api -lboinc && ./a.out && ! cc -E b.c && cc b.c -lboinc && \
+        cc -E -Ireal a.c | grep the_real_header && cc -E -isystem real a.c | grep the_real_header";
+    build(&user, command, None).unwrap();
 }
 
 #[test]

@@ -1,4 +1,5 @@
 // An exception of the standard library passes a destructor and a thread, in a region of OpenMP.
+// Then `cin` goes back to the second line.
 
 #include <future>
 #include <iostream>
@@ -24,4 +25,8 @@ int main() {
             std::cout << "no number\n";
         }
     }
+    std::cin.clear();
+    std::cin.seekg(2).get();
+    std::cout << std::cin.unget().tellg() << ' ';
+    std::cout << std::cin.seekg(1, std::ios::cur).rdbuf();
 }
