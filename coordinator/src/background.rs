@@ -3,6 +3,7 @@
 
 pub(crate) mod blob_health;
 pub(crate) mod deletions;
+mod failure_limits;
 pub(crate) mod history;
 mod holds;
 pub(crate) mod stolen_keys;
@@ -44,6 +45,7 @@ pub(crate) struct Context<'a> {
 pub(crate) async fn run(cx: &Context<'_>, sources: &impl TakeDown) {
     tokio::join!(
         holds::watch(cx),
+        Box::pin(failure_limits::watch(cx)),
         Box::pin(blob_health::watch(cx)),
         deletions::work(cx, sources),
         stolen_keys::work(cx),

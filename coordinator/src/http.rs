@@ -66,7 +66,6 @@ use crate::space::{Accounts, Ballast, Folder, Room};
 use crate::standing_jobs::events::Notifier;
 use crate::store::{Lease, Store, StoreError};
 use axum::Router;
-use axum::body::Bytes;
 use axum::middleware::{from_fn, from_fn_with_state};
 use platform::clock::Clock;
 use server::forwarded::{self, TrustedProxies};
@@ -204,7 +203,7 @@ pub struct Api {
     bundles: PageCache<BundleKey>,
     pictures: RecentAnswers<JobId, Option<SmallPicture>>,
     public_jobs: RecentAnswers<String, Option<Page<PublicJob>>>,
-    projects: RecentAnswers<String, Bytes>,
+    projects: RecentAnswers<String, projects::FollowedProject>,
     last_day: RecentAnswers<(), DayCounts>,
     levels: RecentAnswers<Digest, Option<Level>>,
     surveys: verdict::Surveys,
@@ -504,6 +503,7 @@ fn admin_routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(admin::hiding::hide_job))
         .routes(routes!(admin::hiding::hide_name))
         .routes(routes!(admin::hiding::hide_project))
+        .routes(routes!(projects::handover::by_admin))
         .routes(routes!(projects::list_all))
         .routes(routes!(admin::nodes::pool_members))
         .routes(routes!(invitations::list, invitations::create))

@@ -1,6 +1,7 @@
 //! `job` commands: submit a job, follow it and get its verified result.
 
 mod args;
+pub(super) mod batch;
 pub(super) mod call;
 mod cancel;
 mod delete;
@@ -51,7 +52,7 @@ pub(super) enum JobCommand {
     Submit(Box<submit::SubmitArgs>),
     /// List your jobs, or public jobs
     #[command(
-        before_help = "Examples:\n  manyhands job list\n  manyhands job list --state running --json\n  manyhands job list --public --find fractal"
+        before_help = "Examples:\n  manyhands job list\n  manyhands job list --state running --json\n  manyhands job list --project owls\n  manyhands job list --public --find fractal"
     )]
     List(list::ListArgs),
     /// Show a job's purpose, progress and volunteers

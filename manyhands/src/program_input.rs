@@ -64,6 +64,10 @@ pub(super) struct InputArgs {
     /// File or directory that every task can read, under the same relative path; can be repeated
     #[arg(long, value_name = "PATH")]
     files: Vec<PathBuf>,
+    /// Let each task read its input as the file {}, and keep the files that it writes to out/, so
+    /// that you can fetch them later. --output-dir, --files and --sweep imply this
+    #[arg(long)]
+    keep_files: bool,
     /// Run a task for each value, such as rate=0.1,0.2, seed=1..100 or, with a step,
     /// rate=0.1..0.4:0.1 (the end is not included), or for each row of a CSV or .xlsx file. Repeat
     /// the option to run all combinations. In a tool's arguments, {rate} is replaced by the value;
@@ -111,6 +115,7 @@ impl InputArgs {
             chunk: None,
             files: Vec::new(),
             sweep: Vec::new(),
+            keep_files: false,
         }
     }
 

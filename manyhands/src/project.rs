@@ -1,5 +1,11 @@
 //! `project` commands: lasting pages that collect public jobs and recruit volunteers.
 
+mod batches;
+pub(crate) mod dates;
+mod folder;
+mod follow;
+mod handover;
+
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
 use crate::failure::usage;
@@ -9,7 +15,7 @@ use anyhow::Result;
 use clap::{ArgGroup, Args, Subcommand};
 use serde_json::json;
 use shared::api::nodes::ProjectRisk;
-use shared::api::projects::{ChangeProject, ProjectTexts, ProjectView, check_name};
+use shared::api::projects::{ChangeProject, Handover, ProjectTexts, ProjectView, check_name};
 use shared::api::public::Hide;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
@@ -43,6 +49,15 @@ pub(super) enum ProjectCommand {
     /// Show a project's progress and updates, and its risk if it is yours
     #[command(before_help = "Examples:\n  manyhands project show owls")]
     Show(ProjectArgs),
+    /// Keep the verified results of your project's jobs in a directory
+    #[command(before_help = follow::EXAMPLES)]
+    Follow(Box<follow::FollowArgs>),
+    /// Offer your project to another key, with its address, volunteers and credit
+    #[command(before_help = handover::EXAMPLES)]
+    HandOver(handover::HandOverArgs),
+    /// Take over a project that is offered to your key
+    #[command(before_help = "Examples:\n  manyhands project accept owls")]
+    Accept(ProjectArgs),
     /// List the projects of this server
     #[command(before_help = "Examples:\n  manyhands project list")]
     List(CoordinatorArgs),
@@ -108,6 +123,11 @@ impl ProjectCommand {
             }
             Self::Delete(project) => (project, ChangeProject::Delete {}),
             Self::Show(project) => return project.show(console).await,
+            Self::Follow(args) => return Box::pin(args.run(console)).await,
+            Self::HandOver(args) => return args.run(console).await,
+            Self::Accept(project) => {
+                return handover::take_step(project, Handover::Accept {}, console).await;
+            }
             Self::Hide { undo, project } => return project.hide(!undo, console).await,
             Self::List(coordinator) => return list(&coordinator.connect(console).await?).await,
         };
@@ -185,9 +205,18 @@ impl ShownProject {
                 "tasks done",
                 format!("{} of {}", view.tasks_done, view.task_count),
             ),
+            ("tasks failed", view.tasks_failed.to_string()),
             ("unconfirmed", view.unconfirmed.to_string()),
             ("volunteers", view.helper_count.to_string()),
         ];
+        let date = |name, at: Option<_>| at.map(|at| (name, format!("{} UTC", time(at))));
+        rows.extend(date("deadline", view.deadline_ms));
+        rows.extend(date("kept until", view.kept_until_ms));
+        rows.extend(
+            project
+                .offered_to
+                .map(|key| ("offered to", key.to_string())),
+        );
         rows.extend(self.risk.map(|risk| ("risk", risk_text(risk))));
         for update in &view.updates {
             let (number, at) = (update.number, time(update.at_ms));

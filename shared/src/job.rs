@@ -19,6 +19,7 @@ pub use signed::{SignedError, SignedJob, read_job, standing_job_of};
 pub(crate) use signed::{check_size, read_signed, sign_structure, split_signature, verify_signer};
 
 use crate::crypto::codec::{Canonical, DecodeError, Reader, put_var16};
+use crate::crypto::http_auth::MAX_SKEW_MS;
 use crate::ids::{DAY_MS, Digest, JobId, JobNonce, JobSeed, SourceId, SubmitterKey, UnixMs};
 use leaf::RangeInput;
 use serde::{Deserialize, Serialize};
@@ -50,6 +51,13 @@ pub const MAX_JOB_BYTES: usize = 32 * 1024;
 pub const DEFAULT_DEADLINE_MS: u64 = 30 * DAY_MS;
 /// Coordinators take no job whose deadline is further away, ms.
 pub const MAX_LASTS_MS: u64 = 365 * DAY_MS;
+
+/// The latest deadline that a coordinator takes at the time `now`, even if its clock is slightly
+/// behind. It is a midnight in UTC, which tells it from a deadline that the user has chosen.
+pub const fn latest_deadline(now: UnixMs) -> UnixMs {
+    let limit = now.0.saturating_add(MAX_LASTS_MS - MAX_SKEW_MS);
+    UnixMs(limit / DAY_MS * DAY_MS)
+}
 
 /// How the guest gets its args (GUEST.md section 1).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

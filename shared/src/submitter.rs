@@ -2,6 +2,7 @@
 
 pub mod backing;
 pub mod cause;
+pub mod correction;
 pub mod equal_runs;
 pub mod event_stream;
 pub mod folding;

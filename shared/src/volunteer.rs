@@ -85,6 +85,7 @@ pub struct Volunteer {
     speed: Speed,
     votes: Votes,
     mode: WorkMode,
+    last_event_at: UnixMs,
     is_on_battery: bool,
     record: Record,
     /// Activity that was last reported to the user.
@@ -119,6 +120,7 @@ impl Volunteer {
             server_clock: ServerClock::default(),
             votes: Votes::default(),
             mode: WorkMode::Active,
+            last_event_at: UnixMs(0),
             is_on_battery: false,
             record: Record::default(),
             shown: None,
@@ -162,6 +164,7 @@ impl Volunteer {
 
     /// Handles an event. `now` is used only for deadlines and to measure how fast guests run.
     pub fn on_event(&mut self, now: UnixMs, event: Event) {
+        self.count_suspension(now);
         match event {
             Event::Start => self.start(now),
             Event::Stop => self.stop(),

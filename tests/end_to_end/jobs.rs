@@ -3,6 +3,7 @@
 
 mod answers;
 pub(crate) mod auto_rerun;
+mod campaign;
 mod compute_here;
 mod guests;
 mod input_from;

@@ -171,6 +171,7 @@ impl Case {
                 wall: Some(WALL),
                 compiler_wait: Duration::ZERO,
                 stop: Arc::new(AtomicBool::new(false)),
+                suspend: Arc::default(),
             },
         );
         (end, began.elapsed())

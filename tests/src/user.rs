@@ -410,9 +410,7 @@ impl JobBuilder {
             job: self.sign_unchecked(user),
             leaves: self.leaves.clone(),
             title: self.title.clone(),
-            priority: None,
-            input_from: Vec::new(),
-            accept_doubt: None,
+            ..SubmitJob::default()
         }
     }
 }

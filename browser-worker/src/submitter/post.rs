@@ -12,7 +12,7 @@ use shared::api::jobs::JobSubmitted;
 use shared::api::public::SetListing;
 use shared::crypto::http_auth::MAX_SKEW_MS;
 use shared::ids::{HOUR_MS, JobNonce};
-use shared::job::{MAX_LASTS_MS, Policy};
+use shared::job::{MAX_LASTS_MS, Policy, latest_deadline};
 use submitter::error::ClientError;
 use submitter::transport::Transport as _;
 use submitter::upload::{JobUpload, SubmitError};
@@ -54,6 +54,8 @@ impl Posting {
             // A whole year would be refused if this clock were slightly ahead.
             let lasts_ms = (hours * HOUR_MS).min(MAX_LASTS_MS - MAX_SKEW_MS);
             job.deadline_ms = api.now().plus(lasts_ms);
+        } else if !prepared.listing.project.is_empty() {
+            job.deadline_ms = latest_deadline(api.now());
         }
         let (files, leaves) = match &prepared.input {
             PreparedInput::Chunks(cut) => (Some(cut.files.clone()), cut.leaves.to_vec()),

@@ -4,6 +4,7 @@
 pub(super) mod audience;
 pub(super) mod check;
 pub(super) mod control;
+mod correction;
 pub(super) mod doubts;
 pub(super) mod events;
 pub(super) mod failures;
@@ -11,7 +12,7 @@ pub(super) mod files;
 pub(super) mod manifest_check;
 pub(super) mod page_cache;
 pub(super) mod picture;
-mod program_notes;
+pub(super) mod program_notes;
 pub(super) mod progress;
 pub(super) mod proof;
 pub(super) mod public;

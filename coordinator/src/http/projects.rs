@@ -1,6 +1,8 @@
 //! Reads projects (`GET projects` and below). `GET jobs/public` lists their jobs.
 
 pub(super) mod change;
+pub(super) mod handover;
+mod progress;
 
 use super::auth::Admin;
 use super::extract::{Path, Query};
@@ -9,20 +11,29 @@ use super::shares::{JSON, Network};
 use super::{Api, ApiError, cursor};
 use crate::store::{JobRecord, JobStage, ProjectFilter};
 use axum::Json;
+use axum::body::Bytes;
 use axum::extract::State;
 use axum::response::Response;
+use progress::CountedBatches;
 use serde::Deserialize;
 use shared::api::nodes::ProjectRisk;
 use shared::api::problem::{Problem, ProblemCode};
 use shared::api::projects::{Project, ProjectTeam, ProjectView, check_name};
 use shared::api::{Page, PageQuery};
-use shared::ids::{SubmitterKey, TeamId};
+use shared::ids::{DAY_MS, SubmitterKey, TeamId, UnixMs};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Maximum number of projects in a page.
 const MAX_PAGE: u32 = 100;
+
+/// A project that somebody looks at.
+#[derive(Debug, Default)]
+pub(super) struct FollowedProject {
+    json: Bytes,
+    batches: CountedBatches,
+}
 
 /// Filter of the list.
 #[derive(Debug, Deserialize, utoipa::IntoParams)]
@@ -89,24 +100,42 @@ pub(super) async fn one(
 ) -> Result<Response, ApiError> {
     let now = api.clock.steady_ms();
     if let Some(slot) = api.projects.recent(&name, now) {
-        return api.shares.send(network, JSON, slot.value.clone());
+        return api.shares.send(network, JSON, slot.value.json.clone());
     }
     let _turn = api.shares.turn(network).await?;
     let mut slot = api.projects.slot(name.clone(), 1, now).await;
     if !slot.is_recent(now) {
-        let json = serde_json::to_vec(&view(&api, &name).await?);
-        slot.value = json.map_err(ApiError::internal)?.into();
+        let json = serde_json::to_vec(&Box::pin(view(&api, &name, &mut slot.value.batches)).await?);
+        slot.value.json = json.map_err(ApiError::internal)?.into();
         slot.set_made(now);
     }
-    api.shares.send(network, JSON, slot.value.clone())
+    api.shares.send(network, JSON, slot.value.json.clone())
 }
 
-async fn view(api: &Api, name: &str) -> Result<ProjectView, ApiError> {
+async fn view(
+    api: &Api,
+    name: &str,
+    batches: &mut CountedBatches,
+) -> Result<ProjectView, ApiError> {
     let project = find_public(api, name).await?;
-    let mut view = api.store.project_view(project).await?;
-    let ids = api.store.project_active_jobs(name).await?;
-    let jobs = api.store.jobs_by_id(&ids).await?;
-    let jobs: Vec<&JobRecord> = jobs.values().collect();
+    let jobs = api.store.project_jobs(name).await?;
+    let totals = batches.count(api, name, &jobs).await?;
+    let open = || jobs.iter().filter(|job| job.ended_at_ms.is_none());
+    let mut view = ProjectView {
+        project,
+        open_jobs: u32::try_from(open().count()).unwrap_or(u32::MAX),
+        task_count: totals.all,
+        tasks_done: totals.done,
+        tasks_failed: totals.failed,
+        deadline_ms: open().map(|record| record.job.deadline_ms).min(),
+        kept_until_ms: kept_until(api, name, &jobs).await?,
+        unconfirmed: 0,
+        helper_count: 0,
+        helpers: Vec::new(),
+        teams: Vec::new(),
+        updates: api.store.project_updates(name).await?,
+    };
+    let jobs: Vec<&JobRecord> = jobs.iter().collect();
     for record in &jobs {
         if record.stage == JobStage::Running
             && let Some(live) = api.hub.job_live(record.job.id).await?
@@ -138,6 +167,18 @@ async fn view(api: &Api, name: &str) -> Result<ProjectView, ApiError> {
     };
     view.teams.sort_by_cached_key(rank);
     Ok(view)
+}
+
+/// When the data of the project's `jobs` is deleted, at the earliest.
+async fn kept_until(api: &Api, name: &str, jobs: &[JobRecord]) -> Result<Option<UnixMs>, ApiError> {
+    let with_data = jobs.iter().filter(|job| !job.blobs_deleted);
+    let ends: Option<Vec<UnixMs>> = with_data.map(|job| job.ended_at_ms).collect();
+    let Some(last_end) = ends.into_iter().flatten().max() else {
+        return Ok(None);
+    };
+    let keep_ms = u64::from(api.config.limits.keep_days).saturating_mul(DAY_MS);
+    let has_data = api.store.project_has_expiring_data(name).await?;
+    Ok(has_data.then(|| last_end.plus(keep_ms)))
 }
 
 /// The volunteers who take a project now, from which its risk follows.

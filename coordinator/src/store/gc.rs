@@ -43,10 +43,12 @@ const UNRECEIVED: &str = "DELETE FROM jobs WHERE state = 'receiving' AND num IN 
      (SELECT num FROM jobs WHERE state = 'receiving' AND created_at_ms < $1 LIMIT $2)";
 
 /// The results of a job and of its subset jobs belong together: the job keeps its blobs as long as
-/// they keep theirs.
-const ENDED_JOBS: &str = "SELECT num FROM jobs j WHERE ended_at_ms < $1 AND blobs_deleted = 0 \
+/// they keep theirs. A correction keeps its blobs as long as the job that it completes.
+const ENDED_JOBS: &str = "SELECT num FROM jobs j WHERE ended_at_ms < $1 AND kept_at_ms < $1 AND blobs_deleted = 0 \
      AND NOT EXISTS (SELECT 1 FROM jobs s WHERE s.parent = j.id AND s.blobs_deleted = 0 \
-     AND (s.ended_at_ms IS NULL OR s.ended_at_ms >= $1)) ORDER BY num LIMIT $2";
+     AND (s.ended_at_ms IS NULL OR s.ended_at_ms >= $1)) \
+     AND NOT EXISTS (SELECT 1 FROM corrections k CROSS JOIN jobs o WHERE k.job_id = COALESCE(j.parent, j.id) \
+     AND o.id = k.original_id AND o.blobs_deleted = 0) ORDER BY num LIMIT $2";
 const FORGET_OUTPUTS: &str = "UPDATE decisions SET output = NULL WHERE job = $1 AND output IS NOT NULL AND task IN \
      (SELECT task FROM decisions WHERE job = $1 AND output IS NOT NULL ORDER BY task LIMIT $2)";
 const FORGET_VOID_OUTPUTS: &str = "UPDATE void_certificates SET output = NULL WHERE job = $1";
@@ -109,7 +111,8 @@ const ACCESS_REQUESTS: &str = "DELETE FROM source_wishes WHERE asked_at_ms < $1 
 impl Store {
     /// Deletes used nonces, unfinished uploads, unreferenced blobs, idle nodes, versions of sources
     /// that were never complete, and the blobs, outputs and logs of jobs that ended more than
-    /// `keep_days` ago. No job takes results of these any longer.
+    /// `keep_days` ago, unless a project or a correction needs them. No job takes results of these any
+    /// longer.
     ///
     /// Call this at start and every few minutes. `now` must come from
     /// [`platform::clock::TrustedTime`]: with a clock that is ahead, too much would be deleted.
@@ -125,6 +128,7 @@ impl Store {
             .await?;
         self.delete_before(UNRECEIVED, hour, AT_ONCE).await?;
         let kept = ago(DAY_MS.saturating_mul(u64::from(keep_days)));
+        self.keep_needed_jobs(now).await?;
         let jobs = self.forget_blobs_of_jobs_ended_before(kept).await?;
         self.forget_results(now, keep_days).await?;
         for sql in super::sum::FORGET {

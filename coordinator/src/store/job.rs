@@ -3,7 +3,9 @@
 //! A job has ended once its Done is stored on the ledger.
 
 pub(super) mod blobs;
+pub(super) mod failures;
 pub(super) mod helpers;
+pub(super) mod links;
 pub(super) mod listing;
 mod read;
 mod stage;
@@ -161,6 +163,8 @@ pub struct JobRecord {
     pub last_seq: u64,
     /// Whether its blobs were deleted because it ended long ago.
     pub blobs_deleted: bool,
+    /// If this is later than its end, its data is kept as if it had ended then.
+    pub kept_at_ms: UnixMs,
     /// When they were deleted on request.
     pub deleted_at_ms: Option<UnixMs>,
     /// Who has paused it.

@@ -1,10 +1,10 @@
 //! Projects and their updates. A job's listing names its project.
 
 use super::page::{Page, one_more};
-use super::{Result, Store};
+use super::{JobRecord, Result, Store};
 use server::query::{Columns as _, sql};
-use shared::api::projects::{Project, ProjectTexts, ProjectUpdate, ProjectView};
-use shared::ids::{JobId, SubmitterKey, UnixMs};
+use shared::api::projects::{Project, ProjectTexts, ProjectUpdate};
+use shared::ids::{SubmitterKey, UnixMs};
 use sqlx::any::AnyRow;
 
 /// Which projects a list has.
@@ -18,12 +18,19 @@ pub enum ProjectFilter {
     All,
 }
 
-/// A query for the numbers of the public jobs of project `$1`, and of their reruns.
+/// A query for the numbers of the jobs of the project in this parameter, and of their reruns. These
+/// are its public jobs, and those that were public until they were deleted.
 macro_rules! jobs_of_project {
-    () => {
-        "SELECT f.job FROM job_faces f WHERE f.project = $1 AND f.hidden = 0 \
-         UNION ALL SELECT r.num FROM job_faces f CROSS JOIN jobs o CROSS JOIN jobs r \
-         WHERE f.project = $1 AND f.hidden = 0 AND o.num = f.job AND r.parent = o.id"
+    ($name:literal) => {
+        concat!(
+            "SELECT f.job FROM job_faces f WHERE f.hidden = 0 AND f.project = ",
+            $name,
+            " UNION ALL SELECT r.num FROM job_faces f CROSS JOIN jobs o CROSS JOIN jobs r \
+             WHERE f.hidden = 0 AND o.num = f.job AND r.parent = o.id AND f.project = ",
+            $name,
+            " UNION ALL SELECT g.num FROM jobs g WHERE g.former_project = ",
+            $name
+        )
     };
 }
 pub(super) use jobs_of_project;
@@ -53,11 +60,21 @@ const EDIT: &str =
     "UPDATE projects SET title = $2, author = $3, purpose = $4 WHERE name = $1 AND title <> ''";
 const HIDE: &str = "UPDATE projects SET hidden = $2 WHERE name = $1 AND title <> ''";
 /// For one project of the key `$1`, or for all if `$2` is empty.
-const DELETE: [&str; 3] = [
-    "UPDATE projects SET title = '', author = '', purpose = '' WHERE owner_key = $1 AND $2 IN ('', name)",
+const DELETE: [&str; 4] = [
+    "UPDATE projects SET title = '', author = '', purpose = '', offered_to = NULL, offered_by_admin = 0, \
+     previous_owner = NULL WHERE owner_key = $1 AND $2 IN ('', name)",
     "DELETE FROM project_updates WHERE project IN (SELECT name FROM projects WHERE owner_key = $1 AND $2 IN ('', name))",
     "UPDATE job_faces SET project = '' WHERE project IN (SELECT name FROM projects WHERE owner_key = $1 AND $2 IN ('', name))",
+    "UPDATE jobs SET former_project = NULL WHERE former_project IN (SELECT name FROM projects WHERE owner_key = $1 AND $2 IN ('', name))",
 ];
+const OFFER_AS_OWNER: &str = "UPDATE projects SET offered_to = $2 \
+     WHERE name = $1 AND title <> '' AND owner_key = $3 AND offered_by_admin = 0";
+const OFFER_AS_ADMIN: &str =
+    "UPDATE projects SET offered_to = $2, offered_by_admin = $3 WHERE name = $1 AND title <> ''";
+const ACCEPT: &str = "UPDATE projects SET previous_owner = owner_key, owner_key = offered_to, \
+     offered_to = NULL, offered_by_admin = 0 WHERE name = $1 AND title <> '' AND offered_to = $2";
+const GIVE_BACK: &str = "UPDATE projects SET owner_key = previous_owner, previous_owner = NULL, \
+     offered_to = NULL, offered_by_admin = 0 WHERE name = $1 AND title <> '' AND previous_owner IS NOT NULL";
 const NEXT_UPDATE: &str = "UPDATE projects SET last_update = last_update + 1 WHERE name = $1";
 const ADD_UPDATE: &str = "INSERT INTO project_updates (project, number, at_ms, text) \
      SELECT name, last_update, $2, $3 FROM projects WHERE name = $1 AND title <> '' \
@@ -65,19 +82,14 @@ const ADD_UPDATE: &str = "INSERT INTO project_updates (project, number, at_ms, t
 const REMOVE_UPDATE: &str = "DELETE FROM project_updates WHERE project = $1 AND number = $2";
 const UPDATES: &str =
     "SELECT number, at_ms, text FROM project_updates WHERE project = $1 ORDER BY number DESC";
-const TOTALS: &str = concat!(
-    "SELECT COUNT(*) - COUNT(ended_at_ms) AS open_jobs, CAST(COALESCE(SUM(stored + failed), 0) AS BIGINT) AS done, \
-     CAST(COALESCE(SUM(CASE WHEN ended_at_ms IS NULL THEN task_count ELSE stored + failed END), 0) AS BIGINT) AS total \
-     FROM jobs WHERE num IN (",
-    jobs_of_project!(),
+/// Results of the job `$2` that were taken from other jobs of the project.
+const REUSED: &str = concat!(
+    "SELECT COUNT(*) AS total FROM decisions WHERE job = $2 AND idx IS NOT NULL AND of_job IN (",
+    jobs_of_project!("$1"),
     ")"
 );
-/// A key has at most 1,000 open jobs.
-const ACTIVE_JOBS: &str = concat!(
-    "SELECT id FROM jobs WHERE (ended_at_ms IS NULL OR helpers_seq < last_seq) AND num IN (",
-    jobs_of_project!(),
-    ") ORDER BY num DESC LIMIT 1000"
-);
+const HAS_EXPIRING_DATA: &str = "SELECT 1 AS yes FROM job_faces f CROSS JOIN jobs j WHERE f.project = $1 \
+     AND f.hidden = 0 AND f.shown <= 1 AND j.num = f.job AND j.blobs_deleted = 0 LIMIT 1";
 
 impl Store {
     /// A project, even if it was taken down.
@@ -170,16 +182,48 @@ impl Store {
         Ok(remove.execute(&self.writer).await?.rows_affected() == 1)
     }
 
-    /// Jobs and reruns of a project that have not ended, or whose helpers are not all counted.
-    pub async fn project_active_jobs(&self, name: &str) -> Result<Vec<JobId>> {
-        let rows = sql!(ACTIVE_JOBS, name).fetch_all(&self.reader).await?;
-        rows.iter().map(|row| row.id("id")).collect()
+    /// Offers a project to a key, or with `None` withdraws the offer. `owner` is `None` for an admin.
+    /// Returns `false` if the project is not that owner's, or has an admin's offer.
+    pub async fn project_offer(
+        &self,
+        name: &str,
+        to: Option<SubmitterKey>,
+        owner: Option<SubmitterKey>,
+    ) -> Result<bool> {
+        let offer = match owner {
+            Some(owner) => sql!(OFFER_AS_OWNER, name, to, owner),
+            None => sql!(OFFER_AS_ADMIN, name, to, to.is_some()),
+        };
+        Ok(offer.execute(&self.writer).await?.rows_affected() == 1)
     }
 
-    /// Adds progress and updates to a project. Volunteers and their votes are left out.
-    pub async fn project_view(&self, project: Project) -> Result<ProjectView> {
-        let totals = sql!(TOTALS, project.name).fetch_one(&self.reader).await?;
-        let rows = sql!(UPDATES, project.name).fetch_all(&self.reader).await?;
+    /// Makes a key the owner. Returns `false` unless the project is offered to it.
+    pub async fn project_accept(&self, name: &str, key: SubmitterKey) -> Result<bool> {
+        let accept = sql!(ACCEPT, name, key);
+        Ok(accept.execute(&self.writer).await?.rows_affected() == 1)
+    }
+
+    /// Undoes the last handover. Returns `false` if there is none.
+    pub async fn project_give_back(&self, name: &str) -> Result<bool> {
+        let undo = sql!(GIVE_BACK, name);
+        Ok(undo.execute(&self.writer).await?.rows_affected() == 1)
+    }
+
+    /// Number of the results that a job has taken from other jobs of a project.
+    pub async fn project_reused(&self, name: &str, job: &JobRecord) -> Result<u32> {
+        let query = sql!(REUSED, name, job.num);
+        query.fetch_one(&self.reader).await?.number("total")
+    }
+
+    /// Whether a project has inputs or outputs that are deleted some time after its last job.
+    pub async fn project_has_expiring_data(&self, name: &str) -> Result<bool> {
+        let row = sql!(HAS_EXPIRING_DATA, name).fetch_optional(&self.reader);
+        Ok(row.await?.is_some())
+    }
+
+    /// Newest first.
+    pub async fn project_updates(&self, name: &str) -> Result<Vec<ProjectUpdate>> {
+        let rows = sql!(UPDATES, name).fetch_all(&self.reader).await?;
         let updates = rows.iter().map(|row| {
             Ok(ProjectUpdate {
                 number: row.number("number")?,
@@ -187,17 +231,7 @@ impl Store {
                 text: row.string("text")?,
             })
         });
-        Ok(ProjectView {
-            project,
-            open_jobs: totals.number("open_jobs")?,
-            task_count: totals.number("total")?,
-            tasks_done: totals.number("done")?,
-            unconfirmed: 0,
-            helper_count: 0,
-            helpers: Vec::new(),
-            teams: Vec::new(),
-            updates: updates.collect::<Result<_>>()?,
-        })
+        updates.collect()
     }
 }
 
@@ -209,5 +243,6 @@ fn project(row: &AnyRow) -> Result<Project> {
         by: row.string("author")?,
         purpose: row.string("purpose")?,
         hidden: row.flag("hidden")?,
+        offered_to: row.id_or_null("offered_to")?,
     })
 }

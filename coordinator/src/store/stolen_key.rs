@@ -10,7 +10,9 @@ const SET: &str = "INSERT INTO stolen_keys (submitter_key, is_stolen) VALUES ($1
 const IS_STOLEN: &str =
     "SELECT 1 AS yes FROM stolen_keys WHERE submitter_key = $1 AND is_stolen = 1";
 const ALL: &str = "SELECT submitter_key, is_stolen FROM stolen_keys ORDER BY submitter_key";
-const END_RIGHTS: [&str; 4] = [
+const END_RIGHTS: [&str; 5] = [
+    "UPDATE projects SET offered_to = NULL, offered_by_admin = 0 \
+     WHERE offered_to = $1 OR (owner_key = $1 AND offered_by_admin = 0)",
     "DELETE FROM approved_keys WHERE submitter_key = $1",
     "DELETE FROM posting_requests WHERE submitter_key = $1",
     "DELETE FROM job_links WHERE job IN (SELECT num FROM jobs WHERE submitter_key = $1)",
@@ -41,8 +43,8 @@ const NAMED: [(&str, &str); 3] = [
 ];
 
 impl Store {
-    /// Marks a key as stolen, and deletes its approval, its links and its shared inputs. After a
-    /// failure, call it again.
+    /// Marks a key as stolen, and deletes its approval, its links, its shared inputs and its offers
+    /// of projects. After a failure, call it again.
     pub async fn key_mark_stolen(&self, key: SubmitterKey) -> Result<()> {
         // The mark comes first, so that the thief cannot replace what is deleted.
         self.change_audience(sql!(SET, key, true)).await?;

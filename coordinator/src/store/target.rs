@@ -53,6 +53,7 @@ macro_rules! migrations_in {
                 "0026_revocations.sql",
                 "0027_refutations.sql",
                 "0028_verdicts.sql",
+                "0029_campaigns.sql",
             ]
         })
     };

@@ -150,6 +150,7 @@ fn request(program: &ProgramView, trust: u8, reuse: ReuseMode) -> JobRequest {
 
 async fn post(client: &ApiClient, request: JobRequest, input: SubmissionInput) -> Result<JobId> {
     let submission = Submission {
+        max_failures: None,
         input_from: Vec::new(),
         accepts_doubt: false,
         request,

@@ -80,7 +80,7 @@ __attribute__((constructor(102))) static void enter_output_folder(void) {
     if (__manyhands_is_in_build) return;
     if (host(path_filestat_get)(ROOT, 0, PATH("out"), &(__wasi_filestat_t){})) {
         fputs("this program was built with --work-unit, so it needs a job with files: "
-              "add --split files and --output-dir DIR\n", stderr);
+              "add --output-dir DIR or --keep-files\n", stderr);
         exit(1);
     }
     copy_input();

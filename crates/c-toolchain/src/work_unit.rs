@@ -6,12 +6,11 @@
 use super::debug_info;
 use anyhow::Result;
 use shared::guest::crash::FunctionNames;
-use shared::guest::custom_sections::with_custom_section;
+use shared::guest::custom_sections::{WORK_UNIT_SECTION, with_custom_section};
 use terminal::failure::usage;
 
 /// Passes the name through a tool's own build to the linker.
 pub(crate) const VARIABLE: &str = "MANYHANDS_WORK_UNIT";
-const SECTION: &str = "manyhands.work-unit";
 /// The limit of a task's file system.
 const MAX_NAME_BYTES: usize = 255;
 const ADVICE_FOR_BOINC: &str = "warning: this BOINC application was built without --work-unit. \
@@ -28,7 +27,7 @@ pub fn parse(name: &str) -> Result<String, &'static str> {
 
 /// Checks that a module was linked for this work unit, or for none. May return a warning.
 pub fn check(module: &[u8], wanted: Option<&str>) -> Result<Option<&'static str>> {
-    let sections = debug_info::take_sections(module, SECTION);
+    let sections = debug_info::take_sections(module, WORK_UNIT_SECTION);
     let linked = sections.and_then(|(_, names)| names.first().copied());
     if linked != wanted.map(str::as_bytes) {
         let how = match linked {
@@ -47,7 +46,7 @@ pub fn check(module: &[u8], wanted: Option<&str>) -> Result<Option<&'static str>
 
 pub(crate) fn record(module: Vec<u8>, name: Option<&str>) -> Vec<u8> {
     match name {
-        Some(name) => with_custom_section(module, SECTION, name.as_bytes()),
+        Some(name) => with_custom_section(module, WORK_UNIT_SECTION, name.as_bytes()),
         None => module,
     }
 }

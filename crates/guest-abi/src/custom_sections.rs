@@ -7,6 +7,13 @@ use wasmparser::{Encoding, Parser, Payload};
 
 /// Maximum size of a module's file, bytes. Custom sections are often larger than the rest.
 pub const MAX_FILE_BYTES: usize = 2 * MAX_MODULE_BYTES;
+/// The section that `program build --work-unit` adds. It has the file name of the tool's input.
+pub const WORK_UNIT_SECTION: &str = "manyhands.work-unit";
+
+pub fn has_custom_section(module: &[u8], name: &str) -> bool {
+    let mut payloads = Parser::new(0).parse_all(module).map_while(Result::ok);
+    payloads.any(|payload| matches!(payload, Payload::CustomSection(one) if one.name() == name))
+}
 
 /// The module without its custom sections, apart from the program manifest. Bytes that are no
 /// module stay as they are.

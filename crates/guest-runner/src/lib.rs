@@ -115,6 +115,11 @@ impl Default for Engine {
 }
 
 impl Engine {
+    /// Whether [`RunSpec::suspend`] may be set. That needs guest processes and the signals of Unix.
+    pub const fn can_suspend(&self) -> bool {
+        cfg!(unix) && self.processes.is_some()
+    }
+
     /// An engine that interprets guests in this process, for tests.
     pub const fn new() -> Self {
         Self {

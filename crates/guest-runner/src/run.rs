@@ -39,6 +39,9 @@ pub struct RunSpec {
     pub compiler_wait: Duration,
     /// Set this to stop the run. That takes up to half a second.
     pub stop: Arc<AtomicBool>,
+    /// While this is set, the guest gets no processor time, if the engine
+    /// [can suspend](crate::Engine::can_suspend) guests. Its wall-clock limit runs on.
+    pub suspend: Arc<AtomicBool>,
 }
 
 impl RunSpec {
@@ -63,6 +66,7 @@ impl RunSpec {
             wall: Some(Duration::from_millis(limits.wall_ms.into())),
             compiler_wait: Duration::ZERO,
             stop: Arc::default(),
+            suspend: Arc::default(),
         }
     }
 
@@ -82,6 +86,7 @@ impl RunSpec {
             wall: None,
             compiler_wait: Duration::ZERO,
             stop: Arc::default(),
+            suspend: Arc::default(),
         }
     }
 }

@@ -175,6 +175,9 @@ pub enum Event {
     JobPublished {
         job: JobId,
         project: Option<ProjectId>,
+        /// Of the jobs of a project, those with a lower position get volunteers first.
+        #[serde(default)]
+        position: u64,
     },
     /// The project that a node helps from now on. It keeps the seats that it has.
     ProjectChosen {

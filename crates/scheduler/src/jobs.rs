@@ -1,6 +1,7 @@
 //! Jobs: begin, end, and are checked from time to time. Submitters hear what a job waits for, and
 //! idle nodes what keeps them from work.
 
+mod batches;
 mod census;
 mod job;
 mod needs;
@@ -84,6 +85,7 @@ impl Scheduler {
             job.needs.is_private = is_private;
             if is_private {
                 (job.needs.project, job.lone.are_allowed) = (None, false);
+                self.jobs.set_position(id, None);
             }
             self.takers_changed(at);
         }

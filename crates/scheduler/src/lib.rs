@@ -228,7 +228,11 @@ impl Scheduler {
             Event::Held(held) => self.set_held(held),
             Event::JobHeld { job, hold } => self.hold_job(job, hold),
             Event::JobListed { job, is_private } => self.list_job(job, is_private),
-            Event::JobPublished { job, project } => self.publish_job(job, project),
+            Event::JobPublished {
+                job,
+                project,
+                position,
+            } => self.publish_job(job, project, position),
             Event::ProjectChosen {
                 node,
                 project,

@@ -71,7 +71,9 @@ impl Scheduler {
         risk
     }
 
-    pub(super) fn publish_job(&mut self, id: JobId, project: Option<ProjectId>) {
+    pub(super) fn publish_job(&mut self, id: JobId, project: Option<ProjectId>, position: u64) {
+        self.jobs
+            .set_position(id, project.map(|project| (project, position)));
         if let Some(job) = self.jobs.find(id).and_then(|at| self.jobs.get_mut(at)) {
             (job.needs.project, job.lone.are_allowed) = (project, true);
             self.limit_lone_votes();

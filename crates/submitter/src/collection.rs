@@ -117,6 +117,8 @@ pub struct Collection<H: Host> {
     task_count: u32,
     /// Results of this machine. They replace those of all parts.
     computed: BTreeMap<u32, OwnResult<H::Piece>>,
+    /// Outputs of corrections, for tasks that have none in any part.
+    corrected: BTreeMap<u32, StoredOutput<H::Piece>>,
     /// Merged tasks of all parts and of this machine. `None` if only the job itself has any.
     merged: Option<Vec<TaskFate<H::Piece>>>,
     success: SuccessCodes,
@@ -137,6 +139,7 @@ impl<H: Host> Collection<H> {
             task_count: job.job().task_count,
             parts: vec![Part::new(job)],
             computed: BTreeMap::new(),
+            corrected: BTreeMap::new(),
             merged: None,
             success: SuccessCodes::default(),
             used: EntryChecklist::default(),
@@ -164,6 +167,7 @@ impl<H: Host> Collection<H> {
     pub(crate) fn clear(&mut self) -> Result<(), ClientError> {
         self.parts = vec![Part::new(Arc::clone(self.job()))];
         self.computed.clear();
+        self.corrected.clear();
         self.used = EntryChecklist::default();
         if let Some(publication) = self.publication.clone() {
             self.used.set_publication(publication);
@@ -179,6 +183,20 @@ impl<H: Host> Collection<H> {
     pub(crate) fn set_computed(&mut self, computed: BTreeMap<u32, OwnResult<H::Piece>>) {
         self.computed = computed;
         self.merge();
+    }
+
+    /// Adds outputs of a correction. Their tasks must have none yet.
+    pub(crate) fn add_corrected(&mut self, outputs: Vec<StoredOutput<H::Piece>>) {
+        let outputs = outputs.into_iter().map(|output| (output.task, output));
+        self.corrected.extend(outputs);
+        self.merge();
+    }
+
+    /// The tasks that have no output, ascending.
+    pub fn missing(&self) -> Vec<u32> {
+        let tasks = (0..).zip(self.tasks());
+        let missing = tasks.filter(|(_, fate)| !matches!(fate, TaskFate::Ok(_)));
+        missing.map(|(task, _)| task).collect()
     }
 
     /// The tasks whose result this machine has computed, ascending.
@@ -345,7 +363,7 @@ impl<H: Host> Collection<H> {
         let outputs = merged.filter_map(|(fate, task)| match (self.computed.get(&task), fate) {
             (Some(own), _) => own.output.clone(),
             (None, TaskFate::Ok(output)) => Some(StoredOutput { task, ..output }),
-            (None, _) => None,
+            (None, _) => self.corrected.get(&task).cloned(),
         });
         outputs.collect()
     }
@@ -364,14 +382,15 @@ impl<H: Host> Collection<H> {
     fn unpacked(&self) -> impl Iterator<Item = &StoredOutput<H::Piece>> {
         let voted = self.parts.iter().flat_map(|part| part.unpacked.values());
         let computed = self.computed.values();
-        computed.filter_map(|own| own.output.as_ref()).chain(voted)
+        let computed = computed.filter_map(|own| own.output.as_ref());
+        computed.chain(voted).chain(self.corrected.values())
     }
 
     /// Updates [`tasks`](Self::tasks) and everything that is counted after results were taken.
     pub(crate) fn merge(&mut self) {
         self.merged = None;
         if let Some((own, subsets)) = self.parts.split_first()
-            && !(subsets.is_empty() && self.computed.is_empty())
+            && !(subsets.is_empty() && self.computed.is_empty() && self.corrected.is_empty())
         {
             let subsets = subsets
                 .iter()
@@ -383,6 +402,11 @@ impl<H: Host> Collection<H> {
                         Some(output) => TaskFate::Ok(output.stdout.clone()),
                         None => TaskFate::NotOk(own.outcome),
                     };
+                }
+            }
+            for (task, output) in &self.corrected {
+                if let Some(fate) = merged.get_mut(*task as usize) {
+                    *fate = TaskFate::Ok(output.stdout.clone());
                 }
             }
             self.merged = Some(merged);

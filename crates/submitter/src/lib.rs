@@ -12,6 +12,7 @@
 pub mod call;
 pub mod client;
 pub mod collection;
+pub mod correction;
 mod doubts;
 pub mod error;
 pub mod events;

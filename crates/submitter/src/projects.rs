@@ -5,14 +5,39 @@ use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::Transport;
 use http::Method;
+use shared::api::jobs::JobView;
 use shared::api::nodes::{ProjectRisk, Supply};
-use shared::api::projects::{ChangeProject, Project, ProjectView};
-use shared::api::public::Hide;
+use shared::api::projects::{ChangeProject, Handover, Project, ProjectView};
+use shared::api::public::{Hide, PublicJob};
 use shared::api::routes::{self, percent_encoded};
+use shared::ids::SubmitterKey;
 
 impl<T: Transport> Client<T> {
     pub async fn projects(&self) -> Result<Vec<Project>, ClientError> {
         self.list(Caller::Anyone, "projects").await
+    }
+
+    pub async fn projects_of(&self, owner: SubmitterKey) -> Result<Vec<Project>, ClientError> {
+        let path = format!("projects?owner={owner}");
+        self.list(Caller::Anyone, &path).await
+    }
+
+    /// The jobs and reruns of a project that this caller may list, newest first. The coordinator
+    /// must have `runs_campaigns` in its limits.
+    pub async fn project_jobs(&self, name: &str) -> Result<Vec<JobView>, ClientError> {
+        let path = format!("jobs?project={}", percent_encoded(&name));
+        self.list(Caller::Submitter, &path).await
+    }
+
+    /// The jobs of a project as everybody sees them, newest first. `search` may be empty.
+    pub async fn public_project_jobs(
+        &self,
+        name: &str,
+        search: &str,
+    ) -> Result<Vec<PublicJob>, ClientError> {
+        let (name, search) = (percent_encoded(&name), percent_encoded(&search.trim()));
+        let path = format!("jobs/public?project={name}&search={search}");
+        self.list(Caller::Anyone, &path).await
     }
 
     pub async fn project(&self, name: &str) -> Result<ProjectView, ClientError> {
@@ -39,6 +64,16 @@ impl<T: Transport> Client<T> {
     ) -> Result<(), ClientError> {
         let call = Call::with_json(Method::POST, Caller::Key, &path(name), change);
         self.bytes(&call.once(), 0).await.map(drop)
+    }
+
+    /// Takes a step of a handover as an admin.
+    pub async fn hand_project_over(
+        &self,
+        name: &str,
+        step: &Handover,
+    ) -> Result<Project, ClientError> {
+        self.request(Caller::Admin, routes::hand_project_over(name, step))
+            .await
     }
 
     /// Takes a project down, or restores it.

@@ -9,6 +9,7 @@
 
 mod collecting;
 mod computing;
+mod correcting;
 mod findings;
 mod outputs;
 mod proving;
@@ -18,6 +19,7 @@ mod sample;
 mod single_result;
 mod version;
 
+pub use correcting::MergeError;
 pub use findings::{Findings, SavedFindings};
 pub use outputs::{Outputs, Refusal};
 pub use proving::Ledger;

@@ -3,12 +3,13 @@
 use crate::client::Client;
 use crate::transport::Transport;
 use crate::upload::{SubmitError, sign_job, submit};
-use shared::api::jobs::{Priority, SubmitJob};
-use shared::ids::JobNonce;
+use shared::api::jobs::{JobView, Priority, SubmitJob};
+use shared::ids::{JobNonce, UnixMs};
 use shared::job::leaf::encode_list;
-use shared::job::{Job, Limits, Policy};
+use shared::job::{Job, Limits, Policy, latest_deadline};
 use shared::submitter::subset;
 use shared::submitter::verified_job::VerifiedJob;
+use std::num::NonZeroU32;
 use std::sync::Arc;
 
 /// Settings that may differ from those of the parent.
@@ -24,6 +25,19 @@ pub struct RerunOptions {
     pub title: String,
     /// `None` takes the priority of the parent.
     pub priority: Option<Priority>,
+    /// 0 is the usual time after its start.
+    pub deadline_ms: UnixMs,
+    /// The number of failed tasks at which the coordinator stops it.
+    pub max_failures: Option<NonZeroU32>,
+}
+
+/// The deadline of a job that runs tasks of `parent` again, unless the user chooses one. The jobs of
+/// a project get the latest one.
+pub const fn default_deadline(parent: &JobView, now: UnixMs) -> UnixMs {
+    match parent.project {
+        Some(_) => latest_deadline(now),
+        None => UnixMs(0),
+    }
 }
 
 /// Signs, verifies and submits a job that runs `tasks` of `parent` again. Fails with
@@ -39,35 +53,30 @@ pub async fn rerun<T: Transport>(
     job.submitter_key = client.submitter_key().ok_or(SubmitError::NoKey)?;
     job.trust = otherwise.trust;
     job.policy = otherwise.policy;
-    post_subset(
-        client,
-        parent,
-        job,
-        tasks,
-        otherwise.title,
-        otherwise.priority,
-    )
-    .await
+    job.deadline_ms = otherwise.deadline_ms;
+    let unsigned = SubmitJob {
+        title: otherwise.title,
+        priority: otherwise.priority,
+        max_failures: otherwise.max_failures,
+        ..SubmitJob::default()
+    };
+    post_subset(client, parent, job, tasks, unsigned).await
 }
 
-/// Like [`rerun`], for a `job` that is already built.
+/// Like [`rerun`], for a `job` that is already built. `unsigned` has its title and other settings.
 pub async fn post_subset<T: Transport>(
     client: &Client<T>,
     parent: &VerifiedJob,
     job: Job,
     tasks: &[u32],
-    title: String,
-    priority: Option<Priority>,
+    unsigned: SubmitJob,
 ) -> Result<Arc<VerifiedJob>, SubmitError> {
     let signed = sign_job(client, job).await?;
     let leaves = encode_list(&subset::leaves(tasks).collect::<Vec<_>>());
     let request = SubmitJob {
         job: signed.encode(),
         leaves,
-        title,
-        priority,
-        input_from: Vec::new(),
-        accept_doubt: None,
+        ..unsigned
     };
     let verified = parent.subset(signed.id(), &request.job, &request.leaves)?;
     let submitted = submit(client, signed.id(), &request).await?;

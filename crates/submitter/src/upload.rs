@@ -8,10 +8,10 @@ use crate::transport::Transport;
 use batches::Batches;
 use bytes::Bytes;
 use futures_util::{Stream, StreamExt as _, TryStreamExt as _, stream};
-use shared::api::jobs::{EarlierResult, JobSubmitted, Priority, SubmitJob};
+use shared::api::jobs::{CorrectedTasks, EarlierResult, JobSubmitted, Priority, SubmitJob};
 use shared::crypto::codec::{Canonical as _, DecodeError};
 use shared::guest::files::{FileList, FilesError};
-use shared::ids::{Digest, JobId, JobNonce, SubmitterKey};
+use shared::ids::{Digest, JobId, JobNonce, SubmitterKey, UnixMs};
 use shared::job::leaf::{Leaf, decode_chunk_list, encode_list};
 use shared::job::{Job, SignedError, SignedJob};
 use shared::submitter::page_error::{ErrorCode, PageError};
@@ -19,6 +19,7 @@ use shared::submitter::upload_list::Missing;
 use shared::submitter::verified_job::VerifyError;
 use std::collections::BTreeSet;
 use std::future::ready;
+use std::num::NonZeroU32;
 
 /// Parallel uploads.
 pub(crate) const UPLOADS_AT_ONCE: usize = 6;
@@ -160,9 +161,7 @@ impl JobUpload {
             job: signed.encode(),
             leaves: encode_list(&chunks),
             title,
-            priority: None,
-            input_from: Vec::new(),
-            accept_doubt: None,
+            ..SubmitJob::default()
         };
         let id = signed.id();
         Ok(Self {
@@ -174,14 +173,16 @@ impl JobUpload {
         })
     }
 
-    /// Signs the same job with another nonce.
+    /// Signs the same job with another nonce and deadline.
     pub async fn with_nonce<T: Transport>(
         &self,
         client: &Client<T>,
         nonce: JobNonce,
+        deadline_ms: UnixMs,
     ) -> Result<Self, SubmitError> {
         let (mut job, mut request) = (self.job().clone(), self.request.clone());
         job.nonce = nonce;
+        job.deadline_ms = deadline_ms;
         request.job = sign_job(client, job).await?.encode();
         Self::resume(client, request, self.common.clone())
     }
@@ -190,6 +191,20 @@ impl JobUpload {
     #[must_use]
     pub fn with_priority(mut self, priority: Option<Priority>) -> Self {
         self.request.priority = priority;
+        self
+    }
+
+    /// Sets the number of failed tasks at which the coordinator stops the job. It is not signed.
+    #[must_use]
+    pub const fn with_max_failures(mut self, max_failures: Option<NonZeroU32>) -> Self {
+        self.request.max_failures = max_failures;
+        self
+    }
+
+    /// Names the tasks that the job runs with a corrected program. They are not signed.
+    #[must_use]
+    pub(crate) fn correcting(mut self, tasks: CorrectedTasks) -> Self {
+        self.request.corrects = Some(tasks);
         self
     }
 

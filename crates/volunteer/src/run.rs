@@ -32,10 +32,11 @@ pub(super) enum GuestEnd {
     Halted,
 }
 
-/// Flag that halts a guest.
+/// Flags that halt or suspend a guest.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Halt {
     flag: Arc<AtomicBool>,
+    suspend: Arc<AtomicBool>,
     changed: Arc<Notify>,
 }
 
@@ -53,6 +54,10 @@ impl Halt {
     pub(super) fn halt(&self) {
         self.flag.store(true, Ordering::Relaxed);
         self.changed.notify_one();
+    }
+
+    pub(super) fn set_suspended(&self, is_suspended: bool) {
+        self.suspend.store(is_suspended, Ordering::Relaxed);
     }
 
     /// Waits until `halt` is called.
@@ -108,6 +113,7 @@ pub(super) async fn execute(
     spec.wall = Some(wall * MAX_WALL_FACTOR);
     spec.compiler_wait = compiler_wait(wall, prepared.module_bytes);
     spec.stop = Arc::clone(&halt.flag);
+    spec.suspend = Arc::clone(&halt.suspend);
     let program = prepared.program;
     let run = move || engine.run_with_phases(&program, spec, &*on_phase);
     let ended = tokio::task::spawn_blocking(run).await;

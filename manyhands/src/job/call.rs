@@ -79,6 +79,7 @@ impl CallArgs {
             output: self.output,
             coordinator: self.coordinator,
             is_one_task: true,
+            max_failures: None,
         };
         Box::pin(job.run(console)).await
     }

@@ -7,6 +7,7 @@ use crate::console::Console;
 use crate::coordinator_args::CoordinatorArgs;
 use crate::owners::Owners;
 use crate::print::{plain, table, time};
+use crate::project::parse_name;
 use crate::short_id::{IdArg, IdColumn};
 use anyhow::Result;
 use clap::Args;
@@ -24,6 +25,9 @@ pub(crate) struct ListArgs {
     /// Only jobs of this key, given in full or by its first digits (for admins)
     #[arg(long, value_name = "KEY", conflicts_with = "public")]
     owner: Option<IdArg<SubmitterKey>>,
+    /// Only jobs of this project
+    #[arg(long, value_name = "NAME", value_parser = parse_name)]
+    project: Option<String>,
     /// List public jobs instead of your own; needs no key
     #[arg(long)]
     public: bool,
@@ -48,8 +52,17 @@ impl ListArgs {
             return self.list_public(console).await;
         }
         let session = self.coordinator.connect_as_submitter(console).await?;
-        let mut jobs = session.client.jobs(&self.states).await?;
-        let has_posted_none = jobs.is_empty() && self.states.is_empty();
+        let mut jobs = match &self.project {
+            Some(name) => {
+                session.check_campaigns("--project")?;
+                // A wrong name is an error, not an empty list.
+                session.client.project(name).await?;
+                session.client.project_jobs(name).await?
+            }
+            None => session.client.jobs(&self.states).await?,
+        };
+        jobs.retain(|job| self.states.is_empty() || self.states.contains(&job.state));
+        let has_posted_none = jobs.is_empty() && self.states.is_empty() && self.project.is_none();
         match (session.client.key(), self.coordinator.admin_token()?) {
             (None, _) => console
                 .say("These are all jobs of the coordinator, because you use a token and no key."),
@@ -93,7 +106,13 @@ impl ListArgs {
     async fn list_public(&self, console: &Console) -> Result<()> {
         let session = self.coordinator.connect(console).await?;
         let search = self.find.as_deref().unwrap_or_default();
-        let mut jobs = session.client.public_jobs(search).await?;
+        let mut jobs = match &self.project {
+            Some(name) => {
+                session.client.project(name).await?;
+                session.client.public_project_jobs(name, search).await?
+            }
+            None => session.client.public_jobs(search).await?,
+        };
         jobs.retain(|job| self.states.is_empty() || self.states.contains(&job.state));
         session.print.show(&jobs, || {
             let ids = IdColumn::of(jobs.iter().map(|job| job.job_id));
@@ -139,6 +158,7 @@ fn row(job: &JobView, ids: IdColumn) -> Vec<String> {
         plain(&job.program),
         time(job.created_at_ms),
         job.parent
+            .or(job.corrects)
             .map(|parent| ids.text(&parent))
             .unwrap_or_default(),
         match job.deleted_at_ms {

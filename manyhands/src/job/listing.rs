@@ -8,6 +8,7 @@ use anyhow::Result;
 use clap::builder::PossibleValue;
 use clap::{ArgGroup, Args, ValueEnum};
 use platform::clock::Clock;
+use shared::api::jobs::JobView;
 use shared::api::programs::ProgramView;
 use shared::api::public::{JobProgress, SetListing};
 use shared::ids::JobId;
@@ -173,6 +174,33 @@ pub(super) fn draws_picture(client: &ApiClient, job: &Job, program: &ProgramView
     picture.is_some()
 }
 
+/// Adds a job that continues `original` to the same project, whose volunteers may take no other jobs.
+pub(super) async fn join_project(
+    session: &Session,
+    original: &JobView,
+    job_id: JobId,
+) -> Result<()> {
+    let client = &session.client;
+    let progress = client.progress(original.job_id).await?;
+    if let (Some(project), Some(signed)) = (progress.project, progress.listing) {
+        if client.project(&project).await?.project.owner_key != original.submitter_key {
+            session.console.say(&format!(
+                "Warning: job {job_id} runs outside the project {}, which has another owner now. \
+                 Volunteers who help only that project do not take it.",
+                crate::print::plain(&project)
+            ));
+            return Ok(());
+        }
+        let listing = Listing {
+            job_id,
+            shown: Shown::Progress,
+            ..Listing::decode_signed(client.chain(), original.submitter_key, &signed)?
+        };
+        post_listing(session, &listing, Some(project)).await?;
+    }
+    Ok(())
+}
+
 /// Signs a listing and posts it. Says what a public result gives away.
 pub(super) async fn post_listing(
     session: &Session,
@@ -191,6 +219,13 @@ pub(super) async fn post_listing(
     if listing.shown == Shown::Result {
         let undo = format!("manyhands job publish {job} --show nothing");
         say_what_readers_get(session, job, "Everybody", &undo).await;
+    }
+    if progress.has_private_files {
+        session.console.say(&format!(
+            "Warning: the reduce stage may read files of this job that are not public, such as imported modules. \
+             Visitors then cannot build the result, so no project lists it as published.\n\
+             To review these files and the inputs, and then publish them: manyhands job share {job} --inputs everybody"
+        ));
     }
     Ok(progress)
 }

@@ -63,12 +63,16 @@ impl PublishArgs {
             ShownArg::Progress => is_picture(client, &view).await?,
             ShownArg::Nothing | ShownArg::Result => false,
         };
+        let mut title = self.title.clone().unwrap_or(before.title);
+        if let Some(name) = self.project.as_ref().filter(|_| title.trim().is_empty()) {
+            title = client.project(name).await?.project.title;
+        }
         let listing = Listing {
             job_id: job,
             // Only a later listing counts, and another clock may have signed the one before.
             time_ms: Clock::System.now().max(before.time_ms.plus(1)),
             shown: Shown::from(self.show).of_job(draws),
-            title: self.title.clone().unwrap_or(before.title),
+            title,
             by: self.by.clone().unwrap_or(before.by),
             purpose: self.purpose.clone().unwrap_or(before.purpose),
         };

@@ -1,6 +1,7 @@
 //! Reads a job from a coordinator or a directory, and writes its result to a file or stdout.
 
 mod advice;
+mod corrections;
 mod output_args;
 mod overrun;
 mod reruns;
@@ -20,6 +21,7 @@ use crate::print::{excerpt, plain, plain_lines, size};
 use crate::reduce_warnings::tell_warnings;
 use crate::selection_policy::shown::{self, ShownPolicy};
 use anyhow::Result;
+use corrections::Correction;
 use reruns::AutoReruns;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -57,6 +59,8 @@ pub(super) struct ResultCollector<'a> {
     exported: Option<Exported>,
     pub(super) stream: Option<TaskStream>,
     pub(super) reruns: AutoReruns,
+    /// The corrections whose outputs are merged.
+    corrections: Vec<Correction>,
     pub(super) own_files: OwnFiles,
     /// The command to repeat this, for error messages.
     pub(super) again: String,
@@ -144,6 +148,7 @@ impl<'a> ResultCollector<'a> {
             exported: None,
             stream: None,
             reruns: AutoReruns::default(),
+            corrections: Vec::new(),
             own_files: OwnFiles::default(),
         })
     }
@@ -262,6 +267,18 @@ impl<'a> ResultCollector<'a> {
         if reason == Some(JobReason::Lost) {
             return with_exit(Exit::Lost, format!("job {id}: {without}; {advice}"));
         }
+        if self.corrections.is_empty() && view.is_some_and(|view| !view.corrections.is_empty()) {
+            advice = format!(
+                "{advice}\nTo add the outputs of its corrections: manyhands job results {id} --with-corrections"
+            );
+        } else if is_owner
+            && view.is_some_and(|view| view.state.has_ended())
+            && collection.open() > 0
+        {
+            advice = format!(
+                "{advice}\nTo run the tasks without an output: manyhands job submit --rerun {id} --tasks missing"
+            );
+        }
         if is_owner && !self.args.compute_here && advice::lacks_volunteers(&tasks) {
             advice = format!("{advice}\n{}", verdict::compute_here(id));
         }
@@ -321,6 +338,7 @@ impl<'a> ResultCollector<'a> {
         Ok(json!({
             "job_id": id,
             "subsets": subsets,
+            "corrections": self.corrections,
             "state": self.job.view().map(|view| view.state),
             "reuse": self.job.view().and_then(|view| view.reuse.as_ref()),
             "task_count": tasks,
@@ -366,6 +384,8 @@ impl<'a> ResultCollector<'a> {
         let (reader, collection) = (&self.job.reader, self.job.collection());
         let (votes, tasks) = (collection.votes(), collection.job().job().task_count);
         let computed_here = reader.verdict().evidence.computed_here;
+        let corrected = self.corrections.iter().map(|one| one.tasks.len());
+        let corrected = u32::try_from(corrected.sum::<usize>()).unwrap_or(u32::MAX);
         let verb = if self.is_verified() {
             "Verified"
         } else {
@@ -391,10 +411,14 @@ impl<'a> ResultCollector<'a> {
             console.say(&format!(
                 "{verb} {} of {} ({} outvoted){where_from}{result}",
                 counted(votes.counted, "vote"),
-                counted(tasks.saturating_sub(missing + computed_here), "task"),
+                counted(
+                    tasks.saturating_sub(missing + computed_here + corrected),
+                    "task"
+                ),
                 votes.outvoted,
             ));
         }
+        self.tell_corrections(|words| console.say(words));
         verdict::tell(reader, console);
         recomputed.tell(console);
         if missing > 0 {

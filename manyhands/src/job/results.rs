@@ -45,6 +45,7 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
 pub(super) const RETRY_TIME: Duration = Duration::from_mins(10);
 
 #[derive(Debug, Args)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent flags")]
 pub(crate) struct ResultsArgs {
     /// ID of the job
     #[arg(required_unless_present_any = ["from", "link"])]
@@ -61,6 +62,10 @@ pub(crate) struct ResultsArgs {
     /// With --stream, also print the input of every task
     #[arg(long, help_heading = "Result", conflicts_with_all = ["from", "link"])]
     with_input: bool,
+    /// For tasks without an output, use the outputs of the job's corrections (see: job submit --rerun
+    /// JOB --program PROGRAM). The command says which program has computed which tasks
+    #[arg(long, help_heading = "Result", conflicts_with_all = ["stream", "from", "link", "proof", "compute_here"])]
+    with_corrections: bool,
     /// Read the job offline from a directory written by `job export`
     #[arg(long, help_heading = "Result", value_name = "DIR")]
     from: Option<PathBuf>,
@@ -93,6 +98,7 @@ impl ResultsArgs {
             keep_limit: Vec::new(),
             stream: false,
             with_input: false,
+            with_corrections: false,
             from: None,
             link: None,
             sample: ClientSampleArgs::default(),
@@ -282,7 +288,11 @@ impl ResultsArgs {
         if let Some(notice) = collector.job.view().and_then(program_notice) {
             session.console.say(&notice);
         }
-        Box::pin(collector.read(Some(session), &session.console)).await?;
+        if self.with_corrections {
+            Box::pin(collector.read_with_corrections(session, SamplePlan::default)).await?;
+        } else {
+            Box::pin(collector.read(Some(session), &session.console)).await?;
+        }
         Ok(collector)
     }
 }

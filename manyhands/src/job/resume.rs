@@ -1,13 +1,13 @@
 //! Resumes a job with automatic reruns when the same job is submitted again.
 //!
-//! The ledger lets no job reuse the results of a rerun. So the data directory keeps the nonce of
-//! each such job, and signing with that nonce yields the earlier job, including its reruns.
+//! The ledger lets no job reuse the results of a rerun. So the data directory keeps the nonce and
+//! deadline of each such job. Signing with them yields the earlier job, including its reruns.
 
 use crate::coordinator_args::Session;
 use platform::private_file;
 use shared::api::jobs::{JobState, JobView};
 use shared::crypto::codec::Canonical as _;
-use shared::ids::{DAY_MS, Digest, JobNonce};
+use shared::ids::{DAY_MS, Digest, JobNonce, UnixMs};
 use shared::job::sweep::TextParameters;
 use shared::job::{Job, ReuseMode};
 use shared::submitter::folding::joining;
@@ -22,7 +22,8 @@ const KEPT: Duration = Duration::from_hours(60 * 24);
 /// Also removes old nonces. Errors are ignored: without the file, the tasks only run again.
 pub(super) fn remember(session: &Session, job: &Job) {
     let path = nonce_path(session, job);
-    let _ = private_file::replace(&path, &job.nonce.0);
+    let kept = [&job.nonce.0[..], &job.deadline_ms.0.to_be_bytes()].concat();
+    let _ = private_file::replace(&path, &kept);
     let files = path.parent().and_then(|folder| folder.read_dir().ok());
     for file in files.into_iter().flatten().flatten() {
         let written = file.metadata().and_then(|about| about.modified());
@@ -46,9 +47,14 @@ pub(super) async fn earlier_job(
     if job.reuse != ReuseMode::Full {
         return None;
     }
-    let nonce = std::fs::read(nonce_path(session, job)).ok()?;
-    let nonce = JobNonce(nonce.try_into().ok()?);
-    let earlier = new.with_nonce(client, nonce).await.ok();
+    let kept = std::fs::read(nonce_path(session, job)).ok()?;
+    let (nonce, deadline) = kept.split_first_chunk()?;
+    // Version 0.5.0 kept only the nonce.
+    let deadline = UnixMs(deadline.try_into().map_or(0, u64::from_be_bytes));
+    let earlier = new
+        .with_nonce(client, JobNonce(*nonce), deadline)
+        .await
+        .ok();
     let earlier = earlier.filter(nonce_fits_input)?;
     let needed_until = client.status().server_time_ms.plus(DAY_MS / 2);
     let is_usable = |view: &JobView| {
@@ -85,10 +91,13 @@ fn nonce_fits_input(prepared: &PreparedJob) -> bool {
         .is_none_or(|split| joining::nonce(job.nonce, &split) == job.nonce)
 }
 
-/// Jobs that differ only in their nonce share a file.
+/// Jobs share a file if they differ only in their nonce, or in the default deadline of a project.
 fn nonce_path(session: &Session, job: &Job) -> PathBuf {
     let mut job = job.clone();
     job.nonce = JobNonce([0; 16]);
+    if job.deadline_ms.0.is_multiple_of(DAY_MS) {
+        job.deadline_ms = UnixMs(0);
+    }
     let name = Digest::of(&job.encode(session.client.chain())).to_string();
     session.scratch.with_file_name("reruns").join(name)
 }

@@ -46,6 +46,8 @@ struct Shown<'a> {
     #[serde(flatten)]
     progress: &'a JobProgress,
     time_line: String,
+    /// `None` while it runs, once its outputs are deleted, and if the viewer may not see them.
+    kept_until_ms: Option<UnixMs>,
     /// `None` if the viewer may not see the signed job.
     selection_policies: Option<&'a [ShownPolicy]>,
     /// `None` unless the viewer is the submitter or an admin.
@@ -78,23 +80,25 @@ impl ShowArgs {
         };
         let progress = session.client.progress(job).await;
         let mut progress = progress.map_err(|error| self.explain(job, error))?;
-        let mut policies = None;
+        let (mut policies, mut kept_until_ms) = (None, None);
         if let Some(view) = view_of(&session.client, job).await? {
             policies = Some(Box::pin(policies_of(&session.client, &view)).await?);
             // It is newer, and tells the owner which input is the cause.
             progress.job.verdict = Some(view.verdict());
+            kept_until_ms = view.kept_until_ms.filter(|_| !view.outputs_expired);
         }
         let sharing = Box::pin(sharing_of(&session.client, job)).await?;
         let shown = Shown {
             progress: &progress,
             time_line: time_line(&progress),
+            kept_until_ms,
             selection_policies: policies.as_deref(),
             sharing: sharing.as_ref(),
         };
         let policies = policies.as_deref().unwrap_or_default();
-        session
-            .print
-            .show(&shown, || text(&progress, policies, shown.sharing))
+        session.print.show(&shown, || {
+            text(&progress, policies, shown.sharing, kept_until_ms)
+        })
     }
 
     /// Says why a job cannot be seen. The server does not tell whether it exists.
@@ -174,7 +178,36 @@ fn time_line(progress: &JobProgress) -> String {
     }
 }
 
-fn text(progress: &JobProgress, policies: &[ShownPolicy], sharing: Option<&Sharing>) -> String {
+/// The lines about a job's project and dates.
+fn dates(progress: &JobProgress, kept_until_ms: Option<UnixMs>) -> Vec<(&'static str, String)> {
+    let longer = match progress.project {
+        Some(_) => ", and longer while its project has open jobs or shows this result",
+        None => "",
+    };
+    let lines = [
+        ("project", progress.project.as_deref().map(plain)),
+        ("posted", Some(time(progress.job.created_at_ms))),
+        (
+            "deadline",
+            progress.deadline_ms.map(|at| format!("{} UTC", time(at))),
+        ),
+        (
+            "kept until",
+            kept_until_ms.map(|at| format!("{} UTC{longer}", time(at))),
+        ),
+    ];
+    let given = lines.into_iter();
+    given
+        .filter_map(|(name, value)| Some((name, value?)))
+        .collect()
+}
+
+fn text(
+    progress: &JobProgress,
+    policies: &[ShownPolicy],
+    sharing: Option<&Sharing>,
+    kept_until_ms: Option<UnixMs>,
+) -> String {
     let job = &progress.job;
     let title = match job.title.as_str() {
         "" => "A job without a title".to_owned(),
@@ -244,7 +277,9 @@ fn text(progress: &JobProgress, policies: &[ShownPolicy], sharing: Option<&Shari
             &format!("{inputs}{}", until(sharing.inputs_expire_at_ms)),
         );
     }
-    add("posted", &time(job.created_at_ms));
+    for (name, value) in dates(progress, kept_until_ms) {
+        add(name, &value);
+    }
     add("id", &job.job_id);
     let named = progress.helpers.len();
     let unnamed = (job.helpers as usize).saturating_sub(named);
@@ -278,7 +313,7 @@ mod tests {
             "reason": null, "reruns": 0, "squares": "", "tasks_per_square": 1,
             "helpers": [{"name": "Theo\u{1b}", "results": 4}],
         });
-        let shown = text(&serde_json::from_value(progress).unwrap(), &[], None);
+        let shown = text(&serde_json::from_value(progress).unwrap(), &[], None, None);
         let (facts, helpers) = shown.split_once("\n\n").unwrap();
         assert!(
             facts.starts_with("A fractal\n  by         Ms Abel\n"),

@@ -4,7 +4,7 @@
 //! reader computes the same ID for it, and a server cannot pass off another job in its place.
 
 use super::args::JobArgs;
-use super::listing::post_listing;
+use super::listing::join_project;
 use super::reading::verified_job;
 use super::results::RETRY_TIME;
 use crate::console::Console;
@@ -19,7 +19,7 @@ use shared::api::problem::ProblemCode;
 use shared::guest::files::TaskLabel;
 use shared::ids::{JobId, JobNonce};
 use shared::job::leaf::input_root;
-use shared::job::{Input, Job, Listing, Shown};
+use shared::job::{Input, Job};
 use std::path::PathBuf;
 use submitter::connection::ApiClient;
 use submitter::upload::{Chunk, JobUpload};
@@ -106,21 +106,6 @@ pub(super) fn nonce_for(id: JobId, original: &Job) -> JobNonce {
     let mut nonce = original.nonce;
     nonce.0[..12].copy_from_slice(&id.0[..12]);
     nonce
-}
-
-/// Adds the new job to the original's project, whose volunteers may take no other jobs.
-async fn join_project(session: &Session, original: &JobView, job_id: JobId) -> Result<()> {
-    let client = &session.client;
-    let progress = client.progress(original.job_id).await?;
-    if let (Some(project), Some(signed)) = (progress.project, progress.listing) {
-        let listing = Listing {
-            job_id,
-            shown: Shown::Progress,
-            ..Listing::decode_signed(client.chain(), original.submitter_key, &signed)?
-        };
-        post_listing(session, &listing, Some(project)).await?;
-    }
-    Ok(())
 }
 
 /// Work that somebody has cancelled or stopped must not start again.

@@ -10,7 +10,7 @@ use super::over_source::{SourceArgs, explain_refusal, input_of};
 use super::priority::Level;
 use super::progress::UploadBars;
 use super::reading::{SamplePlan, kept_or_say};
-use super::rerun::{RerunArgs, summary};
+use super::rerun::RerunArgs;
 use super::result::{OutputArgs, ResultCollector};
 use super::results::RETRY_TIME;
 use super::resume::earlier_job;
@@ -41,7 +41,9 @@ use shared::api::status::ServerLimits;
 use shared::api::status::Status;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{DAY_MS, Digest, JobId, JobSeed, UnixMs};
-use shared::job::{BASE_MEMORY_PAGES, Limits, MAX_LASTS_MS, MIN_TRUST, Policy};
+use shared::job::{
+    BASE_MEMORY_PAGES, Job, Limits, MAX_LASTS_MS, MIN_TRUST, Policy, latest_deadline,
+};
 use shared::program::function::{FunctionInput, FunctionNeeds};
 use shared::program::local::LocalProgram;
 use shared::program::manifest::Manifest;
@@ -49,6 +51,7 @@ use shared::program::notes::Notes;
 use shared::submitter::job_files::{check_server, check_support};
 use shared::submitter::job_request::{self, JobRequest, LimitArg};
 use shared::text::plural::counted;
+use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use submitter::kept_sample::KeptSample;
@@ -87,7 +90,9 @@ pub(super) const EXAMPLES: &str = "Examples:
   \
     manyhands job submit --function totals.js --input-from JOB --wait --output totals.tsv
   \
-    manyhands job submit --rerun JOB --tasks failed --limit memory=512MiB --wait --output all.tsv";
+    manyhands job submit --rerun JOB --tasks failed --limit memory=512MiB --wait --output all.tsv
+  \
+    manyhands job submit --rerun JOB --tasks missing --program solver@1.0.1";
 
 const ARGUMENTS_ARE_PUBLIC: &str = "The arguments go on the public ledger and stay there, even after `job delete`. Put private data into a file.";
 
@@ -152,9 +157,17 @@ pub(crate) struct SubmitArgs {
     #[arg(long, help_heading = "Job", default_value = "0", value_parser = job_request::seed)]
     pub(super) seed: JobSeed,
     /// End the job after this time, even if tasks are unfinished; for example 30min, 6h or 7d
-    /// [default: 30d]
+    /// [default: 30d, or a year in a project]
     #[arg(long, help_heading = "Job", value_name = "TIME", value_parser = job_request::duration_ms)]
     pub(super) deadline: Option<u64>,
+    /// Stop the job once this many tasks have failed; `--rerun JOB --tasks missing` continues it
+    #[arg(
+        long,
+        help_heading = "Job",
+        value_name = "N",
+        conflicts_with = "standing"
+    )]
+    pub(super) max_failures: Option<NonZeroU32>,
     /// Title in plain text, shown to volunteers. If --publish creates a new source, it gets this
     /// title too, which makes the title permanently public
     #[arg(
@@ -198,15 +211,48 @@ impl SubmitArgs {
         let job = job.resolve(&self.coordinator, console).await?;
         let mut session = self.coordinator.connect_to_post(console).await?;
         session.retry_for(RETRY_TIME);
-        self.check_limits(&session.client.status().limits)?;
-        let posting = self.rerun.post(&session, job, self, policy_file.as_ref());
-        let (mut collecting, posted) = Box::pin(posting).await?;
-        collecting.own_files.read = read;
+        self.check_server(&session)?;
+        let policy_file = policy_file.as_ref();
+        let (collecting, posted) = if let Some(program) = &self.program {
+            let posting = self
+                .rerun
+                .post_correction(&session, (job, program), self, policy_file);
+            (None, Box::pin(posting).await?)
+        } else {
+            let posting = self.rerun.post(&session, job, self, policy_file);
+            let (collecting, posted) = Box::pin(posting).await?;
+            (Some(collecting), posted)
+        };
         if !self.wait {
-            let summary = summary(&posted, job);
-            return session.print.show(&summary, || posted.id().to_string());
+            return session
+                .print
+                .show(&posted.summary, || posted.id.to_string());
         }
+        let mut collecting = if let Some(collecting) = collecting {
+            collecting
+        } else {
+            let sample = SamplePlan::of_poster(None);
+            ResultCollector::begin(&session, job, &self.output, sample, Wait::ForRepair).await?
+        };
+        collecting.own_files.read = read;
         self.take_result(&session, collecting).await
+    }
+
+    const fn is_correction(&self) -> bool {
+        self.rerun.job().is_some() && self.program.is_some()
+    }
+
+    /// Finds or publishes the program that corrects that of the job `original`.
+    pub(super) async fn corrected_program(
+        &self,
+        program: &str,
+        session: &Session,
+        original: &Job,
+    ) -> Result<ProgramView> {
+        let local = self.local_program(program)?;
+        let needs_new_rewriter = original.needs_files_feature();
+        self.find_program(program, session, local.as_ref(), needs_new_rewriter)
+            .await
     }
 
     async fn run_new(
@@ -229,7 +275,7 @@ impl SubmitArgs {
         let mut session = self.coordinator.connect_to_post(console).await?;
         session.retry_for(RETRY_TIME);
         let title = Box::pin(self.listing.title(&session.client, &self.title)).await?;
-        self.check_limits(&session.client.status().limits)?;
+        self.check_server(&session)?;
         if let Some(plan) = &plan {
             check_files(session.client.status(), plan)?;
         }
@@ -373,7 +419,12 @@ impl SubmitArgs {
         mut collecting: ResultCollector<'_>,
     ) -> Result<()> {
         collecting.reruns.kept = self.limits.iter().map(|limit| limit.kind()).collect();
-        Box::pin(collecting.read(Some(session), &session.console)).await?;
+        if self.is_correction() {
+            let sample = || SamplePlan::of_poster(None);
+            Box::pin(collecting.read_with_corrections(session, sample)).await?;
+        } else {
+            Box::pin(collecting.read(Some(session), &session.console)).await?;
+        }
         let how = (session.print.is_json(), &session.console);
         let summary = Box::pin(collecting.finish(Some(session), how)).await?;
         if session.print.is_json() {
@@ -406,6 +457,17 @@ impl SubmitArgs {
                 "--standing runs for each new version: give --source only the NAME of the data",
             ));
         }
+        if self.is_correction() && (self.output.proof.is_some() || self.output.compute_here) {
+            return Err(usage(
+                "--proof and --compute-here cover one program, so they do not work with a correction",
+            ));
+        }
+        if !self.wait && self.output.output_dir.is_some() {
+            return Err(usage(
+                "--output-dir and other options for the result need --wait. To fetch the tasks' files later, post with --keep-files, \
+                 and give --output-dir to: manyhands job results",
+            ));
+        }
         if !self.wait && self.output.is_given() {
             return Err(usage(
                 "--output-dir, --output, --partial, --header and --proof need --wait; or read the result later with: manyhands job results",
@@ -431,6 +493,11 @@ impl SubmitArgs {
         if codes.is_some() && !are_used {
             return Err(usage(
                 "--success-exit-codes needs --wait; or give it when you read the result: manyhands job results",
+            ));
+        }
+        if codes.is_some() && !are_kept && self.max_failures.is_some() {
+            return Err(usage(
+                "--max-failures knows only the exit codes in a program's notes; list them there instead of in --success-exit-codes",
             ));
         }
         self.output.check()
@@ -550,9 +617,7 @@ impl SubmitArgs {
             reuse: self.reuse.on(&status.ledger_features),
             limits: job_request::limits(manifest.limits, &self.limits),
             seed: self.seed,
-            deadline_ms: self
-                .deadline
-                .map_or(UnixMs(0), |time| status.server_time_ms.plus(time)),
+            deadline_ms: self.deadline_ms(status.server_time_ms),
         };
         Ok(Submission {
             request,
@@ -561,9 +626,19 @@ impl SubmitArgs {
             input,
             title: self.title.clone(),
             priority: self.priority.map(Into::into),
+            max_failures: self.max_failures,
             input_from: Vec::new(),
             accepts_doubt: self.output.checks.accept_doubt,
         })
+    }
+
+    /// The deadline to sign. 0 is the usual time after the job's start.
+    const fn deadline_ms(&self, now: UnixMs) -> UnixMs {
+        match self.deadline {
+            Some(time) => now.plus(time),
+            None if self.listing.has_project() => latest_deadline(now),
+            None => UnixMs(0),
+        }
     }
 
     /// Opens the files or the range of the job.
@@ -671,6 +746,14 @@ impl SubmitArgs {
             counted(prepared.task_count(), "task")
         ));
         Ok(prepared)
+    }
+
+    /// Fails if the server does not offer what the options ask for.
+    fn check_server(&self, session: &Session) -> Result<()> {
+        if self.max_failures.is_some() {
+            session.check_campaigns("--max-failures")?;
+        }
+        self.check_limits(&session.client.status().limits)
     }
 
     pub(super) fn check_limits(&self, server: &ServerLimits) -> Result<()> {

@@ -47,7 +47,7 @@ pub(crate) fn status(verdict: &Verdict) -> String {
 }
 
 /// The [`status`] of a job, and what its owner can do. `tasks` are the affected ones, if known.
-pub(super) fn advice(job: JobId, verdict: &Verdict, tasks: &BTreeSet<u32>) -> String {
+pub(crate) fn advice(job: JobId, verdict: &Verdict, tasks: &BTreeSet<u32>) -> String {
     match verdict.remedy {
         Some(next) => format!("{} {}", status(verdict), remedy(job, next, verdict, tasks)),
         None => status(verdict),

@@ -22,7 +22,7 @@ const COMPILING: &str = "Compiling. The first build also compiles libraries, for
 const TRY_WITH_INPUT: &str = "--input FILE -- ARGS\n\
     Before a large job, add --compare NATIVE_TOOL to check that it gives the same output as the \
     native tool.";
-const TRY_WITH_WORK_UNITS: &str = "--input FOLDER --split files --output-dir DIR\n\
+const TRY_WITH_WORK_UNITS: &str = "--input FOLDER --output-dir DIR\n\
     Before a large job, check that the native tool writes the same files.";
 
 #[derive(Debug, Args)]

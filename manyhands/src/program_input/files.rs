@@ -1,4 +1,4 @@
-//! `--files` and `--sweep`, which like `--output-dir` make a job with files.
+//! `--files`, `--keep-files` and `--sweep`, which like `--output-dir` make a job with files.
 
 use super::InputArgs;
 use crate::console::Console;
@@ -51,7 +51,8 @@ impl InputArgs {
         console: &Console,
     ) -> Result<Option<FilesPlan>> {
         let imported = function.and_then(OwnFunction::files);
-        if !self.has_files_or_sweep() && output_dir.is_none() && imported.is_none() {
+        let keeps_files = self.keep_files || output_dir.is_some();
+        if !self.has_files_or_sweep() && !keeps_files && imported.is_none() {
             return Ok(None);
         }
         let sweep = if self.sweep.is_empty() {
@@ -114,8 +115,10 @@ impl InputArgs {
                  for the whole path of the input, as in out/{{}}.txt"
             ));
         }
-        if args.contains("{}") && !has_files && self.split == Some(SplitSpec::Files) {
-            console.say("The tool gets {} unchanged. With --output-dir, --files or --sweep it is the name of the input.");
+        // Braces alone may be the tool's own syntax, as in jq.
+        let means_files = self.split == Some(SplitSpec::Files) || args.contains("out/");
+        if args.contains("{}") && !has_files && means_files {
+            console.say("The tool gets {} unchanged. With --keep-files, --output-dir, --files or --sweep it is the name of the input.");
         }
     }
 }

@@ -32,6 +32,7 @@ use crate::volunteer::protocol::UnableReason;
 use crate::vote::outcome::Outcome;
 use serde::{Deserialize, Serialize};
 use std::fmt;
+use std::num::NonZeroU32;
 
 /// Longest title, characters.
 pub const MAX_TITLE_CHARS: usize = 200;
@@ -68,6 +69,28 @@ pub struct SubmitJob {
     /// Otherwise it is admitted, and its verdict says so.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub accept_doubt: Option<bool>,
+    /// The job whose tasks this one runs with a corrected program.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub corrects: Option<CorrectedTasks>,
+    /// The job is stopped once so many of its tasks have failed. Exit codes that the program's notes
+    /// call answers are no failures.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "openapi", schema(value_type = Option<u32>, minimum = 1))]
+    pub max_failures: Option<NonZeroU32>,
+}
+
+/// The tasks of an earlier job of the same key that a correction runs.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct CorrectedTasks {
+    /// The earlier job. It is neither a rerun nor a correction.
+    pub job_id: JobId,
+    /// For each task of the correction, the number of the earlier task: 4 bytes, ascending, as in
+    /// the leaf list of a rerun.
+    #[serde(with = "bytes64")]
+    #[cfg_attr(feature = "openapi", schema(value_type = String, format = Byte))]
+    pub tasks: Vec<u8>,
 }
 
 /// Answer to a submission.
@@ -158,7 +181,8 @@ pub struct JobView {
     pub ended_at_ms: Option<UnixMs>,
     /// When the job expires.
     pub deadline_ms: UnixMs,
-    /// Outputs are kept until this time. Known once the job has ended.
+    /// Outputs are kept until this time. Known once the job has ended. It moves on while the job's
+    /// project has open work or shows its result.
     pub kept_until_ms: Option<UnixMs>,
     /// Whether the outputs were deleted. Their hashes stay on the ledger, in the certificates.
     pub outputs_expired: bool,
@@ -196,6 +220,16 @@ pub struct JobView {
     /// The server's verdict on the result of the job and its reruns. Storage nodes give none.
     #[serde(default)]
     pub verdict: Option<Verdict>,
+    /// Name of the project that the job belongs to.
+    #[serde(default)]
+    pub project: Option<String>,
+    /// The job whose tasks this one runs with a corrected program. Only its submitter is told.
+    #[serde(default)]
+    pub corrects: Option<JobId>,
+    /// Jobs that run tasks of this one with a corrected program, oldest first. Only its submitter
+    /// is told.
+    #[serde(default)]
+    pub corrections: Vec<JobId>,
 }
 
 impl JobView {

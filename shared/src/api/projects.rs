@@ -1,7 +1,7 @@
 //! Projects: lasting pages that collect public jobs of one key. They are not on the ledger.
 
 use super::public::Helper;
-use crate::ids::{SubmitterKey, UnixMs};
+use crate::ids::{DAY_MS, SubmitterKey, UnixMs};
 use crate::job::{MAX_BY_CHARS, MAX_PURPOSE_CHARS};
 use crate::text::plain::hidden_in;
 use serde::{Deserialize, Serialize};
@@ -12,6 +12,8 @@ pub const MAX_NAME_CHARS: usize = 40;
 pub const MAX_TITLE_CHARS: usize = 60;
 /// Longest update, characters.
 pub const MAX_UPDATE_CHARS: usize = 1_000;
+/// The owner is warned this long before a deadline or a deletion, ms.
+pub const WARNING_MS: u64 = 7 * DAY_MS;
 
 /// A project in a list.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,6 +31,9 @@ pub struct Project {
     pub purpose: String,
     /// Whether an admin has taken it down. Only admins can list such projects.
     pub hidden: bool,
+    /// The key that may take the project over.
+    #[serde(default)]
+    pub offered_to: Option<SubmitterKey>,
 }
 
 /// A project with its progress, updates and volunteers.
@@ -39,10 +44,21 @@ pub struct ProjectView {
     pub project: Project,
     /// Number of its jobs and reruns that have not ended.
     pub open_jobs: u32,
-    /// Number of their tasks, plus the finished tasks of jobs that have ended.
+    /// Number of the tasks of all its jobs. A task that was posted again counts once. Tasks that were
+    /// cancelled or deleted before they had a result are left out.
     pub task_count: u64,
-    /// Number of finished tasks, including failed ones.
+    /// Number of those that have a result.
     pub tasks_done: u64,
+    /// Number of those that have failed.
+    #[serde(default)]
+    pub tasks_failed: u64,
+    /// The earliest deadline of its open jobs.
+    #[serde(default)]
+    pub deadline_ms: Option<UnixMs>,
+    /// When the inputs and outputs of its jobs are deleted, except for jobs that show their result.
+    /// Absent while it has open jobs, and if there is nothing to delete.
+    #[serde(default)]
+    pub kept_until_ms: Option<UnixMs>,
     /// Number of tasks with a vote that waits for confirmation by a later volunteer.
     pub unconfirmed: u64,
     /// Number of volunteers whose votes counted.
@@ -107,6 +123,24 @@ pub enum ChangeProject {
     RemoveUpdate(u32),
     /// Deletes its texts and updates. Its jobs stay public, and only this key can reuse the name.
     Delete {},
+    /// A step of its handover to another key.
+    Handover(Handover),
+}
+
+/// A step in handing a project to another key. Its earlier jobs keep their owner.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum Handover {
+    /// The owner or an admin offers the project to this key. Only an admin can replace or withdraw
+    /// an admin's offer.
+    Offer(SubmitterKey),
+    /// The owner or an admin withdraws the offer.
+    Withdraw {},
+    /// The key that has the offer becomes the owner.
+    Accept {},
+    /// An admin gives the project back to its previous owner.
+    Undo {},
 }
 
 impl ChangeProject {
@@ -124,7 +158,7 @@ impl ChangeProject {
             Self::AddUpdate(text) => {
                 check_text("update", &text.replace('\n', " "), MAX_UPDATE_CHARS)
             }
-            Self::RemoveUpdate(_) | Self::Delete {} => Ok(()),
+            Self::RemoveUpdate(_) | Self::Delete {} | Self::Handover(_) => Ok(()),
         }
     }
 }

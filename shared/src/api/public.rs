@@ -106,6 +106,10 @@ pub struct JobProgress {
     /// Name of the project that the job belongs to.
     #[serde(default)]
     pub project: Option<String>,
+    /// Whether the job shows its result, but its reduce stage may read files that are not public.
+    /// Visitors may then be unable to build the result.
+    #[serde(default)]
+    pub has_private_files: bool,
 }
 
 impl JobProgress {

@@ -15,7 +15,7 @@ use super::nodes::{
     TrustNode, TrustRoom,
 };
 use super::programs::{Preloads, ProgramView, SetPreloads, WithdrawProgram};
-use super::projects::Project;
+use super::projects::{Handover, Project};
 use super::public::{Hide, JobProgress};
 use super::quotas::{CancelledJobs, KeyUsage, SetQuota};
 use super::sources::SourceView;
@@ -100,6 +100,7 @@ routes! {
 
     all_projects() = GET "admin/projects" => Page<Project>;
     hide_project(name: &str) = PUT "admin/projects/{name}/hidden" with Hide => Project;
+    hand_project_over(name: &str) = POST "admin/projects/{name}/handover" with Handover => Project;
 
     programs() = GET "programs" => Page<ProgramView>;
     policies() = GET "programs?kind=policy" => Page<ProgramView>;

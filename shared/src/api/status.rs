@@ -172,6 +172,10 @@ pub struct ServerLimits {
     /// with a job, and more than 16 tasks or their `indexes` in an appeal.
     #[serde(default)]
     pub gives_verdicts: bool,
+    /// Whether the server takes `corrects` and `max_failures` with a job, and lists a key's jobs by
+    /// project.
+    #[serde(default)]
+    pub runs_campaigns: bool,
 }
 
 /// A job or program asks for more than the operator allows.
@@ -291,6 +295,7 @@ impl Default for ServerLimits {
             files_bytes: MAX_FILES_BYTES,
             takes_batches: true,
             gives_verdicts: true,
+            runs_campaigns: true,
         }
     }
 }

@@ -258,6 +258,25 @@ impl Reason {
 }
 
 impl Evidence {
+    /// Adds the evidence on a correction whose outputs complete this result. Both have the same
+    /// input.
+    pub fn add_correction(&mut self, correction: &Self) {
+        for (own, other) in [
+            (&mut self.results, correction.results),
+            (&mut self.in_doubt, correction.in_doubt),
+            (&mut self.only_liars, correction.only_liars),
+            (&mut self.disproved, correction.disproved),
+            (&mut self.differing, correction.differing),
+            (&mut self.void, correction.void),
+            (&mut self.replaced, correction.replaced),
+            (&mut self.recomputed, correction.recomputed),
+        ] {
+            *own = own.saturating_add(other);
+        }
+        self.check = self.check.or(correction.check);
+        self.obstacle = self.obstacle.or(correction.obstacle);
+    }
+
     /// The evidence in the summary of one job's doubts.
     pub fn of_doubts(doubts: Option<Doubts>) -> Self {
         let doubts = doubts.unwrap_or_default();

@@ -1,6 +1,8 @@
 //! A program before it is published: a module with its manifest, both checked.
 
-use crate::guest::custom_sections::without_custom_sections;
+use crate::guest::custom_sections::{
+    WORK_UNIT_SECTION, has_custom_section, without_custom_sections,
+};
 use crate::guest::module_check::{ModuleFacts, SMALL_MODULE_BYTES};
 use crate::guest::rewrite::{Changes, REWRITER, RewriteError, rewrite_by};
 use crate::ids::{Digest, SubmitterKey};
@@ -46,6 +48,11 @@ impl LocalProgram {
         original: Vec<u8>,
         manifest: Option<Vec<u8>>,
     ) -> Result<Self, LocalProgramError> {
+        let default = if has_custom_section(&original, WORK_UNIT_SECTION) {
+            WORK_UNIT_TOOL
+        } else {
+            PLAIN_TOOL
+        };
         // Smaller ones keep them, because a publication names the hash of the whole upload.
         let original = if original.len() > SMALL_MODULE_BYTES {
             without_custom_sections(original)
@@ -56,7 +63,7 @@ impl LocalProgram {
         let carried = || Manifest::in_module(&original, &rewritten.facts).map(<[u8]>::to_vec);
         let given = manifest.or_else(carried);
         let is_plain_tool = given.is_none();
-        let manifest_bytes = given.unwrap_or_else(|| PLAIN_TOOL.as_bytes().to_vec());
+        let manifest_bytes = given.unwrap_or_else(|| default.as_bytes().to_vec());
         let manifest = Manifest::parse(&manifest_bytes)?;
         Ok(Self {
             original,
@@ -116,6 +123,20 @@ const PLAIN_TOOL: &str = r#"{
     "accepted": ["lines", "bytes", "records", "csv", "fasta", "files", "range"],
     "default": "lines:64KiB"
   },
+  "output": "application/octet-stream",
+  "example": { "input": "" }
+}
+"#;
+
+/// The same for a tool that was built with `--work-unit`, whose input must not be cut.
+const WORK_UNIT_TOOL: &str = r#"{
+  "name": "plain-tool",
+  "version": "0.0.0",
+  "summary": "A tool that takes one file as its work unit",
+  "licence": "not stated",
+  "argv_mode": "plain",
+  "reduce": "none",
+  "splits": { "accepted": ["files"], "default": "files" },
   "output": "application/octet-stream",
   "example": { "input": "" }
 }

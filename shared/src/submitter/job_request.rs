@@ -148,6 +148,8 @@ impl FromStr for RangeArg {
 pub enum TasksArg {
     /// Tasks that are decided but have no output.
     Failed,
+    /// Tasks that have no output, whether they are decided or not.
+    Missing,
     /// These tasks, ascending.
     Listed(Vec<u32>),
 }
@@ -156,10 +158,12 @@ impl FromStr for TasksArg {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        if text == "failed" {
-            return Ok(Self::Failed);
+        match text {
+            "failed" => return Ok(Self::Failed),
+            "missing" => return Ok(Self::Missing),
+            _ => {}
         }
-        let form = || "tasks are failed, or numbers such as 0,4,7-9".to_owned();
+        let form = || "tasks are failed, missing, or numbers such as 0,4,7-9".to_owned();
         let number = |text: &str| -> Result<u32, String> {
             let number: u32 = text.trim().parse().map_err(|_| form())?;
             if number < MAX_TASKS {

@@ -132,7 +132,8 @@ pub fn check(
     Ok(())
 }
 
-fn check_order(tasks: &[u32]) -> Result<(), SubsetError> {
+/// Checks that the tasks are distinct and ascending.
+pub fn check_order(tasks: &[u32]) -> Result<(), SubsetError> {
     let pairs = tasks.iter().zip(tasks.iter().skip(1)).zip(1..);
     for ((&before, &task), index) in pairs {
         if task <= before {

@@ -186,6 +186,19 @@ impl VerifiedJob {
         }
     }
 
+    /// The input of a task as the leaf of a job over chunks. `None` for a rerun, if there is no such
+    /// task, and if the list is missing.
+    pub fn chunk_of(&self, task: u32) -> Option<Leaf> {
+        if let Leaves::Chunks(chunks) = &self.leaves {
+            return chunks.get(usize::try_from(task).ok()?).copied();
+        }
+        let line = self.range_input(task)?;
+        Some(Leaf::Chunk {
+            sha256: Digest::of(&line),
+            len: line.len() as u64,
+        })
+    }
+
     /// The input of a task, if the job is over a range.
     pub fn range_input(&self, task: u32) -> Option<Vec<u8>> {
         if let Leaves::Range(range) = &self.leaves

@@ -75,6 +75,9 @@ pub enum WorkMode {
     Draining,
     /// Nothing at all. Running guests are halted, and their assignments are given back too.
     Paused,
+    /// As `Paused`, but long tasks that have begun are kept, and the shell suspends their guests. A
+    /// task is given back once it has been suspended for as long as its wall-clock limit in all.
+    Suspended,
 }
 
 /// How a guest's run ended.

@@ -26,6 +26,8 @@ pub(super) struct Queue {
 pub(super) struct HeldAssignment {
     pub(super) assignment: Arc<Assignment>,
     pub(super) stage: Stage,
+    /// How long its guest has been suspended in all, ms.
+    suspended_ms: u64,
 }
 
 /// Stage of an assignment.
@@ -67,8 +69,12 @@ impl Queue {
             return false;
         }
         let stage = Stage::Waiting;
-        self.held
-            .insert(nonce, HeldAssignment { assignment, stage });
+        let held = HeldAssignment {
+            assignment,
+            stage,
+            suspended_ms: 0,
+        };
+        self.held.insert(nonce, held);
         self.order.push_back(nonce);
         true
     }
@@ -159,6 +165,21 @@ impl Queue {
                 *until = until.plus(lost_ms);
             }
         }
+    }
+
+    /// Notes that all guests have been suspended for the last `ms`. Returns those that have now
+    /// been suspended for longer than their wall-clock limit.
+    pub(super) fn add_suspension(&mut self, now: UnixMs, ms: u64) -> Vec<SeatNonce> {
+        self.postpone(now, ms);
+        let mut too_long = Vec::new();
+        for (nonce, held) in &mut self.held {
+            held.suspended_ms = held.suspended_ms.saturating_add(ms);
+            let is_running = matches!(held.stage, Stage::Running { .. });
+            if is_running && held.suspended_ms > u64::from(held.assignment.limits.wall_ms) {
+                too_long.push(*nonce);
+            }
+        }
+        too_long
     }
 
     /// An assignment whose wall-clock limit has passed.

@@ -44,14 +44,30 @@ impl Volunteer {
         }
         self.mode = mode;
         for nonce in self.queue.nonces() {
+            let held = self.queue.get(nonce);
+            let is_long = held.is_some_and(|held| held.assignment.is_long());
             let is_kept = self.stage_is(nonce, |stage| match mode {
                 WorkMode::Active => true,
                 WorkMode::Draining => {
                     matches!(stage, Stage::Running { .. } | Stage::Signing { .. })
                 }
-                WorkMode::Paused => matches!(stage, Stage::Signing { .. }),
+                WorkMode::Suspended if is_long => {
+                    matches!(stage, Stage::Running { .. } | Stage::Signing { .. })
+                }
+                WorkMode::Paused | WorkMode::Suspended => matches!(stage, Stage::Signing { .. }),
             });
             if !is_kept {
+                self.give_up(nonce, UnableReason::Stopped);
+            }
+        }
+    }
+
+    /// Takes the time since the last event off the runs, if they are suspended. Coordinators hold a
+    /// seat for many times its wall-clock limit, so one more costs no reputation.
+    pub(super) fn count_suspension(&mut self, now: UnixMs) {
+        let before = std::mem::replace(&mut self.last_event_at, now);
+        if self.mode == WorkMode::Suspended {
+            for nonce in self.queue.add_suspension(now, now.since(before)) {
                 self.give_up(nonce, UnableReason::Stopped);
             }
         }

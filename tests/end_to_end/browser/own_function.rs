@@ -83,7 +83,7 @@ pub(super) fn tries_examples(browser: &Browser, row: &str, totals: &str) {
     for (title, mapped, result) in [
         ("Days above", Some(days), "2"),
         ("Total per group", Some(row), totals),
-        ("Longest word", None, "mother\narrived"),
+        ("Longest word", None, "\"mother\"\n\"arrived\""),
         ("Throw dice", None, "Ann: 3."),
     ] {
         browser.choose("#function-example", title);

@@ -170,6 +170,9 @@ impl SignedWork {
             job: self.job.encode(),
             leaves_sha256: Some(Digest::of(&Self::leaf_list())),
             verdict: None,
+            corrections: Vec::new(),
+            corrects: None,
+            project: None,
         }
     }
 

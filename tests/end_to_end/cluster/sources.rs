@@ -216,6 +216,8 @@ async fn jobs_of_stranger(
             priority: None,
             input_from: Vec::new(),
             accept_doubt: None,
+            corrects: None,
+            max_failures: None,
         };
         ask(key, Method::POST, "jobs")
             .json(&body)

@@ -203,6 +203,8 @@ impl Computation {
             priority: None,
             input_from: Vec::new(),
             accept_doubt: None,
+            corrects: None,
+            max_failures: None,
         };
         let _: JobSubmitted = user.post("jobs", &posted).await.ok();
         let record = until_complete(server, id).await;

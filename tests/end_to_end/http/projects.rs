@@ -7,7 +7,7 @@ use shared::api::Page;
 use shared::api::projects::ProjectView;
 use shared::api::public::{JobProgress, SetListing};
 use shared::api::tokens::Scope;
-use shared::ids::{JobId, NodeKey, TeamId, UnixMs};
+use shared::ids::{DAY_MS, JobId, NodeKey, TeamId, UnixMs};
 use shared::job::Shown;
 use shared::volunteer::team::{Membership, TeamChoice};
 use tests::decided::Voters;
@@ -142,7 +142,14 @@ async fn collect_jobs(builder: TestServerBuilder) {
     voters.fail(1, b"in").await;
     let rerun = owner.submit(&job.again(&owner, &[1])).await.job_id;
     server.until_stored().await;
-    assert_eq!(owls(&server).await.open_jobs, 2);
+    let view = owls(&server).await;
+    let numbers = (view.tasks_done, view.tasks_failed, view.task_count);
+    assert_eq!((view.open_jobs, numbers), (2, (1, 1, 3)));
+    assert_eq!(count(&server, published).await, 0, "it is incomplete");
+    for (user, listed) in [(&owner, 2), (&other, 0)] {
+        let page: Page<Value> = user.get("jobs?project=owls").await.ok();
+        assert_eq!(page.items.len(), listed);
+    }
     let admin = server.token(&[Scope::Admin]).await;
     for (hidden, listed, status) in [(true, 0, 404), (false, 1, 200)] {
         let ask = admin.ask(Method::PUT, "admin/projects/owls/hidden");
@@ -151,7 +158,7 @@ async fn collect_jobs(builder: TestServerBuilder) {
             .await
             .ok::<Value>();
         assert_eq!(owner.get("projects/owls").await.status, status);
-        assert_eq!(count(&server, published).await, listed);
+        assert_eq!(count(&server, "jobs/public?project=owls").await, listed);
         assert_eq!(count(&server, "projects").await, listed + 1);
         assert_eq!(count(&server, "projects?working=true").await, listed);
         let running = server.store.running_public_jobs().await.unwrap();
@@ -177,6 +184,99 @@ async fn collect_jobs(builder: TestServerBuilder) {
 #[tokio::test]
 async fn a_project_collects_only_the_public_jobs_that_its_owner_chose() {
     Box::pin(collect_jobs(TestServer::builder())).await;
+}
+
+async fn hand_over(builder: TestServerBuilder) {
+    let server = start(builder).await;
+    let [ann, bob, eve] = [(); 3].map(|()| server.submitter());
+    let admin = server.token(&[Scope::Admin]).await;
+    create(&ann, "owls").await;
+    let [accept, withdraw, undo] = ["accept", "withdraw", "undo"].map(|step| json!({step: {}}));
+    let offer = |to: &TestUser| json!({"offer": to.key()});
+    for (user, step, status, owner) in [
+        (Some(&bob), &accept, 403, &ann),
+        (Some(&bob), &offer(&bob), 403, &ann),
+        (Some(&ann), &offer(&ann), 400, &ann),
+        (Some(&ann), &offer(&eve), 204, &ann),
+        (Some(&ann), &withdraw, 204, &ann),
+        (Some(&eve), &accept, 403, &ann),
+        (None, &undo, 400, &ann),
+        (Some(&ann), &offer(&bob), 204, &ann),
+        (Some(&eve), &accept, 403, &ann),
+        (None, &accept, 400, &ann),
+        (Some(&bob), &accept, 204, &bob),
+        (Some(&ann), &offer(&eve), 403, &bob),
+        (Some(&bob), &undo, 403, &bob),
+        (None, &undo, 200, &ann),
+        (None, &offer(&eve), 200, &ann),
+        (Some(&ann), &withdraw, 403, &ann),
+        (Some(&eve), &accept, 204, &eve),
+    ] {
+        let answered = match user {
+            Some(user) => change(user, "owls", json!({"handover": step})).await,
+            None => {
+                admin
+                    .post("admin/projects/owls/handover", step)
+                    .await
+                    .status
+            }
+        };
+        let found = owls(&server).await.project.owner_key;
+        assert_eq!((answered, found), (status, owner.key()), "{step}");
+    }
+    let offered = json!({"handover": offer(&bob)});
+    assert_eq!(change(&eve, "owls", offered).await, 204);
+    server.store.key_mark_stolen(eve.key()).await.unwrap();
+    assert_eq!(owls(&server).await.project.offered_to, None);
+}
+
+#[tokio::test]
+async fn a_project_passes_only_to_the_key_that_has_the_offer() {
+    Box::pin(hand_over(TestServer::builder())).await;
+}
+
+async fn keep_data(builder: TestServerBuilder) {
+    let server = start(builder).await;
+    let (owner, program) = server.publisher().await;
+    let admin = server.token(&[Scope::Admin]).await;
+    create(&owner, "owls").await;
+    let mut jobs = Vec::new();
+    for (start, shown) in (0..).zip([Shown::Progress, Shown::Result, Shown::Progress]) {
+        let job = JobBuilder::range(&program, start, 9, 9);
+        let id = owner.submit(&job).await.job_id;
+        assert_eq!(join(&owner, id, shown, "owls").await, 200);
+        jobs.push(id);
+    }
+    let stop = async |job: JobId| {
+        server.until_stored().await;
+        let stopped = admin.post(&format!("jobs/{job}/cancel"), &json!({})).await;
+        assert_eq!(stopped.status, 200);
+        server.until_stored().await;
+    };
+    let kept_after = async |days: u64| {
+        server.clock.advance(days * DAY_MS);
+        server.store.gc(server.clock.now(), 30).await.unwrap();
+        let records = server.store.jobs_by_id(&jobs).await.unwrap();
+        [0, 1, 2].map(|at| !records[&jobs[at]].blobs_deleted)
+    };
+    stop(jobs[0]).await;
+    stop(jobs[1]).await;
+    assert_eq!(kept_after(20).await, [true; 3]);
+    assert_eq!(owls(&server).await.kept_until_ms, None);
+    stop(jobs[2]).await;
+    let date = server.clock.now().plus(30 * DAY_MS);
+    assert_eq!(owls(&server).await.kept_until_ms, Some(date));
+    assert_eq!(kept_after(29).await, [true; 3]);
+    assert_eq!(kept_after(3).await, [false, true, false]);
+    assert_eq!(kept_after(900).await, [false, true, false]);
+    assert_eq!(change(&owner, "owls", json!({"delete": {}})).await, 204);
+    assert_eq!(kept_after(29).await, [false, true, false]);
+    assert_eq!(kept_after(3).await, [false; 3]);
+}
+
+#[tokio::test]
+async fn data_is_kept_while_a_project_has_work_or_shows_it() {
+    Box::pin(keep_data(TestServer::builder())).await;
 }
 
 #[tokio::test]
@@ -220,5 +320,15 @@ mod postgres {
     #[tokio::test]
     async fn a_project_collects_only_the_public_jobs_that_its_owner_chose() {
         Box::pin(collect_jobs(TestServer::builder().on_postgres())).await;
+    }
+
+    #[tokio::test]
+    async fn a_project_passes_only_to_the_key_that_has_the_offer() {
+        Box::pin(hand_over(TestServer::builder().on_postgres())).await;
+    }
+
+    #[tokio::test]
+    async fn data_is_kept_while_a_project_has_work_or_shows_it() {
+        Box::pin(keep_data(TestServer::builder().on_postgres())).await;
     }
 }

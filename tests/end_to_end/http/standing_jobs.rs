@@ -361,6 +361,8 @@ async fn no_client_posts_a_run_or_what_is_published_for_a_standing_job() {
         priority: None,
         input_from: Vec::new(),
         accept_doubt: None,
+        corrects: None,
+        max_failures: None,
     };
     let problem = bob.post("jobs", &body).await.problem();
     assert_eq!(problem.code, ProblemCode::JobInvalid);

@@ -109,7 +109,9 @@ fn a_tool_with_fixed_file_names_takes_one_work_unit_a_task() {
     user.file("data/factor", "7");
     user.file("tool.c", include_str!("build/fixed_names.c"));
     with_tools(&user, "program build tool.c -o tool.wasm --work-unit in").unwrap();
-    let line = "program run tool.wasm --input data/units --split files";
+    let line = "program run tool.wasm --input data/units";
+    let said = with_tools(&user, &format!("{line} --split lines:1KiB --keep-files")).unwrap_err();
+    assert!(said.contains("files"), "{said}");
     let said = with_tools(&user, line).unwrap_err();
     assert!(said.contains("needs a job with files"), "{said}");
     with_tools(&user, &format!("{line} --files data --output-dir results")).unwrap();

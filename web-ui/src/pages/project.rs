@@ -2,6 +2,8 @@
 
 pub(super) mod card_list;
 pub(super) mod form;
+mod handover;
+mod latest_picture;
 mod owner;
 
 use crate::api::{self, NotRead};
@@ -24,8 +26,10 @@ use crate::shell::page_title::PageTitle;
 use crate::submitter::may_have_key;
 use crate::texts::{Texts, use_texts};
 use card_list::use_card_list;
+use latest_picture::LatestPicture;
 use owner::Owner;
 use shared::api::projects::{ProjectView, check_name};
+use shared::text::links::{self, Piece};
 use shared::volunteer::protocol::ProjectChoice;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -88,6 +92,7 @@ fn FirstScreen(ViewProps { view }: &ViewProps) -> Html {
     let (address, record) = (use_address(), use_own_record());
     let link = format!("{}/projects/{}", address.url, project.name);
     let is_long = project.purpose.len() > SHORT_PURPOSE || project.purpose.lines().count() > 2;
+    let snapshot = &compute.view.snapshot;
     let is_expanded = use_state(|| false);
     let is_clipped = is_long && !*is_expanded;
 
@@ -112,7 +117,7 @@ fn FirstScreen(ViewProps { view }: &ViewProps) -> Html {
                 <header class="tight as-written">
                     <PageTitle text={project.title.clone()} />
                     <p class="note">{ &project.by }</p>
-                    <p id="purpose" class={classes!("lead", is_clipped.then_some("clipped"))}>{ &project.purpose }</p>
+                    <p id="purpose" class={classes!("lead", is_clipped.then_some("clipped"))}>{ with_links(&project.purpose) }</p>
                     if is_long {
                         <button type="button" class="quiet" onclick={move |_| is_expanded.set(is_clipped)}>
                             { if is_clipped { texts.say("project-more") } else { texts.say("project-less") } }
@@ -121,6 +126,9 @@ fn FirstScreen(ViewProps { view }: &ViewProps) -> Html {
                 </header>
                 { progress(&texts, view) }
                 <Buttons project={choice(checked)} />
+                if snapshot.started_at_ms.is_some() {
+                    <p id="own-count"><strong>{ texts.say_with("project-own-count", [("count", snapshot.counts.verified.into())]) }</strong></p>
+                }
                 <label class="choice">
                     <input id="help-others" type="checkbox" {checked} {onchange} />
                     <span>{ texts.say("project-help-others") }</span>
@@ -132,14 +140,29 @@ fn FirstScreen(ViewProps { view }: &ViewProps) -> Html {
                 <Limits />
             </div>
             <div class="panel">
-                { qr_code(&link, texts.say("project-code")) }
+                <LatestPicture project={project.name.clone()} />
                 <CopyField id="project-link" label={texts.say("project-link")} value={link.clone()} />
+                <details id="project-code">
+                    <summary>{ texts.say("project-code") }</summary>
+                    { qr_code(&link, texts.say("project-code")) }
+                </details>
                 if address.lets_others_compute() == Some(false) {
                     <div class="note">{ nobody_can_join(&texts) }</div>
                 }
             </div>
         </div>
     }
+}
+
+/// An owner's text, in which web addresses can be clicked.
+fn with_links(text: &str) -> Html {
+    let piece = |piece| match piece {
+        Piece::Text(text) => html! { text },
+        Piece::Link(address) => html! {
+            <a href={address.to_owned()} target="_blank" rel="nofollow ugc noopener noreferrer">{ address }</a>
+        },
+    };
+    links::pieces(text).into_iter().map(piece).collect()
 }
 
 fn progress(texts: &Texts, view: &ProjectView) -> Html {
@@ -153,6 +176,9 @@ fn progress(texts: &Texts, view: &ProjectView) -> Html {
             <div class="ends note">
                 if count > 0 {
                     <span>{ texts.say_with("home-done", [("done", done.into()), ("count", count.into())]) }</span>
+                }
+                if view.tasks_failed > 0 {
+                    <span>{ texts.say_with("project-failed", [("count", view.tasks_failed.into())]) }</span>
                 }
                 if view.open_jobs == 0 {
                     <span>{ texts.say("project-no-work") }</span>
@@ -168,7 +194,7 @@ fn progress(texts: &Texts, view: &ProjectView) -> Html {
 fn Findings(ViewProps { view }: &ViewProps) -> Html {
     let texts = use_texts();
     let path = format!("jobs/public?project={}&page_size=6", view.project.name);
-    let published = format!("{path}&published=true&state=complete");
+    let published = format!("{path}&published=true");
     let results = use_card_list("results", texts.say("project-results"), published, card);
     let jobs = use_card_list("project-jobs", texts.say("project-jobs"), path, card);
     html! {
@@ -179,7 +205,7 @@ fn Findings(ViewProps { view }: &ViewProps) -> Html {
                     for update in &view.updates {
                         <article>
                             <p class="note">{ texts.time(update.at_ms) }</p>
-                            <p class="as-written">{ &update.text }</p>
+                            <p class="as-written">{ with_links(&update.text) }</p>
                         </article>
                     }
                 </section>

@@ -29,7 +29,7 @@ use shared::submitter::verified_job::VerifiedJob;
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use submitter::rerun::{RerunOptions, rerun};
+use submitter::rerun::{RerunOptions, default_deadline, rerun};
 use wasm_bindgen_futures::spawn_local;
 
 /// Pause before the first attempt to reconnect, ms. It doubles each time.
@@ -389,12 +389,15 @@ async fn rerun_tasks(
 ) -> Result<(), PageError> {
     let requested = limit_args(limits)?;
     let job = parent.job();
+    let view = api.job(parent.id()).await?;
     let options = RerunOptions {
         limits: job_request::limits(job.limits, &requested),
         trust: job.trust,
         policy: job.policy.clone(),
-        title: api.job(parent.id()).await?.title,
+        deadline_ms: default_deadline(&view, api.now()),
+        title: view.title,
         priority: None,
+        max_failures: None,
     };
     rerun(api, parent, tasks, options).await?;
     Ok(())

@@ -1,12 +1,17 @@
 //! Checks the file list of a job or standing job, and the sizes of the uploads that it names.
+//! Also finds out whether readers of a result may need these files.
 
 use super::super::blobs::put::{max_input_bytes, too_large_for_a_job};
 use super::super::ledger_features::require;
 use super::super::{Api, ApiError};
 use super::check::{invalid, not_offered};
+use super::decode;
+use crate::store::JobRecord;
+use shared::guest::files::COMMON_PATH;
 use shared::ids::Digest;
 use shared::job::{Input, Job};
 use shared::ledger::feature;
+use shared::program::manifest::{Manifest, Reduce};
 
 /// Checks what the tasks read besides a source. `inputs` are the chunks that the job names. Returns
 /// the blobs that all tasks can read.
@@ -38,6 +43,25 @@ pub(in super::super) async fn check_files(
         Some(blob) => Err(not_offered(too_large_for_a_job(api, *blob))),
         None => Ok(common),
     }
+}
+
+/// Whether a job has a reduce stage, and files besides the common one. Only a run would show whether
+/// that stage reads them. `None` if the file list or the program is gone.
+pub(super) async fn may_reduce_with_files(
+    api: &Api,
+    record: &JobRecord,
+) -> Result<Option<bool>, ApiError> {
+    let job = decode(record)?;
+    if !job.files {
+        return Ok(Some(false));
+    }
+    let list = api.store.file_list(job.common_sha256).await?;
+    let (Some(list), Some(program)) = (list, api.store.job_program(record).await?) else {
+        return Ok(None);
+    };
+    let manifest = Manifest::parse(&program.manifest).map_err(ApiError::internal)?;
+    let has_others = list.files().iter().any(|file| file.path != COMMON_PATH);
+    Ok(Some(has_others && manifest.reduce != Reduce::None))
 }
 
 async fn checked_chunks(api: &Api, job: &Job) -> Result<Vec<Digest>, ApiError> {

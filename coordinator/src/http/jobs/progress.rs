@@ -10,6 +10,8 @@ use super::super::recent::Slot;
 use super::super::shares::{JSON, Network};
 use super::super::verdict::{self, Report};
 use super::super::{Api, ApiError};
+use super::audience::is_shown;
+use super::files::may_reduce_with_files;
 use super::program_notes::{notes_of, picture};
 use super::view::{TaskProgress, reason, task_progress};
 use super::{Sight, check_sight, seen_job, take_turn};
@@ -19,6 +21,7 @@ use axum::extract::State;
 use axum::response::Response;
 use shared::api::problem::Problem;
 use shared::api::public::{JobProgress, MAX_SQUARES, PublicJob};
+use shared::guest::exit_codes::ExitCodes;
 use shared::ids::JobId;
 use shared::job::{Listing, Shown};
 use shared::program::notes::Notes;
@@ -26,7 +29,7 @@ use shared::submitter::time_taken::took_ms;
 use std::iter::once;
 use std::sync::Arc;
 use task_ends::TaskEnds;
-pub(in super::super) use task_ends::rerun_tasks;
+pub(in super::super) use task_ends::{End, rerun_tasks};
 use tokio::sync::OwnedMutexGuard;
 
 /// Memory for the progress of a job, bytes. There is a byte for each task beside it.
@@ -36,6 +39,8 @@ const ANSWER_BYTES: u64 = 64 * 1024;
 #[derive(Debug, Default)]
 pub(in super::super) struct FollowedJob {
     task_ends: TaskEnds,
+    /// Whether its reduce stage may read files besides the common one. Known once it was needed.
+    reduces_with_files: Option<bool>,
     answer: Option<Arc<Answer>>,
 }
 
@@ -94,7 +99,7 @@ async fn followed(
     {
         return Ok((answer, slot));
     }
-    let progress = read(api, record, &mut slot.value.task_ends).await?;
+    let progress = read(api, record, &mut slot.value).await?;
     let json = serde_json::to_vec(&progress).map_err(ApiError::internal)?;
     let answer = Arc::new(Answer {
         record: record.clone(),
@@ -127,6 +132,19 @@ pub(super) async fn failed_tasks(api: &Api, record: &JobRecord) -> Result<Vec<u3
     Ok(slot.value.task_ends.failed())
 }
 
+/// How each task of a job has ended, with the results of its `reruns`.
+pub(in super::super) async fn ends_of(
+    api: &Api,
+    record: &JobRecord,
+    reruns: &[JobRecord],
+    answers: &ExitCodes,
+) -> Result<Vec<End>, ApiError> {
+    let mut slot = slot_of(api, record).await;
+    let task_ends = &mut slot.value.task_ends;
+    task_ends.update(api, record, reruns, answers).await?;
+    Ok(task_ends.merged())
+}
+
 /// Jobs that run tasks of this one again, oldest first.
 pub(in super::super) async fn reruns(
     api: &Api,
@@ -143,8 +161,10 @@ pub(in super::super) async fn reruns(
 async fn read(
     api: &Api,
     record: &JobRecord,
-    task_ends: &mut TaskEnds,
+    followed: &mut FollowedJob,
 ) -> Result<JobProgress, ApiError> {
+    let has_private_files = has_private_files(api, record, followed).await?;
+    let task_ends = &mut followed.task_ends;
     let notes = notes_of(api, record).await?;
     let reruns = reruns(api, record).await?;
     task_ends
@@ -192,7 +212,24 @@ async fn read(
         helpers: without_banned(api, helpers.named).await?,
         project: listing.as_ref().and_then(|listing| listing.project.clone()),
         listing: listing.map(|listing| listing.signed),
+        has_private_files,
     })
+}
+
+/// Whether everybody may see the result, but not the files that its reduce stage may read.
+async fn has_private_files(
+    api: &Api,
+    record: &JobRecord,
+    followed: &mut FollowedJob,
+) -> Result<bool, ApiError> {
+    let is_public = async |sight| is_shown(api, &Viewer::Anyone, record, sight).await;
+    if !is_public(Sight::CommonFile).await? || is_public(Sight::Files).await? {
+        return Ok(false);
+    }
+    if followed.reduces_with_files.is_none() {
+        followed.reduces_with_files = may_reduce_with_files(api, record).await?;
+    }
+    Ok(followed.reduces_with_files == Some(true))
 }
 
 /// For each task of a running job, whether a volunteer has begun it. Empty if there are so many

@@ -3,7 +3,8 @@
 use super::super::extract::Query;
 use super::super::shares::Network;
 use super::super::{Api, ApiError, cursor, verdict};
-use super::program_notes::notes_of;
+use super::decode;
+use super::program_notes::KnownNotes;
 use super::progress::{current, public_job};
 use super::show::StateFilter;
 use super::view::task_progress;
@@ -15,9 +16,7 @@ use shared::api::problem::{Problem, ProblemCode};
 use shared::api::projects::check_name;
 use shared::api::public::PublicJob;
 use shared::api::{Page, PageQuery};
-use shared::ids::{JobId, SubmitterKey};
-use shared::program::notes::Notes;
-use std::collections::BTreeMap;
+use shared::ids::JobId;
 use std::sync::Arc;
 
 /// Longest text to search for, characters. SQLite refuses very long ones.
@@ -25,6 +24,8 @@ pub(in crate::http) const MAX_SEARCH_CHARS: usize = 200;
 
 /// Maximum number of jobs in a page. Each needs a few queries.
 const MAX_PAGE: u32 = 100;
+/// Maximum number of jobs that are looked at to fill a page of published results.
+const MAX_CANDIDATES: u32 = 200;
 
 /// Filter of the list.
 #[derive(Debug, Deserialize, utoipa::IntoParams)]
@@ -41,7 +42,9 @@ pub(in super::super) struct PublicQuery {
     /// Only the jobs of this project.
     #[param(max_length = 40, pattern = "^[a-z0-9]+(-[a-z0-9]+)*$")]
     project: Option<String>,
-    /// With `true`, only jobs that show their picture or result, until their outputs expire.
+    /// With `true`, only jobs whose picture or result everybody can read, and that have an output
+    /// for every task. Results that are known to be wrong are left out. A page may then have fewer
+    /// jobs than asked for, or none, although more follow.
     published: Option<bool>,
 }
 
@@ -100,9 +103,35 @@ pub(in super::super) async fn list(
 async fn read(
     api: &Api,
     filter: PublicFilter<'_>,
-    before: Option<i64>,
+    mut before: Option<i64>,
     size: u32,
 ) -> Result<Page<PublicJob>, ApiError> {
+    let mut items = Vec::new();
+    let (mut wanted, mut candidates) = (size, 0);
+    loop {
+        let (found, next) = read_some(api, filter, before, wanted).await?;
+        candidates += wanted;
+        wanted -= u32::try_from(found.len()).unwrap_or(wanted);
+        items.extend(found);
+        before = next;
+        let may_go_on = filter.published && candidates < MAX_CANDIDATES;
+        if !may_go_on || wanted == 0 || before.is_none() {
+            break;
+        }
+    }
+    Ok(Page {
+        items,
+        next_page_token: before.as_ref().map(cursor::write).unwrap_or_default(),
+    })
+}
+
+/// Those of the next `size` jobs that pass the filter, and the cursor behind them.
+async fn read_some(
+    api: &Api,
+    filter: PublicFilter<'_>,
+    before: Option<i64>,
+    size: u32,
+) -> Result<(Vec<PublicJob>, Option<i64>), ApiError> {
     let page = api.store.public_jobs(filter, before, size).await?;
     let records: Vec<&JobRecord> = page.items.iter().map(|(record, _)| record).collect();
     api.store.count_helpers(&api.lease, &records).await?;
@@ -113,38 +142,29 @@ async fn read(
     for (record, listing) in &page.items {
         let notes = programs.of(api, record).await?;
         let has_answers = record.failed > 0 && !notes.success_exit_codes.is_empty();
+        let may_lack_files = filter.published && decode(record)?.files;
         // The counts of most jobs are in their records.
-        items.push(if has_answers || reruns.contains_key(&record.job.id) {
-            current(api, record).await?.job
-        } else {
-            let progress = task_progress(api, record).await?;
-            let helpers = api.store.helper_count(record.job.id).await?;
-            let report = Box::pin(verdict::of_job(api, record, false)).await?;
-            public_job(record, Some(listing), &notes, &progress, helpers, report)?
-        });
+        items.push(
+            if has_answers || may_lack_files || reruns.contains_key(&record.job.id) {
+                let progress = current(api, record).await?;
+                if filter.published && progress.has_private_files {
+                    continue;
+                }
+                progress.job
+            } else {
+                let progress = task_progress(api, record).await?;
+                let helpers = api.store.helper_count(record.job.id).await?;
+                let report = Box::pin(verdict::of_job(api, record, false)).await?;
+                public_job(record, Some(listing), &notes, &progress, helpers, report)?
+            },
+        );
     }
     if filter.failed {
         // The records also count tasks whose exit code is an answer, or that a rerun has answered.
         items.retain(|job| job.tasks.failed > 0);
     }
-    Ok(Page {
-        items,
-        next_page_token: page.next.as_ref().map(cursor::write).unwrap_or_default(),
-    })
-}
-
-/// Notes of programs, each read once. Whose jobs they concern depends on the submitter.
-#[derive(Default)]
-struct KnownNotes(BTreeMap<(String, SubmitterKey), Arc<Notes>>);
-
-impl KnownNotes {
-    async fn of(&mut self, api: &Api, record: &JobRecord) -> Result<Arc<Notes>, ApiError> {
-        let key = (record.job.program.clone(), record.job.submitter_key);
-        if let Some(notes) = self.0.get(&key) {
-            return Ok(notes.clone());
-        }
-        let notes = Arc::new(notes_of(api, record).await?);
-        self.0.insert(key, notes.clone());
-        Ok(notes)
+    if filter.published {
+        items.retain(|job| job.tasks.stored == job.task_count && !job.verdict().is_wrong());
     }
+    Ok((items, page.next))
 }

@@ -6,17 +6,19 @@ use super::super::quotas::{admit_job, check_chunks, lengths};
 use super::super::sources::reading::{chunk_list, for_job};
 use super::super::{Api, ApiError};
 use super::check::{CheckedLeaves, invalid};
+use super::correction::check_correction;
 use super::files::check_files;
 use super::manifest_check::{check_against_manifest, check_split};
 use super::subset::{ParentInputs, check_subset};
 use crate::store::{BlobRole, BlobUse, NewJob, ProgramRecord};
-use shared::api::jobs::{EarlierResult, Priority};
+use shared::api::jobs::{CorrectedTasks, EarlierResult, Priority};
 use shared::api::problem::ProblemCode;
 use shared::ids::{Digest, JobId, SourceId, UnixMs};
 use shared::job::leaf::{Leaf, decode_chunk_list};
 use shared::job::{DEFAULT_DEADLINE_MS, Job, ReuseMode, SignedJob};
 use shared::ledger::feature;
 use shared::selection::PolicyManifest;
+use std::num::NonZeroU32;
 
 /// Maximum number of jobs of one key that have not ended.
 const MAX_OPEN_JOBS: u64 = 1_000;
@@ -27,6 +29,8 @@ pub(in super::super) struct Unsigned<'a> {
     pub(in super::super) title: String,
     pub(in super::super) priority: Option<Priority>,
     pub(in super::super) input_from: &'a [EarlierResult],
+    pub(in super::super) corrects: Option<&'a CorrectedTasks>,
+    pub(in super::super) max_failures: Option<NonZeroU32>,
 }
 
 /// Records a job, which then waits for its inputs. `list` has its leaves as they were posted.
@@ -48,6 +52,9 @@ pub(in super::super) async fn record_signed(
         CheckedLeaves::Source(source) => (None, check_source(api, job, *source).await?),
         CheckedLeaves::Chunks(_) | CheckedLeaves::Range => (None, ParentInputs::default()),
     };
+    if let Some(corrected) = unsigned.corrects {
+        check_correction(api, job, corrected).await?;
+    }
     let program = offered_program(api, job).await?;
     check_policy(api, job).await?;
     let priority = match unsigned.priority {
@@ -103,6 +110,12 @@ pub(in super::super) async fn record_signed(
         .await?;
     if parent.is_some() {
         api.store.rerun_list_add(new.id, list).await?;
+    }
+    if let Some(corrected) = unsigned.corrects {
+        api.store.correction_add(new.id, corrected).await?;
+    }
+    if let Some(max_failures) = unsigned.max_failures {
+        api.store.failure_limit_add(new.id, max_failures).await?;
     }
     api.store.job_add(&new, &blobs).await?;
     Ok(())

@@ -65,6 +65,11 @@ pub(in super::super) async fn set_listing(
             "the job has a later listing already; sign this one again",
         ));
     }
+    if let Some(name) = project
+        && let Some(mut view) = api.projects.recent(&name.to_owned(), api.clock.steady_ms())
+    {
+        view.outdate();
+    }
     if listing.shown != Shown::Result {
         // Otherwise a later listing would show the inputs again, without anybody choosing that.
         api.store.job_inputs_unpublish(id).await?;

@@ -13,6 +13,7 @@ use axum::extract::State;
 use serde::Deserialize;
 use shared::api::jobs::{JobState, JobView};
 use shared::api::problem::{Problem, ProblemCode};
+use shared::api::projects::check_name;
 use shared::api::verdict::Verdict;
 use shared::api::{Page, PageQuery};
 use shared::ids::JobId;
@@ -30,13 +31,16 @@ pub(in super::super) struct StateFilter {
     state: Option<String>,
 }
 
-/// Filter by text.
+/// Filter by text or project.
 #[derive(Debug, Deserialize, utoipa::IntoParams)]
 pub(in super::super) struct SearchFilter {
     /// Only jobs with this text in their title or program, or whose id or submitter's key begins
     /// with these 6 or more hex digits; at most 200 characters.
     #[param(max_length = 200)]
     search: Option<String>,
+    /// Only the jobs of this project, with their reruns. It cannot be combined with `search`.
+    #[param(max_length = 40, pattern = "^[a-z0-9]+(-[a-z0-9]+)*$")]
+    project: Option<String>,
 }
 
 /// The caller's jobs, newest first.
@@ -63,7 +67,17 @@ pub(in super::super) async fn list(
         let detail = format!("search must have at most {MAX_SEARCH_CHARS} characters");
         return Err(ApiError::new(ProblemCode::InvalidRequest, detail));
     }
-    let page = if search.is_empty() {
+    let page = if let Some(project) = &wanted.project {
+        let invalid = |detail| ApiError::new(ProblemCode::InvalidRequest, detail);
+        check_name(project).map_err(invalid)?;
+        if !search.is_empty() {
+            return Err(invalid("give either search or project".to_owned()));
+        }
+        let found = api
+            .store
+            .project_jobs_page(project, owner, &states, before, size);
+        found.await?
+    } else if search.is_empty() {
         api.store.jobs_page(owner, &states, before, size).await?
     } else {
         let found = api.store.jobs_found(&search, owner, &states, before, size);
@@ -107,6 +121,8 @@ pub(in super::super) async fn one(
     view.inputs_shared = gets_inputs;
     if turn.is_some() {
         view.verdict = view.verdict.map(Verdict::without_step);
+        view.corrects = None;
+        view.corrections.clear();
     }
     if turn.is_some()
         && let Some(record) = api.store.job_listing(shown_as).await?

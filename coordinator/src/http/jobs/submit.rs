@@ -61,6 +61,8 @@ pub(in super::super) async fn submit(
             title: body.title,
             priority: body.priority,
             input_from: &body.input_from,
+            corrects: body.corrects.as_ref(),
+            max_failures: body.max_failures,
         };
         record_signed(&api, &signed, unsigned, &leaves, &body.leaves).await?;
     } else if may_link {

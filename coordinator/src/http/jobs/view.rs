@@ -2,9 +2,8 @@
 
 use super::super::{Api, ApiError, verdict};
 use super::decode;
-use super::program_notes::answers;
 use crate::hub::JobLive;
-use crate::store::{JobRecord, JobStage, ProgramRecord, SubsetRecord};
+use crate::store::{JobLinks, JobRecord, JobStage, ProgramRecord, SubsetRecord};
 use shared::api::jobs::{Activity, JobReason, JobView, TaskCounts, WaitingReason};
 use shared::ids::{DAY_MS, JobId, UnixMs};
 use shared::job::Job;
@@ -58,7 +57,9 @@ pub(super) async fn view(api: &Api, record: JobRecord) -> Result<JobView, ApiErr
     let id = record.job.id;
     let subsets = api.store.job_subsets(&[id]).await?.remove(&id);
     let status = program_status(api, &record.job.program).await?;
-    view_with(api, record, subsets.unwrap_or_default(), status, true).await
+    let links = api.store.job_links(&[id]).await?.remove(&id);
+    let related = (subsets.unwrap_or_default(), links.unwrap_or_default());
+    view_with(api, record, related, status, true).await
 }
 
 /// The complete views of several jobs, in the same order. Programs and subset jobs are looked up
@@ -66,6 +67,7 @@ pub(super) async fn view(api: &Api, record: JobRecord) -> Result<JobView, ApiErr
 pub(super) async fn views(api: &Api, records: Vec<JobRecord>) -> Result<Vec<JobView>, ApiError> {
     let ids: Vec<JobId> = records.iter().map(|record| record.job.id).collect();
     let mut subsets = api.store.job_subsets(&ids).await?;
+    let mut links = api.store.job_links(&ids).await?;
     let mut programs: BTreeMap<String, ProgramStatus> = BTreeMap::new();
     let mut views = Vec::with_capacity(records.len());
     for record in records {
@@ -78,7 +80,8 @@ pub(super) async fn views(api: &Api, records: Vec<JobRecord>) -> Result<Vec<JobV
             status
         };
         let subsets = subsets.remove(&record.job.id).unwrap_or_default();
-        views.push(view_with(api, record, subsets, status, false).await?);
+        let links = links.remove(&record.job.id).unwrap_or_default();
+        views.push(view_with(api, record, (subsets, links), status, false).await?);
     }
     Ok(views)
 }
@@ -86,18 +89,22 @@ pub(super) async fn views(api: &Api, records: Vec<JobRecord>) -> Result<Vec<JobV
 async fn view_with(
     api: &Api,
     record: JobRecord,
-    subsets: Vec<SubsetRecord>,
+    (subsets, links): (Vec<SubsetRecord>, JobLinks),
     program: ProgramStatus,
     is_awaited: bool,
 ) -> Result<JobView, ApiError> {
     let job = decode(&record)?;
     let progress = task_progress(api, &record).await?;
-    let answers = answers(api, &record, program.own.as_deref()).await?;
+    let answers = api
+        .store
+        .job_answers(&record, program.own.as_deref())
+        .await?;
     let policy_program = policy_program(api, &job).await?;
     let report = Box::pin(verdict::of_job(api, &record, is_awaited)).await?;
     let reason = reason(&record);
     let keep_ms = u64::from(api.config.limits.keep_days).saturating_mul(DAY_MS);
-    let kept_until_ms = last_end(record.ended_at_ms, &subsets).map(|ended| ended.plus(keep_ms));
+    let ended_at_ms = last_end(record.ended_at_ms, &subsets);
+    let kept_until_ms = ended_at_ms.map(|ended| ended.max(record.kept_at_ms).plus(keep_ms));
     Ok(JobView {
         job_id: record.job.id,
         submitter_key: record.job.submitter_key,
@@ -136,6 +143,9 @@ async fn view_with(
         leaves_sha256: record.job.leaves_sha256,
         parent: record.job.parent,
         subsets: subsets.into_iter().map(|subset| subset.id).collect(),
+        project: links.project,
+        corrects: links.corrects,
+        corrections: links.corrections,
     })
 }
 

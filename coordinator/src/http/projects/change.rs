@@ -4,12 +4,12 @@ use super::super::auth::Caller;
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody, check_may_post};
 use super::super::{Api, ApiError};
-use super::{find, find_public, not_owner};
+use super::{find, find_public, handover, not_owner};
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::http::request::Parts;
 use shared::api::problem::{Problem, ProblemCode};
-use shared::api::projects::{ChangeProject, check_name};
+use shared::api::projects::{ChangeProject, Handover, check_name};
 use shared::api::tokens::Scope;
 use shared::ids::SubmitterKey;
 use std::sync::Arc;
@@ -29,7 +29,8 @@ impl PostedBody for ChangeProject {
 
 /// Creates, changes or deletes a project.
 ///
-/// The owner's key must sign the request. A key that may not post can only remove and delete.
+/// The owner's key must sign the request, except that the key that has the offer accepts a handover.
+/// A key that may not post can only remove, delete and withdraw.
 #[utoipa::path(post, path = "/api/v1/projects/{name}", tag = "projects", params(("name" = String, Path)),
     request_body = ChangeProject, security(("signature" = [])),
     responses((status = 204), (status = 404, body = Problem), (status = 409, body = Problem)))]
@@ -48,13 +49,20 @@ pub(in super::super) async fn change(
     let owner = match body {
         ChangeProject::Create(_) => signer.key,
         ChangeProject::Delete {} => find(&api, &name).await?.owner_key,
+        ChangeProject::Handover(Handover::Accept {}) => {
+            let offered_to = find_public(&api, &name).await?.offered_to;
+            let key = offered_to.filter(|key| *key == signer.key);
+            key.ok_or_else(|| handover::not_offered(&name))?
+        }
         _ => find_public(&api, &name).await?.owner_key,
     };
     if owner != signer.key {
         return Err(not_owner(&name));
     }
     match body {
-        ChangeProject::RemoveUpdate(_) | ChangeProject::Delete {} => api.make_room(),
+        ChangeProject::RemoveUpdate(_)
+        | ChangeProject::Delete {}
+        | ChangeProject::Handover(Handover::Withdraw {}) => api.make_room(),
         _ => check_may_post(&api, &parts, &caller).await?,
     }
     caller.change_once(&api).await?;
@@ -72,11 +80,7 @@ async fn apply(
     let (store, now) = (&api.store, api.clock.now());
     match change {
         ChangeProject::Create(texts) => {
-            if store.other_project_names(owner, name).await? >= MAX_NAMES {
-                let detail =
-                    format!("this key has created {MAX_NAMES} projects; reuse one of them");
-                return Err(ApiError::new(ProblemCode::NotOffered, detail));
-            }
+            check_room_for_name(api, owner, name).await?;
             if !store.project_create(name, owner, texts).await? {
                 let detail = format!("the name {name} is taken; choose another one");
                 return Err(ApiError::new(ProblemCode::NameTaken, detail));
@@ -98,6 +102,20 @@ async fn apply(
             }
         }
         ChangeProject::Delete {} => store.projects_delete(owner, Some(name)).await?,
+        ChangeProject::Handover(step) => handover::by_key(api, name, owner, *step).await?,
     }
     Ok(())
+}
+
+/// Fails if a key cannot hold this name besides its others.
+pub(super) async fn check_room_for_name(
+    api: &Api,
+    key: SubmitterKey,
+    name: &str,
+) -> Result<(), ApiError> {
+    if api.store.other_project_names(key, name).await? < MAX_NAMES {
+        return Ok(());
+    }
+    let detail = format!("this key has created {MAX_NAMES} projects; reuse one of them");
+    Err(ApiError::new(ProblemCode::NotOffered, detail))
 }

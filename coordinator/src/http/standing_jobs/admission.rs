@@ -60,6 +60,8 @@ impl Admission for Api {
             title: of.posted.title.clone(),
             priority: Some(of.posted.priority),
             input_from: &[],
+            corrects: None,
+            max_failures: None,
         };
         let leaves = CheckedLeaves::Source(version);
         record_signed(self, run, unsigned, &leaves, &[]).await

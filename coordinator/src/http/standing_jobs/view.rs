@@ -179,6 +179,7 @@ mod tests {
             dissent: 0,
             last_seq: 1,
             blobs_deleted: false,
+            kept_at_ms: shared::ids::UnixMs(0),
             index: Some(1),
             done_index: None,
             end_reason: None,

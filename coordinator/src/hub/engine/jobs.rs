@@ -9,7 +9,7 @@ use crate::hub::job_context::JobContext;
 use crate::hub::load::{self, LoadedJob, Purpose};
 use crate::hub::policy_runs::feed_scheduler;
 use crate::hub::program_speed::Work;
-use crate::store::{Committed, ContradictionRecord, JobEnd, TaskLogRecord};
+use crate::store::{Committed, ContradictionRecord, JobEnd, ProjectPlace, TaskLogRecord};
 use scheduler::{Event, JobPlan, NodeId, ProjectId};
 use server::outage;
 use shared::api::doubts::Obstacle;
@@ -210,20 +210,23 @@ impl Engine {
     }
 
     /// Tells the scheduler which jobs have come into the public list or a project, or have left.
-    pub(super) fn on_public(&mut self, public: &HashMap<JobId, Option<String>>) {
+    pub(super) fn on_public(&mut self, public: &HashMap<JobId, Option<ProjectPlace>>) {
         for job in self.scheduler.jobs_by_priority() {
             let is_private = !public.contains_key(&job);
-            let project = public
-                .get(&job)
-                .and_then(Option::as_deref)
-                .map(ProjectId::of);
+            let place = public.get(&job).and_then(Option::as_ref);
+            let project = place.map(|place| ProjectId::of(&place.project));
+            let position = place.map_or(0, |place| place.position);
             if (is_private, project)
                 != (self.scheduler.is_private(job), self.scheduler.project(job))
             {
                 self.event(if is_private {
                     Event::JobListed { job, is_private }
                 } else {
-                    Event::JobPublished { job, project }
+                    Event::JobPublished {
+                        job,
+                        project,
+                        position,
+                    }
                 });
             }
         }

@@ -2,6 +2,7 @@
 
 use super::{Engine, Node, ToEngine};
 use crate::hub::{AdminDecision, Hub, HubStopped, JobLive, NodeLive, Totals, reputation_record};
+use crate::store::ProjectPlace;
 use crate::store::RefutedKey;
 use crate::store::{Dropped, NodeRow, Store, Stored};
 use scheduler::{Event, NodeId, Refutation, Scheduler};
@@ -151,8 +152,11 @@ impl Hub {
         self.ask(Engine::totals).await
     }
 
-    /// Says which running jobs are in the public list, and the names of their projects.
-    pub async fn set_public(&self, jobs: HashMap<JobId, Option<String>>) -> Result<(), HubStopped> {
+    /// Says which running jobs are in the public list, and their places in their projects.
+    pub async fn set_public(
+        &self,
+        jobs: HashMap<JobId, Option<ProjectPlace>>,
+    ) -> Result<(), HubStopped> {
         self.tell(move |engine| engine.on_public(&jobs)).await
     }
 

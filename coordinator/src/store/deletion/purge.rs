@@ -17,9 +17,11 @@ use sqlx::any::AnyRow;
 /// Blobs in one transaction.
 const AT_ONCE: u32 = 500;
 
-/// With its reruns, and the jobs for its single calls: their nonce, from byte 49, begins with its id.
+/// With its reruns, its corrections, and the jobs for its single calls: their nonce, from byte 49,
+/// begins with its id.
 const JOB: &str = "WITH own AS (SELECT o.id FROM jobs j JOIN jobs o ON o.submitter_key = j.submitter_key \
-     AND o.num >= j.num WHERE j.id = $1 AND (o.num = j.num OR substr(o.signed, 49, 12) = substr(j.id, 1, 12))) \
+     AND o.num >= j.num WHERE j.id = $1 AND (o.num = j.num OR substr(o.signed, 49, 12) = substr(j.id, 1, 12) \
+     OR o.id IN (SELECT job_id FROM corrections WHERE original_id = $1))) \
      SELECT j.id FROM own CROSS JOIN jobs j WHERE (j.id = own.id OR j.parent = own.id) \
      AND j.deleted_at_ms IS NULL AND j.state <> 'receiving' GROUP BY j.id ORDER BY MIN(j.num)";
 const JOBS_OF: &str = "SELECT id FROM jobs WHERE submitter_key = $1 AND deleted_at_ms IS NULL AND state <> 'receiving'";
@@ -63,7 +65,11 @@ const WAITING_CHUNKS: &str = "SELECT c.sha256 FROM sources s CROSS JOIN source_c
      AND EXISTS (SELECT 1 FROM blob_owners o WHERE o.owner = s.owner_key AND o.sha256 = c.sha256) \
      ORDER BY c.sha256 LIMIT 4096";
 
-const FORGET_JOB: [&str; 4] = [
+/// The first one leaves the job and its reruns in the progress and credit of their project.
+const FORGET_JOB: [&str; 5] = [
+    "UPDATE jobs SET former_project = (SELECT project FROM job_faces WHERE job = $1) \
+     WHERE (num = $1 OR parent = (SELECT id FROM jobs WHERE num = $1)) \
+     AND EXISTS (SELECT 1 FROM job_faces WHERE job = $1 AND hidden = 0 AND project <> '')",
     "DELETE FROM job_faces WHERE job = $1",
     "DELETE FROM job_links WHERE job = $1",
     "DELETE FROM job_shared_inputs WHERE job = $1",

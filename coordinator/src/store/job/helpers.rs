@@ -86,7 +86,7 @@ const OF_JOB: (&str, &str) = helper_queries!(
     "SELECT num FROM jobs WHERE id = $1 UNION ALL SELECT num FROM jobs WHERE parent = $1"
 );
 const OF_PROJECT: (&str, &str) = helper_queries!(
-    jobs_of_project!(),
+    jobs_of_project!("$1"),
     "SELECT p.*, m.team, COALESCE(m.name, '') AS team_name FROM (",
     ") p LEFT JOIN team_members m ON m.node_key = p.node_key AND m.ranked = 2 ORDER BY p.total DESC, p.name"
 );

@@ -25,6 +25,14 @@ pub struct ListingRecord {
     pub project: Option<String>,
 }
 
+/// The place of a running job in its project.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ProjectPlace {
+    pub project: String,
+    /// Lower for older jobs. Reruns and corrections have that of their original job.
+    pub position: u64,
+}
+
 /// Which jobs of the public list are wanted.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct PublicFilter<'a> {
@@ -59,7 +67,9 @@ const PAGE: &str = "SELECT f.job, f.signed, f.hidden, j.id, c.name AS project FR
      AND ($14 = '' OR c.name = $14) AND ($15 = 0 OR (f.shown > 1 AND j.blobs_deleted = 0)) ORDER BY f.job DESC LIMIT $12";
 
 /// A rerun has the listing of the job whose tasks it runs again.
-const RUNNING: &str = "SELECT j.id, c.name AS project FROM jobs j LEFT JOIN jobs p ON p.id = j.parent \
+const RUNNING: &str = "SELECT j.id, c.name AS project, COALESCE(o.num, f.job) AS place \
+     FROM jobs j LEFT JOIN jobs p ON p.id = j.parent \
+     LEFT JOIN corrections k ON k.job_id = COALESCE(p.id, j.id) LEFT JOIN jobs o ON o.id = k.original_id \
      JOIN job_faces f ON f.job = COALESCE(p.num, j.num) LEFT JOIN projects c ON c.name = f.project AND c.hidden = 0 \
      WHERE j.num IN (SELECT num FROM jobs WHERE state = 'running' UNION ALL SELECT job FROM repairs WHERE changes > 0) \
      AND f.shown > 0 AND f.hidden = 0";
@@ -107,9 +117,13 @@ impl Store {
     }
 
     /// Jobs that run or are being repaired, and show something to everybody, with their projects.
-    pub async fn running_public_jobs(&self) -> Result<HashMap<JobId, Option<String>>> {
+    pub async fn running_public_jobs(&self) -> Result<HashMap<JobId, Option<ProjectPlace>>> {
         let rows = sqlx::query(RUNNING).fetch_all(&self.reader).await?;
-        let job = |row: &AnyRow| Ok((row.id("id")?, row.string_or_null("project")?));
+        let job = |row: &AnyRow| {
+            let (project, position) = (row.string_or_null("project")?, row.number("place")?);
+            let place = project.map(|project| ProjectPlace { project, position });
+            Ok((row.id("id")?, place))
+        };
         rows.iter().map(job).collect()
     }
 

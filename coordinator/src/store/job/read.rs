@@ -3,6 +3,7 @@
 use super::{JobRecord, JobStage, NewJob};
 use crate::store::column::{concat, containing, text, with_digests};
 use crate::store::page::{Page, one_more};
+use crate::store::project::jobs_of_project;
 use crate::store::{Result, Store, StoreError};
 use server::query::{Columns as _, bind, sql};
 use shared::api::jobs::{Hold, JobState, Priority};
@@ -12,12 +13,12 @@ use sqlx::any::AnyRow;
 use std::collections::BTreeMap;
 
 macro_rules! select_jobs {
-    ($($tail:literal),+) => {
+    ($($tail:expr),+) => {
         concat!(
             "SELECT num, id, submitter_key, signed, title, program, state, reason, task_count, leaves_sha256, parent, source, \
              created_at_ms, ended_at_ms, deadline_ms, lasts_ms, accepted, stored, failed, votes, dissent, last_seq, \
              blobs_deleted, idx, done_idx, end_reason, helpers_seq, taken_back, reuse, order_id, deleted_at_ms, paused, \
-             priority FROM jobs WHERE state <> 'receiving' ",
+             priority, kept_at_ms FROM jobs WHERE state <> 'receiving' ",
             $($tail),+
         )
     };
@@ -32,6 +33,13 @@ const PAGE: &str = select_jobs!(
 const PAGE_OF: &str = select_jobs!(
     "AND num < $1 AND state IN ($2, $3, $4, $5, $6, $7, $8, $9) AND submitter_key = $11 ORDER BY num DESC LIMIT $10"
 );
+
+const PAGE_OF_PROJECT: &str = select_jobs!(
+    "AND num < $1 AND state IN ($2, $3, $4, $5, $6, $7, $8, $9) AND ($12 = 0 OR submitter_key = $13) AND num IN (",
+    jobs_of_project!("$11"),
+    ") ORDER BY num DESC LIMIT $10"
+);
+const OF_PROJECT: &str = select_jobs!("AND num IN (", jobs_of_project!("$1"), ") ORDER BY num");
 
 // `lower` of SQLite knows only A to Z, so a title is also compared as it was typed.
 macro_rules! select_found {
@@ -133,6 +141,33 @@ impl Store {
         Ok(Page::cut(jobs, limit, |last: &JobRecord| last.num))
     }
 
+    /// Like [`Store::jobs_page`], but only the jobs of a project and their reruns.
+    pub async fn project_jobs_page(
+        &self,
+        project: &str,
+        owner: Option<SubmitterKey>,
+        states: &[JobState],
+        before: Option<i64>,
+        limit: u32,
+    ) -> Result<Page<JobRecord, i64>> {
+        let mut query = sql!(PAGE_OF_PROJECT, before.unwrap_or(i64::MAX));
+        for stage in JobStage::ALL {
+            let wanted = states.is_empty() || states.contains(&stage.state());
+            query = bind!(query, if wanted { stage.word() } else { "" });
+        }
+        let key = owner.unwrap_or(SubmitterKey([0; 32]));
+        query = bind!(query, one_more(limit), project, owner.is_some(), key);
+        let rows = query.fetch_all(&self.reader).await?;
+        let jobs = rows.iter().map(record).collect::<Result<_>>()?;
+        Ok(Page::cut(jobs, limit, |last: &JobRecord| last.num))
+    }
+
+    /// All jobs of a project and their reruns, oldest first.
+    pub async fn project_jobs(&self, project: &str) -> Result<Vec<JobRecord>> {
+        let rows = sql!(OF_PROJECT, project).fetch_all(&self.reader).await?;
+        rows.iter().map(record).collect()
+    }
+
     /// Like [`Store::jobs_page`], but only jobs that have `search` in their title or program, or at
     /// the start of their id or of their submitter's key.
     pub async fn jobs_found(
@@ -231,6 +266,7 @@ fn record(row: &AnyRow) -> Result<JobRecord> {
         dissent: row.number("dissent")?,
         last_seq: row.number("last_seq")?,
         blobs_deleted: row.flag("blobs_deleted")?,
+        kept_at_ms: row.time("kept_at_ms")?,
         deleted_at_ms: row.time_or_null("deleted_at_ms")?,
         paused: match row.signed("paused")? {
             0 => None,

@@ -137,7 +137,11 @@ pub(super) fn run_in_turns(mut setting: Setting, visit_ms: u64) -> Result<(Cours
         .map(|(id, _)| id)
         .collect::<Vec<_>>()
     {
-        simulation.tell(Event::JobPublished { job, project: None })?;
+        simulation.tell(Event::JobPublished {
+            job,
+            project: None,
+            position: 0,
+        })?;
     }
     for (number, visitor) in visitors.into_iter().enumerate() {
         simulation.volunteers.push(visitor);

@@ -11,9 +11,9 @@ mod unix;
 mod windows;
 
 #[cfg(unix)]
-pub(super) use unix::{Channel, GuestEnd, inherited_code, inherited_end, spawn};
+pub(super) use unix::{Channel, GuestEnd, inherited_code, inherited_end, set_suspended, spawn};
 #[cfg(windows)]
-pub(super) use windows::{Channel, GuestEnd, inherited_code, inherited_end, spawn};
+pub(super) use windows::{Channel, GuestEnd, inherited_code, inherited_end, set_suspended, spawn};
 
 use std::time::Duration;
 

@@ -1,7 +1,7 @@
 //! One guest process, as seen by the process that started it.
 
 use super::ProcessSettings;
-use super::channel::{Channel, Timeouts, spawn};
+use super::channel::{Channel, Timeouts, set_suspended, spawn};
 use super::messages::{
     Kept, LoadRequest, Purpose, Report, Request, RunRequest, read_bytes, receive, send,
 };
@@ -15,10 +15,13 @@ use std::fs::File;
 use std::io::{self, Read, Write as _};
 use std::process::Child;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 /// Time between two looks at the watchdog of a run.
 pub(super) const LOOK_EVERY: Duration = Duration::from_millis(20);
+/// The same while the run is suspended, when the machine may be on battery.
+const SUSPENDED_LOOK_EVERY: Duration = Duration::from_millis(250);
 /// How long a process may take to accept the next bytes of what it is sent. It is killed after
 /// that.
 const TIMEOUT: Duration = Duration::from_secs(30);
@@ -65,6 +68,8 @@ pub(super) enum ProcessError {
 struct Reports<'a> {
     process: &'a GuestProcess,
     watch: &'a RunWatchdog,
+    /// While this is set, the process is suspended.
+    suspend: Option<&'a AtomicBool>,
     /// When the run was found to be stopped, or over its time.
     ended_at: Option<Instant>,
 }
@@ -168,6 +173,7 @@ impl GuestProcess {
     ) -> io::Result<Option<RunEnd>> {
         self.request_run(spec)?;
         let mut reports = self.reports(watch);
+        reports.suspend = Some(&spec.suspend);
         // A run also reports its time just before its end, and that end must not be lost.
         let mut is_wanted = true;
         loop {
@@ -244,6 +250,7 @@ impl GuestProcess {
             process: self,
             watch,
             ended_at: None,
+            suspend: None,
         }
     }
 }
@@ -280,6 +287,7 @@ fn unexpected() -> io::Error {
 impl Read for Reports<'_> {
     fn read(&mut self, bytes: &mut [u8]) -> io::Result<usize> {
         loop {
+            self.wait_while_suspended()?;
             self.ask_watchdog()?;
             let mut channel = &self.process.channel;
             match channel.read(bytes) {
@@ -291,6 +299,22 @@ impl Read for Reports<'_> {
 }
 
 impl Reports<'_> {
+    fn wait_while_suspended(&self) -> io::Result<()> {
+        let is_asked = || {
+            self.suspend
+                .is_some_and(|flag| flag.load(Ordering::Relaxed))
+        };
+        let must_wait = || is_asked() && self.watch.ended().is_none();
+        if !must_wait() {
+            return Ok(());
+        }
+        set_suspended(&self.process.child, true)?;
+        while must_wait() {
+            std::thread::sleep(SUSPENDED_LOOK_EVERY);
+        }
+        set_suspended(&self.process.child, false)
+    }
+
     fn ask_watchdog(&mut self) -> io::Result<()> {
         match (self.ended_at, self.watch.ended()) {
             (Some(ended_at), _) if ended_at.elapsed() > GRACE => {

@@ -151,6 +151,7 @@ fn pass_on(channel: &Arc<GuestEnd>, work: &SyncSender<Work>) -> io::Result<()> {
                     wall: request.wall,
                     compiler_wait: Duration::ZERO,
                     stop: Arc::clone(&stop),
+                    suspend: Arc::default(),
                 })
             }
         };

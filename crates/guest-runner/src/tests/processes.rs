@@ -180,6 +180,34 @@ fn a_program_is_compiled_once_and_further_processes_begin_with_its_machine_code(
     assert_eq!(engine.take_warning(), None);
 }
 
+#[cfg(target_os = "linux")]
+#[test]
+fn a_suspended_guest_stands_still_until_it_is_resumed_or_stopped() {
+    use std::sync::atomic::Ordering::Relaxed;
+    let engine = interpreter();
+    let program = program(&engine, "1", ENDLESS, "");
+    let status = format!("/proc/{}/status", idle(&engine)[0]);
+    let is_stopped = || {
+        std::fs::read_to_string(&status)
+            .unwrap()
+            .contains("State:\tT")
+    };
+    let endless = with_fuel(MAX_FUEL);
+    let (suspend, stop) = (Arc::clone(&endless.suspend), Arc::clone(&endless.stop));
+    std::thread::scope(|scope| {
+        let run = scope.spawn(|| engine.run(&program, endless));
+        for is_suspended in [true, false, true] {
+            suspend.store(is_suspended, Relaxed);
+            while is_stopped() != is_suspended {
+                assert!(!run.is_finished());
+                std::thread::park_timeout(Duration::from_millis(10));
+            }
+        }
+        stop.store(true, Relaxed);
+        assert_eq!(run.join().unwrap(), RunEnd::Unable(UnableReason::Stopped));
+    });
+}
+
 #[test]
 fn machine_code_from_a_process_that_has_run_a_guest_is_refused() {
     let engine = engine();

@@ -208,6 +208,7 @@ fn the_progress_of_a_job_is_read_back_with_its_listing_and_its_failures() {
         tasks_per_square: 1,
         helpers: vec![helper],
         listing: Some(vec![1; 3]),
+        has_private_files: false,
     };
     assert_read_back(&progress);
     (progress.waiting, progress.listing) = (None, None);
@@ -531,6 +532,7 @@ fn progress_is_read_back_with_helpers_and_with_or_without_a_listing() {
                 results: 2,
             }],
             listing,
+            has_private_files: false,
         };
         assert_read_back(&FromSubmitter::Progress(Box::new(progress)));
     }

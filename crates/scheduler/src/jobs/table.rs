@@ -1,11 +1,13 @@
 //! Job table: all jobs by index and by id, and whose turn it is.
 
+use super::batches::Batches;
 use super::job::Job;
 use super::needs::Needs;
 use super::plan::JobPlan;
 use super::task::Task;
 use super::turns::{Turn, Turns};
-use crate::bounds::SCANNED;
+use crate::ProjectId;
+use crate::bounds::{FEW, SCANNED, SEARCHED};
 use crate::draw::Draw;
 use crate::index::{JobIndex, TaskRef};
 use shared::api::jobs::Priority;
@@ -20,6 +22,7 @@ pub(crate) struct Jobs {
     places: usize,
     by_id: HashMap<JobId, JobIndex>,
     turns: Turns,
+    batches: Batches,
     /// Where the next round of [`Jobs::next_round`] begins.
     next: usize,
 }
@@ -39,6 +42,7 @@ impl Jobs {
         let at = self.by_id.remove(&id)?;
         let job = self.slab.try_remove(at.0)?;
         self.turns.forget(job.submitter, at);
+        self.batches.set(at, None);
         Some(job)
     }
 
@@ -139,6 +143,13 @@ impl Jobs {
         }
     }
 
+    /// Sets a job's project and its position there. `None` takes it out.
+    pub(crate) fn set_position(&mut self, id: JobId, position: Option<(ProjectId, u64)>) {
+        if let Some(at) = self.find(id) {
+            self.batches.set(at, position);
+        }
+    }
+
     /// The jobs at these indexes, in the order in which to release them: the first one takes all
     /// free nodes. The jobs of each submitter are sorted by priority, within the positions that
     /// they have. So no submitter moves ahead of another.
@@ -163,13 +174,29 @@ impl Jobs {
     }
 
     /// Offers the turn to one job after another until one takes it. A job that answers
-    /// with [`Turn::NoWork`] leaves the turns until it is enlisted again.
+    /// with [`Turn::NoWork`] leaves the turns until it is enlisted again. A job of a project first
+    /// offers its turn to the oldest jobs there that have the same submitter and priority.
     pub(crate) fn offer_turn<T>(
         &mut self,
         mut visit: impl FnMut(JobIndex, &mut Job) -> Turn<T>,
     ) -> Option<T> {
-        let slab = &mut self.slab;
+        let (slab, batches) = (&mut self.slab, &self.batches);
+        let level = |job: &Job| (job.submitter, job.priority);
         self.turns.offer(|at| {
+            let own_level = slab.get(at.0).map(level);
+            // An older job without work leaves the turns at its own turn.
+            let is_in_line = |older: &JobIndex| {
+                let older = slab.get(older.0);
+                older.is_some_and(|job| job.enlisted && Some(level(job)) == own_level)
+            };
+            let older = batches.before(at).take(SEARCHED).filter(is_in_line);
+            for older_at in older.take(FEW).collect::<Vec<_>>() {
+                if let Some(older) = slab.get_mut(older_at.0)
+                    && let Turn::Taken(value) = visit(older_at, older)
+                {
+                    return Turn::Taken(value);
+                }
+            }
             let Some(job) = slab.get_mut(at.0) else {
                 return Turn::NoWork;
             };

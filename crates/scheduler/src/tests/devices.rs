@@ -58,6 +58,7 @@ fn a_device_neither_confirms_nor_checks_the_vote_of_one_that_has_left() {
     let mut lone = World::new();
     lone.submit(last_task());
     lone.tell(Event::JobPublished {
+        position: 0,
         job: JOB,
         project: None,
     });

@@ -14,7 +14,11 @@ use shared::vote::outcome::Outcome;
 fn publish(world: &mut World, plan: JobPlan) {
     let job = plan.id;
     world.submit(plan);
-    world.tell(Event::JobPublished { job, project: None });
+    world.tell(Event::JobPublished {
+        job,
+        project: None,
+        position: 0,
+    });
 }
 
 fn public(plan: JobPlan) -> World {

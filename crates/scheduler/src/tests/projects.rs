@@ -2,6 +2,7 @@
 
 use super::world::{JOB, World, job, newcomer, node, truth};
 use crate::{Effect, Event, JobPlan, NodeId, NodeInfo, ProjectId};
+use shared::api::jobs::Priority;
 use shared::api::nodes::ProjectRisk;
 use shared::ids::JobId;
 
@@ -27,6 +28,7 @@ fn tides(helps_others: bool) -> World {
     world.tell(Event::JobPublished {
         job: JOB,
         project: Some(ProjectId::of("tides")),
+        position: 0,
     });
     for number in [1, 2] {
         world.join([newcomer(number)], 0);
@@ -66,6 +68,31 @@ fn a_node_helps_others_only_while_its_project_has_no_work_and_is_not_drawn_befor
     let mut world = tides(true);
     world.join([3, 4].map(newcomer), 1);
     assert!(!work(&mut world).contains(&OTHER));
+}
+
+#[test]
+fn the_jobs_of_a_project_run_oldest_first_within_a_priority() {
+    let mut world = World::new();
+    let [oldest, middle, newest, urgent] = [4, 3, 5, 6].map(|id| JobId([id; 32]));
+    for (id, position) in [(middle, 2), (newest, 3), (oldest, 1), (urgent, 4)] {
+        world.submit(JobPlan { id, ..job(30) });
+        world.tell(Event::JobPublished {
+            job: id,
+            project: Some(ProjectId::of("tides")),
+            position,
+        });
+    }
+    world.tell(Event::JobPrioritised {
+        job: urgent,
+        priority: Priority::High,
+    });
+    world.join([1, 2].map(newcomer), 1);
+    let seats = work(&mut world);
+    // A job may begin while the last votes of the one before are still missing.
+    let middles: Vec<JobId> = seats.iter().copied().skip(30).step_by(60).collect();
+    assert_eq!(middles, [urgent, oldest, middle, newest]);
+    let of_newest = seats.iter().take(170).filter(|job| **job == newest);
+    assert_eq!(of_newest.count(), 0);
 }
 
 #[test]

@@ -11,13 +11,14 @@ use platform::entropy::random_bytes;
 use shared::api::jobs::{EarlierResult, JobSubmitted, Priority};
 use shared::api::standing_jobs::StandingJobPosted;
 use shared::guest::files::JobFiles;
-use shared::ids::{JobId, JobNonce, SourceId};
+use shared::ids::{JobId, JobNonce, SourceId, UnixMs};
 use shared::job::Job;
 use shared::job::leaf::RangeInput;
 use shared::job::split::SplitSpec;
 use shared::source::Source;
 use shared::standing_job::StandingJob;
 use shared::submitter::job_request::{JobRequest, Tasks};
+use std::num::NonZeroU32;
 use std::sync::Arc;
 use tokio::sync::mpsc;
 
@@ -37,6 +38,8 @@ pub struct Submission {
     pub title: String,
     /// Its priority among the jobs of its key, if one was chosen.
     pub priority: Option<Priority>,
+    /// The number of failed tasks at which the coordinator stops it.
+    pub max_failures: Option<NonZeroU32>,
     /// The results of earlier jobs that the input was made from.
     pub input_from: Vec<EarlierResult>,
     /// Whether it is to run even on an input that is known to be wrong.
@@ -131,6 +134,7 @@ impl PreparedJob {
             input,
             title,
             priority,
+            max_failures,
             input_from,
             accepts_doubt,
             ..
@@ -154,20 +158,23 @@ impl PreparedJob {
         let upload = JobUpload::sign(client, job, leaves, title, common).await?;
         let upload = upload.with_origin(client, input_from, accepts_doubt);
         Ok(Self {
-            upload: upload.with_priority(priority),
+            upload: upload
+                .with_priority(priority)
+                .with_max_failures(max_failures),
             files,
             input,
         })
     }
 
-    /// Signs the same job with another nonce.
+    /// Signs the same job with another nonce and deadline.
     pub async fn with_nonce(
         &self,
         client: &ApiClient,
         nonce: JobNonce,
+        deadline_ms: UnixMs,
     ) -> Result<Self, SubmitError> {
         Ok(Self {
-            upload: self.upload.with_nonce(client, nonce).await?,
+            upload: self.upload.with_nonce(client, nonce, deadline_ms).await?,
             files: self.files.clone(),
             input: self.input.clone(),
         })

@@ -93,6 +93,9 @@ pub(crate) fn view(state: JobState, stored: u32) -> JobView {
         standing: None,
         doubts: None,
         verdict: None,
+        corrections: Vec::new(),
+        corrects: None,
+        project: None,
     }
 }
 

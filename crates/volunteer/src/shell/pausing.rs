@@ -1,6 +1,7 @@
 //! Pauses of the main loop, for the machine's owner or at the download limit, and its status.
 //!
-//! Tasks are handed back as stopped. No released coordinator holds that against a node or a task.
+//! Long tasks that have begun are suspended. Others are handed back as stopped, and no
+//! released coordinator holds that against a node or a task.
 
 use super::{Shell, TaskReport};
 use crate::control::Status;
@@ -49,7 +50,12 @@ impl Shell {
         if self.is_at_download_limit {
             status.paused.push(PauseReason::DownloadLimit);
         }
-        status.running = self.running.len();
+        // Suspended tasks must not look starved to the watcher.
+        status.running = if self.is_suspended() {
+            0
+        } else {
+            self.running.len()
+        };
         status.preparing = self.preparing.len();
         status.progress = self.loading.progress;
         status.verified = record.accepted;
@@ -58,7 +64,7 @@ impl Shell {
 
     pub(super) fn handle_findings(&mut self, findings: Findings) {
         let Findings { reasons, lost } = findings;
-        if !lost.is_zero() {
+        if !lost.is_zero() && !self.is_suspended() {
             self.preempted.extend(self.running.keys());
             let ms = u64::try_from(lost.as_millis()).unwrap_or(u64::MAX);
             self.inbox.push_back(Event::Preempted { ms });
@@ -84,8 +90,20 @@ impl Shell {
         self.update_mode();
     }
 
+    fn is_suspended(&self) -> bool {
+        !self.pauses.is_empty() && self.parts.engine.can_suspend()
+    }
+
     fn update_mode(&mut self) {
+        let is_suspended = self.is_suspended();
+        for (nonce, halt) in &self.running {
+            halt.set_suspended(is_suspended);
+            if is_suspended {
+                self.preempted.insert(*nonce);
+            }
+        }
         let mode = match (self.pauses.is_empty(), self.is_at_download_limit) {
+            (false, _) if is_suspended => WorkMode::Suspended,
             (false, _) => WorkMode::Paused,
             (true, true) => WorkMode::Draining,
             (true, false) => WorkMode::Active,

@@ -55,6 +55,9 @@ pub(crate) struct OutputArgs {
     /// Set if the result is the input of a job that reads a table or values.
     #[arg(skip)]
     pub(in crate::job) next_table: Option<NextTable>,
+    /// Takes the place of `output_dir`, but only if tasks have written files.
+    #[arg(skip)]
+    pub(super) dir_if_files: Option<PathBuf>,
 }
 
 impl OutputArgs {
@@ -62,16 +65,45 @@ impl OutputArgs {
     pub(in crate::job) fn for_file(&self, path: PathBuf) -> Self {
         Self {
             output: Some(path),
+            compute_here: self.compute_here,
+            ..Self::with_checks(&self.checks)
+        }
+    }
+
+    /// Whatever outputs a job has: the result in the file `result`, and written files in `files`.
+    pub(in crate::job) fn for_batch(checks: &CheckArgs, result: PathBuf, files: PathBuf) -> Self {
+        Self {
+            output: Some(result),
+            dir_if_files: Some(files),
+            partial: true,
+            ..Self::with_checks(checks)
+        }
+    }
+
+    /// Whatever outputs a correction has, checked in the same way and not reduced.
+    pub(in crate::job) fn for_correction(&self) -> Self {
+        Self {
+            partial: true,
+            is_streamed: true,
+            success_exit_codes: self.success_exit_codes.clone(),
+            ..Self::with_checks(&self.checks)
+        }
+    }
+
+    fn with_checks(checks: &CheckArgs) -> Self {
+        Self {
+            output: None,
             output_dir: None,
             format: FormatArgs::default(),
             partial: false,
             header: false,
             proof: None,
             success_exit_codes: None,
-            compute_here: self.compute_here,
-            checks: self.checks.clone(),
+            compute_here: false,
+            checks: checks.clone(),
             is_streamed: false,
             next_table: None,
+            dir_if_files: None,
         }
     }
 

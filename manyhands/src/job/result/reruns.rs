@@ -5,7 +5,7 @@ use crate::coordinator_args::Session;
 use crate::job::resume;
 use anyhow::Result;
 use platform::clock::Clock;
-use shared::api::jobs::{CancelJob, JobView, WaitingReason};
+use shared::api::jobs::{CancelJob, JobView, SubmitJob, WaitingReason};
 use shared::job::{Cancel, Limits};
 use shared::program::manifest::Manifest;
 use shared::submitter::raising::{LimitKind, Overruns, Rerun, is_automatic, options};
@@ -123,12 +123,12 @@ impl ResultCollector<'_> {
             return Ok(());
         };
         let notice = announcement(&next, parent.job().limits);
-        let title = self
-            .job
-            .view()
-            .map(|view| view.title.clone())
-            .unwrap_or_default();
-        match post_subset(client, parent, next.job, &next.tasks, title, None).await {
+        let title = self.job.view().map(|view| view.title.clone());
+        let unsigned = SubmitJob {
+            title: title.unwrap_or_default(),
+            ..SubmitJob::default()
+        };
+        match post_subset(client, parent, next.job, &next.tasks, unsigned).await {
             Ok(posted) if self.job.collection().counts(posted.id()) => {
                 self.reruns.is_enabled = false;
             }

@@ -112,8 +112,10 @@ impl ResultCollector<'_> {
     /// tasks have written files.
     pub(super) fn write_files(&mut self, console: &Console) -> Result<usize> {
         let again = self.again.replace("--output FILE", "--output-dir DIR");
-        let Some(folder) = &self.args.output_dir else {
-            if self.job.collection().has_written_files() && !self.args.is_streamed {
+        let has_files = self.job.collection().has_written_files();
+        let if_files = self.args.dir_if_files.as_ref().filter(|_| has_files);
+        let Some(folder) = self.args.output_dir.as_ref().or(if_files) else {
+            if has_files && !self.args.is_streamed {
                 console.say(&format!(
                     "Warning: tasks have also written files, which are not in the result. Get them with: {again}"
                 ));

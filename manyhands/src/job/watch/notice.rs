@@ -5,8 +5,10 @@ mod tests;
 
 use crate::job::verdict;
 use crate::print::plain;
+use crate::project::dates::DateWarnings;
 use serde::Serialize;
 use shared::api::jobs::{Headline, JobView};
+use shared::api::projects::ProjectView;
 use shared::api::standing_jobs::{
     StandingJobProblem, StandingJobState, StandingJobStatus, StandingJobView,
 };
@@ -28,6 +30,8 @@ pub(super) struct Notice {
     /// The standing job that this is about, or of which the job is a run.
     pub(super) standing_id: Option<StandingJobId>,
     pub(super) title: String,
+    /// The project that this is about, or that the job belongs to.
+    pub(super) project: Option<String>,
     pub(super) program: String,
     pub(super) task_count: Option<u32>,
     pub(super) failed_tasks: Option<u32>,
@@ -48,6 +52,7 @@ pub(super) struct NoticeTracker {
     /// A job runs again if one of its results is declared void.
     ended: BTreeMap<JobId, (Option<UnixMs>, Level)>,
     standing_jobs: BTreeMap<StandingJobId, StandingJobStatus>,
+    dates: DateWarnings,
 }
 
 /// A job that has not ended. It is reset whenever a task finishes, so a job whose only volunteer
@@ -67,6 +72,7 @@ impl NoticeTracker {
             open: BTreeMap::new(),
             ended: BTreeMap::new(),
             standing_jobs: BTreeMap::new(),
+            dates: DateWarnings::new(),
         }
     }
 
@@ -122,6 +128,18 @@ impl NoticeTracker {
         }
         open.has_notice = true;
         Some(Notice::of_job("waiting", job))
+    }
+
+    /// Takes the newest view of a project. `now` is by the coordinator's clock.
+    pub(super) fn update_project(&mut self, view: &ProjectView, now: UnixMs) -> Option<Notice> {
+        let warning = self.dates.next(view, now)?;
+        Some(Notice {
+            event: warning.event,
+            message: warning.message,
+            title: plain(&view.project.title),
+            project: Some(plain(&view.project.name)),
+            ..Notice::default()
+        })
     }
 
     /// Takes the newest view of a standing job. One that the user has named gets a notice even if
@@ -192,6 +210,7 @@ impl Notice {
             parent_id: job.parent,
             standing_id: job.standing,
             title: plain(&job.title),
+            project: job.project.as_deref().map(plain),
             program: plain(&job.program),
             task_count: Some(job.task_count),
             failed_tasks: Some(failed_tasks(job)),

@@ -12,6 +12,7 @@ use anyhow::Result;
 use platform::clock::Clock;
 use shared::api::jobs::{JobState, JobView};
 use shared::api::problem::ProblemCode;
+use shared::api::projects::ProjectView;
 use shared::api::standing_jobs::StandingJobState;
 use shared::ids::{JobId, StandingJobId, UnixMs};
 use std::collections::BTreeMap;
@@ -139,6 +140,12 @@ impl<'a> Poller<'a> {
                 listed => listed?,
             },
         };
+        let is_review = matches!(self.watched, Watched::All) && Instant::now() >= self.review_at;
+        let projects = if is_review {
+            self.own_projects().await?
+        } else {
+            Vec::new()
+        };
         let jobs = match self.watched {
             Watched::Job(id) => vec![client.job(id).await?],
             Watched::Standing(_) | Watched::All => self.changing_jobs().await?,
@@ -161,7 +168,28 @@ impl<'a> Poller<'a> {
             polled.notices.extend(notice);
             polled.is_last &= standing.state == StandingJobState::Ended;
         }
+        for project in &projects {
+            let notice = self.tracker.update_project(project, client.now());
+            polled.notices.extend(notice);
+        }
         Ok(polled)
+    }
+
+    async fn own_projects(&self) -> Result<Vec<ProjectView>> {
+        let client = &self.session.client;
+        let key = client.submitter_key();
+        let Some(key) = key.filter(|_| client.status().limits.runs_campaigns) else {
+            return Ok(Vec::new());
+        };
+        let mut views = Vec::new();
+        for project in client.projects_of(key).await? {
+            match client.project(&project.name).await {
+                // It was deleted meanwhile.
+                Err(error) if error.code() == Some(ProblemCode::NotFound) => {}
+                view => views.push(view?),
+            }
+        }
+        Ok(views)
     }
 
     /// The jobs that may have changed since the last poll, oldest first: those that have not ended,

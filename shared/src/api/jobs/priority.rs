@@ -65,6 +65,8 @@ mod tests {
                 priority,
                 input_from: Vec::new(),
                 accept_doubt: None,
+                corrects: None,
+                max_failures: None,
             };
             let body = serde_json::to_value(request).unwrap();
             body.get("priority").cloned()

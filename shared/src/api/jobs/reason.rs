@@ -26,10 +26,12 @@ pub enum JobReason {
     Deleted,
     /// The server has lost an input, a file or the program of the job.
     Lost,
+    /// As many tasks have failed as its submitter has allowed.
+    TooManyFailures,
 }
 
 impl JobReason {
-    const ALL: [Self; 11] = [
+    const ALL: [Self; 12] = [
         Self::Cancelling,
         Self::Expiring,
         Self::Stopping,
@@ -41,6 +43,7 @@ impl JobReason {
         Self::Contradicted,
         Self::Deleted,
         Self::Lost,
+        Self::TooManyFailures,
     ];
 
     /// Words for the API. Databases have them too, so they never change.
@@ -59,6 +62,7 @@ impl JobReason {
             Self::Contradicted => "the referee contradicts one of its certificates",
             Self::Deleted => "its data was deleted",
             Self::Lost => "the server has lost data that it needs; post it again",
+            Self::TooManyFailures => "too many of its tasks have failed",
         }
     }
 

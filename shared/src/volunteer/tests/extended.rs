@@ -82,6 +82,29 @@ fn the_kind_of_message_says_that_a_task_has_files() {
 }
 
 #[test]
+fn a_long_task_is_suspended_for_at_most_its_wall_clock_limit_in_all() {
+    let mut shell = running();
+    let wall_ms = u64::from(long(1).limits.wall_ms);
+    let mut wait = |mode, ms: u64| {
+        let mut effects = shell.handle(Event::SetMode(mode));
+        for _ in 0..ms / 10_000 {
+            shell.now = shell.now.plus(10_000);
+            effects.extend(shell.handle(Event::Pinged));
+        }
+        effects
+    };
+    let effects = wait(WorkMode::Suspended, wall_ms - 60_000);
+    assert!(effects.contains(&unable(2, UnableReason::Stopped)));
+    assert!(effects.contains(&alive(vec![nonce(1)])));
+    assert!(!effects.contains(&Effect::Halt(nonce(1))));
+    // The task still has its whole time.
+    let effects = wait(WorkMode::Active, wall_ms - 60_000);
+    assert!(!effects.contains(&Effect::Halt(nonce(1))));
+    let effects = wait(WorkMode::Suspended, 70_000);
+    assert!(effects.contains(&unable(1, UnableReason::Stopped)));
+}
+
+#[test]
 fn a_long_task_goes_on_while_the_volunteer_reconnects() {
     let mut shell = running();
     let mut effects = shell.lose_connection();

@@ -45,6 +45,8 @@ fn a_recruiter_gets_a_page_whose_start_helps_that_project() {
     cluster.add_volunteers(&["ann"]);
     visitor.until_text("#project-progress", "1 of 1 part done");
     visitor.until_text("#helpers", "Theo");
+    visitor.until_text("#own-count", "Your verified parts since Start: 1");
+    owner.until_has("#updates a[href='https://example.org/owls']");
     owner.until_text("#risk", "2, on 2 networks. If 50% cheat");
 
     // As if the last visit had been before the owner's update.
@@ -76,6 +78,7 @@ fn a_recruiter_gets_a_page_whose_start_helps_that_project() {
     if tests::is_full() {
         checks_look(&owner, "project-owner");
         owner.assert_keyboard_reaches_every_control();
+        hands_over_and_gets_back(&owner, &cluster);
         takes_down_and_deletes(&owner, &cluster, &link);
     } else {
         owner.assert_axe_is_content();
@@ -116,6 +119,7 @@ fn switches_to_a_project_that_ends(visitor: &Browser, cluster: &mut Cluster) {
     visitor.press("Projects");
     visitor.press("Bats");
     visitor.until_text("#teams", "7b");
+    visitor.until_has(&format!("#latest-picture img[src*='{picture}']"));
     visitor.until_count("#project-jobs li", 6);
     visitor.press("Show older");
     visitor.until_count("#project-jobs li", 1);
@@ -134,6 +138,30 @@ fn switches_to_a_project_that_ends(visitor: &Browser, cluster: &mut Cluster) {
     checks_look(visitor, "home-project-gone");
     visitor.click("#leave-project");
     visitor.until_gone("#news a[href='/projects']");
+}
+
+/// The project goes to the key of the command line, which then offers it back.
+fn hands_over_and_gets_back(owner: &Browser, cluster: &Cluster) {
+    let run = |line: &str| cluster.run(&words(line)).ended(0).json();
+    let first_owner = run("project show owls")["project"]["owner_key"].clone();
+    owner.click("#hand-over summary");
+    owner.fill(
+        "#new-owner",
+        &cluster.submitter().submitter_key().to_string(),
+    );
+    owner.click("#offer-project");
+    owner.until_has("#offered-to");
+    checks_look(owner, "project-offered");
+    run("project accept owls");
+    owner.until_gone("#owner");
+    run(&format!(
+        "project hand-over owls --to {}",
+        first_owner.as_str().unwrap()
+    ));
+    owner.until_has("#accept-project");
+    checks_look(owner, "project-offer");
+    owner.click("#accept-project");
+    owner.opens_until_text("#edit-project", "Remove this update");
 }
 
 fn takes_down_and_deletes(owner: &Browser, cluster: &Cluster, link: &str) {
@@ -160,7 +188,7 @@ fn takes_down_and_deletes(owner: &Browser, cluster: &Cluster, link: &str) {
     let _ = cluster
         .run_as_admin(&["project", "hide", "owls", "--undo"])
         .ended(0);
-    owner.click("#delete-project summary");
+    owner.opens_until_text("#delete-project", "Delete the project");
     owner.press("Delete the project");
     owner.until_text("h1", "Projects");
     assert_eq!(cluster.get("/api/v1/projects/owls").unwrap().0, 404);
@@ -198,7 +226,7 @@ fn creates_a_project_with_a_job(owner: &Browser, cluster: &Cluster) -> String {
     owner.click("#close-share");
     owner.click("#of-project a");
 
-    owner.fill("#update", "<i>Ready</i>");
+    owner.fill("#update", "<i>Ready</i>: https://example.org/owls.");
     owner.click("#post-update");
     owner.until_text("#updates", "<i>Ready</i>");
     owner.click("#edit-project summary");

@@ -25,8 +25,8 @@ fn a_sweep_in_python_is_typed_corrected_charted_and_continued_with_numpy() {
     browser.press("Your own function");
     browser.until_has("#language-python:checked");
     browser.until_text("#task-count", "1 task");
-    let totals = r#"{"place": "Rome", "total": 2.5}"#;
-    tries_examples(&browser, r#"["Ulm", 5.0]"#, totals);
+    let totals = r#"{"place":"Rome","total":2.5}"#;
+    tries_examples(&browser, r#"["Ulm",5.0]"#, totals);
 
     browser.choose("#function-example", "Epidemic with scipy");
     browser.until_text("#add-packages", "add-python --with numpy --with scipy");

@@ -427,6 +427,9 @@ impl Table<'_> {
         self.row("PUT admin/projects/{name}/hidden", &[Admin])
             .of("owls")
             .body(json!({"hidden": false}));
+        self.row("POST admin/projects/{name}/handover", &[Admin])
+            .of("owls")
+            .body(json!({"withdraw": {}}));
         let texts = json!({"title": "Bats", "by": "", "purpose": "Science"});
         self.row("POST projects/{name}", &[Owner, OtherKey])
             .of("bats")
@@ -436,6 +439,7 @@ impl Table<'_> {
             json!({"edit": texts}),
             json!({"add_update": "News"}),
             json!({"remove_update": 1}),
+            json!({"handover": {"withdraw": {}}}),
             json!({"delete": {}}),
         ] {
             self.row("POST projects/{name}", &[Owner])

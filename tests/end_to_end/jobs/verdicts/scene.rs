@@ -59,7 +59,8 @@ impl Scene {
             commands: Cell::new(0),
         };
         for line in [
-            "job publish {job} --title Lines --show result",
+            "project create {source} --title Lines --purpose Test",
+            "job publish {job} --show result --project {source}",
             "source publish {source} --outputs-of {job} --recompute 0",
             "job export {job} --output {export} --recompute 0",
             "job results {job} --proof {proof} --recompute 0",

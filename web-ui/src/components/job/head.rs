@@ -60,7 +60,7 @@ pub(crate) fn Head(HeadProps { job, address }: &HeadProps) -> Html {
                 <PageLink to={Route::Screen { id: known.job.job_id }} class="button quiet"><Icon name={IconName::Full} />{ texts.say("job-screen") }</PageLink>
             }
             if let Some(update) = shared.filter(|_| job.is_own() && !browser::is_at_storage_node()) {
-                <Share {update} {address} project={job.project().unwrap_or_default().to_owned()} />
+                <Share {update} {address} project={job.project().unwrap_or_default().to_owned()} has_private_files={job.has_private_files()} />
             }
             <p class="unseen" role="status">{ announced(&texts, job) }</p>
         </div>
@@ -115,6 +115,7 @@ fn reason_words(texts: &Texts, reported: &str) -> Html {
         Some(JobReason::WithdrawnPolicy) => texts.say("job-reason-policy"),
         Some(JobReason::Deleted) => texts.say("job-reason-deleted"),
         Some(JobReason::Lost) => texts.say("job-reason-lost"),
+        Some(JobReason::TooManyFailures) => texts.say("job-reason-failures"),
         Some(JobReason::Contradicted) => texts.say("job-reason-contradicted"),
     };
     html! { words }

@@ -166,6 +166,13 @@ impl KnownJob {
         public.and_then(|job| job.number)
     }
 
+    /// Whether the result is public, but not the files that visitors may need to build it.
+    pub(crate) fn has_private_files(&self) -> bool {
+        self.progress
+            .as_ref()
+            .is_some_and(|progress| progress.has_private_files)
+    }
+
     /// Name of the job's project.
     pub(crate) fn project(&self) -> Option<&str> {
         self.progress.as_ref()?.project.as_deref()
@@ -263,6 +270,7 @@ mod tests {
             tasks_per_square: 1,
             helpers: Vec::new(),
             listing: None,
+            has_private_files: false,
         };
         KnownJob {
             progress: Some(Rc::new(progress)),

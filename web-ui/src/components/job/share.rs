@@ -28,6 +28,8 @@ pub(crate) struct ShareProps {
     pub(crate) address: AttrValue,
     /// Name of the job's project; empty if it has none.
     pub(crate) project: String,
+    /// Whether the result is public, but not the files that visitors may need to build it.
+    pub(crate) has_private_files: bool,
 }
 
 /// A button and its dialog. Each opening asks the server again, because links expire.
@@ -71,6 +73,9 @@ fn Content(props: &ShareProps) -> Html {
             <h3>{ texts.say("job-audience") }</h3>
             if update.view.outputs_expired {
                 <p class="notice" id="share-expired">{ texts.say("job-audience-expired") }</p>
+            }
+            if props.has_private_files {
+                <p class="notice" id="share-private-files">{ texts.say("job-audience-private-files") }</p>
             }
             // A list that lacks a working link would mislead.
             if let (Some(link), Some((_, inputs))) = (&link, &inputs) {

@@ -4,16 +4,23 @@ use super::PartProps;
 use super::select::Select;
 use crate::texts::use_texts;
 use shared::ids::HOUR_MS;
-use shared::job::DEFAULT_DEADLINE_MS;
+use shared::job::{DEFAULT_DEADLINE_MS, MAX_LASTS_MS};
 use yew::prelude::*;
 
-const DEFAULT_HOURS: u64 = DEFAULT_DEADLINE_MS / HOUR_MS;
+const USUAL_HOURS: u64 = DEFAULT_DEADLINE_MS / HOUR_MS;
+const LONGEST_HOURS: u64 = MAX_LASTS_MS / HOUR_MS;
 
 #[component]
 pub(super) fn Deadline(props: &PartProps) -> Html {
     let texts = use_texts();
-    let chosen = props.form.draft.deadline_hours.unwrap_or(DEFAULT_HOURS);
-    let mut offered = vec![1, 6, 24, 7 * 24, DEFAULT_HOURS, 90 * 24, 365 * 24];
+    let has_project = !props.form.draft.listing.project.is_empty();
+    let default = if has_project {
+        LONGEST_HOURS
+    } else {
+        USUAL_HOURS
+    };
+    let chosen = props.form.draft.deadline_hours.unwrap_or(default);
+    let mut offered = vec![1, 6, 24, 7 * 24, USUAL_HOURS, 90 * 24, LONGEST_HOURS];
     // The copy of a job from the command line can have any deadline.
     if let Err(at) = offered.binary_search(&chosen) {
         offered.insert(at, chosen);
@@ -27,8 +34,8 @@ pub(super) fn Deadline(props: &PartProps) -> Html {
         (AttrValue::from(hours.to_string()), AttrValue::from(words))
     };
     let options: Vec<_> = offered.into_iter().map(option).collect();
-    let on_choose = props.edit(|draft, hours: String| {
-        draft.deadline_hours = hours.parse().ok().filter(|hours| *hours != DEFAULT_HOURS);
+    let on_choose = props.edit(move |draft, hours: String| {
+        draft.deadline_hours = hours.parse().ok().filter(|hours| *hours != default);
     });
     html! {
         <div class="field">

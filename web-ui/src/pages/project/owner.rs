@@ -1,6 +1,7 @@
 //! What only the owner of a project sees: its risk, and the forms that change it.
 
 use super::form::{ProjectForm, on_submit, use_change};
+use super::handover::{Accept, Offer};
 use crate::components::job::key_notice::KeyNotice;
 use crate::components::submit::key::use_key;
 use crate::components::submit::store_input;
@@ -22,12 +23,16 @@ pub(super) struct OwnerProps {
     pub(super) on_saved: Callback<String>,
 }
 
-/// Shows nothing to other keys. Starts the submitter worker.
+/// Shows other keys only an offer to take the project over. Starts the submitter worker.
 #[component]
 pub(super) fn Owner(OwnerProps { view, on_saved }: &OwnerProps) -> Html {
     let (texts, submitter, project) = (use_texts(), use_submitter(), &view.project);
     let navigator = use_navigator().expect("every page is drawn inside the router");
-    let facts = use_key().key.filter(|facts| facts.key == project.owner_key);
+    let key = use_key().key;
+    let has_offer = key
+        .as_ref()
+        .is_some_and(|facts| Some(facts.key) == project.offered_to);
+    let facts = key.filter(|facts| facts.key == project.owner_key);
     let owned = facts.as_ref().map(|_| project.name.clone());
     let risk = use_polled(owned, async move |name: Option<String>| {
         let request = ProjectRequest::Risk(name?);
@@ -43,6 +48,9 @@ pub(super) fn Owner(OwnerProps { view, on_saved }: &OwnerProps) -> Html {
     let (post, posted) = use_change(project.name.clone(), on_posted);
     let (remove, removed) = use_change(project.name.clone(), on_saved.clone());
     let (delete, deleted) = use_change(project.name.clone(), on_deleted);
+    if has_offer {
+        return html! { <Accept project={project.clone()} {on_saved} /> };
+    }
     let Some(facts) = facts else {
         return Html::default();
     };
@@ -59,6 +67,11 @@ pub(super) fn Owner(OwnerProps { view, on_saved }: &OwnerProps) -> Html {
                 <PageLink to={Route::Submit} query={Some(query)} class="button primary">{ texts.say("project-add-job") }</PageLink>
             </div>
             <KeyNotice {facts} why={texts.say("project-key-why")} />
+            if let Some(at) = view.deadline_ms {
+                <p id="project-dates">{ texts.say_with("project-deadline", [("time", texts.time(at).into())]) }</p>
+            } else if let Some(at) = view.kept_until_ms {
+                <p id="project-dates">{ texts.say_with("project-kept-until", [("time", texts.time(at).into())]) }</p>
+            }
             <form class="field prose" onsubmit={on_submit(&post, ChangeProject::AddUpdate(text.trim().to_owned()))}>
                 <label for="update">{ texts.say("project-update") }</label>
                 <textarea id="update" required=true rows="2" maxlength={MAX_UPDATE_CHARS.to_string()} value={(*text).clone()} oninput={store_input(&text)} />
@@ -78,6 +91,7 @@ pub(super) fn Owner(OwnerProps { view, on_saved }: &OwnerProps) -> Html {
                 </ul>
                 { removed }
             </details>
+            <Offer project={project.clone()} {on_saved} />
             <details id="delete-project">
                 <summary>{ texts.say("project-delete") }</summary>
                 <form class="stack" onsubmit={on_submit(&delete, ChangeProject::Delete {})}>

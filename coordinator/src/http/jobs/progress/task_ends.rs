@@ -18,7 +18,7 @@ const BEGUN: char = 'r';
 
 /// How a task ended. Of several ends the highest one counts.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-enum End {
+pub(in crate::http) enum End {
     /// It has not ended, or that is not on the ledger yet.
     #[default]
     Open,
@@ -29,7 +29,7 @@ enum End {
 }
 
 impl End {
-    const fn has_result(self) -> bool {
+    pub(in crate::http) const fn has_result(self) -> bool {
         matches!(self, Self::Answered | Self::Done)
     }
 }
@@ -103,6 +103,11 @@ impl TaskEnds {
         own.chain(std::iter::repeat(End::Open)).zip(all)
     }
 
+    /// The end of each task that counts.
+    pub(super) fn merged(&self) -> Vec<End> {
+        self.ends().map(|(_, end)| end).collect()
+    }
+
     /// Tasks that failed and have no result, ascending.
     pub(super) fn failed(&self) -> Vec<u32> {
         let ends = (0..).zip(self.ends());
@@ -115,7 +120,7 @@ impl TaskEnds {
     /// knows.
     pub(super) fn squares(&self, begun: &[bool]) -> (String, u32) {
         let in_each = self.task_count.div_ceil(MAX_SQUARES).max(1);
-        let ends: Vec<End> = self.ends().map(|(_, end)| end).collect();
+        let ends = self.merged();
         if in_each == 1 {
             let begun = begun.iter().copied().chain(std::iter::repeat(false));
             let tasks = ends.iter().zip(begun);

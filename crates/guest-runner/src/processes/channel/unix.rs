@@ -1,6 +1,7 @@
 //! On Linux and macOS, a guest process has a socket as its stdin, and its machine code as stdout.
 
 use super::Timeouts;
+use rustix::process::{Pid, Signal, kill_process};
 use std::fs::File;
 use std::io;
 use std::os::fd::{AsFd as _, OwnedFd};
@@ -30,6 +31,17 @@ pub(in crate::processes) fn spawn(
         .process_group(0)
         .spawn()?;
     Ok((child, channel))
+}
+
+/// Stops a process, or lets it continue. If this process dies meanwhile, the stopped one is alone in
+/// an orphaned process group, so the system ends it with SIGHUP (POSIX, `_exit`).
+pub(in crate::processes) fn set_suspended(child: &Child, is_suspended: bool) -> io::Result<()> {
+    let signal = if is_suspended {
+        Signal::STOP
+    } else {
+        Signal::CONT
+    };
+    Ok(kill_process(Pid::from_child(child), signal)?)
 }
 
 /// In a guest process: its end of the channel.

@@ -100,3 +100,8 @@ impl Write for &GuestEnd {
         Ok(())
     }
 }
+
+/// Windows has no documented way to suspend a process.
+pub(in crate::processes) fn set_suspended(_: &Child, _: bool) -> io::Result<()> {
+    Err(io::ErrorKind::Unsupported.into())
+}
