@@ -5,6 +5,7 @@ mod block;
 mod entry;
 mod fetch;
 mod head;
+pub mod listed;
 mod verified;
 pub mod whole;
 

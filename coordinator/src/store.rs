@@ -85,7 +85,7 @@ pub use job::{JobAdded, JobClosed, JobEnd, JobRecord, JobStage, NewJob, SubsetRe
 pub use lease::Lease;
 pub use ledger::{
     BlockRecord, Contradicted, CutEntry, Dropped, EntryKind, InputsOf, NamedBlob, NewBlock,
-    NextBlock, PolicyRecord, Queued, QueuedFact, Stored, StoredTask, Voided,
+    NextBlock, PolicyRecord, Queued, QueuedFact, Stored, StoredTask, Urgency, Voided,
 };
 pub use long_task::{LongTaskChanges, LongTaskRecord};
 pub use node::{NodeDelta, NodeRow};
@@ -232,6 +232,7 @@ pub struct Store {
     repairs: Arc<blob::repair::Repairs>,
     /// Wakes the sealer when entries are queued.
     queue_grew: Arc<Notify>,
+    readers: Arc<ledger::readers::Readers>,
     /// Wakes those who follow sources.
     source_changes: Arc<watch::Sender<()>>,
     /// Changes when somebody asks to read a source.
@@ -400,6 +401,7 @@ impl Store {
             output_writes: Arc::default(),
             repairs: Arc::default(),
             queue_grew: Arc::default(),
+            readers: Arc::default(),
             source_changes: Arc::default(),
             request_changes: Arc::default(),
             program_status: Arc::default(),

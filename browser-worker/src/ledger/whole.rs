@@ -13,7 +13,7 @@ use crate::verifier_worker::{Verifiers, VerifiersError};
 use futures_util::future::{Either, select};
 use futures_util::{StreamExt as _, stream};
 use page_protocol::ledger::{
-    CheckError, ContributionCounter, Contributor, NotFetched, PinnedLedger, VerificationProgress,
+    CheckError, ContributionCounter, Contributor, Coverage, NotFetched, PinnedLedger, VerificationProgress,
     VerificationState,
 };
 use page_protocol::submit::Fault;
@@ -188,7 +188,8 @@ impl<'a, T: Fn(VerificationProgress)> Run<'a, T> {
             self.good.0.borrow_mut().extend(good);
             for entry in entries {
                 if let Some(counter) = &mut self.counter {
-                    counter.push(Statement::read(chain, &entry).as_ref());
+                    let index = self.log.verifier().next_index();
+                    counter.push(index, Statement::read(chain, &entry).as_ref());
                 }
                 self.log.push(entry, &self.good).await?;
             }
@@ -233,7 +234,7 @@ impl<'a, T: Fn(VerificationProgress)> Run<'a, T> {
                 .counter
                 .as_ref()
                 .filter(|_| is_whole)
-                .map(ContributionCounter::contribution),
+                .map(|counter| counter.contribution(self.checkpoint.size, Coverage::WholeLedger)),
             verified: verified::extent_of(self.log.verifier()),
             size: self.checkpoint.size,
             state,

@@ -15,12 +15,14 @@ use super::pinned::Pinned;
 use super::port::Port;
 use super::proof::check_files;
 use super::stop::Stop;
-use crate::ledger::{answer, whole};
+use crate::ledger::{answer, listed, whole};
 use account::Account;
 use data_page::DataPage;
 use job_form::JobForm;
 use job_page::JobPage;
-use page_protocol::ledger::{Contributor, PinnedLedger};
+
+use futures_util::future::{Either, select};
+use page_protocol::ledger::{Contributor, Coverage, PinnedLedger, VerificationProgress, VerificationState};
 use page_protocol::submit::{
     ErrorCode, FromSubmitter, PageError, RequestKind, SourceRequest, StandingJobRequest,
     ToSubmitter,
@@ -347,16 +349,32 @@ const fn request_kind(message: &ToSubmitter) -> RequestKind {
 struct LedgerCheck(RefCell<Option<Stop>>);
 
 impl LedgerCheck {
-    /// Verifies the whole ledger, unless a verification is already running.
-    async fn run(&self, port: &Port, kept: &PinnedLedger, count: Option<Contributor>) {
+    /// Verifies the ledger or counts votes, unless a verification is already running.
+    async fn run(&self, port: &Port, kept: &PinnedLedger, count: Option<(Contributor, Coverage)>) {
         if self.0.borrow().is_some() {
             return;
         }
         let stop = Stop::default();
-        let stopped = stop.stopped();
+        let mut stopped = stop.stopped();
         self.0.replace(Some(stop));
         let tell = |state| port.post(&FromSubmitter::Whole(Box::new(state)));
-        whole::verify(kept, count, stopped, tell).await;
+        let mut last = None;
+        if let Some((of, Coverage::Listed)) = count {
+            let counting = std::pin::pin!(listed::count(kept, of, &tell));
+            last = match select(&mut stopped, counting).await {
+                Either::Left(_) => Some(VerificationProgress {
+                    verified: None,
+                    size: 0,
+                    state: VerificationState::Ended,
+                    contribution: None,
+                }),
+                Either::Right((last, _)) => last,
+            };
+        }
+        match last {
+            Some(last) => tell(last),
+            None => whole::verify(kept, count.map(|(of, _)| of), stopped, tell).await,
+        }
         self.0.replace(None);
     }
 

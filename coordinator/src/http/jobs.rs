@@ -43,6 +43,7 @@ async fn own_job(api: &Api, caller: &Caller, id: JobId) -> Result<JobRecord, Api
     let record = record.filter(|record| caller.may_see(record.job.submitter_key));
     let record = record.ok_or_else(|| ApiError::not_found("job"))?;
     caller.read_once(api)?;
+    api.store.ledger_note_reader(&record);
     Ok(record)
 }
 
@@ -75,6 +76,9 @@ pub(super) async fn seen_job(
     let record = api.store.job_get(id).await?;
     let record = record.ok_or_else(|| withheld(viewer))?;
     check_sight(api, viewer, &record, sight).await?;
+    if sight == Sight::Result {
+        api.store.ledger_note_reader(&record);
+    }
     Ok(record)
 }
 

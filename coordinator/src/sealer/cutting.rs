@@ -1,11 +1,11 @@
 //! Cuts the next block from the queue (LEDGER.md section 4): at 500 entries, at 2 MiB, or when the
 //! first entry has waited for the block timeout. A quiet ledger records the start and the end of a
-//! job at once.
+//! job at once, and results that nobody is reading wait longer.
 
 use super::ban_evidence::BlockEvidence;
 use super::block::{Block, new_block};
 use super::{Report, RoundExit, Sealer, SealerExit};
-use crate::store::{CutEntry, EntryKind, NextBlock, Queued, QueuedFact, Store, StoreError};
+use crate::store::{CutEntry, EntryKind, NextBlock, Queued, QueuedFact, Store, StoreError, Urgency};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::Digest;
 use shared::job::SignedJob;
@@ -22,6 +22,11 @@ use tokio::time::Instant;
 const MAX_BLOCK_BYTES: u64 = 2 << 20;
 /// Shortest time between two looks at the queue while a block waits for more entries.
 const PAUSE: Duration = Duration::from_millis(15);
+/// Results that nobody is reading wait for this many block timeouts. Each block costs several
+/// kilobytes of disk for ever, so a steady trickle of results must share blocks.
+const UNREAD_TIMEOUTS: u32 = 40;
+/// Limit of that wait. It is well below the time after which the ledger counts as stalled.
+const MAX_UNREAD_WAIT: Duration = Duration::from_secs(10);
 
 impl Sealer {
     /// Waits for entries and cuts them into a block. The store has the block when this returns.
@@ -72,21 +77,25 @@ impl Sealer {
         }
     }
 
-    /// Time for cutting the next block: at once if it is full, otherwise one block timeout after
-    /// its first entry came. If a job waits for it, it is cut as early as `block_rate` allows.
+    /// Time for cutting the next block: at once if it is full, otherwise some time after its
+    /// first entry came. If a job waits for it, it is cut as early as `block_rate` allows.
     pub(super) fn cut_at(&mut self, next: Option<NextBlock>, now: Instant) -> Option<Instant> {
         let Some(next) = next else {
             self.pending_since = None;
             return None;
         };
         let since = *self.pending_since.get_or_insert(now);
-        let timeout_at = since + self.config.block_timeout;
-        Some(if next.is_full {
-            now
-        } else if next.is_awaited {
-            timeout_at.min(self.block_rate.next_at(now))
-        } else {
-            timeout_at
+        if next.is_full {
+            return Some(now);
+        }
+        let timeout = self.config.block_timeout;
+        Some(match next.urgency {
+            Urgency::Unread => {
+                let longer = (timeout * UNREAD_TIMEOUTS).min(MAX_UNREAD_WAIT);
+                since + timeout.max(longer)
+            }
+            Urgency::Ordinary => since + timeout,
+            Urgency::JobWaits => (since + timeout).min(self.block_rate.next_at(now)),
         })
     }
 

@@ -9,6 +9,7 @@ mod lost;
 mod policy;
 pub(super) mod queue;
 mod read;
+pub(super) mod readers;
 mod refused;
 mod reuse;
 mod stored;
@@ -16,7 +17,7 @@ mod taken;
 mod unsealed;
 pub(super) mod void;
 
-pub use block::{BlockRecord, CutEntry, InputsOf, NewBlock, NextBlock};
+pub use block::{BlockRecord, CutEntry, InputsOf, NewBlock, NextBlock, Urgency};
 pub use policy::PolicyRecord;
 pub use read::{NamedBlob, Queued, QueuedFact};
 pub use refused::Dropped;

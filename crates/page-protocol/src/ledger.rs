@@ -3,7 +3,7 @@
 
 mod contribution;
 
-pub use contribution::{Contribution, ContributionCounter, Contributor};
+pub use contribution::{Contribution, ContributionCounter, Contributor, Coverage};
 pub use shared::ledger::log::pinned::{EarlierHead, PinnedLedger, PinnedPolicy};
 
 use super::submit::Fault;

@@ -252,8 +252,8 @@ pub enum ToSubmitter {
     VerifyLedger {
         /// Pinned state of the ledger.
         kept: Box<PinnedLedger>,
-        /// Also count the votes of this volunteer. That begins at block 0, and keeps no progress.
-        count: Option<super::ledger::Contributor>,
+        /// Count the votes of this volunteer, in these entries. That keeps no progress.
+        count: Option<(super::ledger::Contributor, super::ledger::Coverage)>,
     },
     /// Stop the verification. Its progress is kept.
     StopVerifying,

@@ -14,6 +14,8 @@ use tokio::time::interval;
 /// How often the trusted time is saved. If the saved time is more than 2 minutes old at a restart,
 /// the clock seems to be ahead.
 const KEEP_TIME: Duration = Duration::from_mins(1);
+/// Entries of the log that a regular scrub takes.
+const SCRUB_PORTION: u64 = 1_000_000;
 
 /// Intervals of a storage node's maintenance.
 #[derive(Debug, Clone, Copy)]
@@ -24,7 +26,7 @@ pub struct MaintenanceIntervals {
     pub recover: Duration,
     /// Between deletions of expired outputs and unused blobs.
     pub clean: Duration,
-    /// Between comparisons of all records with their hashes.
+    /// Between comparisons of records with their hashes.
     pub scrub: Duration,
     /// Pause after each compared record.
     pub scrub_pause: Duration,
@@ -100,21 +102,18 @@ impl MaintenanceIntervals {
     }
 
     /// The first scrub waits until the busy time after the start is over, unless a damaged record
-    /// is found before.
+    /// is found before. That record may be anywhere, so the whole log is scrubbed then.
     async fn scrub_regularly(&self, node: &StorageNode, peers: &Peers) {
         let mut wait = self.look;
         loop {
-            tokio::select! {
-                () = tokio::time::sleep(wait) => {}
-                () = node.damage.wait_for_record() => {}
-            }
-            match node.scrub(&peers.links(node), self.scrub_pause).await {
+            let entries = tokio::select! {
+                () = tokio::time::sleep(wait) => SCRUB_PORTION,
+                () = node.damage.wait_for_record() => u64::MAX,
+            };
+            let others = peers.links(node);
+            match node.scrub_portion(&others, self.scrub_pause, entries).await {
                 Ok(scrubbed) => {
-                    tracing::info!(
-                        storage.node = node.name(),
-                        ?scrubbed,
-                        "compared all records"
-                    );
+                    tracing::info!(storage.node = node.name(), ?scrubbed, "compared the records");
                 }
                 Err(error) => {
                     tracing::error!(storage.node = node.name(), %error, "comparing the records failed");

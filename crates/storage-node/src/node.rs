@@ -24,6 +24,7 @@ mod prepare;
 mod recover;
 mod restored;
 mod reuse;
+mod node_entries;
 mod scrub;
 mod state;
 
@@ -411,7 +412,21 @@ impl StorageNode {
     /// Compares every record with its hash and repairs damaged ones. Sleeps for `pause` after each
     /// record, so that other work is not delayed.
     pub async fn scrub(&self, others: &[Link], pause: Duration) -> Result<ScrubReport> {
-        Scrub { node: self, others }.run(pause).await
+        let node = self;
+        Scrub { node, others, pause }.all().await
+    }
+
+    /// Like [`Self::scrub`], but takes only this many entries of the log. The next call continues
+    /// with the entries before them, also after a restart.
+    pub async fn scrub_portion(
+        &self,
+        others: &[Link],
+        pause: Duration,
+        entries: u64,
+    ) -> Result<ScrubReport> {
+        let node = self;
+        let scrub = Scrub { node, others, pause };
+        scrub.next_portion(entries).await
     }
 
     /// Expires the outputs of jobs that ended more than `keep_days` ago, and deletes blobs that

@@ -254,6 +254,7 @@ pub fn routes() -> OpenApiRouter<LedgerReads> {
         .routes(routes!(blocks::one))
         .routes(routes!(entries::entry))
         .routes(routes!(entries::proof))
+        .routes(routes!(entries::of_node))
         .routes(routes!(find::find))
         .routes(routes!(notices::evidence))
         .routes(routes!(notices::restored))

@@ -99,7 +99,8 @@ pub(crate) struct ServeArgs {
     /// first start after the restore
     #[arg(long, value_name = "REASON", value_parser = reason)]
     declare_restored: Option<String>,
-    /// Most milliseconds to wait for more entries before creating a ledger block
+    /// Milliseconds to wait for more entries before creating a ledger block. Results that nobody
+    /// is reading wait 40 times as long, up to 10 seconds
     #[arg(long, value_name = "MS", default_value = "250", value_parser = clap::value_parser!(u64).range(1..=60_000))]
     block_timeout: u64,
     /// Address that browsers use, if it differs from the listen address; requests for other hosts

@@ -91,6 +91,31 @@ pub struct EntryView {
     pub entry: Vec<u8>,
 }
 
+/// `GET ledger/nodes/{key}`: a page of the entries that concern one volunteer.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct NodeEntries {
+    /// Entries that name the volunteer, the headers of their blocks, and the Voids of the Certs
+    /// among them, by index.
+    pub entries: Vec<ProvenEntry>,
+    /// Pass this as `from` to get the next page.
+    pub next: Option<u64>,
+}
+
+/// An entry with the proof that it is in the log.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct ProvenEntry {
+    /// Its index in the log.
+    pub index: u64,
+    /// Its canonical bytes.
+    #[serde(with = "bytes64")]
+    #[cfg_attr(feature = "openapi", schema(value_type = String, format = Byte))]
+    pub entry: Vec<u8>,
+    /// Audit path in the log of the requested size, from the leaf's sibling upwards.
+    pub path: Vec<Digest>,
+}
+
 /// `GET ledger/restored`: notices of a ledger that lost entries and was restored from copies,
 /// oldest first.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,6 +1,8 @@
 //! Ledger facts: what must be known to check the next block. The caller loads them from a database
 //! or keeps them in memory, and the rules do no I/O.
 
+mod tasks;
+
 use super::cut::Tip;
 use super::entry::Entry;
 use super::entry::ban::Ban;
@@ -21,6 +23,8 @@ use crate::vote::Vote;
 use crate::vote::cert::Cert;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+pub(super) use tasks::JobTasks;
+pub use tasks::{TaskFact, TaskFacts};
 
 /// The newest block.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -55,19 +59,6 @@ pub struct JobFact {
     pub failed: u32,
 }
 
-/// A task that has a Cert or Fail, or that was decided again by a Reuse entry.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct TaskFact {
-    /// Index of the newest entry that decided it.
-    pub index: u64,
-    /// Whether that entry is a Cert with status 0, or a Reuse entry.
-    pub accepted: bool,
-    /// Whether that entry is a void Cert. [`Facts::is_void`] also covers results that were taken.
-    pub void: bool,
-    /// The earlier job and its task, if that entry is a Reuse entry.
-    pub of: Option<(JobId, u32)>,
-}
-
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ProgramFact {
     /// Index of the Prog entry.
@@ -88,7 +79,7 @@ pub struct Facts {
     /// The policy of the next block; `None` before block 0.
     pub policy: Option<PolicyInForce>,
     pub jobs: BTreeMap<JobId, JobFact>,
-    pub tasks: BTreeMap<(JobId, u32), TaskFact>,
+    pub tasks: TaskFacts,
     /// Results that undecided tasks took from earlier jobs, by job and first task.
     /// [`Facts::decision`] looks a task up.
     pub reused: BTreeMap<(JobId, u32), ReusedRange>,
@@ -131,7 +122,7 @@ impl Facts {
             tip: Tip::default(),
             policy: None,
             jobs: BTreeMap::new(),
-            tasks: BTreeMap::new(),
+            tasks: TaskFacts::default(),
             reused: BTreeMap::new(),
             is_partial: false,
             leaves: BTreeMap::new(),
@@ -252,7 +243,7 @@ impl Facts {
     /// The newest decision about a task: a Cert, a Fail, or a Reuse entry.
     pub fn decision(&self, job_id: JobId, task: u32) -> Option<TaskFact> {
         if let Some(fact) = self.tasks.get(&(job_id, task)) {
-            return Some(*fact);
+            return Some(fact);
         }
         let ((of, first), range) = self.reused.range(..=(job_id, task)).next_back()?;
         let at = task.checked_sub(*first)?;
@@ -285,7 +276,7 @@ impl Facts {
             ranges.flat_map(|(id, first, end)| (*first..*end).map(move |task| (*id, task)));
         let tasks = needs.tasks.iter().copied().chain(in_ranges);
         let of = tasks.filter_map(|(job_id, task)| self.decision(job_id, task)?.of);
-        of.filter(|of| !self.tasks.contains_key(of)).collect()
+        of.filter(|of| self.tasks.get(of).is_none()).collect()
     }
 
     /// What the check of `entries` looks up about the sources that they read. Call this after jobs

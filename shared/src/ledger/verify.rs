@@ -112,7 +112,7 @@ impl LedgerVerifier {
     /// Number of tasks that were computed. Those that only took a result of an earlier job are
     /// left out.
     pub fn tasks(&self) -> usize {
-        self.facts.tasks.len()
+        self.facts.tasks.count()
     }
 
     /// What the newest version of a source says.
@@ -259,8 +259,8 @@ impl LedgerVerifier {
         });
         let ranges = self.facts.reused.iter();
         let ranges = ranges.map(|((id, _), range)| (*id, range.of_job));
-        let tasks = self.facts.tasks.iter();
-        let tasks = tasks.filter_map(|((id, _), fact)| Some((*id, fact.of?.0)));
+        let tasks = self.facts.tasks.taken.iter();
+        let tasks = tasks.map(|((id, _), (of, _))| (*id, *of));
         for (id, of) in subsets.chain(ranges).chain(tasks) {
             if !has_ended(&id)
                 && let Some(of) = ended.get_mut(&of)

@@ -47,13 +47,16 @@ me-ranking-results = Results
 me-ranking-credit = Credit
 me-ranking-what = The ranking lists only members who have a name and chose to appear in it.
 me-certificate = Certificate
-me-certificate-lead = Your browser verifies the whole ledger and counts the results that this volunteer signed.
+me-certificate-lead = Your browser finds the results that this volunteer signed on the ledger, and counts them.
 me-certificate-cost =
     { $count ->
-        [one] This downloads the ledger’s { $count } entry.
-       *[other] This downloads the ledger’s { $count } entries. You can stop at any time.
+        [one] A complete check downloads the ledger’s { $count } entry.
+       *[other] A complete check downloads the ledger’s { $count } entries. You can stop at any time.
     }
 me-certificate-count = Count the results
+me-certificate-count-whole = Check the whole ledger
+me-certificate-counting = Searched { $done } of { $size } entries
+me-certificate-listed = The server listed this volunteer’s entries, and each was proven to be on the ledger. Only a check of the whole ledger shows that it left out no revocation or ban.
 me-certificate-print = Print
 me-certificate-wrong-address = The number after “entries=” in this address is wrong. Compare it with the certificate.
 me-certificate-too-short = This ledger has fewer entries than the address says. The certificate was not made from this ledger.

@@ -41,9 +41,12 @@ me-ranking-results = 结果
 me-ranking-credit = 贡献
 me-ranking-what = 排行榜只包含有名字并且选择参加的成员。
 me-certificate = 证书
-me-certificate-lead = 您的浏览器会验证整个账本，并统计这位志愿者签署的结果。
-me-certificate-cost = 这需要下载账本的 { $count } 条记录。可以随时停止。
+me-certificate-lead = 您的浏览器会在账本中找到这位志愿者签署的结果，并进行统计。
+me-certificate-cost = 完整核查需要下载账本的 { $count } 条记录。可以随时停止。
 me-certificate-count = 在账本中统计
+me-certificate-count-whole = 核查整个账本
+me-certificate-counting = 已查找 { $done } / { $size } 条记录
+me-certificate-listed = 这位志愿者的记录由服务器列出，每一条都已证明在账本中。只有核查整个账本，才能确认服务器没有遗漏撤销或封禁记录。
 me-certificate-print = 打印
 me-certificate-wrong-address = 地址中“entries=”后面的数字不对。请与证书核对。
 me-certificate-too-short = 这个账本的记录比地址里说的少。那份证书不是根据它制作的。

@@ -5,7 +5,7 @@ use super::ask::read_verified_range;
 use super::pinned;
 use crate::submitter::use_submitter;
 use page_protocol::ledger::{
-    Contribution, Contributor, Head, VerificationProgress, VerificationState, VerifiedRange,
+    Contribution, Contributor, Coverage, Head, VerificationProgress, VerificationState, VerifiedRange,
 };
 use page_protocol::submit::{FromSubmitter, ToSubmitter};
 use std::cell::Cell;
@@ -19,10 +19,10 @@ pub(crate) struct LedgerVerification {
     pub(crate) verified: Option<VerifiedRange>,
     /// `None` if it was not started since the page was opened.
     pub(crate) state: Option<VerificationState>,
-    /// The votes that were to be counted, once all of the ledger is verified.
+    /// The votes that were to be counted, once the count is complete.
     pub(crate) contribution: Option<Contribution>,
-    /// Starts, or goes on. With a volunteer it starts at block 0, and counts their votes.
-    pub(crate) begin: Callback<Option<Contributor>>,
+    /// Starts, or goes on. With a volunteer it counts their votes.
+    pub(crate) begin: Callback<Option<(Contributor, Coverage)>>,
     pub(crate) stop: Callback<()>,
 }
 
@@ -57,7 +57,7 @@ pub(crate) fn use_ledger_verification(head: &Head) -> LedgerVerification {
     }
     let begin = {
         let (submitter, progress, verified) = (submitter.clone(), progress.setter(), *range);
-        Callback::from(move |count: Option<Contributor>| {
+        Callback::from(move |count: Option<(Contributor, Coverage)>| {
             let Some(kept) = pinned::load().map(Box::new) else {
                 return; // a head is pinned before it is shown
             };

@@ -1,5 +1,6 @@
-//! A certificate to print. Its figures do not come from the server: this browser verifies the whole
-//! ledger, and counts the volunteer's votes. Whoever opens its address does the same.
+//! A certificate to print. Its figures do not come from the server: this browser counts the
+//! volunteer's votes in entries that it has found on the ledger. Whoever opens its address does the
+//! same.
 
 use crate::api;
 use crate::browser;
@@ -16,7 +17,7 @@ use crate::polling::use_polled_every;
 use crate::route::use_query_value;
 use crate::shell::page_title::PageTitle;
 use crate::texts::{Texts, use_texts};
-use page_protocol::ledger::{Contribution, Contributor, Head, VerificationState};
+use page_protocol::ledger::{Contribution, Contributor, Coverage, Head, VerificationState};
 use shared::ids::{JobId, NodeKey};
 use std::rc::Rc;
 use yew::prelude::*;
@@ -77,13 +78,14 @@ fn Count(CountProps { head, of }: &CountProps) -> Html {
         // Fails only in frames, which the policy forbids.
         let _ = browser::window().print();
     });
+    let count = |coverage| verification.begin.reform(move |_| Some((of, coverage)));
     let done = verification.verified.map_or(0, |range| range.size);
     html! {
         <div class="stack">
             { failure(&texts, verification.state.as_ref()) }
             if verification.state == Some(VerificationState::Running) {
                 <progress aria-labelledby="counting" max={head.size.to_string()} value={done.to_string()} />
-                <p class="note" id="counting">{ texts.say_with("ledger-whole-running", [("done", done.into()), ("size", head.size.into())]) }</p>
+                <p class="note" id="counting">{ texts.say_with("me-certificate-counting", [("done", done.into()), ("size", head.size.into())]) }</p>
                 <p><button type="button" onclick={verification.stop.reform(|_| ())}>{ texts.say("ledger-whole-stop") }</button></p>
             } else if let Some(counted) = counted {
                 if of.entries != u64::MAX && of.entries != counted.of.entries {
@@ -91,9 +93,12 @@ fn Count(CountProps { head, of }: &CountProps) -> Html {
                 }
                 { certificate(&texts, head, &counted, name, &titles, &address.url) }
                 <p class="no-print"><button type="button" id="print" class="primary" onclick={print}>{ texts.say("me-certificate-print") }</button></p>
+                if counted.coverage == Coverage::Listed {
+                    <p class="note no-print">{ texts.say_with("me-certificate-cost", [("count", head.size.into())]) }</p>
+                    <p class="no-print"><button type="button" id="count-whole" onclick={count(Coverage::WholeLedger)}>{ texts.say("me-certificate-count-whole") }</button></p>
+                }
             } else {
-                <p>{ texts.say_with("me-certificate-cost", [("count", head.size.into())]) }</p>
-                <p><button type="button" id="count-votes" class="primary" onclick={verification.begin.reform(move |_| Some(of))}>{ texts.say("me-certificate-count") }</button></p>
+                <p><button type="button" id="count-votes" class="primary" onclick={count(Coverage::Listed)}>{ texts.say("me-certificate-count") }</button></p>
             }
         </div>
     }
@@ -139,6 +144,9 @@ fn certificate(
                 <dt>{ texts.say("me-certificate-check") }</dt><dd><code id="certificate-address">{ address }</code>{ code }</dd>
             </dl>
             <p class="note">{ texts.say_with("me-certificate-limits", [("count", entries.into())]) }</p>
+            if counted.coverage == Coverage::Listed {
+                <p class="note" id="only-listed">{ texts.say("me-certificate-listed") }</p>
+            }
             if counted.revoked_since > 0 {
                 <p class="notice">{ texts.say_with("me-certificate-revoked", [("count", counted.revoked_since.into())]) }</p>
             }

@@ -133,6 +133,9 @@ impl JobStream {
     /// the end of the job.
     async fn read(&mut self) -> Result<usize, ApiError> {
         let record = self.api.store.job_get(self.job).await?;
+        if let Some(record) = &record {
+            self.api.store.ledger_note_reader(record);
+        }
         let events = self.api.store.events_after(self.job, self.seen, BATCH);
         let events = events.await?;
         for event in &events {

@@ -1,7 +1,7 @@
 //! Tests when a block is cut and which entries it has (LEDGER.md section 4).
 
 use super::world::{AT_ONCE, NEVER, World, evidence};
-use crate::store::NextBlock;
+use crate::store::{NextBlock, Urgency};
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -53,7 +53,7 @@ async fn a_few_entries_are_cut_a_time_after_the_first_of_them() {
         Some(NextBlock {
             last: 1,
             is_full,
-            is_awaited: false,
+            urgency: Urgency::Ordinary,
         })
     };
     assert_eq!(sealer.cut_at(None, began), None);
@@ -73,13 +73,32 @@ async fn a_block_that_a_job_waits_for_is_cut_at_once_unless_the_ledger_is_busy()
     let next = Some(NextBlock {
         last: 1,
         is_full: false,
-        is_awaited: true,
+        urgency: Urgency::JobWaits,
     });
     assert_eq!(sealer.cut_at(next, now), Some(now));
     for _ in 0..100 {
         sealer.block_rate.count(now);
     }
     assert_eq!(sealer.cut_at(next, now), Some(now + timeout));
+}
+
+#[tokio::test]
+async fn unread_results_wait_ten_seconds_unless_a_reader_comes() {
+    let world = World::new().await;
+    let timeout = Duration::from_millis(250);
+    let (mut sealer, _reports) = world.sealer(timeout, world.links()).await;
+    let began = Instant::now();
+    let next = |urgency| {
+        Some(NextBlock {
+            last: 1,
+            is_full: false,
+            urgency,
+        })
+    };
+    let unread = sealer.cut_at(next(Urgency::Unread), began);
+    assert_eq!(unread, Some(began + Duration::from_secs(10)));
+    let read = sealer.cut_at(next(Urgency::Ordinary), began + Duration::from_secs(3));
+    assert_eq!(read, Some(began + timeout));
 }
 
 #[tokio::test]

@@ -221,7 +221,7 @@ impl Store {
         let one_more = i64::from(max_entries).saturating_add(1);
         let sizes = bind!(with_ready(SIZES, ready), one_more);
         let (mut last, mut entries, mut bytes) = (None, 0, 0_u64);
-        let mut is_awaited = false;
+        let mut urgency = Urgency::Unread;
         for row in sizes.fetch_all(&self.reader).await? {
             bytes = bytes.saturating_add(row.number("bytes")?);
             if let Some(last) = last
@@ -231,20 +231,31 @@ impl Store {
                 return Ok(Some(NextBlock {
                     last,
                     is_full,
-                    is_awaited,
+                    urgency,
                 }));
             }
             last = Some(row.signed("num")?);
             entries += 1;
-            let kind = EntryKind::of_number(row.signed("kind")?);
-            is_awaited |= matches!(kind, Some(EntryKind::Job | EntryKind::Done));
+            urgency = urgency.max(self.urgency_of(&row)?);
         }
         let is_full = entries >= max_entries || bytes >= max_bytes;
         Ok(last.map(|last| NextBlock {
             last,
             is_full,
-            is_awaited,
+            urgency,
         }))
+    }
+
+    fn urgency_of(&self, queued: &AnyRow) -> Result<Urgency> {
+        Ok(match EntryKind::of_number(queued.signed("kind")?) {
+            Some(EntryKind::Job | EntryKind::Done) => Urgency::JobWaits,
+            Some(EntryKind::Cert | EntryKind::Fail)
+                if !self.readers.await_job(queued.signed("job")?) =>
+            {
+                Urgency::Unread
+            }
+            _ => Urgency::Ordinary,
+        })
     }
 
     /// The entries of the next block: those up to queue number `last`.
@@ -312,8 +323,18 @@ pub struct NextBlock {
     pub last: i64,
     /// Whether no other entry fits, so that the block need not wait for more.
     pub is_full: bool,
-    /// Whether it has a Job or a Done, so that a job cannot start or end before it is stored.
-    pub is_awaited: bool,
+    /// That of its most urgent entry.
+    pub urgency: Urgency,
+}
+
+/// How soon an entry should be stored.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Urgency {
+    /// A Cert or Fail of a job that nobody is reading.
+    Unread,
+    Ordinary,
+    /// A Job or a Done: the job cannot start or end before it is stored.
+    JobWaits,
 }
 
 /// Whose inputs storage nodes must hold before its entry is cut.

@@ -84,7 +84,7 @@ pub struct NamedBlob {
 macro_rules! select_sizes {
     ($($which:tt)*) => {
         concat!(
-            "SELECT q.num, q.kind, COALESCE(length(q.body), length(d.entry), length(j.signed), length(p.signed), 0) \
+            "SELECT q.num, q.kind, q.job, COALESCE(length(q.body), length(d.entry), length(j.signed), length(p.signed), 0) \
              + COALESCE(d.output_len, 0) + CASE q.kind WHEN 12 THEN q.task * 32 ELSE 0 END \
              + COALESCE((SELECT b.len FROM blobs b WHERE b.sha256 = j.leaves_sha256), 0) \
              + COALESCE((SELECT b.len FROM source_versions v JOIN blobs b ON b.sha256 = v.leaves_sha256 \

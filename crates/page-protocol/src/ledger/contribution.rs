@@ -16,10 +16,20 @@ pub struct Contributor {
     pub entries: u64,
 }
 
+/// Which entries a count reads.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Coverage {
+    /// Those that the server lists for the volunteer. Each is proven, but the list may lack some.
+    Listed,
+    /// All of them, checked against every rule.
+    WholeLedger,
+}
+
 /// The agreeing votes of a volunteer in Certs that are not void.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Contribution {
     pub of: Contributor,
+    pub coverage: Coverage,
     /// Number of these votes.
     pub results: u64,
     /// Number of their jobs.
@@ -36,12 +46,10 @@ pub struct Contribution {
     pub period: Option<[UnixMs; 2]>,
 }
 
-/// Counts a [`Contribution`]. It must get all entries in order.
+/// Counts a [`Contribution`]. It must get a Cert before its Void and before its block's header.
 #[derive(Debug)]
 pub struct ContributionCounter {
     of: Contributor,
-    /// Index of the next entry.
-    next: u64,
     /// Job and fuel of each Cert with the volunteer's vote, by index.
     certs: BTreeMap<u64, (JobId, u64)>,
     /// Time of each block with such a Cert, by the index of its header.
@@ -54,7 +62,6 @@ impl ContributionCounter {
     pub const fn new(of: Contributor) -> Self {
         Self {
             of,
-            next: 0,
             certs: BTreeMap::new(),
             times: BTreeMap::new(),
             revoked_since: 0,
@@ -62,11 +69,9 @@ impl ContributionCounter {
         }
     }
 
-    /// Takes the next entry; `None` if it cannot be read. A Void counts also after the last entry
-    /// that was asked for, so a certificate shows no result that was revoked since.
-    pub fn push(&mut self, statement: Option<&Statement>) {
-        let index = self.next;
-        self.next = index.saturating_add(1);
+    /// Takes an entry; `None` if it cannot be read. A Void counts also after the last entry that
+    /// was asked for, so a certificate shows no result that was revoked since.
+    pub fn push(&mut self, index: u64, statement: Option<&Statement>) {
         match statement {
             Some(Statement::Cert(cert))
                 if index < self.of.entries
@@ -94,8 +99,8 @@ impl ContributionCounter {
         }
     }
 
-    /// The contribution so far. It names no more entries than there were.
-    pub fn contribution(&self) -> Contribution {
+    /// The contribution in a ledger of `size` entries.
+    pub fn contribution(&self, size: u64, coverage: Coverage) -> Contribution {
         let time_of = |cert: Option<&u64>| self.times.range(cert?..).next().map(|(_, time)| *time);
         let mut jobs = BTreeMap::<JobId, u64>::new();
         for (job, _) in self.certs.values() {
@@ -108,9 +113,10 @@ impl ContributionCounter {
         top_jobs.truncate(TOP_JOBS);
         Contribution {
             of: Contributor {
-                entries: self.of.entries.min(self.next),
+                entries: self.of.entries.min(size),
                 ..self.of
             },
+            coverage,
             results: self.certs.len() as u64,
             jobs: job_count,
             top_jobs,
@@ -166,10 +172,10 @@ mod tests {
             node_key: NodeKey([1; 32]),
             entries: u64::MAX,
         });
-        for job in [1, 2, 3, 4, 5, 6, 6] {
-            counter.push(Some(&cert(job, 1, [1, 2])));
+        for (index, job) in (0..).zip([1, 2, 3, 4, 5, 6, 6]) {
+            counter.push(index, Some(&cert(job, 1, [1, 2])));
         }
-        let found = counter.contribution();
+        let found = counter.contribution(7, Coverage::Listed);
         let expected = [(6, 2), (1, 1), (2, 1), (3, 1), (4, 1)];
         let expected = expected.map(|(job, results)| (JobId([job; 32]), results));
         assert_eq!((found.jobs, found.top_jobs), (6, expected.to_vec()));
@@ -182,14 +188,14 @@ mod tests {
             entries: 1,
         });
         for (key, banned, expected) in [(2, true, false), (1, true, true), (1, false, false)] {
-            counter.push(Some(&Statement::Ban(Ban {
+            counter.push(1, Some(&Statement::Ban(Ban {
                 node_key: NodeKey([key; 32]),
                 banned,
                 until_ms: None,
                 evidence_index: None,
                 reason: String::new(),
             })));
-            assert_eq!(counter.contribution().was_banned, expected);
+            assert_eq!(counter.contribution(2, Coverage::Listed).was_banned, expected);
         }
     }
 
@@ -214,10 +220,10 @@ mod tests {
                 node_key: NodeKey([1; 32]),
                 entries: entries_asked,
             });
-            for entry in &entries {
-                counter.push(Some(entry));
+            for (index, entry) in (0..).zip(&entries) {
+                counter.push(index, Some(entry));
             }
-            let found = counter.contribution();
+            let found = counter.contribution(6, Coverage::Listed);
             (
                 found.of.entries,
                 found.results,

@@ -3,8 +3,9 @@
 use super::Db;
 use crate::error::Result;
 use server::query::{Columns as _, sql};
-use shared::ids::Digest;
+use shared::ids::{Digest, NodeKey};
 use sqlx::sqlite::SqliteRow;
+use std::ops::Range;
 
 const JOB: &str = "SELECT idx, done_idx FROM jobs WHERE id = ?";
 const MODULE: &str =
@@ -18,6 +19,11 @@ const BEGINNING: &str = "SELECT id AS hash FROM jobs WHERE id BETWEEN ?1 AND ?2 
      UNION SELECT node_key FROM nodes WHERE node_key BETWEEN ?1 AND ?2 LIMIT ?3";
 const NODE: &str = "SELECT e.idx FROM node_entries e JOIN nodes n ON n.num = e.node \
      WHERE n.node_key = ? AND e.idx < ? ORDER BY e.idx DESC LIMIT ?";
+const NODE_IN_RANGE: &str = "SELECT e.idx FROM node_entries e JOIN nodes n ON n.num = e.node \
+     WHERE n.node_key = ? AND e.idx >= ? AND e.idx < ? ORDER BY e.idx LIMIT ?";
+const NODE_VOIDS: &str = "SELECT v.idx FROM voids v WHERE v.idx > ?2 AND v.cert_idx >= ?2 AND v.cert_idx < ?3 \
+     AND EXISTS (SELECT 1 FROM node_entries e JOIN nodes n ON n.num = e.node \
+     WHERE n.node_key = ?1 AND e.idx = v.cert_idx)";
 
 impl Db {
     /// Known hashes from `first` to `last`, at most `limit` of them.
@@ -81,6 +87,23 @@ impl Db {
         limit: u32,
     ) -> Result<Vec<u64>> {
         let query = sql!(NODE, node, before, limit);
+        indexes(&query.fetch_all(&self.reader).await?)
+    }
+
+    /// The first indexes in `range` of entries about a node.
+    pub(crate) async fn node_entries(
+        &self,
+        node: NodeKey,
+        range: Range<u64>,
+        limit: u32,
+    ) -> Result<Vec<u64>> {
+        let query = sql!(NODE_IN_RANGE, node, range.start, range.end, limit);
+        indexes(&query.fetch_all(&self.reader).await?)
+    }
+
+    /// Indexes of the Voids of those Certs in `certs` that have a vote of the node.
+    pub(crate) async fn node_voids(&self, node: NodeKey, certs: Range<u64>) -> Result<Vec<u64>> {
+        let query = sql!(NODE_VOIDS, node, certs.start, certs.end);
         indexes(&query.fetch_all(&self.reader).await?)
     }
 }

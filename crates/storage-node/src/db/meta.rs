@@ -17,6 +17,8 @@ const SIZE: &str =
 const PROMISED: &str = "promised";
 /// Time of the newest handover between copies of the coordinator. It is only ever raised.
 const HANDOVER: &str = "handover";
+/// Index of the first entry of the portion that was scrubbed last.
+const SCRUBBED: &str = "scrubbed";
 
 impl Db {
     pub(crate) async fn meta(&self, name: &'static str) -> Result<Option<Vec<u8>>> {
@@ -43,6 +45,15 @@ impl Db {
         }
         tx.commit().await?;
         Ok(known.max(told))
+    }
+
+    /// 0 if the next scrub begins at the head.
+    pub(crate) async fn scrubbed_down_to(&self) -> Result<u64> {
+        self.meta_number(SCRUBBED).await
+    }
+
+    pub(crate) async fn keep_scrubbed_down_to(&self, index: u64) -> Result<()> {
+        self.keep_meta(SCRUBBED, &index.to_be_bytes()).await
     }
 
     async fn meta_number(&self, name: &'static str) -> Result<u64> {

@@ -67,6 +67,11 @@ impl Damage {
         result
     }
 
+    /// Has all records scrubbed soon.
+    pub(super) fn ask_for_scrub(&self) {
+        self.found.notify_one();
+    }
+
     /// Whether a blob is damaged here and on all other nodes.
     pub(crate) fn is_lost(&self, sha256: Digest) -> bool {
         let lost = self.lost.lock().unwrap_or_else(PoisonError::into_inner);

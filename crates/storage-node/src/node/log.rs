@@ -40,7 +40,15 @@ impl Log {
 
     /// Computes the hashes of a proof plan from the tiles.
     pub(crate) async fn hashes(&self, plan: &Plan) -> Result<Vec<Digest>> {
-        let mut tiles: BTreeMap<TileId, Tile> = BTreeMap::new();
+        self.hashes_with(plan, &mut BTreeMap::new()).await
+    }
+
+    /// The same, for several plans that share the tiles that were read.
+    pub(super) async fn hashes_with(
+        &self,
+        plan: &Plan,
+        tiles: &mut BTreeMap<TileId, Tile>,
+    ) -> Result<Vec<Digest>> {
         for node in plan.needs() {
             let id = TileId::of_node(node);
             if !tiles.contains_key(&id)

@@ -1,5 +1,8 @@
-//! Scrub: compares all records with their hashes. Damaged ones are fetched from other storage nodes
-//! or computed again. Until then they are not served, and the records behind them stay usable.
+//! Scrub: compares records with their hashes. Damaged ones are fetched from other storage nodes or
+//! computed again. Until then they are not served, and the records behind them stay usable.
+//!
+//! The log grows for ever, so the regular scrub takes one portion of it at a time. Blobs expire, and
+//! every scrub takes them all.
 
 use super::{StorageNode, Wiped};
 use crate::body;
@@ -11,11 +14,14 @@ use crate::wire::ReadBlocks;
 use futures_util::StreamExt as _;
 use sha2::{Digest as _, Sha256};
 use shared::ids::{ChainId, DAY_MS, Digest, UnixMs};
-use shared::ledger::log::tiles::{Tile, TileId};
+use shared::ledger::log::tiles::{FULL_WIDTH, Tile, TileId};
+use std::ops::Range;
 use std::time::Duration;
 
 /// Blob hashes that are read in one query.
 const BLOBS: u32 = 256;
+/// The indexes of all entries.
+const WHOLE_LOG: Range<u64> = 0..u64::MAX;
 
 /// Result of a scrub.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -39,47 +45,72 @@ impl ScrubReport {
     }
 }
 
-/// One pass over all records of a node.
+/// One pass over the records of a node.
 pub(super) struct Scrub<'a> {
     pub(super) node: &'a StorageNode,
     pub(super) others: &'a [Link],
+    /// Sleep after each record, so that other work is not delayed.
+    pub(super) pause: Duration,
 }
 
 impl Scrub<'_> {
-    pub(super) async fn run(&self, pause: Duration) -> Result<ScrubReport> {
+    pub(super) async fn all(&self) -> Result<ScrubReport> {
         let number = self.node.damage.begin_scrub();
-        let scrubbed = self.walk(pause).await;
-        match &scrubbed {
-            Ok(_) => self.node.damage.end_scrub(number),
-            Err(error @ StorageError::Corrupt(_)) => {
-                self.node
-                    .damage
-                    .mark_database_damaged(&error.to_string(), None);
-            }
-            Err(_) => {}
+        let scrubbed = self.walk(&WHOLE_LOG).await;
+        if scrubbed.is_ok() {
+            self.node.damage.end_scrub(number);
+        }
+        self.report(scrubbed)
+    }
+
+    /// Portions go from the head downwards, so a log that grows quickly cannot keep the scrub from
+    /// its old blocks.
+    pub(super) async fn next_portion(&self, entries: u64) -> Result<ScrubReport> {
+        let size = self.node.view().place().size;
+        if size <= entries {
+            return self.all().await;
+        }
+        let end = match self.node.db.scrubbed_down_to().await? {
+            0 => size,
+            index => index.min(size),
+        };
+        let portion = end.saturating_sub(entries)..end;
+        let scrubbed = self.report(self.walk(&portion).await)?;
+        self.node.db.keep_scrubbed_down_to(portion.start).await?;
+        Ok(scrubbed)
+    }
+
+    fn report(&self, scrubbed: Result<ScrubReport>) -> Result<ScrubReport> {
+        if let Err(error @ StorageError::Corrupt(_)) = &scrubbed {
+            let why = error.to_string();
+            self.node.damage.mark_database_damaged(&why, None);
         }
         self.node.damage.report(scrubbed)
     }
 
-    async fn walk(&self, pause: Duration) -> Result<ScrubReport> {
+    /// Scrubs the blocks and tiles of these entries, and all blobs.
+    async fn walk(&self, entries: &Range<u64>) -> Result<ScrubReport> {
         let mut scrubbed = ScrubReport::default();
         let Some(chain) = self.node.view().chain else {
             return Ok(scrubbed);
         };
-        let mut height = 0;
-        while let Some(row) = self.node.db.block(height).await? {
+        let first = self.node.db.block_of(entries.start).await?;
+        let mut height = first.map_or(0, |row| row.height);
+        while let Some(row) = self.node.db.block(height).await?
+            && row.first_index < entries.end
+        {
             scrubbed.count(self.scrub_block(chain, &row).await?);
             height += 1;
-            tokio::time::sleep(pause).await;
+            tokio::time::sleep(self.pause).await;
         }
-        self.scrub_tiles(chain, &mut scrubbed).await?;
+        self.scrub_tiles(chain, entries, &mut scrubbed).await?;
         let mut after = 0;
         loop {
             let blobs = self.node.db.blobs_after(after, BLOBS).await?;
             for (num, sha256) in &blobs {
                 after = *num;
                 scrubbed.count(self.scrub_blob(*sha256).await?);
-                tokio::time::sleep(pause).await;
+                tokio::time::sleep(self.pause).await;
             }
             if blobs.is_empty() {
                 break;
@@ -144,25 +175,36 @@ impl Scrub<'_> {
         Ok(())
     }
 
-    /// Computes every tile again from the level below.
-    async fn scrub_tiles(&self, chain: ChainId, scrubbed: &mut ScrubReport) -> Result<()> {
+    /// Computes the tiles of these entries again, each from the level below.
+    async fn scrub_tiles(
+        &self,
+        chain: ChainId,
+        entries: &Range<u64>,
+        scrubbed: &mut ScrubReport,
+    ) -> Result<()> {
         let size = self.node.view().place().size;
+        let mut numbers = entries.start..entries.end.min(size);
         for level in 0..8 {
-            let mut n = 0;
-            loop {
+            let width = u64::from(FULL_WIDTH);
+            numbers = numbers.start / width..numbers.end.div_ceil(width);
+            for n in numbers.clone() {
                 let id = TileId { level, n };
                 let width = id.width_at(size);
-                if width == 0 {
-                    break;
+                if width > 0 {
+                    scrubbed.count(self.scrub_tile(chain, id, width, entries).await?);
                 }
-                scrubbed.count(self.scrub_tile(chain, id, width).await?);
-                n += 1;
             }
         }
         Ok(())
     }
 
-    async fn scrub_tile(&self, chain: ChainId, id: TileId, width: u16) -> Result<Option<bool>> {
+    async fn scrub_tile(
+        &self,
+        chain: ChainId,
+        id: TileId,
+        width: u16,
+        entries: &Range<u64>,
+    ) -> Result<Option<bool>> {
         let Some(expected) = rebuild::tile(&self.node.db, chain, id, width).await? else {
             // The level below is damaged and could not be repaired.
             return Ok(None);
@@ -177,6 +219,11 @@ impl Scrub<'_> {
         let stored = stored.and_then(|tile| tile.hashes.get(..wide).map(<[Digest]>::to_vec));
         if stored.as_ref() == Some(&expected) {
             return Ok(None);
+        }
+        if id.level > 0 && *entries != WHOLE_LOG {
+            // The fault may be in a tile below that is not in this portion.
+            self.node.damage.ask_for_scrub();
+            return Ok(Some(false));
         }
         tracing::error!(level = id.level, n = id.n, "a stored tile is damaged");
         let locked = self.node.lock_as(Wiped::Allowed).await?;

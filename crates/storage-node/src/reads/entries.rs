@@ -1,15 +1,16 @@
-//! `GET ledger/entries/{index}` and `ledger/proof/{index}`.
+//! `GET ledger/entries/{index}`, `ledger/proof/{index}` and `ledger/nodes/{key}`.
 
 use super::super::node::StorageNode;
 use super::{FOR_EVER, FRESH, LedgerReads, bytes, json, number, text};
-use axum::extract::{Path, State};
+use axum::extract::{Path, Query, State};
 use axum::http::header::{ACCEPT, VARY};
 use axum::http::{HeaderMap, HeaderName, Uri};
 use axum::response::{IntoResponse as _, Response};
 use server::problem::ApiError;
-use shared::api::ledger::EntryView;
-use shared::api::problem::Problem;
+use shared::api::ledger::{EntryView, NodeEntries};
+use shared::api::problem::{Problem, ProblemCode};
 use shared::crypto::merkle::leaf_hash;
+use shared::ids::NodeKey;
 use shared::ledger::entry::kind_of;
 
 const RAW: &str = "application/octet-stream";
@@ -72,6 +73,42 @@ pub(super) async fn proof(
             let proof = node.log.proof(index).await?;
             let proof = proof.ok_or_else(|| ApiError::not_found("entry with a quorum"))?;
             Ok(text(FRESH, proof.to_string()))
+        })
+        .await
+}
+
+/// Which part of the log to search.
+#[derive(Debug, serde::Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(super) struct NodeQuery {
+    /// Size of a checkpoint that you have verified. The audit paths lead to its root.
+    size: u64,
+    /// Index at which the page begins. Omit it for the first page.
+    from: Option<u64>,
+}
+
+/// The entries that concern one volunteer, each with its audit path.
+///
+/// The paths prove that these entries are on the ledger. They cannot prove that there are no others.
+#[utoipa::path(get, path = "/api/v1/ledger/nodes/{key}", tag = "ledger", params(("key" = NodeKey, Path), NodeQuery), responses(
+    (status = 200, body = NodeEntries), (status = 400, body = Problem), (status = 404, body = Problem),
+))]
+pub(super) async fn of_node(
+    State(reads): State<LedgerReads>,
+    Path(key): Path<String>,
+    Query(NodeQuery { size, from }): Query<NodeQuery>,
+    uri: Uri,
+) -> Result<Response, ApiError> {
+    let key: NodeKey = key.parse().map_err(|_| {
+        let detail = "a volunteer's key has 64 hexadecimal digits";
+        ApiError::new(ProblemCode::InvalidRequest, detail)
+    })?;
+    let from = from.unwrap_or(0).min(size);
+    reads
+        .answer(&uri, None, move |node| async move {
+            let page = node.log.node_entries(key, from, size).await?;
+            let page = page.ok_or_else(|| ApiError::not_found("log of this size"))?;
+            Ok(json(FRESH, page))
         })
         .await
 }

@@ -9,15 +9,16 @@ use axum::Router;
 use axum::body::{Body, to_bytes};
 use axum::extract::ConnectInfo;
 use axum::http::{Request, StatusCode};
-use shared::api::ledger::{BlockContent, BlocksPage, EntryView, Found};
+use shared::api::ledger::{BlockContent, BlocksPage, EntryView, Found, NodeEntries};
 use shared::crypto::codec::Canonical as _;
-use shared::crypto::merkle::{TreeHasher, leaf_hash};
+use shared::crypto::merkle::{TreeHasher, leaf_hash, verify_inclusion};
 use shared::ids::Digest;
 use shared::ledger::fixture;
 use shared::ledger::log::note::Note;
 use shared::ledger::log::policy_text::QuorumPolicy;
 use shared::ledger::log::proof::TlogProof;
 use shared::ledger::log::tiles::decode_bundle;
+use shared::vote::cert::Cert;
 use std::net::SocketAddr;
 use tower::ServiceExt as _;
 
@@ -199,6 +200,32 @@ async fn blocks_and_entries_are_shown_as_json_and_raw() {
     let raw = to_bytes(raw.into_body(), 1 << 20).await.unwrap();
     assert_eq!(raw, cert(1));
     assert_eq!(world.tip.head.unwrap().height, 4);
+}
+
+#[tokio::test]
+async fn the_entries_of_a_volunteer_come_with_their_voids_headers_and_paths() {
+    let (mut world, router) = world().await;
+    let (_, voided) = Cert::decode(&cert(1)).unwrap();
+    let void = fixture::referee::void(&voided, 7).encode(fixture::chain());
+    world.add(1, &[void]).await;
+    let (size, root) = (world.tip.size(), world.tip.tree.root());
+    let read = async |node: u8, query: String| -> Vec<u64> {
+        let path = format!("nodes/{}?{query}", fixture::node(node).node_key());
+        let page: NodeEntries = serde_json::from_slice(&ok(&router, &path).await).unwrap();
+        assert_eq!(page.next, None);
+        if query.starts_with(&format!("size={size}")) {
+            for one in &page.entries {
+                verify_inclusion(leaf_hash(&one.entry), one.index, size, &one.path, root).unwrap();
+            }
+        }
+        page.entries.iter().map(|one| one.index).collect()
+    };
+    assert_eq!(read(1, format!("size={size}")).await, [6, 7, 8, 9, 10, 11]);
+    assert_eq!(read(1, format!("size={size}&from=8")).await, [9, 10]);
+    assert_eq!(read(1, "size=9".to_owned()).await, [6, 7, 8]);
+    assert_eq!(read(99, format!("size={size}")).await, [0; 0]);
+    let beyond = format!("nodes/{}?size=99", fixture::node(1).node_key());
+    assert_eq!(get(&router, &beyond).await.0, StatusCode::NOT_FOUND);
 }
 
 #[tokio::test]

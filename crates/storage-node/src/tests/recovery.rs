@@ -283,6 +283,26 @@ async fn a_wiped_node_on_its_own_recovers_when_a_leader_offers_policy_zero() {
 }
 
 #[tokio::test]
+async fn regular_scrubs_go_through_the_log_in_portions_also_across_restarts() {
+    // Five blocks of two entries each.
+    let mut world = World::with_job(2).await;
+    world.add(1, &[cert(0)]).await;
+    world.add(1, &[cert(1)]).await;
+    let mut repaired = Vec::new();
+    for _ in 0..6 {
+        let damage = "UPDATE block_bodies SET body = zeroblob(length(body)) WHERE height = 2";
+        damage_rows(&world, damage).await;
+        let others = world.links(&[1]);
+        let scrub = world.first().scrub_portion(&others, Duration::ZERO, 4);
+        repaired.push(scrub.await.unwrap().repaired);
+        world.first().scrub(&others, Duration::ZERO).await.unwrap();
+        drop(others);
+        world.restart(0).await;
+    }
+    assert_eq!(repaired, [0, 1, 0, 0, 1, 0]);
+}
+
+#[tokio::test]
 async fn a_scrub_finds_damaged_records_and_fetches_them_again() {
     let mut world = World::with_job(2).await;
     world.add(1, &[cert(0), cert(1)]).await;

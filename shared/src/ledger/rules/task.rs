@@ -176,10 +176,11 @@ impl<S: Signatures> At<'_, S> {
     }
 
     fn void_decision(self, at: (JobId, u32)) {
-        let Some(task) = self.facts.tasks.get_mut(&at) else {
+        let Some(mut task) = self.facts.tasks.get(&at) else {
             return;
         };
         task.void = true;
+        self.facts.tasks.insert(at, task);
         if let Some(job) = self.facts.jobs.get_mut(&at.0) {
             let count = if task.accepted {
                 &mut job.accepted

@@ -10,11 +10,12 @@ use crate::ledger::cut::Tip;
 use crate::ledger::entry::ban::Ban;
 use crate::ledger::entry::policy::PolicyEntry;
 use crate::ledger::facts::{
-    Facts, Head, JobFact, PolicyInForce, ProgramFact, ReusedRange, SourceFact, StandingJobFact,
-    TaskFact, VersionFact,
+    Facts, Head, JobFact, JobTasks, PolicyInForce, ProgramFact, ReusedRange, SourceFact, StandingJobFact,
+    VersionFact,
 };
 use crate::ledger::log::note::{Note, NoteError};
 use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 /// Format version, the first byte of a state.
@@ -41,7 +42,7 @@ pub enum StateError {
 }
 
 #[derive(Serialize, Deserialize)]
-struct SavedState {
+struct SavedState<'a> {
     chain: ChainId,
     policy: Vec<u8>,
     certifier: Vec<u8>,
@@ -50,7 +51,7 @@ struct SavedState {
     time_ms: UnixMs,
     size: u64,
     roots: Vec<Digest>,
-    jobs: Vec<SavedJob>,
+    jobs: Vec<SavedJob<'a>>,
     programs: Vec<SavedProgram>,
     bans: Vec<Vec<u8>>,
     /// Empty if the newest block had no certificate yet.
@@ -58,7 +59,7 @@ struct SavedState {
 }
 
 #[derive(Serialize, Deserialize)]
-struct SavedJob {
+struct SavedJob<'a> {
     id: JobId,
     job: Vec<u8>,
     index: u64,
@@ -67,15 +68,7 @@ struct SavedJob {
     ended_ms: Option<UnixMs>,
     accepted: u32,
     failed: u32,
-    tasks: Vec<SavedTask>,
-}
-
-#[derive(Serialize, Deserialize)]
-struct SavedTask {
-    task: u32,
-    index: u64,
-    accepted: bool,
-    void: bool,
+    tasks: Cow<'a, JobTasks>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -142,24 +135,19 @@ impl LedgerVerifier {
             bans: facts.bans.values().map(|ban| ban.encode(chain)).collect(),
             certificate,
         };
-        let body = postcard::to_allocvec(&saved).ok()?;
         let sources = SavedSources {
             sources: facts.sources.clone(),
             versions: facts.versions.clone(),
             grants: facts.grants.clone(),
         };
-        let sources = postcard::to_allocvec(&sources).ok()?;
-        let tasks = facts.tasks.iter();
         let reuse = SavedReuse {
             reused: facts.reused.clone(),
-            taken: tasks
-                .filter_map(|(at, fact)| Some((*at, fact.of?)))
-                .collect(),
+            taken: facts.tasks.taken.clone(),
             standing_jobs: facts.standing_jobs.clone(),
         };
-        let reuse = postcard::to_allocvec(&reuse).ok()?;
-        let sums = postcard::to_allocvec(&facts.sums).ok()?;
-        Some([vec![FORMAT], body, sources, reuse, sums].concat())
+        // The parts follow each other, as postcard writes a tuple.
+        let parts = (saved, sources, reuse, &facts.sums);
+        postcard::to_extend(&parts, vec![FORMAT]).ok()
     }
 
     fn certified_size(&self) -> Option<u64> {
@@ -174,7 +162,7 @@ impl LedgerVerifier {
         if !(FORMAT_WITHOUT_SOURCES..=FORMAT).contains(format) {
             return Err(StateError::Format);
         }
-        let (saved, mut rest): (SavedState, _) = next_part(body)?;
+        let (saved, mut rest): (SavedState<'_>, _) = next_part(body)?;
         let chain = saved.chain;
         let mut facts = Facts::new(chain, false);
         if *format >= FORMAT_WITHOUT_REUSE {
@@ -184,12 +172,11 @@ impl LedgerVerifier {
             facts.grants = saved.grants;
             rest = end;
         }
-        let mut taken = BTreeMap::new();
         if *format >= FORMAT_WITHOUT_SUMS {
             let (saved, end): (SavedReuse, _) = next_part(rest)?;
             facts.reused = saved.reused;
             facts.standing_jobs = saved.standing_jobs;
-            taken = saved.taken;
+            facts.tasks.taken = saved.taken;
             rest = end;
         }
         if *format >= FORMAT {
@@ -213,9 +200,8 @@ impl LedgerVerifier {
             ended.extend(job.ended_ms.map(|at| (job.id, at)));
             restore_job(&mut facts, job)?;
         }
-        for (at, of) in taken {
-            let task = facts.tasks.get_mut(&at).ok_or(StateError::Format)?;
-            task.of = Some(of);
+        if facts.tasks.taken.keys().any(|at| facts.tasks.get(at).is_none()) {
+            return Err(StateError::Format);
         }
         for program in saved.programs {
             restore_program(&mut facts, program);
@@ -252,16 +238,7 @@ fn policy(chain: ChainId, bytes: &[u8]) -> Result<PolicyInForce, StateError> {
     Ok(PolicyInForce { entry, sha256 })
 }
 
-fn jobs_of(facts: &Facts, ended: &Ended) -> Vec<SavedJob> {
-    let mut tasks: BTreeMap<JobId, Vec<SavedTask>> = BTreeMap::new();
-    for ((job_id, task), fact) in &facts.tasks {
-        tasks.entry(*job_id).or_default().push(SavedTask {
-            task: *task,
-            index: fact.index,
-            accepted: fact.accepted,
-            void: fact.void,
-        });
-    }
+fn jobs_of<'a>(facts: &'a Facts, ended: &Ended) -> Vec<SavedJob<'a>> {
     let jobs = facts.jobs.iter().map(|(id, fact)| SavedJob {
         id: *id,
         job: fact.job.encode(facts.chain),
@@ -271,21 +248,15 @@ fn jobs_of(facts: &Facts, ended: &Ended) -> Vec<SavedJob> {
         ended_ms: ended.get(id).copied(),
         accepted: fact.accepted,
         failed: fact.failed,
-        tasks: tasks.remove(id).unwrap_or_default(),
+        tasks: facts.tasks.jobs.get(id).map(Cow::Borrowed).unwrap_or_default(),
     });
     jobs.collect()
 }
 
-fn restore_job(facts: &mut Facts, saved: SavedJob) -> Result<(), DecodeError> {
+fn restore_job(facts: &mut Facts, saved: SavedJob<'_>) -> Result<(), DecodeError> {
     let (_, job) = Job::decode(&saved.job)?;
-    for task in saved.tasks {
-        let fact = TaskFact {
-            index: task.index,
-            accepted: task.accepted,
-            void: task.void,
-            of: None,
-        };
-        facts.tasks.insert((saved.id, task.task), fact);
+    if *saved.tasks != JobTasks::default() {
+        facts.tasks.jobs.insert(saved.id, saved.tasks.into_owned());
     }
     let fact = JobFact {
         index: saved.index,

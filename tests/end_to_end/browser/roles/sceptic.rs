@@ -42,6 +42,10 @@ fn a_sceptic_reads_what_happened_and_counts_the_votes_of_a_certificate_again() {
     };
     assert_eq!(count(), (5, 1), "it does not go on after what is verified");
     let printed = browser.text("#certificate-address").unwrap();
+    browser.until_has("#only-listed");
+    browser.click("#count-whole");
+    browser.until_has("#certificate:not(:has(#only-listed))");
+    assert_eq!(browser.number("#certified-results"), 5);
 
     primes("500..700", &[]);
     browser.open(&printed);

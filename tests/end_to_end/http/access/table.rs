@@ -295,6 +295,10 @@ impl Table<'_> {
         }
         let hash = format!("hash={}", Digest::of(INPUT));
         self.open("GET ledger/find").query(&hash).or(&[404]);
+        self.open("GET ledger/nodes/{key}")
+            .of(Digest::NONE)
+            .query("size=1")
+            .or(&[404]);
     }
 
     fn submitters(&mut self) {

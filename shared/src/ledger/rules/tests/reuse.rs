@@ -29,7 +29,7 @@ fn a_job_is_complete_with_results_that_were_there() {
     let (mut book, lender, taker) = reused();
     book.add(&[reuse_entry(&taker, &lender, 0, 0, 3)]);
     assert_eq!(accepted(&book, &taker), 3);
-    assert_eq!(book.facts.tasks.len(), 3, "the three of the earlier job");
+    assert_eq!(book.facts.tasks.count(), 3, "the three of the earlier job");
     book.add(&[done(&taker, 3)]);
 }
 
@@ -80,8 +80,8 @@ fn a_check_asks_for_the_certificates_behind_taken_results() {
     let needs = crate::ledger::facts::needs(&book.facts, &decoded);
     assert!(book.facts.missing_lenders(&needs).is_empty());
     let mut facts = book.facts.clone();
-    let lenders: Vec<(JobId, u32)> = facts.tasks.keys().copied().collect();
-    facts.tasks.clear();
+    let lender: JobId = *facts.tasks.jobs.keys().next().unwrap();
+    facts.tasks = crate::ledger::facts::TaskFacts::default();
     let missing = facts.missing_lenders(&needs);
-    assert_eq!(missing.into_iter().collect::<Vec<_>>(), [lenders[1]]);
+    assert_eq!(missing.into_iter().collect::<Vec<_>>(), [(lender, 1)]);
 }

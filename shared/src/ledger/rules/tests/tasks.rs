@@ -55,5 +55,5 @@ fn a_cert_can_be_void_within_its_own_block() {
     let index = book.log.len() as u64;
     let entries = [good(0).encode(chain()), void_at(index)];
     book.add(&entries);
-    assert!(book.facts.tasks[&(id_of(&job()), 0)].void);
+    assert!(book.facts.tasks.get(&(id_of(&job()), 0)).unwrap().void);
 }
