@@ -2,16 +2,21 @@
 #     docker build --tag manyhands .
 FROM rust:1.95-slim-bookworm AS build
 RUN rustup target add wasm32-unknown-unknown wasm32-wasip1
+# They fetch the sources of the program `python`.
+RUN apt-get update && apt-get install --yes --no-install-recommends curl npm python3-pip
 WORKDIR /source
 COPY . .
 # A new volume takes the owner of the folder that it hides, so the image has an empty one.
 RUN cargo xtask build && mkdir /data
+RUN target/release/manyhands program add-python --local --data /python && chmod a+r /python/python.*
 
 FROM debian:bookworm-slim
-# For PostgreSQL with a certificate of a public authority.
+# For servers with a certificate of a public authority.
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 COPY --from=build --chown=1000:1000 /data /data
 COPY --from=build /source/target/release/manyhands /usr/local/bin/
+# `program add-python` finds it there, and needs no other tool.
+COPY --from=build /python/python.wasm /python/python.licenses /usr/local/share/manyhands/
 USER 1000:1000
 ENV MANYHANDS_DATA=/data MANYHANDS_CACHE=/data/cache
 VOLUME /data

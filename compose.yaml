@@ -1,10 +1,11 @@
-# A coordinator at http://127.0.0.1:8080, with its data in a volume:
+# A coordinator at http://127.0.0.1:8080, with three volunteers of its own and its data in a volume:
 #     docker compose up --build --detach
 name: manyhands
 
 services:
   coordinator:
     build: .
+    command: [ "serve", "--listen", "0.0.0.0:8080", "--volunteers", "3" ]
     volumes:
       - data:/data
     ports:

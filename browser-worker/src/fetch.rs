@@ -13,7 +13,7 @@ use std::time::Duration;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{
-    AbortController, ReadableStreamDefaultReader, Request, RequestCache, RequestCredentials,
+    AbortController, ReadableStreamDefaultReader, Request, RequestCache,
     RequestInit, RequestRedirect, Response, WorkerGlobalScope,
 };
 
@@ -148,8 +148,8 @@ pub async fn post_json(url: &str, json: &str) -> Result<Result<(), String>, JsVa
     Ok(Err(refusal.unwrap_or_else(status)))
 }
 
-/// Sends a request without cookies, and refuses redirects. The server has `extra_time` more than
-/// usual to begin its answer.
+/// Sends a request, and refuses redirects. The server has `extra_time` more than usual to begin its
+/// answer. Cookies go along as usual, because a proxy with a login needs them.
 pub async fn send(
     url: &str,
     init: &RequestInit,
@@ -161,7 +161,6 @@ pub async fn send(
         timer: Rc::default(),
     };
     init.set_redirect(RequestRedirect::Error);
-    init.set_credentials(RequestCredentials::Omit);
     init.set_signal(Some(&watch.controller.signal()));
     let request = Request::new_with_str_and_init(url, init)?;
     for (name, value) in headers {

@@ -16,7 +16,6 @@ use server::problem::ApiError;
 use shared::api::health::DiskHealth;
 use shared::api::problem::ProblemCode;
 use shared::text::size_words::bytes as in_words;
-use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -62,7 +61,7 @@ impl Room {
     pub(crate) fn new(folders: &[Folder]) -> Self {
         let mut disks = std::collections::BTreeMap::<_, Vec<_>>::new();
         for folder in folders {
-            let device = std::fs::metadata(&folder.path).map(|found| found.dev());
+            let device = platform::files::identity(&folder.path).map(|(device, _)| device);
             disks.entry(device.ok()).or_default().push(folder.clone());
         }
         Self {

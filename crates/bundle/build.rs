@@ -1,8 +1,8 @@
 //! Chooses the folder whose pages and programs are embedded, and rewrites the programs.
 //!
-//! `cargo xtask` fills `embedded` before it builds the binary. If that is empty, or older than its
-//! sources, a release build such as `cargo install` makes them here. Other builds take what there
-//! is, so that `cargo check` and `cargo test` are quick in a fresh clone.
+//! `cargo xtask` fills `embedded` before it builds the binary. If that is empty, plain cargo makes
+//! them here. A release build such as `cargo install` also does so whenever their sources have
+//! changed. Other builds do not, so that `cargo check` stays quick while you edit.
 
 #[path = "../../xtask/src/programs.rs"]
 #[expect(dead_code, reason = "xtask uses the rest")]
@@ -136,28 +136,31 @@ fn folder(output: &Path) -> Result<PathBuf, String> {
     println!("cargo::rerun-if-changed=embedded");
     let package = directory("CARGO_MANIFEST_DIR")?;
     let embedded = package.join("embedded");
-    let is_release = env::var_os("PROFILE").is_some_and(|profile| profile == "release");
-    if !is_release {
-        return Ok(embedded);
-    }
     println!("cargo::rerun-if-env-changed={AS_IT_IS}");
     if env::var_os(AS_IT_IS).is_some() {
         return Ok(embedded);
     }
+    let is_release = env::var_os("PROFILE").is_some_and(|profile| profile == "release");
+    if !is_release {
+        if is_newer_than(&embedded, None) {
+            return Ok(embedded);
+        }
+        return build(output, "debug-pages");
+    }
     for source in SOURCES {
         println!("cargo::rerun-if-changed=../../{source}");
     }
-    if is_current(&embedded) {
-        return Ok(embedded);
-    }
-    build(output)
-}
-
-/// Whether there are pages and programs that are newer than all sources. After an update of the
-/// checkout, those of an earlier build are not.
-fn is_current(embedded: &Path) -> bool {
+    // After an update of the checkout, the files of an earlier build are older than their sources.
     let sources = SOURCES.iter().map(|source| cargo::workspace().join(source));
     let changed = sources.filter_map(|source| last_change(&source)).max();
+    if is_newer_than(&embedded, changed) {
+        return Ok(embedded);
+    }
+    build(output, "release-pages")
+}
+
+/// Whether there are pages and programs, and they are newer than the time `changed`.
+fn is_newer_than(embedded: &Path, changed: Option<SystemTime>) -> bool {
     let is_newer = |part| last_change(&embedded.join(part)) > changed;
     is_newer("programs") && (!HAS_PAGES || is_newer("web"))
 }
@@ -178,8 +181,9 @@ fn last_change(path: &Path) -> Option<SystemTime> {
 }
 
 /// Makes programs and pages. All output goes below `output`: the checkout may be read-only, and this
-/// cargo holds the lock of its own target directory.
-fn build(output: &Path) -> Result<PathBuf, String> {
+/// cargo holds the lock of its own target directory. `pages_task` is the task of xtask that makes the
+/// pages.
+fn build(output: &Path, pages_task: &str) -> Result<PathBuf, String> {
     wasm_targets::install()?;
     let (embedded, target) = (output.join("embedded"), output.join("target"));
     programs::build(&embedded.join("programs"), &target, Kernels::Without)
@@ -193,7 +197,7 @@ fn build(output: &Path) -> Result<PathBuf, String> {
         "--package",
         "xtask",
         "--",
-        "release-pages",
+        pages_task,
     ])
     .arg(embedded.join("web"))
     .env("CARGO_TARGET_DIR", target)
@@ -229,6 +233,8 @@ mod cargo {
             // Flags and target of the binary are wrong for wasm and for xtask.
             .env("CARGO_ENCODED_RUSTFLAGS", "")
             .env_remove("CARGO_BUILD_TARGET")
+            // `cargo clippy` sets it.
+            .env_remove("RUSTC_WORKSPACE_WRAPPER")
             // Cargo reads instructions from stdout.
             .stdout(io::stderr());
         command

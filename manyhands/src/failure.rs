@@ -219,6 +219,7 @@ fn of_client(error: &ClientError) -> Exit {
         },
         ClientError::Tls(_)
         | ClientError::NotUnderstood { .. }
+        | ClientError::TooLargeForProxy { .. }
         | ClientError::File { .. }
         | ClientError::Browser(_) => Exit::Failed,
     }
@@ -239,6 +240,13 @@ pub(super) fn tell_usage_error(
             let tip = ContextValue::Strings(in_groups);
             error.insert(ContextKind::SuggestedSubcommand, tip);
         }
+    }
+    if error.kind() == ErrorKind::UnknownArgument
+        && let Some(ContextValue::String(word)) = error.get(ContextKind::InvalidArg)
+        && std::path::Path::new(word).is_file()
+    {
+        let tip = "for several files, repeat the option, as in --input a.csv --input b.csv, or name their folder";
+        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
     }
     if form == Form::Json && error.use_stderr() {
         let text = error.render().to_string();

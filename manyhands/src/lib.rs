@@ -54,6 +54,7 @@ mod sum;
 mod task_size;
 mod token;
 mod toolchain;
+mod verbosity_args;
 mod volunteer;
 mod wildcards;
 
@@ -67,6 +68,7 @@ use terminal::console::{self, Console};
 use terminal::small_file;
 
 const EXAMPLES: &str = "Examples:\n  \
+    manyhands demo\n  \
     manyhands serve --data ./data\n  \
     manyhands volunteer --url http://127.0.0.1:8080 --data ./vol1 --slots 2\n  \
     manyhands job submit --program wordcount --input book.txt --wait --output counts.tsv\n  \

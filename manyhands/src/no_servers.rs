@@ -15,6 +15,8 @@ const HOW_TO_GET: &str = "this manyhands was built without the coordinator and t
 #[derive(Debug, Subcommand)]
 pub(super) enum ServerCommand {
     #[command(about = ABOUT)]
+    Demo(AnyArgs),
+    #[command(about = ABOUT)]
     Serve(AnyArgs),
     #[command(about = ABOUT)]
     Storage(AnyArgs),

@@ -96,7 +96,7 @@ pub(super) fn write_output_dir(
     };
     let is_empty = bytes == 0 && outputs.iter().all(|output| output.files.is_empty());
     let (count, bytes, folder) = (counted(files.len(), "file"), size(bytes), folder.display());
-    console.say(&format!(
+    console.status(&format!(
         "Wrote {count} with {bytes} in all to {folder}{replaced}{others}"
     ));
     if is_empty && !files.is_empty() {

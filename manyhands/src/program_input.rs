@@ -33,6 +33,9 @@ pub(super) struct InputArgs {
     /// Input file, directory (read recursively) or - for standard input; can be repeated
     #[arg(long, value_name = "FILE", conflicts_with = "range")]
     input: Vec<PathBuf>,
+    /// Temporary input files, each with its name in messages.
+    #[arg(skip)]
+    titles: Vec<(PathBuf, String)>,
     /// How to split the input into tasks: lines:SIZE[:steady], bytes:SIZE,
     /// records:SEP:SIZE[:steady], csv:SIZE[:steady], lines:count=N, csv:count=N,
     /// fasta:SIZE[:overlap=N] or files [default: the program's split, with fewer lines per task if
@@ -106,6 +109,7 @@ impl InputArgs {
     pub(super) fn standard_input() -> Self {
         Self {
             input: vec![STANDARD_INPUT.into()],
+            titles: Vec::new(),
             split: None,
             encoding: None,
             sheet: None,
@@ -119,9 +123,10 @@ impl InputArgs {
         }
     }
 
-    /// The same options, with these files as the input.
-    pub(super) fn with_input(self, input: Vec<PathBuf>) -> Self {
-        Self { input, ..self }
+    /// The same options, with these files as the input. Messages use their titles.
+    pub(super) fn with_titled_input(self, titles: Vec<(PathBuf, String)>) -> Self {
+        let input = titles.iter().map(|(path, _)| path.clone()).collect();
+        Self { input, titles, ..self }
     }
 
     /// Fails if the program takes no data, or not with this split.
@@ -287,7 +292,10 @@ impl InputArgs {
             return Ok(ProgramInput::Files(nothing));
         }
         let split = choose_split(&manifest.splits, self.split.clone()).map_err(refused)?;
-        let files = InputFiles::open(&self.input, split, chunk_bytes)?;
+        let mut files = InputFiles::open(&self.input, split, chunk_bytes)?;
+        for (path, title) in &self.titles {
+            files.set_title(path, title);
+        }
         self.converted(files, needs)
     }
 }

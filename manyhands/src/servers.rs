@@ -3,6 +3,7 @@
 mod backup;
 mod blob_args;
 mod copy_progress;
+mod demo;
 mod log;
 mod referee;
 mod replay;
@@ -13,17 +14,18 @@ mod storage;
 pub(super) use replay::ReplayArgs;
 
 use crate::print::write_line;
-use crate::signals::listen;
 use anyhow::Result;
 use clap::Subcommand;
-use std::io::{self, IsTerminal as _};
+use std::io;
 use std::sync::Arc;
-use tokio::signal::unix::SignalKind;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum ServerCommand {
+    /// Try Manyhands alone: start a server with its own volunteers, and open it in your browser
+    #[command(before_help = demo::EXAMPLES)]
+    Demo(demo::DemoArgs),
     /// Run a coordinator
     #[command(before_help = serve::EXAMPLES)]
     Serve(Box<serve::ServeArgs>),
@@ -48,6 +50,7 @@ impl ServerCommand {
 
     pub(super) async fn run(self) -> Result<()> {
         match self {
+            Self::Demo(args) => args.run().await,
             Self::Serve(args) => args.run().await,
             Self::Storage(args) => args.run().await,
             Self::Backup(args) => args.run().await,
@@ -68,10 +71,12 @@ fn line_of_server(text: &str) -> Result<()> {
 
 /// Notifies on SIGHUP, which `systemctl reload` sends when a certificate was renewed. If SIGHUP
 /// means that the terminal was closed, the process stops cleanly instead.
+#[cfg(unix)]
 fn reload_on_signal(stop: CancellationToken) -> Result<Arc<Notify>> {
+    use std::io::IsTerminal as _;
     let reload = Arc::new(Notify::new());
     let told = reload.clone();
-    let mut hangup = listen(SignalKind::hangup())?;
+    let mut hangup = crate::signals::listen(tokio::signal::unix::SignalKind::hangup())?;
     let has_terminal = || io::stdin().is_terminal() || io::stderr().is_terminal();
     let began_with_one = has_terminal();
     tokio::spawn(async move {
@@ -84,4 +89,11 @@ fn reload_on_signal(stop: CancellationToken) -> Result<Arc<Notify>> {
         }
     });
     Ok(reload)
+}
+
+/// Windows has no such signal, so a renewed certificate needs a restart.
+#[cfg(windows)]
+#[expect(clippy::unnecessary_wraps, reason = "has the signature for Unix")]
+fn reload_on_signal(_stop: CancellationToken) -> Result<Arc<Notify>> {
+    Ok(Arc::default())
 }

@@ -4,7 +4,7 @@ use super::failure::usage;
 use anyhow::Result;
 use platform::signals::Signals;
 use std::time::Duration;
-#[cfg(feature = "server")]
+#[cfg(all(unix, feature = "server"))]
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -13,7 +13,7 @@ use tokio_util::sync::CancellationToken;
 /// group.
 const ONE_REQUEST: Duration = Duration::from_secs(1);
 
-#[cfg(feature = "server")]
+#[cfg(all(unix, feature = "server"))]
 pub(super) fn listen(kind: SignalKind) -> Result<Signal> {
     signal(kind).map_err(|error| cannot_receive(&error))
 }

@@ -35,7 +35,7 @@ pub(super) fn size_tasks(
             let is_listed = matches!(trial.input.cut, InputCut::Range(_))
                 && units != Counts::from(units.first());
             let now = with_units(units);
-            console.say(&if is_listed {
+            console.status(&if is_listed {
                 format!(
                     "Later numbers take longer, so tasks start as with {now} and then get smaller."
                 )

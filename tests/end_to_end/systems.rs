@@ -2,6 +2,7 @@
 
 mod ci_script;
 mod client_only;
+mod demo;
 mod emulated;
 mod installed;
 mod service;

@@ -31,6 +31,7 @@ fn all_pages() -> Vec<PathBuf> {
         "clients/python/README.md",
     ];
     let mut pages = pages(&root().join("docs"));
+    pages.extend(self::pages(&root().join("examples")));
     pages.extend(top.map(|name| root().join(name)));
     pages
 }

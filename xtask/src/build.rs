@@ -25,12 +25,15 @@ pub(crate) fn release() -> Result<()> {
 
 /// Builds everything for the demo. A release would take much longer, and the demo would not be much
 /// faster: what computes in it is optimised in every profile (Cargo.toml).
-pub(crate) fn trial() -> Result<()> {
+pub(crate) fn trial(target: &Path) -> Result<PathBuf> {
     step("C compiler", tools::c_compiler)?;
     embed_programs(Kernels::Without)?;
-    step("web part", || {
-        web::build(Size::Unoptimised, &embedded().join("web"))
-    })?;
+    debug_pages(&embedded().join("web"))?;
+    unoptimised_binary(target)
+}
+
+/// Builds `manyhands` with what is embedded now, and returns its file.
+pub(crate) fn unoptimised_binary(target: &Path) -> Result<PathBuf> {
     step("manyhands", || {
         let mut build = cargo::command(&["build", "--locked", "--workspace", "--bin", "manyhands"]);
         // There are no examples, but asking for them enables the features of dev-dependencies (The
@@ -38,7 +41,8 @@ pub(crate) fn trial() -> Result<()> {
         // tokio and everything above it again.
         build.arg("--examples");
         cargo::finish(cargo::compiled_once(build))
-    })
+    })?;
+    Ok(target.join(format!("debug/manyhands{}", std::env::consts::EXE_SUFFIX)))
 }
 
 /// The folder that the crate `bundle` embeds.
@@ -55,6 +59,11 @@ pub(crate) fn embed(kernels: Kernels) -> Result<()> {
 /// `cargo xtask release-pages`: the web part of a release, built into `folder`.
 pub(crate) fn release_pages(folder: &Path) -> Result<()> {
     step("web part", || web::build(Size::Small, folder))
+}
+
+/// `cargo xtask debug-pages`: the web part of the demo, built into `folder`.
+pub(crate) fn debug_pages(folder: &Path) -> Result<()> {
+    step("web part", || web::build(Size::Unoptimised, folder))
 }
 
 /// `cargo xtask web`: the pages and the browser's workers.

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 /// Arguments of cargo that select this form.
-pub(crate) const FORM: [&str; 4] = [
+const FORM: [&str; 4] = [
     "--locked",
     "--package",
     "manyhands",

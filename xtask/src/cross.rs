@@ -1,8 +1,8 @@
-//! Compiles `manyhands` without the server for other systems: with MinGW-w64 for Windows, and with
+//! Compiles `manyhands` for other systems: with MinGW-w64 for Windows, and with
 //! zig for macOS and for old versions of glibc.
 
-use crate::cargo::{self, compiled_once};
-use crate::{client_only, tools, wasm_targets};
+use crate::cargo::{self, Metadata, compiled_once};
+use crate::{tools, wasm_targets};
 use anyhow::{Context as _, Error, Result};
 use clap::ValueEnum;
 use clap::builder::PossibleValue;
@@ -15,7 +15,7 @@ const GLIBC: &str = "2.28";
 /// The first macOS for Apple silicon.
 const MACOS: &str = "11.0";
 /// The frameworks of macOS that our dependencies use. Linking fails if one is missing here.
-const FRAMEWORKS: [&str; 3] = ["CoreFoundation", "IOKit", "Security"];
+const FRAMEWORKS: [&str; 4] = ["CoreFoundation", "IOKit", "Security", "SystemConfiguration"];
 
 /// An operating system on a kind of processor.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -90,7 +90,7 @@ impl System {
         }
     }
 
-    /// Builds the binary with the programs that are in `crates/bundle/embedded`, and returns its file.
+    /// Builds the binary with the programs and pages in `crates/bundle/embedded`, and returns its file.
     pub(crate) fn build(self, target: &Path, profile: Profile) -> Result<PathBuf> {
         let (flag, folder) = match profile {
             Profile::Release => ("--release", "release"),
@@ -111,22 +111,49 @@ impl System {
         };
         // This replaces the user's flags: with `target-cpu=native`, other machines would crash.
         build.env("CARGO_ENCODED_RUSTFLAGS", rustc_flags.join("\u{1f}"));
-        build.args(client_only::FORM);
+        build.args(["--locked", "--package", "manyhands"]);
         cargo::finish(compiled_once(build))?;
         Ok(target.join(triple).join(folder).join(self.binary_name()))
     }
 }
 
-/// `cargo build` with zig as C compiler and linker. cargo-zigbuild reads these variables in its
-/// src/zig/locate.rs and src/zig/wrapper.rs.
+/// `cargo xtask cross-check`: lints the binary and xtask for Windows, and checks everything with its
+/// tests for macOS.
+pub(crate) fn check() -> Result<()> {
+    let target = Metadata::of_workspace()?.target_directory()?;
+    System::Windows.install_tools(&target)?;
+    let packages = ["--package", "manyhands", "--package", "xtask"];
+    let mut windows = cargo::linted(&["check", "--locked", "--target", System::Windows.triple()]);
+    windows.args(packages);
+    cargo::finish(compiled_once(windows))?;
+
+    System::MacOs.install_tools(&target)?;
+    // The same as `cargo check`, with zig as the C compiler of build scripts.
+    let mut macos = Command::new(target.join(tools::BIN).join("cargo-zigbuild"));
+    macos
+        .current_dir(cargo::workspace())
+        .env("MANYHANDS_EMBED_AS_IT_IS", "1")
+        .args(["check", "--locked", "--workspace", "--all-targets"])
+        .args(["--test", "end_to_end", "--target", System::MacOs.triple()]);
+    use_zig(&mut macos, &target)?;
+    cargo::finish(compiled_once(macos))
+}
+
+/// `cargo build` with zig as C compiler and linker.
 fn zigbuild(target: &Path, profile_flag: &str, triple: &str) -> Result<Command> {
-    let bin = target.join(tools::BIN);
     let mut build = cargo::command(&["zigbuild", profile_flag, "--target", triple]);
-    build
+    use_zig(&mut build, target)?;
+    Ok(build)
+}
+
+/// cargo-zigbuild reads these variables in its src/zig/locate.rs and src/zig/wrapper.rs.
+fn use_zig(command: &mut Command, target: &Path) -> Result<()> {
+    let bin = target.join(tools::BIN);
+    command
         .env("PATH", tools::path_with(&bin)?)
         .env("CARGO_ZIGBUILD_ZIG_COMMAND", bin.join("zig"))
         .env("MACOSX_DEPLOYMENT_TARGET", MACOS);
-    Ok(build)
+    Ok(())
 }
 
 /// Flags of rustc that link for macOS without Apple's SDK.

@@ -1,4 +1,4 @@
-//! `cargo xtask demo`: a whole job on one machine, with one liar among four volunteers.
+//! `cargo xtask demo`: `manyhands demo` with a fourth volunteer that lies, and a whole job.
 
 mod corpus;
 mod interrupt;
@@ -22,16 +22,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-/// Addresses of the volunteers. Each is in its own /24 network, so that all may vote on the same
-/// task.
-const VOLUNTEERS: [Ipv4Addr; 4] = [
-    Ipv4Addr::new(127, 0, 1, 1),
-    Ipv4Addr::new(127, 0, 2, 1),
-    Ipv4Addr::new(127, 0, 3, 1),
-    Ipv4Addr::new(127, 0, 4, 1),
-];
-/// Index of the volunteer that lies.
-const LIAR: usize = 3;
+/// The three volunteers of `manyhands demo`, and the liar.
+const VOLUNTEERS: u64 = 4;
 /// Longest time for the coordinator to start, and for the volunteers to join.
 const START_LIMIT: Duration = Duration::from_mins(1);
 
@@ -51,12 +43,8 @@ pub(crate) struct DemoArgs {
 /// Builds everything and runs the demo. Fails if the result differs from a local run.
 pub(crate) fn run(args: &DemoArgs) -> Result<()> {
     port_is_free(args.port)?;
-    if !args.private {
-        addresses_exist()?;
-    }
-    build::trial()?;
     let target = Metadata::read()?.target_directory()?;
-    let binary = target.join("debug").join("manyhands");
+    let binary = build::trial(&target)?;
     let folder = target.join("demo").join(args.port.to_string());
     run_with(binary, folder, args, &Interrupt::listen()?)
 }
@@ -105,12 +93,13 @@ fn run_with(
             "input: the first 32 MiB of .rs files of all packages",
             || corpus::write(&metadata.package_folders()?, &input),
         )?;
-        demo.start(&mut processes, interrupt)?;
+        demo.start(&mut processes, interrupt, args)?;
         let counts = demo.count_words(&mut processes, interrupt, &input)?;
         demo.show(&mut processes, interrupt, &input, &counts)?;
     }
     if !args.once {
         println!("page: {}", demo.server.url());
+        println!("logs: {}", demo.folder.display());
         println!("serving on until Ctrl-C");
         processes.watch(interrupt)?;
     }
@@ -143,39 +132,27 @@ impl Demo {
     }
 
     /// Starts the coordinator and the volunteers, and waits until all are connected.
-    fn start(&self, processes: &mut Processes, interrupt: &Interrupt) -> Result<()> {
-        step("start of the coordinator", || {
-            let mut serve = self.manyhands(&["serve", "--listen", &self.server.address()]);
-            serve.arg("--data").arg(self.folder.join("coordinator"));
-            processes.start("coordinator", serve, &self.folder)?;
-            processes.wait_until(
-                interrupt,
-                START_LIMIT,
-                "the coordinator to be ready",
-                || self.server.is_ready(),
-            )
-        })?;
-        step("start of four volunteers, one of them a liar", || {
-            for (number, address) in VOLUNTEERS.iter().enumerate() {
-                let name = format!("volunteer-{}", number + 1);
-                let bind = address.to_string();
-                let mut volunteer = self.manyhands(&["volunteer", "--url", &self.server.url()]);
-                volunteer.args(["--bind", &bind, "--slots", &slots().to_string()]);
-                volunteer.arg("--data").arg(self.folder.join(&name));
-                if number == LIAR {
-                    volunteer.args(["--misbehave", "wrong-output"]);
-                }
-                processes.start(&name, volunteer, &self.folder)?;
-                if number == LIAR {
-                    // It exits once it is banned for votes that the referee refuted.
-                    processes.may_end(&name);
-                }
+    fn start(&self, processes: &mut Processes, interrupt: &Interrupt, args: &DemoArgs) -> Result<()> {
+        step("start of manyhands demo", || {
+            let mut demo = self.manyhands(&["demo", "--port", &args.port.to_string()]);
+            demo.arg("--data").arg(self.folder.join("coordinator"));
+            if args.once {
+                demo.args(["--no-browser", "--no-python"]);
             }
-            let all = u64::try_from(VOLUNTEERS.len())?;
+            processes.start("demo", demo, &self.folder)?;
+            processes.wait_until(interrupt, START_LIMIT, "the server to be ready", || {
+                self.server.is_ready()
+            })
+        })?;
+        step("start of a fourth volunteer, which lies", || {
+            let mut liar = self.manyhands(&["volunteer", "--url", &self.server.url()]);
+            liar.args(["--slots", "1", "--misbehave", "wrong-output"]);
+            liar.arg("--data").arg(self.folder.join("liar"));
+            processes.start("liar", liar, &self.folder)?;
+            // It exits once it is banned for votes that the referee refuted.
+            processes.may_end("liar");
             processes.wait_until(interrupt, START_LIMIT, "the volunteers to join", || {
-                self.server
-                    .connected_nodes()
-                    .is_some_and(|nodes| nodes >= all)
+                self.server.known_nodes() >= VOLUNTEERS
             })
         })
     }
@@ -246,26 +223,10 @@ impl Demo {
     }
 }
 
-/// Slots per volunteer, so that together they use all cores.
-fn slots() -> usize {
-    let cores = std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
-    cores.div_ceil(VOLUNTEERS.len())
-}
-
 fn port_is_free(port: u16) -> Result<()> {
     TcpListener::bind((Ipv4Addr::LOCALHOST, port)).with_context(|| {
         format!("cannot listen on 127.0.0.1:{port}: choose another port with --port")
     })?;
-    Ok(())
-}
-
-/// Linux answers on all of 127.0.0.0/8; macOS needs an alias for each address.
-fn addresses_exist() -> Result<()> {
-    for address in VOLUNTEERS {
-        TcpListener::bind((address, 0)).with_context(|| {
-            format!("no address {address} here: add it (macOS: ifconfig lo0 alias {address})")
-        })?;
-    }
     Ok(())
 }
 

@@ -1,5 +1,5 @@
 //! `cargo xtask dist`: a tarball, a Debian package and a wheel, for the machine that builds them.
-//! With `--target`, packages without the server for other systems.
+//! With `--target`, packages for other systems.
 
 pub(crate) mod clients;
 mod debian;
@@ -9,14 +9,18 @@ mod prefix;
 use crate::build;
 use crate::cargo::{Metadata, workspace};
 use crate::cross::System;
-use crate::python;
+use crate::{python, wheels};
 use crate::step::step;
-use crate::tools::output;
-use anyhow::{Context as _, Result};
+use crate::tools::{self, output, runs};
+use anyhow::{Context as _, Result, ensure};
+use sha2::{Digest as _, Sha256};
+use std::fmt::Write as _;
 use clap::{Args, ValueEnum as _};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+
+const CHECKSUMS: &str = "SHA256SUMS";
 
 /// Flags of `cargo xtask dist`.
 #[derive(Debug, Args)]
@@ -27,7 +31,7 @@ pub(crate) struct DistArgs {
     /// Maintainer of the Debian package [default: the author of the last commit]
     #[arg(long, value_name = "NAME <EMAIL>")]
     maintainer: Option<String>,
-    /// Build archives and wheels without the server for these systems, in target/downloads
+    /// Build archives and wheels for these systems, in target/downloads
     #[arg(long, num_args = 1.., conflicts_with_all = ["binary", "maintainer"])]
     target: Vec<System>,
     /// Like --target with all systems
@@ -44,13 +48,21 @@ pub(crate) fn run(args: &DistArgs) -> Result<()> {
     if !args.target.is_empty() {
         return clients::run(&args.target, &target);
     }
+    // What is missing must be reported before an hour of compiling.
+    let release = Release::of_last_commit(args.maintainer.clone())?;
+    step("tools", || check_tools(&target))?;
+    if !has_gnu_tar() {
+        eprintln!("There will be no tarball, because GNU tar is missing.");
+    }
+    if !debian::can_make() {
+        eprintln!("There will be no Debian package, because dpkg is missing.");
+    }
     let binary = if let Some(binary) = &args.binary {
         binary.clone()
     } else {
         build::release()?;
         target.join("release/manyhands")
     };
-    let release = Release::of_last_commit(args.maintainer.clone())?;
     for package in pack(
         &binary,
         &target,
@@ -61,6 +73,45 @@ pub(crate) fn run(args: &DistArgs) -> Result<()> {
         println!("{}", package.display());
     }
     Ok(())
+}
+
+/// Fails unless this machine has the tools that every package needs.
+fn check_tools(target: &Path) -> Result<()> {
+    ensure!(
+        cfg!(unix),
+        "packages for Windows are made on Linux: cargo xtask dist --target {}",
+        System::Windows.triple()
+    );
+    tools::c_compiler()?;
+    // macOS has other versions of them, which come with its compiler.
+    if cfg!(target_os = "linux") {
+        for tool in ["strip", "objdump"] {
+            ensure!(runs(tool, &["--version"]), "{tool} is missing: install binutils");
+        }
+    }
+    python::environment(target, &[])?;
+    wheels::fill(target, false).map(drop)
+}
+
+/// Other versions of tar lack the options that make an archive reproducible.
+fn has_gnu_tar() -> bool {
+    output(Command::new("tar").arg("--version")).is_ok_and(|version| version.contains("GNU tar"))
+}
+
+/// Lists the SHA-256 of these files of `folder`, as `sha256sum` does. Returns the list's file.
+fn write_checksums(folder: &Path, files: &[PathBuf]) -> Result<PathBuf> {
+    let mut list = String::new();
+    for file in files {
+        let bytes = fs::read(file).with_context(|| format!("cannot read {}", file.display()))?;
+        for byte in Sha256::digest(bytes) {
+            write!(list, "{byte:02x}")?;
+        }
+        let name = file.file_name().context("a package has a name")?;
+        writeln!(list, "  {}", name.display())?;
+    }
+    let file = folder.join(CHECKSUMS);
+    fs::write(&file, list).with_context(|| format!("cannot write {}", file.display()))?;
+    Ok(file)
 }
 
 /// Packs a binary of the tests, quickly, and returns the folder with the packages.
@@ -105,14 +156,14 @@ impl Release {
     }
 }
 
-/// Makes all packages in `folder`, which is emptied before.
+/// Makes the packages that this machine can make, and their checksums. `folder` is emptied first.
 fn pack(
     binary: &Path,
     target: &Path,
     folder: &Path,
     release: &Release,
     effort: Effort,
-) -> Result<[PathBuf; 3]> {
+) -> Result<Vec<PathBuf>> {
     let python = step("the program python", || {
         python::program(binary, target, &[])
     })?;
@@ -129,17 +180,24 @@ fn pack(
     step("files of an installation", || {
         prefix::fill(&prefix, binary, &python)
     })?;
-    let tarball = step("tarball", || make_tarball(folder, &name, release, effort))?;
-    let package = step("Debian package", || {
-        debian::make(&prefix, folder, release, effort)
-    })?;
-    let wheel = step("wheel", || {
-        let glibc = debian::glibc(&prefix.join("bin/manyhands"))?;
+    let mut packages = vec![step("wheel", || {
+        let mut glibc = None;
+        if cfg!(target_os = "linux") {
+            glibc = debian::glibc(&prefix.join("bin/manyhands"))?;
+        }
         let platform = ("MANYHANDS_GLIBC", glibc.unwrap_or_default());
         make_wheel(&prefix, target, folder, release, platform)
-    })?;
+    })?];
+    if has_gnu_tar() {
+        packages.push(step("tarball", || make_tarball(folder, &name, release, effort))?);
+    }
+    if debian::can_make() {
+        let make = || debian::make(&prefix, folder, release, effort);
+        packages.push(step("Debian package", make)?);
+    }
     fs::remove_dir_all(&prefix)?;
-    Ok([tarball, package, wheel])
+    packages.push(write_checksums(folder, &packages)?);
+    Ok(packages)
 }
 
 /// The client for Python, with the binary and the program. `hatch_build.py` adds them, and takes

@@ -8,7 +8,6 @@ use crate::tools::{BIN, servers, succeed};
 use crate::{dist, python};
 use anyhow::{Context as _, Result};
 use std::fs;
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -149,6 +148,6 @@ fn quote(path: &Path) -> String {
 
 fn write_script(file: &Path, lines: &str) -> Result<()> {
     fs::write(file, format!("#!/bin/sh\n{lines}\n"))
-        .and_then(|()| fs::set_permissions(file, fs::Permissions::from_mode(0o755)))
-        .with_context(|| format!("cannot write {}", file.display()))
+        .with_context(|| format!("cannot write {}", file.display()))?;
+    succeed(Command::new("chmod").arg("+x").arg(file))
 }

@@ -30,6 +30,7 @@ mod tools;
 mod wasm_targets;
 mod web;
 mod wheels;
+mod workflows;
 
 use clap::{Parser, Subcommand};
 use std::path::PathBuf;
@@ -62,19 +63,24 @@ enum Task {
     Wheels(wheels::WheelsArgs),
     /// Check a change while you work on it: format, lints, unit tests. Under a minute when warm.
     Check,
+    /// Check that everything compiles for Windows and macOS.
+    CrossCheck,
     /// Build the web part of a release into a folder, for the build script of `bundle`.
     #[command(hide = true)]
     ReleasePages { folder: PathBuf },
+    /// The same without optimisation.
+    #[command(hide = true)]
+    DebugPages { folder: PathBuf },
     /// Build a tarball, a Debian package and a wheel of `manyhands`, with the program `python`,
-    /// completions, manual pages and a systemd unit. With --target, build clients for other
+    /// completions, manual pages and a systemd unit. With --target, build packages for other
     /// systems.
     Dist(dist::DistArgs),
     /// Run the core tests, which need only Rust and a C compiler, or other suites.
     Test(test::TestArgs),
     /// Test that processes of the released versions work with those of this one.
     Compat(compat::CompatArgs),
-    /// Build everything, run a word count on four volunteers, one of them lying, and show the
-    /// verified result.
+    /// Build and start `manyhands demo`, add a volunteer that lies, and show the verified result of
+    /// a word count.
     Demo(demo::DemoArgs),
     /// Run benchmarks, in release mode.
     #[command(subcommand)]
@@ -91,6 +97,8 @@ fn main() -> ExitCode {
         Task::Web => build::web_part(),
         Task::Wheels(args) => wheels::run(&args),
         Task::Check => check::run(),
+        Task::CrossCheck => cross::check(),
+        Task::DebugPages { folder } => build::debug_pages(&folder),
         Task::ReleasePages { folder } => build::release_pages(&folder),
         Task::Dist(args) => dist::run(&args),
         Task::Test(args) => test::run(&args),

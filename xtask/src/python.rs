@@ -13,7 +13,8 @@ const FOR_CLIENT_TESTS: &str = "ipython joblib matplotlib mpmath multiprocess nb
     pytest scikit-learn simpy sympy tqdm";
 const IMPORTS: &str = "import IPython, pandas, pytest, sklearn.linear_model, tqdm.auto";
 /// Folders that ruff checks.
-const LINTED: [&str; 4] = [
+const LINTED: [&str; 5] = [
+    "examples",
     "crates/bench/python",
     "clients/python",
     "crates/python-build/src",
@@ -23,7 +24,7 @@ const LINTED: [&str; 4] = [
 const TYPED: [&str; 4] = [
     "crates/python-build/src --no-site-packages --ignore-missing-imports",
     "programs/python clients/python/hatch_build.py",
-    "clients/python/src",
+    "clients/python/src examples",
     "crates/bench/python clients/python/src --ignore-missing-imports --allow-untyped-calls --no-warn-unused-ignores",
 ];
 

@@ -16,7 +16,7 @@ use crate::cargo::{self, Metadata, compiled_once};
 use crate::harness::{self, Harness};
 use crate::programs::{Kernels, TARGET_DIR, WORKSPACE};
 use crate::step::{step, summarize};
-use crate::{build, check, client_only, demo, deny, javascript, memory_folder, python, tools};
+use crate::{build, check, client_only, cross, demo, deny, javascript, memory_folder, python, tools, workflows};
 use anyhow::{Result, bail, ensure};
 use clap::ValueEnum as _;
 use needs::{Need, Supplies};
@@ -30,7 +30,7 @@ use std::process::Command;
 use suites::Suite;
 
 /// Arguments of cargo for the tests of the workspace, and for those of the guest programs.
-const OWN_TESTS: &[&str] = &["test", "--locked", "--workspace"];
+const OWN_TESTS: &[&str] = &["test", "--locked", "--workspace", "--tests", "--test", "end_to_end"];
 const PROGRAM_TESTS: &[&str] = &["test", "--locked", WORKSPACE, TARGET_DIR];
 /// Names of the parts of a run that are not suites.
 const LINTS: &str = "lints";
@@ -156,6 +156,7 @@ impl Run<'_> {
             BTreeSet::new()
         };
         build::guest_programs()?;
+        let is_ci = self.args.ci;
         let (supplies, has_pages) = (&mut self.supplies, needs.contains(&Need::Pages));
         let mut harnesses = std::thread::scope(|scope| {
             let pages = scope.spawn(|| has_pages.then(build::web_part).transpose());
@@ -166,7 +167,11 @@ impl Run<'_> {
                 step("lints of Python", || python::lint(&supplies.target))?;
                 supplies.add(Need::Clang)?;
                 step("lints of the program javascript", javascript::lint)?;
-                step("the check for Windows", client_only::check)?;
+                step("lints of the workflows", || workflows::lint(&supplies.target))?;
+                step("the check of the client for Windows", client_only::check)?;
+                if !is_ci {
+                    step("the check for Windows and macOS", cross::check)?;
+                }
             }
             let built = step("build of the programs' tests", || {
                 harness::build(linted(PROGRAM_TESTS))

@@ -17,10 +17,11 @@ const ESBUILD: &str = "esbuild@0.27.2";
 /// Folder in the target directory with the tools that are not Debian's.
 pub(crate) const BIN: &str = "tools/bin";
 
-/// Checks for a C compiler, which the crates ring and libsqlite3-sys need.
+/// Checks for a C compiler, which the crates ring and libsqlite3-sys need. On Windows it comes with
+/// the linker that has made this program.
 pub(crate) fn c_compiler() -> Result<()> {
     ensure!(
-        runs("cc", &["--version"]),
+        cfg!(windows) || runs("cc", &["--version"]),
         "there is no C compiler: install one (Debian: apt-get install gcc libc6-dev)"
     );
     Ok(())
@@ -227,7 +228,15 @@ fn install_package(target: &Path, installer: &str, package: &str, binary: &str) 
     ensure!(status.success(), "installing {package} ended with {status}");
     // The link of another version, if there is one.
     let _ = std::fs::remove_file(&link);
-    Ok(std::os::unix::fs::symlink(binary, link)?)
+    symlink(&binary, &link)
+}
+
+fn symlink(file: &Path, link: &Path) -> Result<()> {
+    #[cfg(unix)]
+    let made = std::os::unix::fs::symlink(file, link);
+    #[cfg(windows)]
+    let made = std::os::windows::fs::symlink_file(file, link);
+    made.with_context(|| format!("cannot make the link {}", link.display()))
 }
 
 /// Installs zlib for native builds.

@@ -185,8 +185,7 @@ pub(super) async fn create_admin_token(
     }
     let hash = Digest::of(secret.as_bytes());
     // Several coordinators can share the database.
-    let machine = rustix::system::uname();
-    let machine = machine.nodename().to_string_lossy();
+    let machine = platform::own_address::host_name();
     let directory = std::path::absolute(data.path())?;
     let name = format!("{ADMIN_TOKEN_NAME} {machine}:{}", directory.display());
     if known.is_none() || is_revoked {

@@ -2,12 +2,11 @@
 
 use super::Written;
 use anyhow::Result;
-use platform::private_file;
+use platform::{files, private_file};
 use shared::api::health::LastBackup;
 use shared::ids::UnixMs;
-use std::fs::{self, Permissions};
+use std::fs;
 use std::io::{ErrorKind, Write as _};
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
 /// JSON. Without the extension, backups leave the file out.
@@ -26,7 +25,7 @@ pub fn save(data: &Path, made_at_ms: UnixMs, written: &Written) -> Result<()> {
     let mut temporary = private_file::temporary_beside(&path)?;
     temporary.write_all(&serde_json::to_vec(&last)?)?;
     let file = temporary.as_file();
-    file.set_permissions(Permissions::from_mode(0o644))?;
+    files::make_readable(file)?;
     private_file::sync(file)?;
     temporary.persist(&path)?;
     Ok(())

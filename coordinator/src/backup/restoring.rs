@@ -22,7 +22,6 @@ use shared::ledger::log::policy_text::QuorumPolicy;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, BufReader, Read, Write as _};
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Component, Path, PathBuf};
 use storage_node::{distrust_copy, policy_of_copy};
 use tar::Archive;
@@ -93,9 +92,12 @@ pub fn restore<'a>(
         // A new lock file is removed, unless the restore succeeds.
         let mut lock = TempPath::try_from_path(data.join("lock"))?;
         lock.disable_cleanup(had_lock);
-        let unpacked = Builder::new()
+        let mut private = Builder::new();
+        // On Windows the folder gets the rights of the data directory.
+        #[cfg(unix)]
+        private.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o700));
+        let unpacked = private
             .prefix(UNPACKING)
-            .permissions(fs::Permissions::from_mode(0o700))
             .tempdir_in(directory)
             .with_context(|| format!("cannot make a folder in {}", directory.display()))?;
         let (_leftover, unpacked) = watch_leftover(unpacked);

@@ -1,10 +1,8 @@
 //! A file that holds disk space for admins. Whatever fills the disk, a part of the file is given
 //! back when an admin needs to write, for example to delete something.
 
-use platform::private_file;
-use rustix::fs::{FallocateFlags, fallocate};
+use platform::{files, private_file};
 use server::disk::Space;
-use std::io;
 use std::path::{Path, PathBuf};
 
 const NAME: &str = "reserve";
@@ -53,7 +51,7 @@ impl Ballast {
             if wanted < len {
                 return file.set_len(wanted);
             }
-            fallocate(&file, FallocateFlags::empty(), 0, wanted).map_err(io::Error::from)
+            files::allocate(&file, wanted)
         });
         if let Err(error) = resized {
             tracing::debug!(%error, "the disk's reserve cannot be changed");

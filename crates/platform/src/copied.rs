@@ -1,9 +1,8 @@
 //! Notices that a data directory is a copy.
 
-use crate::private_file;
-use std::fs::{self, Metadata};
+use crate::{files, private_file};
+use std::fs;
 use std::io::{self, ErrorKind, Write as _};
-use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 use std::time::UNIX_EPOCH;
 
@@ -17,7 +16,7 @@ pub fn was_copied(folder: &Path) -> io::Result<bool> {
     match fs::read_to_string(&path) {
         // The file is empty if writing it was interrupted.
         Ok(text) if text.is_empty() => Ok(false),
-        Ok(text) => Ok(text != place_of(&fs::metadata(&path)?)),
+        Ok(text) => Ok(text != place_of(&path)?),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(false),
         Err(error) => Err(error),
     }
@@ -36,17 +35,28 @@ pub fn settle(folder: &Path) -> io::Result<()> {
         _ => {}
     }
     let mut file = private_file::open_new(&path)?;
-    let place = place_of(&file.metadata()?);
+    let place = place_of(&path)?;
     file.write_all(place.as_bytes())?;
     private_file::sync(&file)
 }
 
 /// Inode and time of birth. A copy has others, and the time of birth cannot be set. Some file
 /// systems do not know it.
-pub fn place_of(file: &Metadata) -> String {
-    let born = file.created().ok();
+pub fn place_of(file: &Path) -> io::Result<String> {
+    let inode = match files::identity(file) {
+        Ok((_, inode)) => inode,
+        Err(error) if error.kind() == ErrorKind::Unsupported => 0,
+        Err(error) => return Err(error),
+    };
+    // On Windows, a file that replaces another takes over its time of birth ("tunneling" in the
+    // documentation of `FltGetTunneledName`).
+    let born = if cfg!(windows) {
+        None
+    } else {
+        fs::metadata(file)?.created().ok()
+    };
     let born = born.and_then(|born| born.duration_since(UNIX_EPOCH).ok());
-    format!("{} {}", file.ino(), born.unwrap_or_default().as_nanos())
+    Ok(format!("{inode} {}", born.unwrap_or_default().as_nanos()))
 }
 
 #[cfg(test)]

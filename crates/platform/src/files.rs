@@ -7,12 +7,20 @@ mod windows;
 
 #[cfg(unix)]
 pub use unix::{
-    FileExt, changeable_by_users, free_bytes, identity, make_writable, mark_as_used, name_count,
+    FileExt, allocate, changeable_by_users, disk_space, identity, make_readable, make_writable, mark_as_used, name_count,
 };
 #[cfg(windows)]
 pub use windows::{
-    FileExt, changeable_by_users, free_bytes, identity, make_writable, mark_as_used, name_count,
+    FileExt, allocate, changeable_by_users, disk_space, identity, make_readable, make_writable, mark_as_used, name_count,
 };
 
 /// On every system, [`identity`] takes this path for the file that is standard output.
 pub const STANDARD_OUTPUT: &str = "/dev/stdout";
+
+/// Size and free space of a disk.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct DiskSpace {
+    /// Bytes that a user without privileges may still write.
+    pub free: u64,
+    pub total: u64,
+}

@@ -34,7 +34,7 @@ impl Instance {
             }
             Err(error) => return Err(error),
         };
-        let place = place_of(&fs::metadata(&path)?);
+        let place = place_of(&path)?;
         match *text.lines().collect::<Vec<_>>() {
             [written, id, kind] if written == place => Ok(Self {
                 id: id.to_owned(),
@@ -47,7 +47,7 @@ impl Instance {
     fn create(path: &Path, is_copy: bool) -> io::Result<Self> {
         let id = to_hex(&random_bytes::<16>());
         let mut file = private_file::temporary_beside(path)?;
-        let place = place_of(&file.as_file().metadata()?);
+        let place = place_of(file.path())?;
         let kind = if is_copy { COPY } else { "original" };
         writeln!(file.as_file_mut(), "{place}\n{id}\n{kind}")?;
         private_file::sync(file.as_file())?;

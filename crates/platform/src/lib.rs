@@ -23,13 +23,10 @@ macro_rules! println {
 
 pub mod battery;
 pub mod clock;
-// Only servers use it, and they do not run on Windows.
-#[cfg(unix)]
 pub mod copied;
 pub mod data_dir;
 pub mod entropy;
 pub mod files;
-#[cfg(unix)]
 pub mod instance;
 pub mod known_ledgers;
 pub mod links;

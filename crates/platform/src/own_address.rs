@@ -1,4 +1,4 @@
-//! Addresses of this machine. Nothing is sent.
+//! The name and the addresses of this machine. Nothing is sent.
 
 #[cfg(any(test, not(target_os = "linux")))]
 mod interfaces;
@@ -10,6 +10,14 @@ use interfaces as system;
 #[cfg(target_os = "linux")]
 use linux as system;
 use std::net::IpAddr;
+
+/// The name that this machine has for itself.
+pub fn host_name() -> String {
+    #[cfg(unix)]
+    return rustix::system::uname().nodename().to_string_lossy().into_owned();
+    #[cfg(windows)]
+    std::env::var("COMPUTERNAME").unwrap_or_default()
+}
 
 /// The IPv4 addresses of this machine without loopback. The likeliest for other machines is first.
 pub fn own_addresses() -> Vec<IpAddr> {

@@ -286,6 +286,8 @@ impl Sources {
             "10",
         ]);
         curl.args(["--write-out", "%{http_code}", "--speed-time", "30"]);
+        // Pyodide's server may send compressed bytes unasked (issue 4383 of pyodide/pyodide).
+        curl.args(["--retry", "3", "--compressed"]);
         curl.args(["--url", &url, "--output"]).arg(&path);
         if io::stderr().is_terminal() {
             curl.arg("--progress-bar").stderr(Stdio::inherit());

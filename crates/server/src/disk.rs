@@ -1,7 +1,7 @@
 //! Size and free space of the disks that a server writes to.
 
 use crate::prometheus::Text;
-use rustix::fs::{StatVfs, statvfs};
+use platform::files::{DiskSpace, disk_space};
 use std::path::Path;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -14,16 +14,8 @@ pub struct Space {
 impl Space {
     /// That of the disk with this folder. `None` if the file system does not tell.
     pub fn of(folder: &Path) -> Option<Self> {
-        let StatVfs {
-            f_blocks,
-            f_bavail,
-            f_frsize,
-            ..
-        } = statvfs(folder).ok()?;
-        (f_blocks > 0).then(|| Self {
-            free: f_bavail.saturating_mul(f_frsize),
-            total: f_blocks.saturating_mul(f_frsize),
-        })
+        let DiskSpace { free, total } = disk_space(folder).ok()?;
+        (total > 0).then_some(Self { free, total })
     }
 }
 

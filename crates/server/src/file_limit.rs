@@ -1,14 +1,17 @@
-//! Limit of open files: each connection needs one.
+//! Limit of open files: each connection needs one. Windows has no such limit.
 
+#[cfg(unix)]
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 /// Files that are not client connections: databases, logs, programs, connections to others.
 const RESERVED: u64 = 256;
 /// Largest limit that macOS accepts when the hard limit is "unlimited" (`OPEN_MAX`, getrlimit(2)
 /// there).
+#[cfg(unix)]
 const OPEN_MAX: u64 = 10_240;
 
 /// Raises the soft limit to the hard one. systemd and many shells leave it at 1,024.
+#[cfg(unix)]
 pub fn raise() {
     let limit = getrlimit(Resource::Nofile);
     for wanted in [limit.maximum, Some(OPEN_MAX)] {
@@ -25,9 +28,15 @@ pub fn raise() {
     }
 }
 
+#[cfg(windows)]
+pub const fn raise() {}
+
 /// Number of connections that fit into the limit.
 pub fn connections() -> usize {
-    connections_within(getrlimit(Resource::Nofile).current)
+    #[cfg(unix)]
+    return connections_within(getrlimit(Resource::Nofile).current);
+    #[cfg(windows)]
+    connections_within(None)
 }
 
 fn connections_within(files: Option<u64>) -> usize {

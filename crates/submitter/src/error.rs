@@ -32,6 +32,12 @@ pub enum ClientError {
     /// The answer does not come from a working coordinator.
     #[error("{url} did not answer like a Manyhands coordinator: {reason}")]
     NotUnderstood { url: String, reason: String },
+    /// A proxy has refused a large request.
+    #[error(
+        "a proxy in front of {url} limits the size of uploads, and has refused this one (status 413). Cloudflare's free plan \
+         allows 100 MB. Ask the operator to raise the limit, or for an address without the proxy"
+    )]
+    TooLargeForProxy { url: String },
     /// The server has another ledger than before.
     #[error(transparent)]
     OtherLedger(#[from] Box<OtherLedger>),
@@ -89,12 +95,13 @@ pub struct OtherLedger {
 }
 
 impl ClientError {
-    /// Error for an answer that does not come from a coordinator. Proxies answer 502, 503 or 504
-    /// while no coordinator is behind them, for example while another one takes over. They may have
-    /// passed the request on.
+    /// Error for an answer that does not come from a coordinator. Proxies answer 502 to 504 while no
+    /// coordinator is behind them, and Cloudflare 520 to 530 ("Cloudflare 5xx errors" in its
+    /// documentation). They may have passed the request on.
     pub(crate) fn of_stranger(url: String, status: StatusCode) -> Self {
         match status.as_u16() {
-            502..=504 => Self::Unreachable {
+            413 => Self::TooLargeForProxy { url },
+            429 | 500..=599 => Self::Unreachable {
                 url,
                 reason: answer_of_proxy(status),
                 connected: true,
@@ -217,4 +224,21 @@ fn in_words(problem: &Problem) -> String {
         );
     }
     text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_errors_of_a_proxy_are_retried_but_its_upload_limit_is_named() {
+        let of = |status| ClientError::of_stranger("URL".into(), StatusCode::from_u16(status).unwrap());
+        for status in [429, 500, 502, 503, 504, 520, 521, 524, 530] {
+            assert!(of(status).is_temporary(), "{status}");
+        }
+        for status in [403, 404, 413] {
+            assert!(!of(status).is_temporary(), "{status}");
+        }
+        assert!(of(413).to_string().contains("limits the size of uploads"));
+    }
 }

@@ -1,13 +1,13 @@
 //! Messages on stderr, above progress bars, and what Ctrl-C prints when it ends a command.
 
 use crate::event::{Code, Event};
-use indicatif::MultiProgress;
+use indicatif::{MultiProgress, ProgressDrawTarget};
 use platform::signals::Signals;
 use shared::ids::JobId;
 use shared::text::plain::plain_lines;
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{RecvTimeoutError, sync_channel};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
 /// Exit code of a program that SIGINT has ended: 128 + 2, as in shells.
@@ -15,6 +15,16 @@ pub const INTERRUPTED: i32 = 130;
 
 /// The user hears of silent work once it has taken this long.
 const NOTICE_AFTER: Duration = Duration::from_secs(2);
+
+/// How much a command says besides its warnings and errors.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Verbosity {
+    Quiet,
+    /// Progress, and how the work has ended.
+    Normal,
+    /// Also estimates, advice and what was checked.
+    Verbose,
+}
 
 /// Prints messages on stderr, and knows what to tell the user if the command is interrupted.
 #[derive(Debug, Clone, Default)]
@@ -25,6 +35,8 @@ pub struct Console {
     temporaries: Arc<Mutex<Vec<PathBuf>>>,
     /// Whether messages are lines of JSON.
     has_client: bool,
+    /// A command without options for it says everything.
+    verbosity: Arc<OnceLock<Verbosity>>,
 }
 
 impl Console {
@@ -46,6 +58,20 @@ impl Console {
             });
         }
         console
+    }
+
+    /// Only the first call counts. A client gets all messages, and chooses by itself.
+    pub fn set_verbosity(&self, verbosity: Verbosity) {
+        if self.has_client || self.verbosity.set(verbosity).is_err() {
+            return;
+        }
+        if verbosity == Verbosity::Quiet {
+            self.bars.set_draw_target(ProgressDrawTarget::hidden());
+        }
+    }
+
+    fn shows(&self, level: Verbosity) -> bool {
+        self.verbosity.get().is_none_or(|chosen| *chosen >= level)
     }
 
     /// Sets what to tell the user after an interruption, such as how to continue.
@@ -71,6 +97,20 @@ impl Console {
         self.report(Code::Note, words);
     }
 
+    /// Like [`Self::say`], for news that nobody must act on. `--quiet` leaves it out.
+    pub fn status(&self, words: &str) {
+        if self.shows(Verbosity::Normal) {
+            self.say(words);
+        }
+    }
+
+    /// Like [`Self::say`], for what only `--verbose` shows.
+    pub fn detail(&self, words: &str) {
+        if self.shows(Verbosity::Verbose) {
+            self.say(words);
+        }
+    }
+
     /// Like [`Self::say`], for a message that a client acts on.
     pub fn report(&self, code: Code, words: &str) {
         self.print(code, None, words);
@@ -89,6 +129,9 @@ impl Console {
     }
 
     fn print(&self, code: Code, job_id: Option<JobId>, words: &str) {
+        if code == Code::State && !self.shows(Verbosity::Normal) {
+            return;
+        }
         let words = plain_lines(words);
         self.bars.suspend(|| match job_id {
             _ if self.has_client => {

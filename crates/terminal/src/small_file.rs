@@ -35,6 +35,13 @@ pub fn read_at_most(path: &Path, max: u64, advice: &str) -> Result<Vec<u8>> {
 
 /// Reads and checks a module. Without a `manifest` file, the module may contain its manifest.
 pub fn read_module(path: &Path, manifest: Option<&Path>) -> Result<LocalProgram> {
+    let ending = path.extension().and_then(|ending| ending.to_str());
+    if matches!(ending, Some("js" | "mjs" | "ts" | "py")) {
+        let path = path.display();
+        return Err(usage(format!(
+            "{path} is a function, not a WebAssembly program. Give it as: --function {path}"
+        )));
+    }
     let read = |path| read_at_most(path, MAX_FILE_BYTES as u64, "no module has a larger file");
     let module = read(path)?;
     let manifest = manifest.map(read).transpose()?;

@@ -43,7 +43,7 @@ pub(super) struct Route {
 }
 
 impl Route {
-    /// Uses the proxy settings of the environment. A coordinator on this machine is reached
+    /// Uses the proxy settings of the environment, or those of macOS and Windows. A coordinator on this machine is reached
     /// directly, as a proxy could not reach it.
     pub(super) fn new(address: Address, bind: Option<IpAddr>, tls: Arc<ClientConfig>) -> Self {
         let proxies = if address.is_loopback() {

@@ -62,7 +62,7 @@ impl DiskCache {
         let listed = fs::read_dir(&folder)?.flatten();
         let mut entries: HashMap<_, _> = listed.filter_map(describe).collect();
         let max_bytes = max_bytes.unwrap_or_else(|| {
-            let free = platform::files::free_bytes(&folder).unwrap_or(u64::MAX);
+            let free = platform::files::disk_space(&folder).map_or(u64::MAX, |disk| disk.free);
             let own = entries.values().map(|entry| entry.bytes).sum();
             DEFAULT_BYTES.min(free.saturating_add(own) / 2)
         });

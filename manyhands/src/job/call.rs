@@ -14,6 +14,7 @@ use crate::coordinator_args::CoordinatorArgs;
 use crate::own_function::FunctionArgs;
 use crate::program_input::{InputArgs, ToolArgs};
 use crate::selection_policy::PolicyArg;
+use crate::verbosity_args::VerbosityArgs;
 use anyhow::Result;
 use clap::Args;
 use shared::ids::JobSeed;
@@ -47,6 +48,8 @@ pub(crate) struct CallArgs {
     #[command(flatten)]
     output: OutputArgs,
     #[command(flatten)]
+    verbosity: VerbosityArgs,
+    #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
 
@@ -77,6 +80,7 @@ impl CallArgs {
             wait: true,
             keep_sample: None,
             output: self.output,
+            verbosity: self.verbosity,
             coordinator: self.coordinator,
             is_one_task: true,
             max_failures: None,

@@ -36,7 +36,8 @@ pub(super) struct InputFromArgs {
 /// The results of earlier jobs, as files. Dropping this deletes them.
 #[derive(Debug)]
 pub(super) struct EarlierResults {
-    pub(super) paths: Vec<PathBuf>,
+    /// The files, each with its name in messages.
+    pub(super) files: Vec<(PathBuf, String)>,
     /// What the server needs to pass doubt about them on to the new job.
     pub(super) links: Vec<EarlierResult>,
     _folder: TempDir,
@@ -101,13 +102,13 @@ impl InputFromArgs {
         let private = folder.path().join("input");
         console.remove_on_interrupt(&private);
         platform::private_file::make_folder(&private)?;
-        let mut paths = Vec::new();
+        let mut files = Vec::new();
         let mut links = Vec::new();
         // Inputs are read in the order of their names. A name has no job id, because in a job with
         // files it is part of each task's input, and would keep results from being reused.
         let digits = jobs.len().to_string().len();
         for (number, job) in (1_usize..).zip(jobs) {
-            console.say(&format!("Waiting for the result of job {job}"));
+            console.status(&format!("Waiting for the result of job {job}"));
             let path = private.join(format!("result-{number:0digits$}"));
             console.remove_on_interrupt(&path);
             let mut output = args.output.for_file(path.clone());
@@ -124,14 +125,14 @@ impl InputFromArgs {
             if std::fs::metadata(&path)?.len() == 0 {
                 console.say(&format!("The result of job {job} is empty."));
             } else {
-                paths.push(path);
+                files.push((path, format!("the result of job {:.8}", job.to_string())));
             }
         }
-        if paths.is_empty() {
+        if files.is_empty() {
             return Err(usage("the input is empty: there is nothing to compute"));
         }
         Ok(Some(EarlierResults {
-            paths,
+            files,
             links,
             _folder: folder,
         }))

@@ -1,6 +1,6 @@
 //! Progress of uploads and tasks on stderr: bars on a terminal, otherwise a line for each change.
 
-use super::reuse::reuse_words;
+use super::reuse::say_reuse;
 use super::verdict::{VerdictLog, compute_here};
 use crate::console::Console;
 use indicatif::ProgressBar;
@@ -68,8 +68,10 @@ pub(super) struct TaskBar {
     bar: ProgressBar,
     began: Instant,
     log: StatusLog,
-    /// What was said about results that were there already.
-    reuse: Option<String>,
+    /// Address of the coordinator.
+    url: String,
+    /// Whether the results that were there already have been mentioned.
+    has_told_reuse: bool,
     /// Whether the warning about a task's time limit was printed.
     has_warned: bool,
     /// Whether the user is still to be told how to get out of a standstill.
@@ -79,13 +81,14 @@ pub(super) struct TaskBar {
 }
 
 impl TaskBar {
-    pub(super) fn new(console: &Console, task_count: u32, advises: bool) -> Self {
+    pub(super) fn new(console: &Console, url: String, task_count: u32, advises: bool) -> Self {
         Self {
             console: console.clone(),
             bar: task_bar(console, "computing", task_count),
             began: Instant::now(),
             log: StatusLog::default(),
-            reuse: None,
+            url,
+            has_told_reuse: false,
             has_warned: false,
             advises,
             verdicts: VerdictLog::default(),
@@ -97,11 +100,8 @@ impl TaskBar {
         let tasks = &job.tasks;
         let done = tasks.stored.saturating_add(tasks.failed);
         self.bar.set_position(done.into());
-        if self.reuse.is_none() {
-            self.reuse = reuse_words(job);
-            if let Some(words) = &self.reuse {
-                self.console.say(words);
-            }
+        if !self.has_told_reuse {
+            self.has_told_reuse = say_reuse(job, &self.console);
         }
         // The result of a rerun is part of its parent's.
         let whole = job.parent.unwrap_or(job.job_id);
@@ -138,6 +138,10 @@ impl TaskBar {
         self.stands_still_since = standstill.map(|_| since);
         if self.advises && standstill.is_some() && since.elapsed() >= ADVICE_AFTER {
             self.advises = false;
+            if matches!(standstill, Some(WaitingReason::TooFewVolunteers { .. })) {
+                let url = &self.url;
+                self.console.say(&format!("To add a volunteer: manyhands volunteer --url {url}"));
+            }
             self.console.report(Code::Standstill, &compute_here(whole));
         }
     }

@@ -84,7 +84,7 @@ impl RerunArgs {
         session.console.set(format!(
             "Job {id} continues without this program; get the result later with: manyhands job results {job} --wait"
         ));
-        session.console.say(&format!(
+        session.console.status(&format!(
             "Job {id} runs {} of job {job} again",
             counted(tasks.len(), "task")
         ));
@@ -155,7 +155,7 @@ impl RerunArgs {
         ));
         join_project(session, &view, id).await?;
         let name = format!("{}@{}", program.name, program.version);
-        session.console.say(&format!(
+        session.console.status(&format!(
             "Job {id} runs {} of job {job} with {}",
             counted(tasks.len(), "task"),
             plain(&name)
@@ -248,9 +248,9 @@ async fn options(
             .map_or(default_deadline(view, now), |time| now.plus(time)),
         max_failures: args.max_failures,
     };
-    session.console.say(&odds(options.trust));
+    session.console.detail(&odds(options.trust));
     chosen.tell_reach(session, options.trust).await?;
     // Measured speeds do not apply: these tasks may have exceeded their limits.
-    session.console.say(NO_TIME);
+    session.console.detail(NO_TIME);
     Ok(options)
 }

@@ -301,7 +301,7 @@ impl<'a> ResultCollector<'a> {
             taken,
         });
         if let Some(time) = &time {
-            console.say(&time.message);
+            console.detail(&time.message);
         }
         let without = self.job.collection().incomplete();
         if let Some(without) = without.as_ref().filter(|_| !args.partial) {
@@ -319,7 +319,7 @@ impl<'a> ResultCollector<'a> {
             None
         };
         let missing = without.map_or(0, |without| without.missing);
-        self.tell(console, &output, written, missing, &recomputed);
+        self.tell_checks(console, missing, &recomputed);
         self.warn_about_equal_runs(console)?;
         shown::tell(&policies, console);
         let file_count = self.write_files(console)?;
@@ -331,6 +331,7 @@ impl<'a> ResultCollector<'a> {
             Some(session) => print_warnings(session, collection, &self.own_files).await,
             None => 0,
         };
+        verdict::tell_with(reader, &self.destination(&output, written), console);
         let subsets: Vec<JobId> = collection.jobs().skip(1).map(|job| job.id()).collect();
         let votes = collection.votes();
         let tasks = collection.job().job().task_count;
@@ -372,15 +373,19 @@ impl<'a> ResultCollector<'a> {
             && verdict.evidence.computed_here == 0
     }
 
-    /// Prints what was checked and written, and the verdict.
-    fn tell(
-        &self,
-        console: &Console,
-        output: &Output,
-        written: Option<Written>,
-        missing: u32,
-        recomputed: &SampleReport,
-    ) {
+    /// Where the result went. Empty if the user sees it anyway, or has not chosen the file.
+    fn destination(&self, output: &Output, written: Option<Written>) -> String {
+        match written {
+            Some(written) if self.args.output.is_some() && !self.args.is_next_input => {
+                let (bytes, replaced) = (size(written.bytes), written.replaced_words());
+                format!("Wrote {bytes} to {output}{replaced}.")
+            }
+            _ => String::new(),
+        }
+    }
+
+    /// Prints what was checked, and what the result lacks.
+    fn tell_checks(&self, console: &Console, missing: u32, recomputed: &SampleReport) {
         let (reader, collection) = (&self.job.reader, self.job.collection());
         let (votes, tasks) = (collection.votes(), collection.job().job().task_count);
         let computed_here = reader.verdict().evidence.computed_here;
@@ -398,28 +403,21 @@ impl<'a> ResultCollector<'a> {
             }
             None => ", not compared with the ledger".to_owned(),
         };
-        let result = written.map_or_else(String::new, |written| {
-            let (bytes, replaced) = (size(written.bytes), written.replaced_words());
-            format!("; result: {bytes} to {output}{replaced}")
-        });
-        if computed_here == tasks {
-            console.say(&format!(
-                "Computed {} on this machine{result}",
-                counted(tasks, "task")
-            ));
-        } else {
-            console.say(&format!(
-                "{verb} {} of {} ({} outvoted){where_from}{result}",
+        if computed_here < tasks {
+            let voted = tasks.saturating_sub(missing + computed_here + corrected);
+            let checked = format!(
+                "{verb} {} of {} ({} outvoted){where_from}",
                 counted(votes.counted, "vote"),
-                counted(
-                    tasks.saturating_sub(missing + computed_here + corrected),
-                    "task"
-                ),
+                counted(voted, "task"),
                 votes.outvoted,
-            ));
+            );
+            if reader.checkpoint().is_some() {
+                console.detail(&checked);
+            } else {
+                console.say(&checked);
+            }
         }
         self.tell_corrections(|words| console.say(words));
-        verdict::tell(reader, console);
         recomputed.tell(console);
         if missing > 0 {
             console.say(&format!(

@@ -11,6 +11,7 @@ use crate::failure::usage;
 use crate::job_page::SharedPage;
 use crate::print::line;
 use crate::short_id::IdArg;
+use crate::verbosity_args::VerbosityArgs;
 use anyhow::Result;
 use clap::Args;
 use serde_json::{Value, json};
@@ -78,6 +79,8 @@ pub(crate) struct ResultsArgs {
     #[command(flatten)]
     sample: ClientSampleArgs,
     #[command(flatten)]
+    verbosity: VerbosityArgs,
+    #[command(flatten)]
     coordinator: CoordinatorArgs,
     /// What to tell the user after an interruption, if this is a step of another command.
     #[arg(skip)]
@@ -102,6 +105,7 @@ impl ResultsArgs {
             from: None,
             link: None,
             sample: ClientSampleArgs::default(),
+            verbosity: VerbosityArgs::default(),
             output,
             coordinator,
             on_interrupt: Some(format!(
@@ -115,6 +119,7 @@ impl ResultsArgs {
     }
 
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
+        self.verbosity.apply(console);
         let summary = Box::pin(self.read(console)).await?;
         let print = self.coordinator.print();
         if !print.is_json() {

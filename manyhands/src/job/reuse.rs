@@ -1,6 +1,7 @@
 //! Reuse of earlier results: the flag `--fresh`, and the message that says how many results were
 //! reused and why the other tasks are computed.
 
+use crate::console::Console;
 use crate::coordinator_args::Session;
 use clap::Args;
 use shared::api::jobs::{Computed, JobView, ReuseView};
@@ -35,6 +36,19 @@ pub(super) fn reuse_words(view: &JobView) -> Option<String> {
     words(view.reuse.as_ref()?, view.task_count)
 }
 
+/// Prints the [`reuse_words`], and returns whether there are any. Why nothing was reused is a detail.
+pub(super) fn say_reuse(view: &JobView, console: &Console) -> bool {
+    let Some(words) = reuse_words(view) else {
+        return false;
+    };
+    if view.reuse.as_ref().is_some_and(|reuse| reuse.taken > 0) {
+        console.status(&words);
+    } else {
+        console.detail(&words);
+    }
+    true
+}
+
 fn words(reuse: &ReuseView, task_count: u32) -> Option<String> {
     let is_new = |one: &Computed| one.because == NotReused::NewInput;
     if reuse.taken == 0 && reuse.computed.iter().all(is_new) {
@@ -66,10 +80,8 @@ pub(super) async fn tell_reuse(session: &Session, prepared: &PreparedJob) {
             }
         }
     };
-    if let Ok(Some(view)) = timeout(TIMEOUT, looking).await
-        && let Some(words) = reuse_words(&view)
-    {
-        session.console.say(&words);
+    if let Ok(Some(view)) = timeout(TIMEOUT, looking).await {
+        say_reuse(&view, &session.console);
     }
 }
 

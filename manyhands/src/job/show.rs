@@ -1,5 +1,7 @@
 //! `job show`: what a job is for, how far it is and who helps, for everybody who may see it.
 
+use super::odds::odds;
+use super::reuse::reuse_words;
 use super::verdict;
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, SHORT_RETRY_TIME};
@@ -81,11 +83,13 @@ impl ShowArgs {
         let progress = session.client.progress(job).await;
         let mut progress = progress.map_err(|error| self.explain(job, error))?;
         let (mut policies, mut kept_until_ms) = (None, None);
+        let mut details = Vec::new();
         if let Some(view) = view_of(&session.client, job).await? {
             policies = Some(Box::pin(policies_of(&session.client, &view)).await?);
             // It is newer, and tells the owner which input is the cause.
             progress.job.verdict = Some(view.verdict());
             kept_until_ms = view.kept_until_ms.filter(|_| !view.outputs_expired);
+            details = details_of(&view);
         }
         let sharing = Box::pin(sharing_of(&session.client, job)).await?;
         let shown = Shown {
@@ -97,7 +101,7 @@ impl ShowArgs {
         };
         let policies = policies.as_deref().unwrap_or_default();
         session.print.show(&shown, || {
-            text(&progress, policies, shown.sharing, kept_until_ms)
+            text(&progress, policies, shown.sharing, kept_until_ms, &details)
         })
     }
 
@@ -178,6 +182,16 @@ fn time_line(progress: &JobProgress) -> String {
     }
 }
 
+/// The lines about a job's trust level and its reused results.
+fn details_of(view: &JobView) -> Vec<(&'static str, String)> {
+    let trust = format!("{} volunteers for each task. {}", view.trust, odds(view.trust));
+    let mut lines = vec![("trust", trust)];
+    if let Some(words) = reuse_words(view) {
+        lines.push(("reuse", words));
+    }
+    lines
+}
+
 /// The lines about a job's project and dates.
 fn dates(progress: &JobProgress, kept_until_ms: Option<UnixMs>) -> Vec<(&'static str, String)> {
     let longer = match progress.project {
@@ -207,6 +221,7 @@ fn text(
     policies: &[ShownPolicy],
     sharing: Option<&Sharing>,
     kept_until_ms: Option<UnixMs>,
+    details: &[(&str, String)],
 ) -> String {
     let job = &progress.job;
     let title = match job.title.as_str() {
@@ -258,6 +273,9 @@ fn text(
         add("time", &timing);
     }
     add("program", &plain(&job.program));
+    for (name, value) in details {
+        add(name, value);
+    }
     for policy in policies {
         add("policy", &policy.words("             "));
     }
@@ -313,7 +331,7 @@ mod tests {
             "reason": null, "reruns": 0, "squares": "", "tasks_per_square": 1,
             "helpers": [{"name": "Theo\u{1b}", "results": 4}],
         });
-        let shown = text(&serde_json::from_value(progress).unwrap(), &[], None, None);
+        let shown = text(&serde_json::from_value(progress).unwrap(), &[], None, None, &[]);
         let (facts, helpers) = shown.split_once("\n\n").unwrap();
         assert!(
             facts.starts_with("A fractal\n  by         Ms Abel\n"),

@@ -30,6 +30,7 @@ use crate::program_input::{
 use crate::read_files::ReadFiles;
 use crate::selection_policy::{ChosenPolicy, PolicyArg};
 use crate::short_id::IdArg;
+use crate::verbosity_args::VerbosityArgs;
 use anyhow::{Context as _, Result};
 use bytes::Bytes;
 use clap::Args;
@@ -97,6 +98,8 @@ pub(super) const EXAMPLES: &str = "Examples:
 const ARGUMENTS_ARE_PUBLIC: &str = "The arguments go on the public ledger and stay there, even after `job delete`. Put private data into a file.";
 
 #[derive(Debug, Args)]
+// This command has no positional argument, so `--input *.csv` is unambiguous.
+#[command(mut_arg("input", |input| input.num_args(1..)))]
 pub(crate) struct SubmitArgs {
     /// Program: NAME, NAME@VERSION, or a .wasm file, which is first published under a generated
     /// name
@@ -188,6 +191,8 @@ pub(crate) struct SubmitArgs {
     #[command(flatten)]
     pub(super) output: OutputArgs,
     #[command(flatten)]
+    pub(super) verbosity: VerbosityArgs,
+    #[command(flatten)]
     pub(super) coordinator: CoordinatorArgs,
     /// Whether the input must be one task, as for `call`.
     #[arg(skip)]
@@ -196,6 +201,7 @@ pub(crate) struct SubmitArgs {
 
 impl SubmitArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
+        self.verbosity.apply(console);
         self.check()?;
         if let Some(job) = self.rerun.job() {
             return Box::pin(self.run_again(job, console)).await;
@@ -302,7 +308,7 @@ impl SubmitArgs {
         let earlier = Box::pin(self.earlier.fetch(&session, &program, function, self)).await?;
         let mut input = self.input.clone();
         if let Some(results) = &earlier {
-            input = input.with_input(results.paths.clone());
+            input = input.with_titled_input(results.files.clone());
             // The deadline and the estimates come from the coordinator's status, which is old now.
             let connecting = self.coordinator.connect_with_retries(RETRY_TIME, console);
             session = Box::pin(connecting).await?;
@@ -326,7 +332,7 @@ impl SubmitArgs {
         }
         let trial = try_job(&session, (&program, local), &mut submission, function, self).await?;
         let trust = submission.request.trust;
-        session.console.say(&odds(trust));
+        session.console.detail(&odds(trust));
         policy.tell_reach(&session, trust).await?;
         if self.tool.is_given() {
             console.say(ARGUMENTS_ARE_PUBLIC);
@@ -341,7 +347,7 @@ impl SubmitArgs {
         drop(earlier);
         let advice = advice(&session, &program, &prepared, trial);
         if let Some(advice) = advice.filter(|_| !self.is_one_task) {
-            session.console.say(&advice);
+            session.console.detail(&advice);
         }
         let id = prepared.id();
         let posting = self.listing.post(&session, &prepared, &program, &title);
@@ -527,7 +533,7 @@ impl SubmitArgs {
         };
         session
             .console
-            .say(&format!("Published {program} as {}", name(&view)));
+            .detail(&format!("Published {program} as {}", name(&view)));
         match &self.output.success_exit_codes {
             // Saved with the program, so that later commands and the job's page use the same exit
             // codes.
@@ -722,14 +728,14 @@ impl SubmitArgs {
         for note in prepared.notes() {
             session.console.say(&note);
         }
-        let notice = match Box::pin(earlier_job(session, &prepared, &self.limits)).await {
+        match Box::pin(earlier_job(session, &prepared, &self.limits)).await {
             Some((earlier, view)) if view.title == title && view.priority == priority => {
                 prepared = earlier;
-                "Resuming an identical earlier job, to reuse the results of its reruns.".to_owned()
+                let words = "Resuming an identical earlier job, to reuse the results of its reruns.";
+                session.console.status(words);
             }
-            _ => times(session, program, &prepared, trial),
-        };
-        session.console.say(&notice);
+            _ => session.console.detail(&times(session, program, &prepared, trial)),
+        }
         let submitted = prepared.submit(client).await.map_err(explain_refusal)?;
         let id = prepared.id();
         session.console.report_posted(id);
@@ -741,7 +747,7 @@ impl SubmitArgs {
         session.console.set(format!(
             "Job {id} continues without this program; get its result later with: manyhands job results {id} --wait"
         ));
-        session.console.say(&format!(
+        session.console.status(&format!(
             "Job {id}: {}",
             counted(prepared.task_count(), "task")
         ));

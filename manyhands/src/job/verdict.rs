@@ -65,12 +65,21 @@ pub(crate) fn marked(state: String, verdict: &Verdict) -> String {
 
 /// Prints the verdict on a result that the command delivers.
 pub(crate) fn tell(reader: &JobReader, console: &Console) {
+    tell_with(reader, "", console);
+}
+
+/// The same, with more `sentences` in its line.
+pub(super) fn tell_with(reader: &JobReader, sentences: &str, console: &Console) {
     let (job, verdict) = (reader.collection().job().id(), reader.verdict());
     let words = advice(job, verdict, &reader.findings().in_doubt);
     if verdict.is_doubted() {
+        // The remedy ends with a command, which must be easy to copy.
+        if !sentences.is_empty() {
+            console.status(sentences);
+        }
         console.say(&format!("Warning: {words}"));
     } else {
-        console.say(&words);
+        console.status(format!("{words} {sentences}").trim_end());
     }
 }
 

@@ -84,7 +84,11 @@ impl InputArgs {
         let decided = survey.decide(&self.column_type);
         let decided = decided.map_err(|error| usage(error.to_string()))?;
         for line in decided.report.lines() {
-            console.say(&line);
+            if line.starts_with("Columns: ") {
+                console.status(&line);
+            } else {
+                console.say(&line);
+            }
         }
         Ok(decided)
     }

@@ -20,8 +20,13 @@ enum LogFormat {
 
 impl LogArgs {
     pub(super) fn start(&self) {
+        self.start_at(LevelFilter::INFO);
+    }
+
+    /// `level` applies unless `RUST_LOG` is set.
+    pub(super) fn start_at(&self, level: LevelFilter) {
         let filter = EnvFilter::builder()
-            .with_default_directive(LevelFilter::INFO.into())
+            .with_default_directive(level.into())
             .from_env_lossy();
         let log = tracing_subscriber::fmt()
             .with_writer(std::io::stderr)

@@ -5,13 +5,10 @@
 use anyhow::{Context as _, Result, bail};
 use clap::Args;
 use coordinator::referee::{RefereeReport, RefereeResult, RefereeTask, encode};
-use guest_runner::{
-    CompiledProgram, Engine, EngineChoice, ProcessSettings, RunEnd, RunSpec, confinement,
-};
+use guest_runner::{CompiledProgram, Engine, EngineChoice, ProcessSettings, RunEnd, RunSpec};
 use shared::guest::argv::{Stage, argv};
 use shared::guest::files::{ChunkReader, FileList, JobFiles, Unreadable};
 use std::io::{self, Read as _, Write as _};
-use std::os::unix::process::parent_id;
 use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
@@ -22,6 +19,7 @@ pub(super) const EXAMPLES: &str =
 /// Chunks of a job's files that are kept in memory: at most 256 MiB.
 const KEPT_CHUNKS: usize = 64;
 /// How often the process checks that its coordinator still runs.
+#[cfg(unix)]
 const PARENT_CHECK: Duration = Duration::from_secs(1);
 
 /// No arguments: the tasks come on stdin.
@@ -38,10 +36,11 @@ struct RequestedChunks {
 
 /// Main function of the referee process. `coordinator::referee` describes its messages.
 pub(super) fn run() -> Result<()> {
+    #[cfg(unix)]
     end_with_parent()?;
     let (first, processor_time) = next_task()?.context("there is no task on stdin")?;
     // Ends the guest if the coordinator, which watches the time, hangs or was gone at the start.
-    confinement::limit_processor_time(processor_time.as_secs().saturating_add(1))?;
+    end_after(processor_time.saturating_add(Duration::from_secs(1)))?;
     let choice = if first.is_policy {
         EngineChoice::Interpreter
     } else {
@@ -69,12 +68,30 @@ fn next_task() -> Result<Option<(RefereeTask, Duration)>> {
 }
 
 /// Ends this process once it has another parent. The guest's process ends with it.
+#[cfg(unix)]
 fn end_with_parent() -> io::Result<()> {
+    use std::os::unix::process::parent_id;
     let parent = parent_id();
     thread::Builder::new().spawn(move || {
         while parent_id() == parent {
             thread::sleep(PARENT_CHECK);
         }
+        std::process::exit(1);
+    })?;
+    Ok(())
+}
+
+/// Limits the processor time of this process and its guest.
+#[cfg(unix)]
+fn end_after(time: Duration) -> io::Result<()> {
+    guest_runner::confinement::limit_processor_time(time.as_secs())
+}
+
+/// On Windows it is the time on the clock. The guest's job object ends it with this process.
+#[cfg(windows)]
+fn end_after(time: Duration) -> io::Result<()> {
+    thread::Builder::new().spawn(move || {
+        thread::sleep(time);
         std::process::exit(1);
     })?;
     Ok(())

@@ -215,7 +215,7 @@ pub(crate) struct ServeArgs {
     #[command(flatten)]
     operator: OperatorArgs,
     #[command(flatten)]
-    log: LogArgs,
+    pub(super) log: LogArgs,
     /// For tests: seed of the random choice of volunteers
     #[arg(long, value_name = "HEX", hide = true, value_parser = seed)]
     scheduler_seed: Option<[u8; 32]>,
@@ -322,6 +322,17 @@ impl ServeArgs {
             tell_taken_over(&coordinator::app::take_over_blobs(&config).await?);
             return Ok(());
         }
+        let own_count = self.volunteers.unwrap_or_default();
+        let greet = async |listening: &Listening, is_plain| tell(listening, is_plain, own_count);
+        self.serve(greet).await
+    }
+
+    /// Serves until a signal. Once the coordinator listens, `greet` runs beside it. It is told
+    /// whether other machines reach the coordinator over plain http.
+    pub(super) async fn serve(
+        self,
+        greet: impl AsyncFnOnce(&Listening, bool) -> Result<()>,
+    ) -> Result<()> {
         // Selection policies run in it also without a referee.
         super::referee::check_sandbox();
         let mut config = self.config()?;
@@ -332,7 +343,7 @@ impl ServeArgs {
         let (listening, told) = oneshot::channel();
         let stop = stop_on_signal()?;
         config.reload = reload_on_signal(stop.clone())?;
-        let (own, own_count) = (OwnVolunteers::of(&config)?, config.own_volunteers);
+        let own = OwnVolunteers::of(&config)?;
         // The volunteers also end if the coordinator fails.
         let (stop_own, stop_all) = (stop.child_token(), stop.clone());
         let serving = async {
@@ -344,9 +355,12 @@ impl ServeArgs {
             let Ok(listening) = told.await else {
                 return Ok(());
             };
-            tell(&listening, is_plain, own_count)?;
-            own.run(&listening, &stop_own)
-                .await
+            let greeting = async {
+                let greeted = stop_own.run_until_cancelled(greet(&listening, is_plain));
+                greeted.await.unwrap_or(Ok(()))
+            };
+            tokio::try_join!(greeting, own.run(&listening, &stop_own))
+                .map(drop)
                 .inspect_err(|_| stop_all.cancel())
         };
         let (served, told) = tokio::join!(serving, telling);
@@ -463,7 +477,7 @@ fn tell(listening: &Listening, is_plain: bool, own_volunteers: u16) -> Result<()
     );
     match own_volunteers {
         0 => eprintln!(
-            "A job needs two volunteers besides its submitter. To try it alone, start with --volunteers 3."
+            "A job needs two volunteers besides its submitter. To try it alone, stop this server and run: manyhands demo"
         ),
         count => eprintln!(
             "{} on this machine: votes from one machine do not check each other.",

@@ -97,4 +97,6 @@ pub enum LikelyFault {
     MissingValue,
     /// The same lines give another result, or none, if they are cut into two tasks.
     DependsOnCut,
+    /// A number of the input twice in a row, as multiplying its text gives in Python.
+    RepeatedNumber,
 }

@@ -275,6 +275,7 @@ submit-hint = Hint for { $function }:
 submit-hint-nothing = It returned nothing. Is a return statement missing?
 submit-hint-cut = The result depends on where your data is split into tasks. Each task sees only its own lines. Combine them in reduceValues (Python: reduce_values).
 submit-hint-not-a-number = NaN means “not a number”. A value in the calculation was missing or was not a number.
+submit-hint-repeated = A number appears twice in a row, as in “3.53.5”, because the function got it as text. With mapValue or map_value it gets numbers.
 submit-hint-object = “[object Object]” is an object that was converted to text. Return the object itself, or only the part that you need.
 submit-hint-missing = “{ $value }” stands for a value that does not exist. Check the names of the fields.
 

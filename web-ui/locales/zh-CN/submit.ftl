@@ -251,6 +251,7 @@ submit-hint = 关于 { $function } 的提示：
 submit-hint-nothing = 它没有返回任何内容。末尾是否写了 return 和返回值？
 submit-hint-cut = 结果会随数据切分成任务的位置而改变。每个任务只能看到自己的那些行。请在 reduceValues（Python：reduce_values）中汇总。
 submit-hint-not-a-number = NaN 表示“不是数字”。参与计算的某个值不存在，或者不是数字。
+submit-hint-repeated = 某个数字连续出现了两次（如“3.53.5”），因为函数得到的是文本。使用 mapValue 或 map_value 可以得到数字。
 submit-hint-object = “[object Object]” 是被转成文本的对象。请直接返回该对象，或只返回需要的部分。
 submit-hint-missing = “{ $value }” 表示某个值不存在。请检查字段的名称。
 

@@ -2,10 +2,9 @@
 
 use super::interrupt::Interrupt;
 use anyhow::{Context as _, Result, bail, ensure};
-use nix::sys::signal::{Signal, kill};
-use nix::unistd::Pid;
+#[cfg(unix)]
+use nix::{sys::signal::{Signal, kill}, unistd::Pid};
 use std::fs::File;
-use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
@@ -42,7 +41,8 @@ impl Processes {
             .stdout(file.try_clone()?)
             .stderr(file);
         // In its own process group, Ctrl-C does not reach it. The demo ends all processes in order.
-        command.process_group(0);
+        #[cfg(unix)]
+        std::os::unix::process::CommandExt::process_group(&mut command, 0);
         let child = command.spawn();
         let child =
             child.with_context(|| format!("cannot start {}", command.get_program().display()))?;
@@ -166,8 +166,11 @@ impl Drop for Processes {
     }
 }
 
-/// Ends a process with SIGTERM. Kills it if it does not end in time.
+/// Ends a process with SIGTERM. Kills it if it does not end in time, and on Windows at once.
 fn end(child: &mut Child) {
+    #[cfg(windows)]
+    let _ = child.kill();
+    #[cfg(unix)]
     if let Ok(id) = i32::try_from(child.id()) {
         // No other process can have this id before the child is waited for.
         let _ = kill(Pid::from_raw(id), Signal::SIGTERM);
@@ -183,7 +186,7 @@ fn end(child: &mut Child) {
     let _ = child.wait();
 }
 
-#[cfg(test)]
+#[cfg(all(test, unix))]
 mod tests {
     use super::*;
     use nix::errno::Errno;
@@ -234,11 +237,7 @@ mod tests {
         let mut processes = Processes::new();
         processes.start("liar", shell("exit 1"), &folder).unwrap();
         processes.may_end("liar");
-        let id = processes.0[0].child.id();
-        let id = nix::sys::wait::Id::Pid(Pid::from_raw(id.try_into().unwrap()));
-        // Waits for the end without reaping the process.
-        let flags = nix::sys::wait::WaitPidFlag::WEXITED | nix::sys::wait::WaitPidFlag::WNOWAIT;
-        nix::sys::wait::waitid(id, flags).unwrap();
+        processes.0[0].child.wait().unwrap();
         processes.check_all_running().unwrap();
     }
 }

@@ -31,9 +31,10 @@ impl Server {
         self.get("/readyz").is_ok()
     }
 
-    pub(super) fn connected_nodes(&self) -> Option<u64> {
-        let status = self.json("/api/v1/status").ok()?;
-        json::number(&status, "/nodes/connected").ok()
+    /// Number of volunteers that have joined. One that is banned already counts too.
+    pub(super) fn known_nodes(&self) -> u64 {
+        let nodes = self.json("/api/v1/nodes").unwrap_or_default();
+        json::list(&nodes, "/items").map_or(0, |nodes| nodes.len() as u64)
     }
 
     /// GETs JSON from a path that needs no signature.

@@ -1,19 +1,18 @@
-//! `cargo xtask dist --target`: an archive and a wheel without the server for each system, and
+//! `cargo xtask dist --target`: an archive and a wheel for each system, and
 //! their checksums, in the folder that `manyhands serve --downloads` serves.
 
-use super::{Effort, Release, make_tarball, make_wheel, output, prefix};
+use super::{CHECKSUMS, Effort, Release, check_tools, make_tarball, make_wheel, output, prefix};
 use crate::cross::{Profile, System};
 use crate::programs::Kernels;
 use crate::step::step;
-use crate::{build, cargo, client_only, python, tools};
-use anyhow::{Context as _, Result};
+use crate::{build, python};
+use anyhow::{Result, ensure};
 use clap::ValueEnum as _;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
-const CHECKSUMS: &str = "SHA256SUMS";
 /// Folder in the target directory with the packages that tests install.
 const FOR_TESTS: &str = "dist/clients";
 
@@ -21,15 +20,15 @@ const FOR_TESTS: &str = "dist/clients";
 pub(super) fn run(systems: &[System], target: &Path) -> Result<()> {
     let release = Release::of_last_commit(None)?;
     // A missing tool must be reported before an hour of compiling.
-    step("C compiler", tools::c_compiler)?;
+    step("tools", || check_tools(target))?;
+    ensure!(super::has_gnu_tar(), "the archives need GNU tar, which Linux has");
     for system in systems {
         let name = format!("tools for {}", system.triple());
         step(&name, || system.install_tools(target))?;
     }
-    build::embed_programs(Kernels::Without)?;
-    let native = step("manyhands for this machine", || {
-        client_only::build(target, cargo::command)
-    })?;
+    build::embed(Kernels::Without)?;
+    // It only writes manual pages and links Python, so it need not be optimised.
+    let native = build::unoptimised_binary(target)?;
     let packer = Packer::new(&native, target, target.join("downloads"), release)?;
     for &system in systems {
         let name = format!("manyhands for {}", system.triple());
@@ -99,7 +98,7 @@ impl<'a> Packer<'a> {
             prefix::create_parent(&installed)?;
             fs::copy(binary, installed)?;
             let runtime = system.runtime_licences(self.target);
-            prefix::fill_for_client(&prefix, system, self.native, &self.python, &runtime)
+            prefix::fill_for_other_system(&prefix, system, self.native, &self.python, &runtime)
         })?;
         step("archive", || match system {
             System::Windows => self.make_zip(&name),
@@ -152,11 +151,9 @@ fn package_names(system: System) -> [String; 2] {
 fn write_checksums(folder: &Path) -> Result<()> {
     let systems = System::value_variants().iter().copied();
     let names = systems.flat_map(package_names);
-    let mut sha256sum = Command::new("sha256sum");
-    sha256sum.args(names.filter(|name| folder.join(name).is_file()));
-    let list = output(sha256sum.current_dir(folder))?;
-    let file = folder.join(CHECKSUMS);
-    fs::write(&file, list).with_context(|| format!("cannot write {}", file.display()))
+    let files = names.map(|name| folder.join(name));
+    let present: Vec<PathBuf> = files.filter(|file| file.is_file()).collect();
+    super::write_checksums(folder, &present).map(drop)
 }
 
 #[cfg(test)]

@@ -39,6 +39,12 @@ const SETTINGS: [(&str, &str); 2] = [
     ),
 ];
 
+/// Whether this machine has the tools for it. dpkg also exists for macOS, whose binary is of no use.
+pub(super) fn can_make() -> bool {
+    let has = |tool| crate::tools::runs(tool, &["--version"]);
+    cfg!(target_os = "linux") && has("dpkg") && has("dpkg-deb")
+}
+
 /// Packs the files of `prefix` as `/usr` into a package in `folder`.
 pub(super) fn make(
     prefix: &Path,

@@ -84,25 +84,21 @@ struct Notice {
 }
 
 /// Writes the licences of all that is compiled into the binary, the pages and the built-in programs
-/// to `file` in `folder`. `client` is the system of a binary without the server and the pages.
+/// to `file` in `folder`. `system` is that of the binary, unless it is for this machine.
 /// Needs a network while packages are missing.
-pub(super) fn write(folder: &Path, file: &str, client: Option<System>) -> Result<()> {
+pub(super) fn write(folder: &Path, file: &str, system: Option<System>) -> Result<()> {
     let rustc = output(Command::new("rustc").arg("--version").arg("--verbose"))?;
     let value = |name: &str| {
         let value = rustc.lines().find_map(|line| line.strip_prefix(name));
         value.with_context(|| format!("rustc does not print {name}"))
     };
     let (host, release) = (value("host: ")?, value("release: ")?);
-    let mut parts: Vec<(&[&str], &str, &[&str])> = vec![
+    let parts: [(&[&str], &str, &[&str]); 4] = [
         (&[], programs::TARGET, &[programs::WORKSPACE]),
         (&[], programs::TARGET, &[javascript::WORKSPACE]),
+        (&["manyhands"], system.map_or(host, |system| system.triple()), &[]),
+        (&["web-ui", "browser-worker"], web::TARGET, &[]),
     ];
-    if let Some(system) = client {
-        parts.push((&["manyhands"], system.triple(), &["--no-default-features"]));
-    } else {
-        parts.push((&["manyhands"], host, &[]));
-        parts.push((&["web-ui", "browser-worker"], web::TARGET, &[]));
-    }
     let mut contained = BTreeMap::new();
     for (roots, target, flags) in parts {
         let graph: Graph = Metadata::for_target(target, flags)?.parse()?;

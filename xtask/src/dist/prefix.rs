@@ -85,9 +85,9 @@ pub(super) fn fill(prefix: &Path, binary: &Path, python: &Path) -> Result<()> {
     complete(prefix, &installed, python, None)
 }
 
-/// Adds all other files to a `prefix` that has a binary without the server for `system`. `native`
+/// Adds all other files to a `prefix` that has a binary for another `system`. `native`
 /// is a binary for this machine, and `runtime` has the licences of the C runtime.
-pub(super) fn fill_for_client(
+pub(super) fn fill_for_other_system(
     prefix: &Path,
     system: System,
     native: &Path,
@@ -103,8 +103,8 @@ pub(super) fn fill_for_client(
     complete(prefix, native, python, Some(system))
 }
 
-/// Adds what every installation has. `client` is the system of a binary without the server.
-fn complete(prefix: &Path, native: &Path, python: &Path, client: Option<System>) -> Result<()> {
+/// Adds what every installation has. `system` is that of the binary, unless it is for this machine.
+fn complete(prefix: &Path, native: &Path, python: &Path, system: Option<System>) -> Result<()> {
     for (shell, path) in COMPLETIONS {
         let path = prefix.join(path);
         create_parent(&path)?;
@@ -121,10 +121,10 @@ fn complete(prefix: &Path, native: &Path, python: &Path, client: Option<System>)
         licences.extend(["\n", &"-".repeat(80), "\n", name, "\n\n", text]);
     }
     fs::write(documents.join("PYTHON-LICENSES"), licences)?;
-    notices::write(&documents, NOTICES, client)?;
+    notices::write(&documents, NOTICES, system)?;
     // The umask of this user must not decide who may read the files.
     let mut chmod = Command::new("chmod");
-    output(chmod.args(["--recursive", "u=rwX,go=rX"]).arg(prefix))?;
+    output(chmod.args(["-R", "u=rwX,go=rX"]).arg(prefix))?;
     Ok(())
 }
 

@@ -53,7 +53,7 @@ pub(super) enum Need {
     Packages,
     /// The binary without the feature `server`.
     ClientOnly,
-    /// That binary under Wine, with Python for Windows, and for aarch64 under qemu.
+    /// The whole binary under Wine, with Python for Windows, and for aarch64 under qemu.
     Emulators,
 }
 
@@ -65,8 +65,8 @@ impl Need {
             Self::BuildSystems => &[Self::Compilers],
             Self::Javascript => &[Self::Clang],
             Self::PythonProgram => &[Self::Compilers, Self::Curl],
-            Self::Numpy | Self::Emulators => &[Self::PythonProgram],
-            Self::Packages => &[Self::Pages, Self::PythonProgram],
+            Self::Numpy => &[Self::PythonProgram],
+            Self::Packages | Self::Emulators => &[Self::Pages, Self::PythonProgram],
             _ => &[],
         };
         let all = direct.iter().flat_map(|need| need.with_its_needs());

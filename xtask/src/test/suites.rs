@@ -88,6 +88,7 @@ const FOLDERS: &[Folder] = &[
 
     ("systems", Suite::Systems, &[Packages, PythonEnvironment, PythonProgram]),
     ("systems::client_only", Suite::Systems, &[ClientOnly]),
+    ("systems::demo", Suite::Systems, &[Browsers]),
     ("systems::emulated", Suite::Systems, &[Emulators]),
 ];
 

@@ -1,5 +1,5 @@
-//! Other people's servers that tests and measurements start on loopback, promtool, cargo-deny
-//! and other Pythons. They are installed below the target directory, so that no service starts on
+//! Other people's servers that tests and measurements start on loopback, promtool, cargo-deny,
+//! actionlint and other Pythons. They are installed below the target directory, so that no service starts on
 //! this machine.
 
 use super::{BIN, apt_get, is_root, runs, succeed};
@@ -20,6 +20,15 @@ pub(crate) fn cargo_deny(target: &Path) -> Result<()> {
     }
     from_conda_forge(target, "tools/deny", &["cargo-deny"], &["bin/cargo-deny"])
         .context("cargo-deny is missing: install it (cargo install --locked cargo-deny)")
+}
+
+/// Installs actionlint from conda-forge, unless this machine has it.
+pub(crate) fn actionlint(target: &Path) -> Result<()> {
+    if runs("actionlint", &["-version"]) {
+        return Ok(());
+    }
+    from_conda_forge(target, "tools/actionlint", &["actionlint"], &["bin/actionlint"])
+        .context("actionlint is missing: install it, or micromamba")
 }
 
 /// Returns the interpreter of a version such as `3.10`: this machine's, or one from conda-forge.
@@ -87,7 +96,7 @@ fn link(target: &Path, program: &Path) -> Result<()> {
     std::fs::create_dir_all(&bin).context("cannot make a folder for tools")?;
     let link = bin.join(program.file_name().context("a program has a name")?);
     if !link.exists() {
-        std::os::unix::fs::symlink(program, link)?;
+        super::symlink(program, &link)?;
     }
     Ok(())
 }

@@ -14,7 +14,17 @@ from ._errors import Error
 from ._executor import Executor, flags_of, wheels_of
 
 # Ends a process when its standard input closes, so also when this Python is killed.
-UNTIL_CLOSED = ("/bin/sh", "-c", '"$@" & exec >&-; read _; kill -9 $!; wait', "sh")
+SHELL_GUARD = '"$@" & exec >&-; read _; kill -9 $!; wait'
+PYTHON_GUARD = """import os, subprocess, sys, threading
+child = subprocess.Popen(sys.argv[1:], stdin=subprocess.DEVNULL)
+threading.Thread(target=lambda: (os.read(0, 1), child.kill())).start()
+os._exit(child.wait())
+"""
+UNTIL_CLOSED = (
+    [sys.executable, "-ISc", PYTHON_GUARD]
+    if sys.platform == "win32"
+    else ["/bin/sh", "-c", SHELL_GUARD, "sh"]
+)
 
 
 class LocalExecutor(Executor):

@@ -61,7 +61,7 @@ impl Store {
     /// A text that differs in each copy of this database, except in one of its whole disk.
     pub async fn place_of_database(&self) -> anyhow::Result<String> {
         if let Some(file) = self.sqlite_file() {
-            return Ok(platform::copied::place_of(&std::fs::metadata(file)?));
+            return Ok(platform::copied::place_of(file)?);
         }
         Ok(self.place_in_postgres().await?)
     }

@@ -2,7 +2,8 @@
 
 pub use std::os::unix::fs::FileExt;
 
-use rustix::fs::{Timespec, Timestamps, UTIME_NOW, futimens, statvfs};
+use super::DiskSpace;
+use rustix::fs::{FallocateFlags, Timespec, Timestamps, UTIME_NOW, fallocate, futimens, statvfs};
 use std::fs::{self, File, Permissions};
 use std::io;
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
@@ -50,8 +51,21 @@ pub fn mark_as_used(file: &File, _path: &Path) -> io::Result<()> {
     Ok(futimens(file, &used)?)
 }
 
-/// Space that this user may still fill on the disk of a folder.
-pub fn free_bytes(folder: &Path) -> io::Result<u64> {
+/// Lets every user read a file.
+pub fn make_readable(file: &File) -> io::Result<()> {
+    file.set_permissions(Permissions::from_mode(0o644))
+}
+
+/// The space on the disk of a folder.
+pub fn disk_space(folder: &Path) -> io::Result<DiskSpace> {
     let disk = statvfs(folder)?;
-    Ok(disk.f_bavail.saturating_mul(disk.f_frsize))
+    Ok(DiskSpace {
+        free: disk.f_bavail.saturating_mul(disk.f_frsize),
+        total: disk.f_blocks.saturating_mul(disk.f_frsize),
+    })
+}
+
+/// Extends a file to `len` bytes, for which the disk really sets space aside.
+pub fn allocate(file: &File, len: u64) -> io::Result<()> {
+    Ok(fallocate(file, FallocateFlags::empty(), 0, len)?)
 }

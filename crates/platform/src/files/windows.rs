@@ -1,6 +1,6 @@
 //! Files on Windows. `unix.rs` describes the functions.
 
-use super::STANDARD_OUTPUT;
+use super::{DiskSpace, STANDARD_OUTPUT};
 use crate::paths::wide;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
@@ -97,14 +97,27 @@ pub fn mark_as_used(_file: &File, path: &Path) -> io::Result<()> {
     file.set_modified(SystemTime::now())
 }
 
+/// Access control lists are not changed.
+pub const fn make_readable(_file: &File) -> io::Result<()> {
+    Ok(())
+}
+
 #[expect(unsafe_code, reason = "calls Windows")]
-pub fn free_bytes(folder: &Path) -> io::Result<u64> {
+pub fn disk_space(folder: &Path) -> io::Result<DiskSpace> {
     // The name of a network share must end with a backslash.
-    let (name, mut free) = (wide(folder.join("").as_os_str())?, 0_u64);
-    // SAFETY: the name ends with NUL, and the last two arguments are optional.
-    let done = unsafe { GetDiskFreeSpaceExW(name.as_ptr(), &raw mut free, null_mut(), null_mut()) };
+    let name = wide(folder.join("").as_os_str())?;
+    let mut space = DiskSpace { free: 0, total: 0 };
+    // SAFETY: the name ends with NUL, and the last argument is optional.
+    let done = unsafe {
+        GetDiskFreeSpaceExW(name.as_ptr(), &raw mut space.free, &raw mut space.total, null_mut())
+    };
     if done == 0 {
         return Err(io::Error::last_os_error());
     }
-    Ok(free)
+    Ok(space)
+}
+
+/// A file has no holes unless it is marked as sparse ("Sparse Files" in the documentation of Win32).
+pub fn allocate(file: &File, len: u64) -> io::Result<()> {
+    file.set_len(len)
 }

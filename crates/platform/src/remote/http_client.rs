@@ -36,7 +36,7 @@ pub struct HttpClient {
 impl HttpClient {
     /// `ca` is a PEM file with more certificates to trust.
     pub fn new(address: &Address, ca: Option<&Path>) -> Result<Self, HttpClientError> {
-        let tls = tls::client_config(ca)?;
+        let tls = tls::config_for(address, ca)?;
         let builder = || {
             let builder = Client::builder()
                 .tls_backend_preconfigured(tls.clone())

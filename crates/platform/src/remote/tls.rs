@@ -1,12 +1,13 @@
-//! TLS settings of all outgoing connections: rustls with ring, the web's root certificates and the
-//! user's CA file. Also reads when a certificate expires.
+//! TLS settings of all outgoing connections: rustls with ring, the web's root certificates, those of
+//! this system and the user's CA file. Also reads when a certificate expires.
 
+use super::address::Address;
 use der::asn1::{AnyRef, GeneralizedTime, UtcTime};
 use der::{Decode as _, SliceReader, Tag, Tagged as _};
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 /// File in a server's data directory with the certificate that the server has made for itself.
@@ -20,11 +21,36 @@ pub enum TlsError {
     CaEmpty(PathBuf),
 }
 
-/// Trusts the web's root certificates, and every certificate in `ca`.
+/// The system's trust store, or else what `SSL_CERT_FILE` and `SSL_CERT_DIR` name
+/// (`load_native_certs` of rustls-native-certs). A campus that inspects TLS has its CA there.
+static OF_SYSTEM: LazyLock<Vec<CertificateDer<'static>>> = LazyLock::new(|| {
+    let loaded = rustls_native_certs::load_native_certs();
+    for error in &loaded.errors {
+        tracing::debug!(%error, "reading the system's certificates");
+    }
+    loaded.certs
+});
+
+/// Trusts the web's root certificates, those of this system, and every certificate in `ca`.
 pub fn client_config(ca: Option<&Path>) -> Result<rustls::ClientConfig, TlsError> {
+    trusting(&OF_SYSTEM, ca)
+}
+
+/// The same for one server. Reading the system's certificates would slow down every command, so
+/// they are left out for plain http.
+pub(super) fn config_for(server: &Address, ca: Option<&Path>) -> Result<rustls::ClientConfig, TlsError> {
+    if server.is_tls() {
+        client_config(ca)
+    } else {
+        trusting(&[], ca)
+    }
+}
+
+fn trusting(of_system: &[CertificateDer<'static>], ca: Option<&Path>) -> Result<rustls::ClientConfig, TlsError> {
     let mut roots = rustls::RootCertStore {
         roots: webpki_roots::TLS_SERVER_ROOTS.to_vec(),
     };
+    roots.add_parsable_certificates(of_system.iter().cloned());
     if let Some(path) = ca {
         add_file(&mut roots, path)?;
     }

@@ -4,7 +4,6 @@ use super::owner::OWNER;
 use super::{BlobStore, Location, Ownership};
 use object_store::ObjectStoreExt as _;
 use object_store::path::Path as Key;
-use std::os::unix::fs::MetadataExt as _;
 
 /// Whether the place of a store still has the store that this server has claimed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -41,5 +40,6 @@ impl BlobStore {
 
 /// The file system of a folder. `None` for a bucket.
 pub(super) fn device_of(location: &Location) -> Option<u64> {
-    Some(location.folder()?.metadata().ok()?.dev())
+    let (device, _) = platform::files::identity(location.folder()?).ok()?;
+    Some(device)
 }

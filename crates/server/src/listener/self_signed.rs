@@ -100,8 +100,7 @@ fn names_of_this_machine() -> Vec<String> {
 
 /// The host name, also as many networks find it (RFC 6762).
 fn machine_names() -> impl Iterator<Item = String> {
-    let machine = rustix::system::uname();
-    let name = machine.nodename().to_string_lossy().into_owned();
+    let name = platform::own_address::host_name();
     let local = (!name.contains('.')).then(|| format!("{name}.local"));
     std::iter::once(name).chain(local)
 }

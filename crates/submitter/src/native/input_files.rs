@@ -62,6 +62,8 @@ pub struct InputFiles {
 /// A file, a pipe or standard input.
 #[derive(Debug, Clone)]
 struct FoundFile {
+    /// Takes the place of the path in messages.
+    title: Option<String>,
     path: PathBuf,
     /// Size as the file system reports it, bytes.
     len: u64,
@@ -140,6 +142,7 @@ impl InputFiles {
         let path = PathBuf::from("the range");
         let pipe = Pipe::holding(text.as_bytes()).map_err(|error| unreadable(&path, &error))?;
         input.files.push(FoundFile {
+title: None,
             path,
             len: text.len() as u64,
             depth: 0,
@@ -212,6 +215,13 @@ impl InputFiles {
         let workbooks = self.files.iter().filter_map(|file| file.workbook.as_ref());
         let sheets: Vec<_> = workbooks.flat_map(WorkbookFile::notes).cloned().collect();
         [self.overlaps.clone(), sheets, notes.lines()].concat()
+    }
+
+    /// Has messages call a temporary file by this title.
+    pub fn set_title(&mut self, path: &Path, title: &str) {
+        for file in self.files.iter_mut().filter(|file| file.path == path) {
+            file.title = Some(title.to_owned());
+        }
     }
 
     /// Where the input of a task was in the last read, if the split keeps lines whole.
@@ -425,6 +435,9 @@ impl FoundFile {
 
 impl InputFile for FoundFile {
     fn name(&self) -> String {
+        if let Some(title) = &self.title {
+            return title.clone();
+        }
         if self.path == Path::new(STANDARD_INPUT) {
             return "standard input".into();
         }

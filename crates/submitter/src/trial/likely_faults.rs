@@ -10,6 +10,8 @@ const ODD_IN_JAVASCRIPT: &[(&str, LikelyFault)] = &[
     ("undefined", LikelyFault::MissingValue),
 ];
 const ODD_IN_PYTHON: &[(&str, LikelyFault)] = &[("None", LikelyFault::MissingValue)];
+/// Numbers of the input that are sought in the output.
+const NUMBERS_TRIED: usize = 20;
 
 /// Texts of a trial run.
 #[derive(Debug, Clone, Copy)]
@@ -26,7 +28,21 @@ impl TrialTexts<'_> {
         if self.mapped.is_empty() && !self.input.trim().is_empty() {
             return vec![LikelyFault::Nothing];
         }
-        self.odd_values(self.mapped, &[self.input])
+        let mut faults = self.odd_values(self.mapped, &[self.input]);
+        if self.repeats_a_number() {
+            faults.push(LikelyFault::RepeatedNumber);
+        }
+        faults
+    }
+
+    /// Looks only at numbers with a point, because two of those never make a number.
+    fn repeats_a_number(&self) -> bool {
+        let words = self.input.split(|sign: char| !sign.is_ascii_digit() && sign != '.');
+        let numbers = words.filter(|word| word.contains('.') && word.parse::<f64>().is_ok());
+        numbers.take(NUMBERS_TRIED).any(|number| {
+            let twice = number.repeat(2);
+            self.mapped.contains(&twice) && !self.input.contains(&twice)
+        })
     }
 
     /// `reduced` is what `reduce` returned, as lines.
@@ -84,6 +100,16 @@ mod tests {
             python.faults_of_reduce(reduced),
             [LikelyFault::MissingValue]
         );
+    }
+
+    #[test]
+    fn a_number_that_was_multiplied_as_text_is_noticed() {
+        let faults = |mapped| {
+            let (program, input) = (shared::program::PYTHON, "city,rain\na,3.5\nb,2\n");
+            TrialTexts { program, input, mapped }.faults_of_map()
+        };
+        assert_eq!(faults("3.53.5\n22\n"), [LikelyFault::RepeatedNumber]);
+        assert_eq!(faults("7.0\n22\n3.5\n3.5\n"), []);
     }
 
     #[test]

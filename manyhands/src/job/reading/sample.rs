@@ -146,8 +146,10 @@ impl SampleReport {
 
     /// The verdict already says so if the user wanted no sample.
     pub(crate) fn tell(&self, console: &Console) {
-        if self.tasks > 0 || self.problem.is_some() {
+        if self.problem.is_some() {
             console.say(&self.message);
+        } else if self.tasks > 0 {
+            console.detail(&self.message);
         }
     }
 }

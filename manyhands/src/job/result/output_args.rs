@@ -52,6 +52,9 @@ pub(crate) struct OutputArgs {
     /// Whether each task is printed by itself, as for `job results --stream`.
     #[arg(skip)]
     pub(in crate::job) is_streamed: bool,
+    /// Whether the result goes to a temporary file, as the input of another job.
+    #[arg(skip)]
+    pub(super) is_next_input: bool,
     /// Set if the result is the input of a job that reads a table or values.
     #[arg(skip)]
     pub(in crate::job) next_table: Option<NextTable>,
@@ -65,6 +68,7 @@ impl OutputArgs {
     pub(in crate::job) fn for_file(&self, path: PathBuf) -> Self {
         Self {
             output: Some(path),
+            is_next_input: true,
             compute_here: self.compute_here,
             ..Self::with_checks(&self.checks)
         }
@@ -102,6 +106,7 @@ impl OutputArgs {
             compute_here: false,
             checks: checks.clone(),
             is_streamed: false,
+            is_next_input: false,
             next_table: None,
             dir_if_files: None,
         }

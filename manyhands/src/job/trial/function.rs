@@ -17,6 +17,9 @@ use submitter::trial::Run;
 /// a function, at most five, are the last ones.
 const LOG_LINES: usize = 5;
 
+/// How the programs for functions warn of a column that does not exist.
+const NO_COLUMN: &str = "the table has no column";
+
 const UNCHECKED: &str =
     "The function takes too long for a quick check of its messages and its result.";
 const DEPENDS_ON_CUT: &str = "Warning: the result depends on where the input is cut into tasks: \
@@ -53,11 +56,15 @@ impl TrialOptions {
                 return Ok(None);
             }
         };
-        tell_log(
-            console,
-            "map",
-            &function.translate(&found.map.stderr, place),
-        );
+        let gives_nan = found.function.map_faults.contains(&LikelyFault::NotANumber);
+        let log = function.translate(&found.map.stderr, place);
+        if gives_nan && let Some(warning) = log.lines().find(|line| line.contains(NO_COLUMN)) {
+            return Err(usage(format!(
+                "{}\nNothing was posted, because the function then returned NaN. To post it anyway, add --no-trial.",
+                warning.trim_start_matches("Warning: ")
+            )));
+        }
+        tell_log(console, "map", &log);
         if self.is_public {
             let heading = "With --show result, everybody can read what map returns:";
             say_first_lines(console, heading, &found.map.output);
@@ -96,6 +103,9 @@ impl TrialOptions {
                 LikelyFault::Nothing => "nothing. Does it end with return and a value?",
                 LikelyFault::NotANumber => {
                     "NaN. A value in the calculation was missing or was not a number."
+                }
+                LikelyFault::RepeatedNumber => {
+                    "a number twice in a row, as in 3.53.5, because it got the number as text. With mapValue or map_value it gets numbers."
                 }
                 LikelyFault::ObjectAsText => {
                     "[object Object], an object that became text. Return the object itself, or only the part that you need."

@@ -58,6 +58,7 @@ fn fault_words(texts: &Texts, language: FunctionLanguage, fault: LikelyFault) ->
         LikelyFault::Nothing => texts.say("submit-hint-nothing"),
         LikelyFault::DependsOnCut => texts.say("submit-hint-cut"),
         LikelyFault::NotANumber => texts.say("submit-hint-not-a-number"),
+        LikelyFault::RepeatedNumber => texts.say("submit-hint-repeated"),
         LikelyFault::ObjectAsText => texts.say("submit-hint-object"),
         LikelyFault::MissingValue => texts.say_with(
             "submit-hint-missing",
