@@ -98,6 +98,7 @@ fn the_manual_starts_with_the_tutorial_and_lists_every_page_for_its_reader() {
             "tutorial" | "comparison" | "glossary" => "# The Manyhands manual",
             "volunteering" => "Volunteers",
             "operations" | "threat-model" | "ledger-rules" => "Operators",
+            "reference" => "Reference",
             "spec" | "adr" => "Contributors",
             _ => "Submitters",
         };
