@@ -13,8 +13,8 @@ use std::time::Duration;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{
-    AbortController, ReadableStreamDefaultReader, Request, RequestCache,
-    RequestInit, RequestRedirect, Response, WorkerGlobalScope,
+    AbortController, ReadableStreamDefaultReader, Request, RequestCache, RequestInit,
+    RequestRedirect, Response, WorkerGlobalScope,
 };
 
 /// Attempts for each download.

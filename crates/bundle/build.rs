@@ -191,18 +191,11 @@ fn build(output: &Path, pages_task: &str) -> Result<PathBuf, String> {
     if !HAS_PAGES {
         return Ok(embedded);
     }
-    let status = cargo::command(&[
-        "run",
-        "--locked",
-        "--package",
-        "xtask",
-        "--",
-        pages_task,
-    ])
-    .arg(embedded.join("web"))
-    .env("CARGO_TARGET_DIR", target)
-    .status()
-    .map_err(|error| format!("cannot start cargo: {error}"))?;
+    let status = cargo::command(&["run", "--locked", "--package", "xtask", "--", pages_task])
+        .arg(embedded.join("web"))
+        .env("CARGO_TARGET_DIR", target)
+        .status()
+        .map_err(|error| format!("cannot start cargo: {error}"))?;
     if status.success() {
         return Ok(embedded);
     }

@@ -246,7 +246,10 @@ pub(super) fn tell_usage_error(
         && std::path::Path::new(word).is_file()
     {
         let tip = "for several files, repeat the option, as in --input a.csv --input b.csv, or name their folder";
-        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
+        error.insert(
+            ContextKind::Suggested,
+            ContextValue::StyledStrs(vec![tip.into()]),
+        );
     }
     if form == Form::Json && error.use_stderr() {
         let text = error.render().to_string();

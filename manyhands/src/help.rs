@@ -32,7 +32,8 @@ const GROUPS: [(&str, &[&str]); 5] = [
     (
         "For submitters",
         &[
-            "demo", "job", "call", "program", "project", "source", "standing", "sum", "ledger", "key",
+            "demo", "job", "call", "program", "project", "source", "standing", "sum", "ledger",
+            "key",
         ],
     ),
     ("For volunteers", &["volunteer"]),

@@ -112,7 +112,7 @@ pub(super) struct BanArgs {
 
 #[derive(Debug, Args)]
 pub(super) struct UnbanArgs {
-    /// Reason for the ban; everyone can read it on the ledger
+    /// Reason for this decision; everyone can read it on the ledger
     #[arg(
         long,
         value_name = "TEXT",

@@ -126,7 +126,11 @@ impl InputArgs {
     /// The same options, with these files as the input. Messages use their titles.
     pub(super) fn with_titled_input(self, titles: Vec<(PathBuf, String)>) -> Self {
         let input = titles.iter().map(|(path, _)| path.clone()).collect();
-        Self { input, titles, ..self }
+        Self {
+            input,
+            titles,
+            ..self
+        }
     }
 
     /// Fails if the program takes no data, or not with this split.

@@ -18,6 +18,7 @@ mod inspect;
 mod keys;
 mod ledger;
 mod machine_code;
+mod messages;
 mod offline;
 mod outputs;
 mod own_function;

@@ -147,6 +147,13 @@ pub(crate) fn download_as(name: &str, text: &str, media_type: &str) {
     }
 }
 
+/// The storage of this tab, which survives a reload. `None` where storage is forbidden.
+/// `Window::session_storage` would add to the script that the home page loads.
+pub(crate) fn tab_storage() -> Option<web_sys::Storage> {
+    let storage = property(&window(), "sessionStorage");
+    storage.is_object().then(|| storage.unchecked_into())
+}
+
 /// Offers bytes as a download.
 pub(crate) fn download_blob(name: &str, blob: &Blob) {
     // Ignored: there is no other way to offer a file.

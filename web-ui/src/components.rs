@@ -24,6 +24,7 @@ pub(crate) mod ledger;
 pub(crate) mod object_url;
 pub(crate) mod one_machine;
 pub(crate) mod outcome;
+pub(crate) mod project_title;
 pub(crate) mod qr;
 pub(crate) mod segments;
 pub(crate) mod selection_policy;

@@ -59,6 +59,8 @@ pub(crate) struct View {
     pub(crate) name_waits: Option<String>,
     /// When the volunteer was last here before this page was loaded.
     pub(crate) last_visit: Option<UnixMs>,
+    /// Whether this tab computed until the page was loaded again.
+    pub(crate) was_interrupted: bool,
 }
 
 impl View {
@@ -82,6 +84,7 @@ impl View {
             project: memory::project(),
             name_waits: memory::name(),
             last_visit: memory::last_visit(),
+            was_interrupted: false,
         }
     }
 

@@ -88,7 +88,7 @@ fn Footer() -> Html {
                     if !browser::is_at_storage_node() {
                         <li><PageLink to={Route::Programs}>{ texts.say("shell-nav-programs") }</PageLink></li>
                         <li><PageLink to={Route::Ledger}>{ texts.say("shell-nav-ledger") }</PageLink></li>
-                        <li><PageLink to={Route::Projects}>{ texts.say("home-projects") }</PageLink></li>
+                        <li><PageLink to={Route::Data}>{ texts.say("shell-nav-data") }</PageLink></li>
                         <li><PageLink to={Route::Studies}>{ texts.say("shell-nav-studies") }</PageLink></li>
                         if texts.operator().offers_downloads {
                             <li><PageLink to={Route::Downloads}>{ texts.say("shell-footer-downloads") }</PageLink></li>

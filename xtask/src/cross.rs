@@ -128,15 +128,18 @@ pub(crate) fn check() -> Result<()> {
     cargo::finish(compiled_once(windows))?;
 
     System::MacOs.install_tools(&target)?;
-    // The same as `cargo check`, with zig as the C compiler of build scripts.
-    let mut macos = Command::new(target.join(tools::BIN).join("cargo-zigbuild"));
-    macos
-        .current_dir(cargo::workspace())
-        .env("MANYHANDS_EMBED_AS_IT_IS", "1")
-        .args(["check", "--locked", "--workspace", "--all-targets"])
-        .args(["--test", "end_to_end", "--target", System::MacOs.triple()]);
-    use_zig(&mut macos, &target)?;
-    cargo::finish(compiled_once(macos))
+    for tests in ["--all-targets", "--test=end_to_end"] {
+        // The same as `cargo check`, with zig as the C compiler of build scripts.
+        let mut macos = Command::new(target.join(tools::BIN).join("cargo-zigbuild"));
+        macos
+            .current_dir(cargo::workspace())
+            .env("MANYHANDS_EMBED_AS_IT_IS", "1")
+            .args(["check", "--locked", "--workspace", tests])
+            .args(["--target", System::MacOs.triple()]);
+        use_zig(&mut macos, &target)?;
+        cargo::finish(compiled_once(macos))?;
+    }
+    Ok(())
 }
 
 /// `cargo build` with zig as C compiler and linker.

@@ -132,7 +132,12 @@ impl Demo {
     }
 
     /// Starts the coordinator and the volunteers, and waits until all are connected.
-    fn start(&self, processes: &mut Processes, interrupt: &Interrupt, args: &DemoArgs) -> Result<()> {
+    fn start(
+        &self,
+        processes: &mut Processes,
+        interrupt: &Interrupt,
+        args: &DemoArgs,
+    ) -> Result<()> {
         step("start of manyhands demo", || {
             let mut demo = self.manyhands(&["demo", "--port", &args.port.to_string()]);
             demo.arg("--data").arg(self.folder.join("coordinator"));

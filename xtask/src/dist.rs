@@ -9,13 +9,13 @@ mod prefix;
 use crate::build;
 use crate::cargo::{Metadata, workspace};
 use crate::cross::System;
-use crate::{python, wheels};
 use crate::step::step;
 use crate::tools::{self, output, runs};
+use crate::{python, wheels};
 use anyhow::{Context as _, Result, ensure};
+use clap::{Args, ValueEnum as _};
 use sha2::{Digest as _, Sha256};
 use std::fmt::Write as _;
-use clap::{Args, ValueEnum as _};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -86,7 +86,10 @@ fn check_tools(target: &Path) -> Result<()> {
     // macOS has other versions of them, which come with its compiler.
     if cfg!(target_os = "linux") {
         for tool in ["strip", "objdump"] {
-            ensure!(runs(tool, &["--version"]), "{tool} is missing: install binutils");
+            ensure!(
+                runs(tool, &["--version"]),
+                "{tool} is missing: install binutils"
+            );
         }
     }
     python::environment(target, &[])?;
@@ -189,7 +192,9 @@ fn pack(
         make_wheel(&prefix, target, folder, release, platform)
     })?];
     if has_gnu_tar() {
-        packages.push(step("tarball", || make_tarball(folder, &name, release, effort))?);
+        packages.push(step("tarball", || {
+            make_tarball(folder, &name, release, effort)
+        })?);
     }
     if debian::can_make() {
         let make = || debian::make(&prefix, folder, release, effort);

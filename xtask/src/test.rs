@@ -16,7 +16,10 @@ use crate::cargo::{self, Metadata, compiled_once};
 use crate::harness::{self, Harness};
 use crate::programs::{Kernels, TARGET_DIR, WORKSPACE};
 use crate::step::{step, summarize};
-use crate::{build, check, client_only, cross, demo, deny, javascript, memory_folder, python, tools, workflows};
+use crate::{
+    build, check, client_only, cross, demo, deny, javascript, memory_folder, python, tools,
+    workflows,
+};
 use anyhow::{Result, bail, ensure};
 use clap::ValueEnum as _;
 use needs::{Need, Supplies};
@@ -29,8 +32,10 @@ use std::num::NonZero;
 use std::process::Command;
 use suites::Suite;
 
-/// Arguments of cargo for the tests of the workspace, and for those of the guest programs.
-const OWN_TESTS: &[&str] = &["test", "--locked", "--workspace", "--tests", "--test", "end_to_end"];
+/// Arguments of cargo for the tests of the workspace, and for those of the guest programs. Cargo
+/// builds the end-to-end tests only by name, and then no others.
+const OWN_TESTS: &[&str] = &["test", "--locked", "--workspace"];
+const END_TO_END_TESTS: &[&str] = &["test", "--locked", "--workspace", "--test", "end_to_end"];
 const PROGRAM_TESTS: &[&str] = &["test", "--locked", WORKSPACE, TARGET_DIR];
 /// Names of the parts of a run that are not suites.
 const LINTS: &str = "lints";
@@ -167,7 +172,9 @@ impl Run<'_> {
                 step("lints of Python", || python::lint(&supplies.target))?;
                 supplies.add(Need::Clang)?;
                 step("lints of the program javascript", javascript::lint)?;
-                step("lints of the workflows", || workflows::lint(&supplies.target))?;
+                step("lints of the workflows", || {
+                    workflows::lint(&supplies.target)
+                })?;
                 step("the check of the client for Windows", client_only::check)?;
                 if !is_ci {
                     step("the check for Windows and macOS", cross::check)?;
@@ -181,9 +188,7 @@ impl Run<'_> {
                 .unwrap_or_else(|panic| std::panic::resume_unwind(panic))?;
             built
         })?;
-        harnesses.extend(step("build with lints", || {
-            harness::build(linted(OWN_TESTS))
-        })?);
+        harnesses.extend(step("build with lints", build_with_lints)?);
         if has_pages {
             supplies.prepared.insert(Need::Pages);
         }
@@ -251,12 +256,19 @@ fn build_like_the_demo() -> Result<Vec<Harness>> {
     build::embed_programs(Kernels::Without)?;
     step("build", || {
         let mut harnesses = Vec::new();
-        for call in [PROGRAM_TESTS, OWN_TESTS] {
+        for call in [PROGRAM_TESTS, OWN_TESTS, END_TO_END_TESTS] {
             let cargo = cargo::command(&[call, &["--profile", "dev"]].concat());
             harnesses.extend(harness::build(compiled_once(cargo))?);
         }
         Ok(harnesses)
     })
+}
+
+/// Builds all test programs of the workspace.
+fn build_with_lints() -> Result<Vec<Harness>> {
+    let mut harnesses = harness::build(linted(OWN_TESTS))?;
+    harnesses.extend(harness::build(linted(END_TO_END_TESTS))?);
+    Ok(harnesses)
 }
 
 /// Compiles what the test programs leave out: each `main`, and the examples in comments.

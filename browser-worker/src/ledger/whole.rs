@@ -13,8 +13,8 @@ use crate::verifier_worker::{Verifiers, VerifiersError};
 use futures_util::future::{Either, select};
 use futures_util::{StreamExt as _, stream};
 use page_protocol::ledger::{
-    CheckError, ContributionCounter, Contributor, Coverage, NotFetched, PinnedLedger, VerificationProgress,
-    VerificationState,
+    CheckError, ContributionCounter, Contributor, Coverage, NotFetched, PinnedLedger,
+    VerificationProgress, VerificationState,
 };
 use page_protocol::submit::Fault;
 use shared::crypto::{Signatures, Strict, signature_name};

@@ -22,10 +22,12 @@ use job_form::JobForm;
 use job_page::JobPage;
 
 use futures_util::future::{Either, select};
-use page_protocol::ledger::{Contributor, Coverage, PinnedLedger, VerificationProgress, VerificationState};
+use page_protocol::ledger::{
+    Contributor, Coverage, PinnedLedger, VerificationProgress, VerificationState,
+};
 use page_protocol::submit::{
     ErrorCode, FromSubmitter, PageError, RequestKind, SourceRequest, StandingJobRequest,
-    ToSubmitter,
+    TableExport, ToSubmitter,
 };
 use shared::ids::AccountSecret;
 use shared::text::qr;
@@ -144,7 +146,7 @@ impl Session {
             ToSubmitter::ConvertInput { encoding } => self.form.convert_input(encoding)?,
             ToSubmitter::PreviewPicture => self.form.preview_picture().await?,
             ToSubmitter::Spreadsheet { export, columns } => {
-                self.job.save_spreadsheet(export, columns).await?;
+                self.send_spreadsheet(export, columns).await?;
             }
             ToSubmitter::CheckPosting { code } => self.account.check_posting(code).await?,
             ToSubmitter::Programs => self.form.list_programs().await?,
@@ -218,6 +220,18 @@ impl Session {
             | ToSubmitter::ReadSheet { .. }
             | ToSubmitter::Hidden { .. } => {}
         }
+        Ok(())
+    }
+
+    /// The user gets the file even if they have left the job's page meanwhile.
+    async fn send_spreadsheet(
+        &self,
+        export: TableExport,
+        columns: Vec<String>,
+    ) -> Result<(), PageError> {
+        let file = self.job.spreadsheet(export, columns).await?;
+        self.port
+            .post_with(&FromSubmitter::Spreadsheet(export), &file);
         Ok(())
     }
 

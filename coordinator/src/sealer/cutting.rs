@@ -5,7 +5,9 @@
 use super::ban_evidence::BlockEvidence;
 use super::block::{Block, new_block};
 use super::{Report, RoundExit, Sealer, SealerExit};
-use crate::store::{CutEntry, EntryKind, NextBlock, Queued, QueuedFact, Store, StoreError, Urgency};
+use crate::store::{
+    CutEntry, EntryKind, NextBlock, Queued, QueuedFact, Store, StoreError, Urgency,
+};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::Digest;
 use shared::job::SignedJob;

@@ -7,11 +7,13 @@ mod windows;
 
 #[cfg(unix)]
 pub use unix::{
-    FileExt, allocate, changeable_by_users, disk_space, identity, make_readable, make_writable, mark_as_used, name_count,
+    FileExt, allocate, changeable_by_users, disk_space, identity, make_readable, make_writable,
+    mark_as_used, name_count,
 };
 #[cfg(windows)]
 pub use windows::{
-    FileExt, allocate, changeable_by_users, disk_space, identity, make_readable, make_writable, mark_as_used, name_count,
+    FileExt, allocate, changeable_by_users, disk_space, identity, make_readable, make_writable,
+    mark_as_used, name_count,
 };
 
 /// On every system, [`identity`] takes this path for the file that is standard output.

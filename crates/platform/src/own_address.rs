@@ -12,9 +12,19 @@ use linux as system;
 use std::net::IpAddr;
 
 /// The name that this machine has for itself.
+#[cfg_attr(
+    windows,
+    expect(
+        clippy::disallowed_methods,
+        reason = "Windows sets it, so it is no setting"
+    )
+)]
 pub fn host_name() -> String {
     #[cfg(unix)]
-    return rustix::system::uname().nodename().to_string_lossy().into_owned();
+    return rustix::system::uname()
+        .nodename()
+        .to_string_lossy()
+        .into_owned();
     #[cfg(windows)]
     std::env::var("COMPUTERNAME").unwrap_or_default()
 }

@@ -158,6 +158,10 @@ fn is_own(found: &fs::Metadata) -> bool {
     found.uid() == rustix::process::geteuid().as_raw() && found.mode() & 0o022 == 0
 }
 
+/// On Windows, an existing file keeps its rights.
+#[cfg(windows)]
+pub const fn close_to_others(_path: &Path) {}
+
 /// Restricts a file to its owner if every user of the machine can read it. A file that only a group
 /// can read was shared on purpose and stays so.
 #[cfg(unix)]

@@ -113,7 +113,11 @@ impl MaintenanceIntervals {
             let others = peers.links(node);
             match node.scrub_portion(&others, self.scrub_pause, entries).await {
                 Ok(scrubbed) => {
-                    tracing::info!(storage.node = node.name(), ?scrubbed, "compared the records");
+                    tracing::info!(
+                        storage.node = node.name(),
+                        ?scrubbed,
+                        "compared the records"
+                    );
                 }
                 Err(error) => {
                     tracing::error!(storage.node = node.name(), %error, "comparing the records failed");

@@ -20,11 +20,11 @@ mod deletion;
 mod evidence;
 mod jobs;
 mod log;
+mod node_entries;
 mod prepare;
 mod recover;
 mod restored;
 mod reuse;
-mod node_entries;
 mod scrub;
 mod state;
 
@@ -413,7 +413,13 @@ impl StorageNode {
     /// record, so that other work is not delayed.
     pub async fn scrub(&self, others: &[Link], pause: Duration) -> Result<ScrubReport> {
         let node = self;
-        Scrub { node, others, pause }.all().await
+        Scrub {
+            node,
+            others,
+            pause,
+        }
+        .all()
+        .await
     }
 
     /// Like [`Self::scrub`], but takes only this many entries of the log. The next call continues
@@ -425,7 +431,11 @@ impl StorageNode {
         entries: u64,
     ) -> Result<ScrubReport> {
         let node = self;
-        let scrub = Scrub { node, others, pause };
+        let scrub = Scrub {
+            node,
+            others,
+            pause,
+        };
         scrub.next_portion(entries).await
     }
 

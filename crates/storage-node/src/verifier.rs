@@ -218,9 +218,7 @@ impl LedgerVerifier {
         let facts = self.facts.as_ref();
         let place = |(_, void): (ChainId, Void)| {
             let index = void.cert_index;
-            let mut tasks = facts?.tasks.iter();
-            let ((job, task), _) = tasks.find(|(_, fact)| fact.index == index)?;
-            let (job, task) = (*job, *task);
+            let (job, task) = facts?.tasks.decided_by(index)?;
             Some(VoidPlace { job, task, index })
         };
         voids.filter_map(place).collect()

@@ -232,7 +232,8 @@ mod tests {
 
     #[test]
     fn the_errors_of_a_proxy_are_retried_but_its_upload_limit_is_named() {
-        let of = |status| ClientError::of_stranger("URL".into(), StatusCode::from_u16(status).unwrap());
+        let of =
+            |status| ClientError::of_stranger("URL".into(), StatusCode::from_u16(status).unwrap());
         for status in [429, 500, 502, 503, 504, 520, 521, 524, 530] {
             assert!(of(status).is_temporary(), "{status}");
         }

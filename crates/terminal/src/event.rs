@@ -3,7 +3,7 @@
 use serde::Serialize;
 use shared::ids::JobId;
 
-/// What a message is about. docs/python-client.md lists the codes.
+/// What a message is about. docs/reference/python-client.md lists the codes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Code {

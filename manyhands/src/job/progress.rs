@@ -140,7 +140,9 @@ impl TaskBar {
             self.advises = false;
             if matches!(standstill, Some(WaitingReason::TooFewVolunteers { .. })) {
                 let url = &self.url;
-                self.console.say(&format!("To add a volunteer: manyhands volunteer --url {url}"));
+                self.console.say(&format!(
+                    "To add a volunteer: manyhands volunteer --url {url}"
+                ));
             }
             self.console.report(Code::Standstill, &compute_here(whole));
         }

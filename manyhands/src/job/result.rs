@@ -404,11 +404,11 @@ impl<'a> ResultCollector<'a> {
             None => ", not compared with the ledger".to_owned(),
         };
         if computed_here < tasks {
-            let voted = tasks.saturating_sub(missing + computed_here + corrected);
+            let by_volunteers = tasks.saturating_sub(missing + computed_here + corrected);
             let checked = format!(
                 "{verb} {} of {} ({} outvoted){where_from}",
                 counted(votes.counted, "vote"),
-                counted(voted, "task"),
+                counted(by_volunteers, "task"),
                 votes.outvoted,
             );
             if reader.checkpoint().is_some() {

@@ -184,7 +184,11 @@ fn time_line(progress: &JobProgress) -> String {
 
 /// The lines about a job's trust level and its reused results.
 fn details_of(view: &JobView) -> Vec<(&'static str, String)> {
-    let trust = format!("{} volunteers for each task. {}", view.trust, odds(view.trust));
+    let trust = format!(
+        "{} volunteers for each task. {}",
+        view.trust,
+        odds(view.trust)
+    );
     let mut lines = vec![("trust", trust)];
     if let Some(words) = reuse_words(view) {
         lines.push(("reuse", words));
@@ -241,9 +245,8 @@ fn text(
         add("purpose", &lines.replace('\n', "\n             "));
     }
     let (tasks, count) = (&job.tasks, job.task_count);
-    let state = Headline::of(job.state, tasks.failed, count)
-        .with_reason(job.waiting)
-        .words();
+    let of_state = Headline::of(job.state, tasks.failed, count).with_reason(job.waiting);
+    let state = progress.activity().headline(of_state).words();
     add(
         "state",
         &format!(
@@ -331,7 +334,13 @@ mod tests {
             "reason": null, "reruns": 0, "squares": "", "tasks_per_square": 1,
             "helpers": [{"name": "Theo\u{1b}", "results": 4}],
         });
-        let shown = text(&serde_json::from_value(progress).unwrap(), &[], None, None, &[]);
+        let shown = text(
+            &serde_json::from_value(progress).unwrap(),
+            &[],
+            None,
+            None,
+            &[],
+        );
         let (facts, helpers) = shown.split_once("\n\n").unwrap();
         assert!(
             facts.starts_with("A fractal\n  by         Ms Abel\n"),

@@ -731,10 +731,13 @@ impl SubmitArgs {
         match Box::pin(earlier_job(session, &prepared, &self.limits)).await {
             Some((earlier, view)) if view.title == title && view.priority == priority => {
                 prepared = earlier;
-                let words = "Resuming an identical earlier job, to reuse the results of its reruns.";
+                let words =
+                    "Resuming an identical earlier job, to reuse the results of its reruns.";
                 session.console.status(words);
             }
-            _ => session.console.detail(&times(session, program, &prepared, trial)),
+            _ => session
+                .console
+                .detail(&times(session, program, &prepared, trial)),
         }
         let submitted = prepared.submit(client).await.map_err(explain_refusal)?;
         let id = prepared.id();

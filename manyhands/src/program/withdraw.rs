@@ -17,7 +17,7 @@ pub(crate) struct WithdrawArgs {
     /// Published version of a program or selection policy
     #[arg(value_name = "NAME@VERSION", value_parser = version)]
     program: (String, String),
-    /// Reason for the ban; everyone can read it on the ledger
+    /// Why it is withdrawn; everyone can read it on the ledger
     #[arg(long, value_name = "TEXT")]
     reason: String,
     #[command(flatten)]

@@ -74,7 +74,9 @@ impl DemoArgs {
             data.into(),
         ];
         let command = ServeArgs::augment_args(clap::Command::new("serve"));
-        Ok(ServeArgs::from_arg_matches(&command.try_get_matches_from(words)?)?)
+        Ok(ServeArgs::from_arg_matches(
+            &command.try_get_matches_from(words)?,
+        )?)
     }
 
     async fn greet(&self, listening: &Listening, commands: &OwnCommands) -> Result<()> {
@@ -86,7 +88,9 @@ impl DemoArgs {
             "The demo runs at {url}. Press \"Start computing\" there to help draw a picture, \
              or post a job of your own. Press Ctrl-C to stop."
         );
-        eprintln!("Its {VOLUNTEERS} volunteers run on this machine, so their votes are not independent.");
+        eprintln!(
+            "Its {VOLUNTEERS} volunteers run on this machine, so their votes are not independent."
+        );
         if listening.address.port() != USUAL_PORT {
             eprintln!("Other commands need the option --url {url}");
         }
@@ -116,7 +120,8 @@ impl OwnCommands {
         let key = self.data.join(SAMPLE_KEY);
         if key.exists() {
             let mut list = self.command(&["job", "list", "--json"])?;
-            let jobs: Vec<JobView> = serde_json::from_slice(&output(list.arg("--key").arg(&key)).await?)?;
+            let jobs: Vec<JobView> =
+                serde_json::from_slice(&output(list.arg("--key").arg(&key)).await?)?;
             if jobs.iter().any(|job| !job.state.has_ended()) {
                 return Ok(());
             }

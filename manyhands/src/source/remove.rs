@@ -16,7 +16,7 @@ pub(crate) struct RemoveArgs {
     /// Name of the source
     #[arg(value_parser = name::parse)]
     name: String,
-    /// Reason for the ban; everyone can read it on the ledger
+    /// Why it is removed; everyone can read it on the ledger
     #[arg(long, value_name = "TEXT", value_parser = NonEmptyStringValueParser::new())]
     reason: String,
     #[command(flatten)]

@@ -202,6 +202,12 @@ fn a_volunteer_has_a_name_only_if_it_wants_one() {
     browser.until_text("#name-state", "letters, digits");
     assert_eq!(name().as_deref(), Some("Ana-Maria"));
 
+    browser.reload();
+    browser.click("#start");
+    browser.click("#change-name");
+    browser.until("the field has the name", |browser| {
+        (browser.value("#node-name") == "Ana-Maria").then_some(())
+    });
     browser.fill("#node-name", "");
     browser.click("#save-name");
     browser.until_text("#own-name", "anonymously");

@@ -37,7 +37,7 @@ fn over_plain_http_from_another_machine_the_page_says_what_to_do() {
     let listing = ["--title", "Words", "--show", "progress"];
     let job = cluster.count_words("lines:16KiB", &listing);
     browser.open(&format!("http://other-machine.test:{port}/jobs/{job}"));
-    browser.until_text("#nobody-can-join", "--tls self-signed");
+    browser.opens_until_text("#nobody-can-join", "--tls self-signed");
     assert!(!browser.has("#invitation") && !browser.has("#help"));
     browser.press("Big screen");
     browser.until_text(".join", "--tls self-signed");

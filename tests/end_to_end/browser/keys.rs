@@ -11,6 +11,7 @@ fn a_key_that_is_saved_is_that_of_the_page_and_opens_the_same_node_elsewhere() {
     let cluster = Cluster::start(&[]);
     let first = Browser::start_volunteering(&cluster.url());
     let key = first.node_key();
+    first.opens_all_details();
     first.click("#save-key");
     let file = first.downloads().join("manyhands-node.key");
     first.until("the file is there", |_| {

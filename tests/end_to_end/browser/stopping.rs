@@ -123,6 +123,7 @@ fn pause_takes_nothing_start_goes_on_and_finish_ends_with_the_last_task() {
     assert_eq!(browser.verified(), 0, "nothing is taken while it is paused");
     browser.click("#start");
     browser.until_a_task_is_verified();
+    browser.opens_all_details();
     browser.click("#finish");
     browser.until_reason("off.user");
     assert!(browser.number("#rejected") == 0 && browser.verified() > 0);
@@ -151,6 +152,7 @@ fn who_pauses_finishes_and_reloads_again_and_again_goes_on_with_the_same_job() {
     }
     for _ in 0..3 {
         computes("before its last task");
+        browser.opens_all_details();
         browser.click("#finish");
         browser.until_reason("off.user");
         browser.click("#start");

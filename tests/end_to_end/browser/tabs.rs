@@ -32,6 +32,25 @@ fn two_tabs_of_a_profile_are_one_node_and_the_second_can_take_over() {
     counted_once(&cluster);
 }
 
+#[test]
+fn a_tab_says_that_computing_has_stopped_after_a_reload_and_when_the_other_tab_is_closed() {
+    let cluster = Cluster::start(&[]);
+    let browser = Browser::start_volunteering(&cluster.url());
+    browser.reload();
+    browser.until_text("#node-status", "stopped when this page was reloaded");
+    browser.assert_is_in_order_in_both_languages("home-reloaded");
+    browser.click("#start");
+    browser.until_connected();
+
+    let first = browser.new_tab();
+    browser.open(&cluster.url());
+    browser.until_text("#node-status", "New tasks start automatically");
+    let second = browser.show(&first);
+    browser.close_tab(&second);
+    browser.until_phase("off");
+    browser.until_text("#start", "Start computing");
+}
+
 /// A page knows that it is connected a moment before the coordinator counts it and stops counting
 /// the older tab.
 fn counted_once(cluster: &Cluster) {
@@ -58,6 +77,7 @@ fn a_profile_keeps_its_key_when_the_browser_is_started_again_and_nothing_runs_by
     browser.until_connected();
     assert_eq!(browser.node_key(), key);
     // The key's file can be saved until it has been.
+    browser.opens_all_details();
     browser.click("#save-key");
     let _ = browser.downloaded("manyhands-node.key");
     browser.click("#key-is-safe");

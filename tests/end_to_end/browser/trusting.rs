@@ -28,7 +28,7 @@ fn odds_and_price_follow_the_level_and_the_assumed_share_of_cheats_also_by_keybo
         browser.until_text(chosen, part);
     }
     let risk = "#trust-risk";
-    browser.until_text(risk, "about 137 in 138 tasks");
+    browser.opens_until_text(risk, "about 137 in 138 tasks");
     browser.press("Strict");
     browser.until_text(risk, "about 5,165 in 5,166 tasks");
     browser.press("Custom");
@@ -198,31 +198,19 @@ fn what_was_accepted_first_and_then_found_wrong_is_shown_as_such() {
     browser.assert_is_in_order_in_both_languages("dispute-void");
 }
 
-/// Verified results of the session, and accepted results by the record, at one moment. `None` while
-/// the page does not show them.
-fn own_results(browser: &Browser) -> Option<[u32; 2]> {
-    let counts =
-        "const shown = ['#verified', '#own-record li'].map(css => document.querySelector(css));
-        return shown.every(Boolean) ? shown.map(part => parseInt(part.innerText)) : null";
-    serde_json::from_value(browser.script(counts, &json!([]))).expect("two numbers")
-}
-
 #[test]
 fn a_volunteer_reads_its_own_record_and_what_is_missing_to_be_proven() {
     let cluster = Cluster::start_with_volunteers(&["ann"], 100_000);
     let browser = Browser::start_volunteering(&cluster.url());
     // With lots, a random number of the votes would count as canaries.
     let _ = cluster.count_words("lines:8KiB", &[tests::cluster::SEATS_TOGETHER]);
-    // The server's record is some seconds old. It never says less than the session above it.
     browser.until("all 13 results are verified", |browser| {
-        let [verified, accepted] = own_results(browser)?;
-        assert!(accepted >= verified, "{accepted} below {verified}");
-        (verified >= 13).then_some(())
+        (browser.verified() >= 13).then_some(())
     });
-    browser.until_text("#own-record", "results accepted, 0 rejected");
     // The card of a private job gets no progress.
     browser.expect_on_console("Failed to load resource");
     browser.press("My page");
+    browser.until_text("#own-record", "13 results accepted, 0 rejected");
     browser.until_text(
         "#own-standing",
         "7 more accepted results and you are a proven volunteer",
@@ -265,6 +253,7 @@ fn a_volunteer_with_few_tasks_reads_what_took_the_others() {
         }",
     );
     browser.volunteers(&cluster.url());
+    browser.press("My page");
     for (record, reason) in [
         (json!({}), "New volunteers"),
         (

@@ -8,7 +8,7 @@ use tests::cluster::Cluster;
 fn call(cluster: &Cluster, program: &str, input: &str) -> Output {
     let input = File::open(cluster.user.home().join(input)).expect("the input is there");
     let url = cluster.url();
-    let args = ["call", program, "--url", &url];
+    let args = ["call", program, "--verbose", "--url", &url];
     let called = cluster.user.command(&args).stdin(input).output();
     called.expect("manyhands starts")
 }

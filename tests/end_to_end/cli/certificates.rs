@@ -27,6 +27,18 @@ fn a_certificate_of_a_ca_is_refused_with_the_way_to_make_another() {
     });
 }
 
+#[test]
+fn commands_trust_the_certificates_of_the_system() {
+    let cluster = Cluster::start_tls();
+    let mut list = cluster
+        .user
+        .command(&["program", "list", "--url", &cluster.url()]);
+    assert_eq!(list.output().unwrap().status.code(), Some(6));
+    let listed = list.env("SSL_CERT_FILE", "certificate.pem").output();
+    let listed = String::from_utf8(listed.unwrap().stdout).unwrap();
+    assert!(listed.contains("wordcount"), "{listed}");
+}
+
 /// `GET` over TLS; any certificate is accepted.
 async fn get(cluster: &Cluster, path: &str) -> reqwest::Response {
     // Any provider will do.

@@ -7,7 +7,7 @@ use tests::command_line::words;
 #[test]
 fn short_tasks_bring_advice_from_the_second_job_on() {
     let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 40_000);
-    let submit = ["job", "submit", "--program", "wordcount"];
+    let submit = ["job", "submit", "--verbose", "--program", "wordcount"];
     let submit = [
         &submit[..],
         &["--input", "input.txt", "--split", "lines:1KiB"],
@@ -169,7 +169,7 @@ fn extend_range(module: &str, manifest: &str, flags: &str, tasks: u32) {
 fn odds_and_price_are_said_before_the_job_is_posted() {
     let cluster = Cluster::start(&[]);
     let job = ["--program", "primes", "--range", "0..100", "--trust", "5"];
-    let posted = cluster.run(&[&["job", "submit"], &job[..]].concat());
+    let posted = cluster.run(&[&["job", "submit", "--verbose"], &job[..]].concat());
     let said = posted.ended(0).stderr;
     let odds = said.find(
         "about 3 runs of each task, or up to 5 in a job under 20 tasks. If 5 out of 100 volunteers cheated together, about 1 task in 863",

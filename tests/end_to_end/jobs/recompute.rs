@@ -163,7 +163,7 @@ fn the_server_can_neither_learn_the_sample_early_nor_skip_a_task_of_it() {
         let ran = run_at(
             &cluster,
             &url,
-            &format!("job results {job} --recompute-budget 4,{grace_ms},1"),
+            &format!("job results {job} --verbose --recompute-budget 4,{grace_ms},1"),
         )
         .ended(code);
         assert_eq!(

@@ -35,10 +35,16 @@ impl Newcomer {
         succeeds(Command::new("chmod").arg("+x").arg(&browser));
         command.env("PATH", "/nowhere").env("BROWSER", browser);
         command.stdout(Stdio::piped());
-        let mut process = command.stderr(fs::File::create(&log).unwrap()).spawn().unwrap();
+        let mut process = command
+            .stderr(fs::File::create(&log).unwrap())
+            .spawn()
+            .unwrap();
         let mut lines = BufReader::new(process.stdout.take().unwrap()).lines();
         let demo = Running::new(process, log);
-        let url = lines.next().unwrap_or_else(|| panic!("{}", demo.messages())).unwrap();
+        let url = lines
+            .next()
+            .unwrap_or_else(|| panic!("{}", demo.messages()))
+            .unwrap();
         Self { user, demo, url }
     }
 
@@ -49,14 +55,18 @@ impl Newcomer {
         let readme = fs::read_to_string(folder.join("README.md")).unwrap();
         let blocks = |label: &str| -> String {
             let blocks = readme.split("```").skip(1).step_by(2);
-            blocks.filter_map(|block| block.strip_prefix(label)).collect()
+            blocks
+                .filter_map(|block| block.strip_prefix(label))
+                .collect()
         };
         let script = format!(". ../hands/bin/activate\n{}", blocks("sh\n"));
         let mut shell = with_pip("sh");
         shell.args(["-ec", &script]).current_dir(folder);
         shell.env("MANYHANDS_URL", &self.url);
         shell.env("MANYHANDS_DATA", self.user.data());
-        let printed = succeeds(&mut shell).replace("\r\n", "\n").replace('\u{feff}', "");
+        let printed = succeeds(&mut shell)
+            .replace("\r\n", "\n")
+            .replace('\u{feff}', "");
         assert_eq!(printed, blocks("text\n"), "{}", example.display());
     }
 }
@@ -79,7 +89,9 @@ fn one_command_and_one_click_draw_a_tile_and_every_example_works() {
     browser.until("Python is published", |_| {
         let messages = newcomer.demo.messages();
         assert!(!messages.contains("not available"), "{messages}");
-        messages.contains("Python functions are ready").then_some(())
+        messages
+            .contains("Python functions are ready")
+            .then_some(())
     });
     assert_eq!(newcomer.user.read_text("opened").trim(), newcomer.url);
     browser.close();

@@ -1,5 +1,5 @@
-//! The archives of `cargo xtask dist --target` with a coordinator and a volunteer on this machine:
-//! that for Windows under Wine, and that for Linux on aarch64 under qemu.
+//! The archives of `cargo xtask dist --target`, together with processes for this machine: that for
+//! Windows under Wine, and that for Linux on aarch64 under qemu.
 
 use crate::jobs::job_files::JOIN;
 use crate::sums::{SCORES, create, sum, with_helper};
@@ -18,7 +18,7 @@ const SPIN: &str =
 
 const SQUARES: &str = "\
 import sys
-from manyhands import Pool
+from manyhands import Pool, local
 
 def square(number: int) -> int:
     return number * number
@@ -26,6 +26,8 @@ def square(number: int) -> int:
 print(sys.platform)
 with Pool(url=sys.argv[1]) as pool:
     print(pool.map(square, [1, 2, 3]))
+with local() as executor:
+    print(executor.submit(square, 4).result())
 ";
 
 #[test]
@@ -52,6 +54,40 @@ fn the_client_for_windows_works_under_wine() {
 }
 
 #[test]
+fn the_server_for_windows_bans_a_liar_and_survives_a_kill_and_a_restore_under_wine() {
+    let windows = PathBuf::from(tests::prepared("MANYHANDS_WINE"));
+    let mut user = CommandLine::default();
+    user.use_binary(Some(windows.clone()));
+    let mut cluster = Cluster::start_in(user, &[]);
+    cluster.user.use_binary(None);
+    cluster.volunteer("ann", &[]);
+    cluster.volunteer("eve", &["--misbehave", "wrong-output"]);
+    cluster.text_file(18_000);
+    let first = cluster.count_words("lines:4KiB", &[]);
+    cluster.until_banned(&["eve"]);
+
+    using(&mut cluster, &windows, Cluster::restart_server);
+    cluster.volunteer("bob", &[]);
+    cluster.assert_wordcount(&first);
+
+    using(&mut cluster, &windows, |cluster| {
+        let backup = words("backup copy.tar --data coordinator");
+        let _ = cluster.user.run(&backup).ended(0);
+        cluster.kill_server();
+        fs::remove_dir_all(cluster.coordinator.directory()).unwrap();
+        let restore = words("restore copy.tar --data coordinator");
+        let _ = cluster.user.run(&restore).ended(0);
+        cluster.set_serve_args(&["--declare-restored", "a test"]);
+        cluster.start_server();
+    });
+    cluster.assert_wordcount(&first);
+    let second = cluster.count_words("lines:8KiB", &[]);
+    cluster.assert_wordcount(&second);
+    cluster.until_banned(&["eve"]);
+    let _ = cluster.run(&["ledger", "verify"]).ended(0);
+}
+
+#[test]
 fn the_client_for_aarch64_works_under_qemu() {
     let arm = PathBuf::from(tests::prepared("MANYHANDS_QEMU"));
     let mut cluster = Cluster::start(&[]);
@@ -74,7 +110,7 @@ fn a_pool_of_windows_python_maps_under_wine() {
         cluster.user.run(&["squares.py", &url]).ended(0)
     });
     let lines: Vec<&str> = ran.text().lines().collect();
-    assert_eq!(lines, ["win32", "[1, 4, 9]"]);
+    assert_eq!(lines, ["win32", "[1, 4, 9]", "16"]);
 }
 
 /// Lets the cluster's user run `binary` during `work`.

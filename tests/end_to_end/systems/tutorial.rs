@@ -1,4 +1,5 @@
-//! Runs the commands of docs/tutorial.md, starting from the wheel. Each machine is a home folder.
+//! Runs the commands of docs/tutorial.md. Each machine is a home folder. The wheel stands in for the
+//! README's installation, which gives the same command and client after a long build.
 
 use super::installed::package;
 use crate::python::client::succeeds;
@@ -31,8 +32,9 @@ fn start(user: &CommandLine, terminal: &str, address: &str, local: &str) -> (Run
     script.insert_str(script.rfind('\n').map_or(0, |end| end + 1), "exec ");
     let log = user.home().join(format!("{terminal}.log"));
     let mut shell = user.command(&["-ec", &script]);
-    // The wheel must be enough: neither Rust nor another `manyhands` is on this path.
-    shell.env("PATH", "/nowhere").stdout(Stdio::piped());
+    // The installation must be enough: neither Rust nor another `manyhands` is on this path.
+    shell.env("PATH", user.home().join("hands/bin"));
+    shell.stdout(Stdio::piped());
     let mut process = shell.stderr(File::create(&log).unwrap()).spawn().unwrap();
     let output = process.stdout.take().unwrap();
     (Running::new(process, log), output)
@@ -41,14 +43,10 @@ fn start(user: &CommandLine, terminal: &str, address: &str, local: &str) -> (Run
 fn install() -> CommandLine {
     let mut user = CommandLine::default();
     user.use_binary(Some("/bin/sh".into()));
-    let wheel = package(".whl");
-    fs::copy(&wheel, user.home().join(wheel.file_name().unwrap())).unwrap();
-    let mut shell = with_pip("sh");
-    succeeds(
-        shell
-            .args(["-ec", &code("sh both")])
-            .current_dir(user.home()),
-    );
+    let environment = user.home().join("hands");
+    succeeds(with_pip("python3").args(["-m", "venv"]).arg(&environment));
+    let mut pip = with_pip(environment.join("bin/pip"));
+    succeeds(pip.arg("install").arg(package(".whl")));
     user
 }
 

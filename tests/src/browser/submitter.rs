@@ -29,6 +29,13 @@ impl Browser {
     pub fn agrees_and_submits(&self) -> String {
         self.click("#understood");
         self.click("#submit-job");
+        // A trial that fails meanwhile holds the job back.
+        let post_anyway = "const post = document.querySelector('#submit-job');
+            if (post?.innerText.includes('anyway')) post.click()";
+        self.until("the job is posted", |browser| {
+            let _ = browser.script(post_anyway, &serde_json::json!([]));
+            (browser.path() != "/jobs/new").then_some(())
+        });
         self.posted_job()
     }
 

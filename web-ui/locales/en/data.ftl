@@ -151,6 +151,7 @@ data-content = First rows
 data-content-bytes = This data is not text, so there is nothing to show here.
 data-rows-label = Rows of the data
 data-download = Download ({ $size })
+data-download-excel = Download for Excel
 data-download-stop = Stop the download
 data-decline = Decline
 data-requests-wait =

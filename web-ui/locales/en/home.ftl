@@ -115,6 +115,7 @@ home-notice = Message:
 home-reason-never-started = Not running. Press Start to begin.
 home-reason-stopped = Stopped. You are disconnected.
 home-reason-starting = Connecting…
+home-reason-reloaded = Computing stopped when this page was reloaded. Press Start to continue.
 home-reason-other-tab = Another tab is already computing. Continue here instead?
 home-reason-no-work = No work right now. New tasks start automatically.
 home-reason-own-jobs = The only open jobs are your own, and other people must compute those.
@@ -235,6 +236,7 @@ home-record-banned-until = You are banned until { $until }. Reason: { $reason }
 home-name = Your name
 home-name-none = Public jobs count you anonymously.
 home-name-is = Public jobs list you as { $name }.
+home-name-change = Change the name
 home-name-save = Show this name
 home-name-sending = Saving…
 home-name-saved = Saved.
@@ -245,7 +247,7 @@ home-name-what = Anyone can see it on the pages of jobs you helped with. Leave i
 ## Key
 
 home-key = Your volunteer key
-home-key-what = This key is your account: your credit belongs to it. It is created when you first press Start, and stays in this browser.
+home-key-what = Your credit as a volunteer belongs to this key. It is created when you first press Start, and stays in this browser. Jobs that you post have a key of their own.
 home-key-name = Public key
 home-key-kept = Stored
 home-key-pool = To join the private group { $pool }, press Start once. Then ask the operator{ $who } to run this command:

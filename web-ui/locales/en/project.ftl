@@ -31,6 +31,7 @@ project-team-results =
         [one] { $count } result
        *[other] { $count } results
     }
+project-every-job = Show every job of this project
 project-jobs = All jobs
 project-older = Show older
 project-newest = Back to the newest

@@ -7,6 +7,7 @@ shell-menu = Menu
 shell-nav-volunteer = Volunteer
 shell-nav-submit = Post a job
 shell-nav-jobs = Jobs
+shell-nav-projects = Projects
 shell-nav-data = Data
 shell-nav-ledger = Ledger
 shell-nav-results = Results

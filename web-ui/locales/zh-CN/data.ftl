@@ -135,6 +135,7 @@ data-content = 开头几行
 data-content-bytes = 这些数据不是文本，因此这里无法显示。
 data-rows-label = 数据的各行
 data-download = 下载（{ $size }）
+data-download-excel = 下载 Excel 可直接打开的版本
 data-download-stop = 停止下载
 data-decline = 拒绝
 data-requests-wait = 有 { $count } 人申请读取 { $name }

@@ -96,6 +96,7 @@ home-notice = 消息：
 home-reason-never-started = 当前未运行。按“开始计算”即可开始。
 home-reason-stopped = 已停止，连接已断开。
 home-reason-starting = 正在连接…
+home-reason-reloaded = 页面重新加载后，计算已停止。按“开始计算”即可继续。
 home-reason-other-tab = 另一个标签页已在计算。改在此处继续？
 home-reason-no-work = 目前没有任务，有新任务时会自动开始。
 home-reason-own-jobs = 目前只有您自己的作业，而自己的作业须由他人计算。
@@ -200,6 +201,7 @@ home-record-banned-until = 在 { $until } 之前您被禁止参与。原因：{ 
 home-name = 您的名称
 home-name-none = 公开作业只计入您的人数，不显示名称。
 home-name-is = 公开作业将您列为 { $name }。
+home-name-change = 更改名称
 home-name-save = 显示此名称
 home-name-sending = 正在保存…
 home-name-saved = 已保存。
@@ -210,7 +212,7 @@ home-name-what = 在您帮助过的作业页面上，任何人都能看到它。
 ## 密钥
 
 home-key = 您的志愿者密钥
-home-key-what = 此密钥就是您的账户：积分属于它。它在您首次按下“开始计算”时由浏览器生成并保存。
+home-key-what = 您作为志愿者的积分属于此密钥。它在您首次按下“开始计算”时由浏览器生成并保存。您发布的作业使用另一把密钥。
 home-key-name = 公钥
 home-key-kept = 保存方式
 home-key-pool = 要加入私人群组 { $pool }，请先按一次“开始计算”，再把下面这行发给管理员{ $who }，由其运行：

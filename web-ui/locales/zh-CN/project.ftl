@@ -27,6 +27,7 @@ project-updates = 动态
 project-results = 已公开的结果
 project-teams = 团队
 project-team-results = { $count } 个结果
+project-every-job = 显示此项目的所有作业
 project-jobs = 所有作业
 project-older = 查看更早的
 project-newest = 回到最新的

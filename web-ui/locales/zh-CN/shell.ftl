@@ -7,6 +7,7 @@ shell-menu = 菜单
 shell-nav-volunteer = 志愿计算
 shell-nav-submit = 发布作业
 shell-nav-jobs = 作业
+shell-nav-projects = 项目
 shell-nav-data = 数据
 shell-nav-ledger = 账本
 shell-nav-results = 结果

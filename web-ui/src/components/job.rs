@@ -32,7 +32,7 @@ pub(crate) mod reuse;
 mod reused;
 pub(crate) mod share;
 mod spreadsheet;
-mod table;
+pub(crate) mod table;
 pub(crate) mod tasks;
 pub(crate) mod time_line;
 pub(crate) mod verdict;

@@ -13,6 +13,8 @@ const NAME: &str = "manyhands.name-waits";
 pub(crate) const ACCOUNT: &str = "manyhands.account";
 const LAST_VISIT: &str = "manyhands.last-visit";
 const SEEN_RESULTS: &str = "manyhands.seen-results";
+/// In the storage of the tab.
+const INTERRUPTED: &str = "manyhands.interrupted";
 
 /// Empty if there is none, or if it cannot be read.
 pub(super) fn history() -> History {
@@ -64,6 +66,26 @@ pub(crate) fn save_visit(seen_results: Option<u64>) {
     if let Some(results) = seen_results {
         browser::save(SEEN_RESULTS, &results.to_string());
     }
+}
+
+/// Notes that this tab was left or reloaded while it computed.
+pub(super) fn note_interruption() {
+    if let Some(storage) = browser::tab_storage() {
+        // If this fails, the next page only lacks a sentence.
+        let _ = storage.set_item(INTERRUPTED, "1");
+    }
+}
+
+/// Whether an interruption was noted. It is reported only once.
+pub(super) fn take_interruption() -> bool {
+    let Some(storage) = browser::tab_storage() else {
+        return false;
+    };
+    let was_noted = storage
+        .get_item(INTERRUPTED)
+        .is_ok_and(|item| item.is_some());
+    let _ = storage.remove_item(INTERRUPTED);
+    was_noted
 }
 
 pub(crate) fn is_linked() -> bool {

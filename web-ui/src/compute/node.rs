@@ -84,10 +84,18 @@ impl Node {
             at_limit: None,
             battery_this_time: false,
             traffic: load_traffic(),
-            view: View::initial(),
+            view: View {
+                was_interrupted: memory::take_interruption(),
+                ..View::initial()
+            },
             changed: Rc::new(changed),
         })));
         node.listen();
+        if node.0.borrow().view.was_interrupted {
+            let reporter = node.clone();
+            // Later, because the pages are being drawn now.
+            Timeout::new(0, move || reporter.report()).forget();
+        }
         let listener = node.clone();
         watch_leaving(move |is_back| {
             if is_back {
@@ -133,6 +141,7 @@ impl Node {
         let is_paused = reason == Some(Reason::Paused(PauseCause::User));
         inner.left_paused = (phase != Phase::Finishing).then_some(is_paused);
         drop(inner);
+        memory::note_interruption();
         // Tell the other tabs now. Otherwise they wait for `SILENCE_MS`.
         let gone = Snapshot::off(Reason::StoppedByUser);
         self.post(&ChannelMessage::Snapshot(Box::new(gone)));
@@ -143,6 +152,7 @@ impl Node {
         let Some(is_paused) = self.0.borrow_mut().left_paused.take() else {
             return self.report();
         };
+        memory::take_interruption();
         self.start();
         if is_paused {
             self.send(&ToSupervisor::Pause(PauseCause::User));
@@ -405,9 +415,14 @@ impl Node {
         let (changed, view) = {
             let mut inner = self.0.borrow_mut();
             let (location, snapshot) = inner.current();
-            inner.view.location = location;
-            if let Some(snapshot) = snapshot {
-                inner.view.snapshot = snapshot;
+            let before = std::mem::replace(&mut inner.view.location, location);
+            match snapshot {
+                Some(snapshot) => inner.view.snapshot = snapshot,
+                // The last state of a tab that is gone must not stay.
+                None if before == NodeLocation::OtherTab => {
+                    inner.view.snapshot = Rc::new(Snapshot::off(Reason::StoppedByUser));
+                }
+                None => {}
             }
             (Rc::clone(&inner.changed), inner.view.clone())
         };

@@ -5,7 +5,8 @@ use super::ask::read_verified_range;
 use super::pinned;
 use crate::submitter::use_submitter;
 use page_protocol::ledger::{
-    Contribution, Contributor, Coverage, Head, VerificationProgress, VerificationState, VerifiedRange,
+    Contribution, Contributor, Coverage, Head, VerificationProgress, VerificationState,
+    VerifiedRange,
 };
 use page_protocol::submit::{FromSubmitter, ToSubmitter};
 use std::cell::Cell;

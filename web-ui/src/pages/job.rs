@@ -2,6 +2,7 @@
 
 mod drawing;
 mod following;
+mod latest_chart;
 mod link;
 mod screen;
 
@@ -32,6 +33,7 @@ use crate::components::job::{
     reuse::Reuse,
     tasks::Tasks,
 };
+use crate::components::project_title::use_project_title;
 use crate::components::selection_policy::JobPolicy;
 use crate::components::submit::key::use_key;
 use crate::route::{Route, use_query_value, use_route};
@@ -42,6 +44,7 @@ use crate::submitter::distributing::use_distributing;
 use crate::submitter::form::KeyCard;
 use crate::texts::{Texts, use_texts};
 use following::{JobPageState, use_job};
+pub(super) use latest_chart::ResultChartOf;
 use link::use_link;
 use page_protocol::submit::{ErrorCode, JobReader, JobUpdate, ResultState};
 use screen::Screen;
@@ -78,6 +81,7 @@ pub(crate) fn JobPage(JobPageProps { id }: &JobPageProps) -> Html {
             }
         });
     }
+    let project = use_project_title(state.job.project().map(str::to_owned));
     let deletion = use_deletion(*id);
     // Volunteers who look at the job of somebody else go on computing.
     use_distributing(state.job.is_own() && !state.job.has_ended() && deletion.is_none());
@@ -102,7 +106,7 @@ pub(crate) fn JobPage(JobPageProps { id }: &JobPageProps) -> Html {
     }
     html! {
         <>
-            { head(&texts, &state, title.clone()) }
+            { head(&texts, &state, title.clone(), project) }
             if !is_broken {
                 <Help job={state.job.clone()} />
             }
@@ -145,7 +149,7 @@ fn is_broken(job: &KnownJob) -> bool {
 }
 
 /// Title, purpose and who posted the job.
-fn head(texts: &Texts, state: &JobPageState, title: String) -> Html {
+fn head(texts: &Texts, state: &JobPageState, title: String, project: String) -> Html {
     let (by, purpose) = state.job.by_and_purpose();
     let tab = state.job.tab_title(&title);
     let lead = html! { <p class="lead purpose" id="job-purpose">{ purpose }</p> };
@@ -162,7 +166,7 @@ fn head(texts: &Texts, state: &JobPageState, title: String) -> Html {
                     <p id="job-by">{ by }</p>
                 }
                 if let Some(name) = state.job.project() {
-                    <p id="of-project"><PageLink to={Route::Project { name: name.to_owned() }}>{ texts.say_with("project-of-job", [("name", name.into())]) }</PageLink></p>
+                    <p id="of-project"><PageLink to={Route::Project { name: name.to_owned() }}>{ texts.say_with("project-of-job", [("name", project.into())]) }</PageLink></p>
                 }
             </div>
         </header>

@@ -92,7 +92,8 @@ pub(crate) fn MePage() -> Html {
         None if view.history.receipts.is_empty() => texts.say("me-new"),
         None => texts.say("me-no-record"),
     };
-    let jobs = all_jobs(view.history.jobs.clone(), public.unwrap_or_default().jobs);
+    let public = public.unwrap_or_default();
+    let jobs = all_jobs(view.history.jobs.clone(), public.jobs);
     html! {
         <>
             <header class="page-head stack">
@@ -107,9 +108,12 @@ pub(crate) fn MePage() -> Html {
                     }
                 </p>
             </header>
-            <News />
+            <News has_waiting=false />
             if let Some(totals) = totals {
                 { numbers(&texts, totals, record.as_ref()) }
+            }
+            if public.unconfirmed > 0 {
+                <p id="own-unconfirmed">{ texts.say_with("me-news-waiting", [("count", public.unconfirmed.into())]) }</p>
             }
             if !jobs.is_empty() {
                 <section class="stack" aria-labelledby="helped">
@@ -128,7 +132,7 @@ pub(crate) fn MePage() -> Html {
             <div class="two">
                 <section class="stack" aria-labelledby="name-heading">
                     <h2 id="name-heading">{ texts.say("me-name") }</h2>
-                    <Name {name} />
+                    <Name {name} stays_open=true />
                 </section>
                 <OwnTeam {team} />
             </div>

@@ -230,7 +230,12 @@ fn Findings(ViewProps { view }: &ViewProps) -> Html {
                     </ol>
                 </section>
             }
-            { jobs }
+            if view.task_count > 0 {
+                <details id="all-jobs">
+                    <summary>{ texts.say("project-every-job") }</summary>
+                    { jobs }
+                </details>
+            }
         </>
     }
 }

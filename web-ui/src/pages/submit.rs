@@ -1,4 +1,4 @@
-//! Posts a job in three steps: its data, what to compute, and what others may see of it.
+//! Posts a job in up to three steps: its data, what to compute, and what others may see of it.
 
 use crate::api;
 use crate::components::submit::advanced::Advanced;
@@ -62,6 +62,8 @@ fn JobForm(JobFormProps { on_discard }: &JobFormProps) -> Html {
     });
     // While a job is being posted, the form keeps showing that job.
     let is_posting = form.submitting.is_some();
+    let needs_data = form.needs_data();
+    let program_step: u8 = if needs_data { 2 } else { 1 };
     html! {
         <>
             <div class="page-head">
@@ -72,13 +74,19 @@ fn JobForm(JobFormProps { on_discard }: &JobFormProps) -> Html {
                 { draft_notice(&texts, notice, on_discard.clone()) }
             }
             <fieldset disabled={!form.is_loaded() || !form.knows_programs() || is_posting}>
-                <Step number={1_u8} heading={texts.say("submit-step-data")}>
-                    <Input form={form.clone()} />
-                </Step>
-                <Step number={2_u8} heading={texts.say("submit-step-program")}>
+                <div hidden={!needs_data}>
+                    if needs_data {
+                        <Step number={1_u8} heading={texts.say("submit-step-data")}>
+                            <Input form={form.clone()} />
+                        </Step>
+                    }
+                </div>
+                <Step number={program_step} heading={texts.say("submit-step-program")}>
                     <Program form={form.clone()} />
+                    // Its preview belongs to the settings then.
+                    <div>if !needs_data { <Input form={form.clone()} /> }</div>
                 </Step>
-                <Step number={3_u8} heading={texts.say("submit-step-post")}>
+                <Step number={program_step + 1} heading={texts.say("submit-step-post")}>
                     <Post form={form.clone()} />
                     <Advanced {form} />
                 </Step>

@@ -36,7 +36,7 @@ pub(super) fn Header() -> Html {
             (Route::Volunteer, texts.say("shell-nav-volunteer")),
             (Route::Submit, texts.say("shell-nav-submit")),
             (Route::Jobs, texts.say("shell-nav-jobs")),
-            (Route::Data, texts.say("shell-nav-data")),
+            (Route::Projects, texts.say("shell-nav-projects")),
             (Route::Me, texts.say("shell-nav-me")),
         ]
     };

@@ -404,6 +404,15 @@ impl Form {
         self.submit_error = None;
     }
 
+    /// False if the program's settings define its range, as for a picture.
+    pub(crate) fn needs_data(&self) -> bool {
+        let defines_range = self
+            .program
+            .as_ref()
+            .is_some_and(|program| !program.range_end.is_empty());
+        !(defines_range && matches!(self.draft.input, InputDraft::Range { .. }))
+    }
+
     /// Whether the input is an example, or the whole range that the program's args define.
     fn has_program_input(&self) -> bool {
         let Some(program) = &self.program else {

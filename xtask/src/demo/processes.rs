@@ -3,7 +3,10 @@
 use super::interrupt::Interrupt;
 use anyhow::{Context as _, Result, bail, ensure};
 #[cfg(unix)]
-use nix::{sys::signal::{Signal, kill}, unistd::Pid};
+use nix::{
+    sys::signal::{Signal, kill},
+    unistd::Pid,
+};
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};

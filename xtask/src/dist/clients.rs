@@ -21,7 +21,10 @@ pub(super) fn run(systems: &[System], target: &Path) -> Result<()> {
     let release = Release::of_last_commit(None)?;
     // A missing tool must be reported before an hour of compiling.
     step("tools", || check_tools(target))?;
-    ensure!(super::has_gnu_tar(), "the archives need GNU tar, which Linux has");
+    ensure!(
+        super::has_gnu_tar(),
+        "the archives need GNU tar, which Linux has"
+    );
     for system in systems {
         let name = format!("tools for {}", system.triple());
         step(&name, || system.install_tools(target))?;

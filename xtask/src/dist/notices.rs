@@ -96,7 +96,11 @@ pub(super) fn write(folder: &Path, file: &str, system: Option<System>) -> Result
     let parts: [(&[&str], &str, &[&str]); 4] = [
         (&[], programs::TARGET, &[programs::WORKSPACE]),
         (&[], programs::TARGET, &[javascript::WORKSPACE]),
-        (&["manyhands"], system.map_or(host, |system| system.triple()), &[]),
+        (
+            &["manyhands"],
+            system.map_or(host, |system| system.triple()),
+            &[],
+        ),
         (&["web-ui", "browser-worker"], web::TARGET, &[]),
     ];
     let mut contained = BTreeMap::new();

@@ -1,6 +1,6 @@
 //! Installs and builds the prerequisites of tests.
 
-use super::{Engines, OWN_TESTS, linted};
+use super::{Engines, build_with_lints};
 use crate::cargo::{self, compiled_once};
 use crate::programs::TARGET;
 use crate::step::step;
@@ -153,7 +153,7 @@ impl Supplies {
             }
             Need::Pages => {
                 build::web_part()?;
-                step("embedding", || harness::build(linted(OWN_TESTS)))?;
+                step("embedding", build_with_lints)?;
             }
             Need::PythonProgram => {
                 step("the runtime of Python", || python_runtime::check(target))?;

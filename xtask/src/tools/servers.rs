@@ -27,8 +27,13 @@ pub(crate) fn actionlint(target: &Path) -> Result<()> {
     if runs("actionlint", &["-version"]) {
         return Ok(());
     }
-    from_conda_forge(target, "tools/actionlint", &["actionlint"], &["bin/actionlint"])
-        .context("actionlint is missing: install it, or micromamba")
+    from_conda_forge(
+        target,
+        "tools/actionlint",
+        &["actionlint"],
+        &["bin/actionlint"],
+    )
+    .context("actionlint is missing: install it, or micromamba")
 }
 
 /// Returns the interpreter of a version such as `3.10`: this machine's, or one from conda-forge.

@@ -184,18 +184,16 @@ impl JobPage {
         Ok(())
     }
 
-    pub(super) async fn save_spreadsheet(
+    pub(super) async fn spreadsheet(
         &self,
         export: TableExport,
         columns: Vec<String>,
-    ) -> Result<(), PageError> {
+    ) -> Result<wasm_bindgen::JsValue, PageError> {
         let open = self.open_job()?;
         let rows = open
             .rows()
             .ok_or_else(|| PageError::new(ErrorCode::NotFound, "there is no result yet"))?;
-        let converted = rows.export(export, columns).await?;
-        open.post_with(&FromSubmitter::Spreadsheet(export), &converted.into());
-        Ok(())
+        Ok(rows.export(export, columns).await?.into())
     }
 
     pub(super) async fn list_files(&self, first: usize) -> Result<(), PageError> {

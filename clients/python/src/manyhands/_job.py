@@ -430,7 +430,7 @@ def older_verdict(summary: dict[str, Any]) -> str:
 
 
 def count(watch: Command, bar: "tqdm[Any]") -> None:
-    """Shows how many tasks have an answer. docs/api.md lists the events."""
+    """Shows how many tasks have an answer. docs/reference/api.md lists the events."""
     for line in watch.lines():
         event = json.loads(line)
         if event["event"] == "job.state":

@@ -188,14 +188,20 @@ mod tests {
             entries: 1,
         });
         for (key, banned, expected) in [(2, true, false), (1, true, true), (1, false, false)] {
-            counter.push(1, Some(&Statement::Ban(Ban {
-                node_key: NodeKey([key; 32]),
-                banned,
-                until_ms: None,
-                evidence_index: None,
-                reason: String::new(),
-            })));
-            assert_eq!(counter.contribution(2, Coverage::Listed).was_banned, expected);
+            counter.push(
+                1,
+                Some(&Statement::Ban(Ban {
+                    node_key: NodeKey([key; 32]),
+                    banned,
+                    until_ms: None,
+                    evidence_index: None,
+                    reason: String::new(),
+                })),
+            );
+            assert_eq!(
+                counter.contribution(2, Coverage::Listed).was_banned,
+                expected
+            );
         }
     }
 

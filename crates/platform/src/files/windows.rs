@@ -109,7 +109,12 @@ pub fn disk_space(folder: &Path) -> io::Result<DiskSpace> {
     let mut space = DiskSpace { free: 0, total: 0 };
     // SAFETY: the name ends with NUL, and the last argument is optional.
     let done = unsafe {
-        GetDiskFreeSpaceExW(name.as_ptr(), &raw mut space.free, &raw mut space.total, null_mut())
+        GetDiskFreeSpaceExW(
+            name.as_ptr(),
+            &raw mut space.free,
+            &raw mut space.total,
+            null_mut(),
+        )
     };
     if done == 0 {
         return Err(io::Error::last_os_error());

@@ -38,7 +38,10 @@ pub fn client_config(ca: Option<&Path>) -> Result<rustls::ClientConfig, TlsError
 
 /// The same for one server. Reading the system's certificates would slow down every command, so
 /// they are left out for plain http.
-pub(super) fn config_for(server: &Address, ca: Option<&Path>) -> Result<rustls::ClientConfig, TlsError> {
+pub(super) fn config_for(
+    server: &Address,
+    ca: Option<&Path>,
+) -> Result<rustls::ClientConfig, TlsError> {
     if server.is_tls() {
         client_config(ca)
     } else {
@@ -46,7 +49,10 @@ pub(super) fn config_for(server: &Address, ca: Option<&Path>) -> Result<rustls::
     }
 }
 
-fn trusting(of_system: &[CertificateDer<'static>], ca: Option<&Path>) -> Result<rustls::ClientConfig, TlsError> {
+fn trusting(
+    of_system: &[CertificateDer<'static>],
+    ca: Option<&Path>,
+) -> Result<rustls::ClientConfig, TlsError> {
     let mut roots = rustls::RootCertStore {
         roots: webpki_roots::TLS_SERVER_ROOTS.to_vec(),
     };

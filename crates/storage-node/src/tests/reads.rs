@@ -206,7 +206,7 @@ async fn blocks_and_entries_are_shown_as_json_and_raw() {
 async fn the_entries_of_a_volunteer_come_with_their_voids_headers_and_paths() {
     let (mut world, router) = world().await;
     let (_, voided) = Cert::decode(&cert(1)).unwrap();
-    let void = fixture::referee::void(&voided, 7).encode(fixture::chain());
+    let void = fixture::void(&voided, 7).encode(fixture::chain());
     world.add(1, &[void]).await;
     let (size, root) = (world.tip.size(), world.tip.tree.root());
     let read = async |node: u8, query: String| -> Vec<u64> {

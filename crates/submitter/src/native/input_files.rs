@@ -142,7 +142,7 @@ impl InputFiles {
         let path = PathBuf::from("the range");
         let pipe = Pipe::holding(text.as_bytes()).map_err(|error| unreadable(&path, &error))?;
         input.files.push(FoundFile {
-title: None,
+            title: None,
             path,
             len: text.len() as u64,
             depth: 0,

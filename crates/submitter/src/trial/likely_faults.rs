@@ -37,7 +37,9 @@ impl TrialTexts<'_> {
 
     /// Looks only at numbers with a point, because two of those never make a number.
     fn repeats_a_number(&self) -> bool {
-        let words = self.input.split(|sign: char| !sign.is_ascii_digit() && sign != '.');
+        let words = self
+            .input
+            .split(|sign: char| !sign.is_ascii_digit() && sign != '.');
         let numbers = words.filter(|word| word.contains('.') && word.parse::<f64>().is_ok());
         numbers.take(NUMBERS_TRIED).any(|number| {
             let twice = number.repeat(2);
@@ -106,7 +108,12 @@ mod tests {
     fn a_number_that_was_multiplied_as_text_is_noticed() {
         let faults = |mapped| {
             let (program, input) = (shared::program::PYTHON, "city,rain\na,3.5\nb,2\n");
-            TrialTexts { program, input, mapped }.faults_of_map()
+            TrialTexts {
+                program,
+                input,
+                mapped,
+            }
+            .faults_of_map()
         };
         assert_eq!(faults("3.53.5\n22\n"), [LikelyFault::RepeatedNumber]);
         assert_eq!(faults("7.0\n22\n3.5\n3.5\n"), []);

@@ -98,7 +98,12 @@ impl<'a> Steps<'a> {
             Followed {
                 id,
                 waiting: Waiting::new(&session.client, id),
-                bar: TaskBar::new(self.console, session.client.address().text(), view.task_count, advises),
+                bar: TaskBar::new(
+                    self.console,
+                    session.client.address().text(),
+                    view.task_count,
+                    advises,
+                ),
             }
         }));
         if let Some(view) = reader.idle(followed.waiting.next()).await {

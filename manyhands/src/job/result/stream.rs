@@ -35,7 +35,7 @@ pub(in crate::job) struct TaskStream {
     failures: BTreeSet<u32>,
 }
 
-/// docs/jobs.md describes the fields.
+/// docs/reference/results.md describes the fields.
 #[derive(Debug, Serialize)]
 struct TaskLine {
     task: u32,

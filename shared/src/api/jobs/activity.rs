@@ -1,6 +1,6 @@
 //! Where the time of a running job goes.
 
-use super::{WaitingReason, json_text};
+use super::{Headline, WaitingReason, json_text};
 use crate::text::plural::counted;
 use crate::text::time_words::{rounded_range, time_words};
 use serde::{Deserialize, Serialize};
@@ -35,11 +35,23 @@ impl Activity {
         }
     }
 
-    /// The reason to show. A job that keeps its volunteers busy is not waiting.
+    /// The reason to show. A job that keeps its volunteers busy is not waiting, and volunteers
+    /// that do not answer are not enough.
     pub fn reason(&self) -> Option<WaitingReason> {
-        let is_computed = self.volunteers.is_some_and(|count| count > 0);
-        self.waiting
-            .filter(|reason| !is_computed || *reason != WaitingReason::BUSY)
+        match (self.waiting?, self.volunteers) {
+            (WaitingReason::OneMoreIfDisagree { .. }, Some(0)) => None,
+            (reason, Some(1..)) if reason == WaitingReason::BUSY => None,
+            (reason, _) => Some(reason),
+        }
+    }
+
+    /// The headline that agrees with the status line. `of_state` is that of the job's state.
+    pub fn headline(&self, of_state: Headline) -> Headline {
+        let is_abandoned = self.volunteers == Some(0) && self.quiet_minutes > 0;
+        match of_state.with_reason(self.waiting) {
+            Headline::Running if is_abandoned => Headline::Waiting,
+            headline => headline,
+        }
     }
 
     /// The time without a result, if it is worth showing.
@@ -75,6 +87,22 @@ impl Activity {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn volunteers_that_do_not_answer_are_not_called_enough() {
+        let enough = WaitingReason::OneMoreIfDisagree {
+            eligible: 2,
+            trust: 3,
+        };
+        let mut activity = Activity::basic(Some(enough), None);
+        activity.volunteers = Some(2);
+        assert_eq!(activity.reason(), Some(enough));
+        assert_eq!(activity.headline(Headline::Running), Headline::Running);
+        activity.volunteers = Some(0);
+        activity.quiet_minutes = 1;
+        assert_eq!(activity.reason(), None);
+        assert_eq!(activity.headline(Headline::Running), Headline::Waiting);
+    }
 
     #[test]
     fn the_status_line_names_a_wait_only_if_it_costs_time() {

@@ -63,6 +63,14 @@ impl TaskFacts {
         };
     }
 
+    /// The task whose newest deciding entry has this index. This looks through all tasks.
+    pub fn decided_by(&self, index: u64) -> Option<Task> {
+        self.jobs.iter().find_map(|(job, tasks)| {
+            let decided = tasks.iter().find(|decided| decided.index == index)?;
+            Some((*job, decided.task))
+        })
+    }
+
     /// Number of tasks.
     pub fn count(&self) -> usize {
         self.jobs.values().map(|job| job.iter().count()).sum()

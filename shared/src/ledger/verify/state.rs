@@ -10,8 +10,8 @@ use crate::ledger::cut::Tip;
 use crate::ledger::entry::ban::Ban;
 use crate::ledger::entry::policy::PolicyEntry;
 use crate::ledger::facts::{
-    Facts, Head, JobFact, JobTasks, PolicyInForce, ProgramFact, ReusedRange, SourceFact, StandingJobFact,
-    VersionFact,
+    Facts, Head, JobFact, JobTasks, PolicyInForce, ProgramFact, ReusedRange, SourceFact,
+    StandingJobFact, VersionFact,
 };
 use crate::ledger::log::note::{Note, NoteError};
 use serde::{Deserialize, Serialize};
@@ -200,7 +200,12 @@ impl LedgerVerifier {
             ended.extend(job.ended_ms.map(|at| (job.id, at)));
             restore_job(&mut facts, job)?;
         }
-        if facts.tasks.taken.keys().any(|at| facts.tasks.get(at).is_none()) {
+        if facts
+            .tasks
+            .taken
+            .keys()
+            .any(|at| facts.tasks.get(at).is_none())
+        {
             return Err(StateError::Format);
         }
         for program in saved.programs {
@@ -248,7 +253,12 @@ fn jobs_of<'a>(facts: &'a Facts, ended: &Ended) -> Vec<SavedJob<'a>> {
         ended_ms: ended.get(id).copied(),
         accepted: fact.accepted,
         failed: fact.failed,
-        tasks: facts.tasks.jobs.get(id).map(Cow::Borrowed).unwrap_or_default(),
+        tasks: facts
+            .tasks
+            .jobs
+            .get(id)
+            .map(Cow::Borrowed)
+            .unwrap_or_default(),
     });
     jobs.collect()
 }

@@ -17,7 +17,7 @@ fn without_volunteers_the_job_says_that_it_waits_and_is_computed_here() {
     );
     let job = browser.agrees_and_submits();
     browser.until_text("#job-state", "Waiting");
-    browser.until_text("#own-volunteers", "serve --volunteers 3");
+    browser.until_text("#own-volunteers", "--volunteers 3");
     browser.reload();
     browser.until_has("#compute-here");
     for css in ["#job-deadline", "#own-volunteers", "#key-notice"] {

@@ -54,11 +54,12 @@ fn a_recruiter_gets_a_page_whose_start_helps_that_project() {
     visitor.open(&format!("{url}/?later"));
     visitor.until_text("#news", "has posted an update");
     visitor.click("#start");
-    visitor.until_text("#chosen-project", "only this project: owls");
+    visitor.until_text("#chosen-project", &format!("only this project: {TITLE}"));
     visitor.until_phase("idle");
     checks_look(&visitor, "home-chosen-project");
     visitor.press("owls");
     visitor.until_text("#results", "Spring notes");
+    visitor.until_has("#chart li");
     checks_look(&visitor, "project");
     assert_eq!(cluster.decided(&strangers_job), 0);
     // The choice reaches the tab that computes.
@@ -120,6 +121,7 @@ fn switches_to_a_project_that_ends(visitor: &Browser, cluster: &mut Cluster) {
     visitor.press("Bats");
     visitor.until_text("#teams", "7b");
     visitor.until_has(&format!("#latest-picture img[src*='{picture}']"));
+    visitor.press("Show every job of this project");
     visitor.until_count("#project-jobs li", 6);
     visitor.press("Show older");
     visitor.until_count("#project-jobs li", 1);

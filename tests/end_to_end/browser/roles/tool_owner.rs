@@ -50,7 +50,7 @@ fn a_c_program_runs_over_a_folder_of_pictures_and_the_page_gives_a_zip() {
     browser.until_text("#task-count", "2 tasks");
     browser.until_text("#first-is-binary", "photos/a.jpg");
     assert!(!browser.has(".first-tasks"));
-    browser.until_text("#trust-risk", "about 137 in 138 tasks");
+    browser.until_text(".trust-level.chosen", "2 volunteers, 2× the work");
     browser.press("Careful");
     browser.until_text("#supply", "This job will wait");
     browser.press("Standard");

@@ -1,7 +1,8 @@
-//! Start, Pause, Stop and Finish. Only the buttons that do something now are shown.
+//! Start, Pause and Stop. Only the buttons that do something now are shown.
 
 use crate::components::focus::use_focus_after_press;
 use crate::components::icon::{Icon, IconName};
+use crate::components::project_title::use_project_title;
 use crate::compute::{NodeCommand, NodeLocation, View, use_compute};
 use crate::route::Route;
 use crate::shell::link::PageLink;
@@ -26,6 +27,8 @@ pub(crate) fn Buttons(ButtonsProps { project }: &ButtonsProps) -> Html {
     let texts = use_texts();
     let compute = use_compute();
     let view = &compute.view;
+    let chosen = view.project.as_ref().filter(|_| project.is_none());
+    let title = use_project_title(chosen.map(|chosen| chosen.name.clone()));
     let runs = view.location != NodeLocation::NotRunning;
     let is_paused = view.snapshot.reason == Some(Reason::Paused(PauseCause::User));
     let is_on_battery = view.location == NodeLocation::ThisTab
@@ -64,7 +67,12 @@ pub(crate) fn Buttons(ButtonsProps { project }: &ButtonsProps) -> Html {
             }
         })
     };
-    let can_start = view.location != NodeLocation::ThisTab || is_paused;
+    // While the user's own job is open, this tab would be paused too.
+    let can_start = match view.location {
+        NodeLocation::NotRunning => true,
+        NodeLocation::ThisTab => is_paused,
+        NodeLocation::OtherTab => view.snapshot.phase != Phase::Distributing,
+    };
     let start_class = if view.location == NodeLocation::OtherTab {
         "large"
     } else {
@@ -98,14 +106,8 @@ pub(crate) fn Buttons(ButtonsProps { project }: &ButtonsProps) -> Html {
             } else if let (None, Some(chosen)) = (project, &view.project) {
                 <p id="chosen-project">
                     { if chosen.helps_others { texts.say("home-project-first") } else { texts.say("home-project-only") } }{ " " }
-                    <PageLink to={Route::Project { name: chosen.name.clone() }}>{ &chosen.name }</PageLink>{ " " }
+                    <PageLink to={Route::Project { name: chosen.name.clone() }}>{ title }</PageLink>{ " " }
                     <button type="button" id="leave-project" class="quiet" onclick={on_click(NodeCommand::Project(None))}>{ texts.say("home-project-leave") }</button>
-                </p>
-            }
-            if runs && !ends {
-                <p class="note">
-                    { texts.say("home-at-once") }
-                    <button type="button" id="finish" class="quiet" onclick={on_click(NodeCommand::Finish)}>{ texts.say("home-finish") }</button>
                 </p>
             }
         </div>

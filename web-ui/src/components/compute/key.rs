@@ -35,8 +35,7 @@ pub(crate) fn Key() -> Html {
     let can_save = snapshot.can_save_key && view.location == NodeLocation::ThisTab;
     // Open when there is something to do here, and from then on as the user wants it.
     let is_open = use_mut_ref(|| false);
-    *is_open.borrow_mut() |=
-        can_save || pool.is_some() || view.key_waits || view.key_refused.is_some();
+    *is_open.borrow_mut() |= pool.is_some() || view.key_waits || view.key_refused.is_some();
     let is_open = *is_open.borrow();
     html! {
         <section class="more" aria-labelledby="identity">

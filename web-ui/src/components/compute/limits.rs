@@ -2,7 +2,7 @@
 
 use super::schedule::{DataCap, ScheduleHours, ScheduleSwitch, on_setting};
 use crate::browser;
-use crate::compute::{NodeLocation, Settings, cores, memory_choices, use_compute};
+use crate::compute::{NodeCommand, NodeLocation, Settings, cores, memory_choices, use_compute};
 use crate::texts::{Texts, use_texts};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
@@ -64,6 +64,10 @@ pub(crate) fn Limits() -> Html {
                 </div>
                 if view.location != NodeLocation::NotRunning {
                     <p class="note">{ texts.say("home-limits-later") }</p>
+                    <p class="note">
+                        { texts.say("home-at-once") }
+                        <button type="button" id="finish" class="quiet" onclick={compute.on_command.reform(|_| NodeCommand::Finish)}>{ texts.say("home-finish") }</button>
+                    </p>
                 }
                 <ul class="note">
                     <li>{ texts.say("home-consent-what") }</li>

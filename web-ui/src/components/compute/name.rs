@@ -12,15 +12,44 @@ use yew::prelude::*;
 pub(crate) struct NameProps {
     /// The name that the server has; empty if there is none. `None` without the server's record.
     pub(crate) name: Option<String>,
+    /// Otherwise a saved name has only a button that opens the form.
+    #[prop_or_default]
+    pub(crate) stays_open: bool,
 }
 
 #[component]
-pub(crate) fn Name(NameProps { name }: &NameProps) -> Html {
+pub(crate) fn Name(NameProps { name, stays_open }: &NameProps) -> Html {
     let texts = use_texts();
     let compute = use_compute();
     let field = use_node_ref();
     let is_invalid = use_state(|| false);
     let saved = use_mut_ref(String::new);
+    // A form that the user has opened or typed into stays, with its answer.
+    let is_in_use = use_state_eq(|| false);
+    let known = name.clone().filter(|name| !name.is_empty());
+    let has_form = *stays_open || *is_in_use || known.is_none();
+    {
+        let (field, saved) = (field.clone(), saved.clone());
+        // An empty field would remove the name.
+        use_effect_with((known, has_form), move |(known, _)| {
+            if let (Some(name), Some(field)) = (known, field.cast::<HtmlInputElement>())
+                && field.value().is_empty()
+            {
+                field.set_value(name);
+                saved.borrow_mut().clone_from(name);
+            }
+        });
+    }
+    {
+        let field = field.clone();
+        use_effect_with(*is_in_use, move |is_in_use| {
+            if let Some(field) = field.cast::<HtmlInputElement>().filter(|_| *is_in_use) {
+                // Fails only for an element that cannot have the focus.
+                let _ = field.focus();
+            }
+        });
+    }
+    let keep_open = Callback::from(move |()| is_in_use.set(true));
     let save = {
         let (field, on_command, is_invalid) = (
             field.clone(),
@@ -66,16 +95,22 @@ pub(crate) fn Name(NameProps { name }: &NameProps) -> Html {
         None | Some("") => texts.say("home-name-none"),
         Some(name) => texts.say_with("home-name-is", [("name", name.into())]),
     };
+    // This page cannot have the worker of another tab sign a name.
+    let can_change = compute.view.location != NodeLocation::OtherTab;
     html! {
         <>
-            <p id="own-name">{ shown }</p>
-            // This page cannot have the worker of another tab sign a name.
-            if compute.view.location != NodeLocation::OtherTab {
+            <p id="own-name">
+                { shown }
+                if can_change && !has_form {
+                    { " " }<button type="button" id="change-name" class="quiet" onclick={keep_open.reform(|_| ())}>{ texts.say("home-name-change") }</button>
+                }
+            </p>
+            if can_change && has_form {
                 <form class="field" {onsubmit}>
                     <label for="node-name">{ texts.say("home-name") }</label>
                     <div class="copy">
                         <input id="node-name" ref={field} maxlength={MAX_NAME_CHARS.to_string()} autocomplete="nickname"
-                            spellcheck="false" aria-describedby="node-name-note" />
+                            spellcheck="false" aria-describedby="node-name-note" oninput={keep_open.reform(|_| ())} />
                         <button id="save-name">{ texts.say("home-name-save") }</button>
                     </div>
                     <div id="name-state" role="status">{ state }</div>

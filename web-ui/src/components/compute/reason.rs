@@ -42,8 +42,12 @@ pub(crate) fn ReasonLine(&ReasonLineProps { missing }: &ReasonLineProps) -> Html
         texts.clone(),
         missing,
         snapshot.counts.pending > 0,
+        view.was_interrupted,
     );
     let words = match (&snapshot.reason, missing) {
+        (Some(Reason::NeverStarted), _) if view.was_interrupted => {
+            texts.say("home-reason-reloaded")
+        }
         (Some(Reason::NoWork), _) if snapshot.counts.pending > 0 => {
             sentence(&texts, &Reason::SeatRules)
         }
@@ -60,7 +64,7 @@ pub(crate) fn ReasonLine(&ReasonLineProps { missing }: &ReasonLineProps) -> Html
     let is_offline = view.location == NodeLocation::ThisTab && snapshot.phase == Phase::Offline;
     let class = match (snapshot.phase, &snapshot.reason) {
         // The Start button beside it needs no explanation.
-        (_, Some(Reason::NeverStarted)) => "unseen",
+        (_, Some(Reason::NeverStarted)) if !view.was_interrupted => "unseen",
         (Phase::Blocked, _) => "problem",
         (Phase::Computing | Phase::Finishing, _) => "status-word",
         _ => "status-word paused",

@@ -27,11 +27,13 @@ pub(crate) fn Record() -> Html {
         <>
             <Helped />
             if let Some(node) = &record {
-                <section class="stack" aria-labelledby="record">
-                    <h2 id="record">{ texts.say("home-record") }</h2>
-                    { record_lines(&texts, node) }
+                <div class="stack" id="record">
+                    // My page has the record. Here it only explains why no tasks come.
+                    if node.reputation.banned_until_ms.or(node.reputation.rests_until_ms).is_some() {
+                        { record_lines(&texts, node) }
+                    }
                     <p><PageLink to={Route::Me}>{ texts.say("home-to-me") }</PageLink></p>
-                </section>
+                </div>
             }
         </>
     }

@@ -10,7 +10,8 @@ use page_protocol::submit::{
     Beginning, ErrorCode, FromSubmitter, PageError, RequestKind, SourceRequest, SourceUpdate,
     ToSubmitter,
 };
-use wasm_bindgen::JsCast as _;
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::Blob;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -31,6 +32,8 @@ pub(crate) fn Content(ContentProps { version, size }: &ContentProps) -> Html {
     );
     let (set_beginning, set_progress, set_error) =
         (beginning.setter(), progress.setter(), error.setter());
+    let is_for_excel = use_mut_ref(|| false);
+    let wants_mark = is_for_excel.clone();
     use_messages(move |message, attached| match message {
         FromSubmitter::Source(SourceUpdate::Beginning { version, beginning }) => {
             set_beginning.set(Some((version.clone(), beginning.clone())));
@@ -44,7 +47,14 @@ pub(crate) fn Content(ContentProps { version, size }: &ContentProps) -> Html {
             set_error.set(None);
         }
         FromSubmitter::Source(SourceUpdate::Downloaded { file_name }) => {
-            browser::download_blob(file_name, attached.unchecked_ref());
+            let marked = wants_mark
+                .take()
+                .then(|| with_byte_order_mark(attached))
+                .flatten();
+            browser::download_blob(
+                file_name,
+                marked.as_ref().unwrap_or(attached.unchecked_ref()),
+            );
             set_progress.set(None);
         }
         FromSubmitter::Failed {
@@ -73,12 +83,24 @@ pub(crate) fn Content(ContentProps { version, size }: &ContentProps) -> Html {
             }),
         ),
     };
-    let onclick = submitter.on_click(message);
+    let download = |for_excel: bool| {
+        let (is_for_excel, send) = (is_for_excel.clone(), submitter.on_click(message.clone()));
+        Callback::from(move |event: MouseEvent| {
+            is_for_excel.replace(for_excel);
+            send.emit(event);
+        })
+    };
+    let is_table = matches!(*beginning, Some((_, Beginning::Table(_))));
     html! {
         <section class="stack" aria-labelledby="content-heading">
             <div class="ends">
                 <h2 id="content-heading">{ texts.say("data-content") }</h2>
-                <button type="button" id="download-source" {onclick}><Icon name={IconName::Down} />{ label }</button>
+                <div class="row">
+                    <button type="button" id="download-source" onclick={download(false)}><Icon name={IconName::Down} />{ label }</button>
+                    if is_table && progress.is_none() {
+                        <button type="button" id="download-for-excel" class="quiet" onclick={download(true)}>{ texts.say("data-download-excel") }</button>
+                    }
+                </div>
             </div>
             if let Some((done, total)) = *progress {
                 <progress aria-labelledby="content-heading" max={total.max(1).to_string()} value={done.to_string()} />
@@ -92,6 +114,12 @@ pub(crate) fn Content(ContentProps { version, size }: &ContentProps) -> Html {
             }
         </section>
     }
+}
+
+/// Published tables have no such mark. Excel needs it to open a CSV file as UTF-8 ("Opening CSV
+/// UTF-8 files correctly in Excel" in Microsoft's support pages).
+fn with_byte_order_mark(file: &JsValue) -> Option<Blob> {
+    Blob::new_with_str_sequence(&js_sys::Array::of2(&"\u{feff}".into(), file)).ok()
 }
 
 fn first_rows(texts: &Texts, beginning: &Beginning) -> Html {

@@ -1,12 +1,12 @@
 //! Cards of public jobs, except the job that the home page draws.
 
 use crate::browser;
-use crate::components::headline::verdict_mark;
+use crate::components::headline::{headline, verdict_mark};
 use crate::components::segments::Progress;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
-use shared::api::jobs::JobState;
+use shared::api::jobs::{Headline, JobState};
 use shared::api::public::PublicJob;
 use shared::ids::JobId;
 use std::rc::Rc;
@@ -52,6 +52,7 @@ pub(crate) fn card(texts: &Texts, job: &PublicJob) -> Html {
     let id = job.job_id;
     let done = u64::from(job.tasks.stored) * 100 / u64::from(job.task_count.max(1));
     let progress = texts.say_with("home-percent", [("percent", done.into())]);
+    let state = Headline::of(job.state, job.tasks.failed, job.task_count).with_reason(job.waiting);
     let verdict = job.verdict();
     let has_result = job.state == JobState::Complete && job.tasks.stored > 0;
     html! {
@@ -66,7 +67,11 @@ pub(crate) fn card(texts: &Texts, job: &PublicJob) -> Html {
                 <div class="tight">
                     <Progress tasks={job.tasks} label={progress.clone()} />
                     <p class="ends note">
-                        <span>{ progress }</span>
+                        { match state {
+                            Headline::Running | Headline::Done => html! { <span>{ progress }</span> },
+                            Headline::Waiting | Headline::Paused => html! { <span>{ headline(texts, state) }{ " · " }{ progress }</span> },
+                            _ => headline(texts, state),
+                        } }
                         <span>{ texts.say_with("home-helpers", [("count", job.helpers.into())]) }</span>
                     </p>
                     if has_result || verdict.is_doubted() {

@@ -145,6 +145,9 @@ fn job_figure(texts: &Texts, shown: &ShownJob, snapshot: &Snapshot, idle: Option
                     if let Some(shape) = job.picture {
                         <Tiles job={id} {shape} squares={shown.progress.squares.clone()} />
                     }
+                } else if job.state.has_ended() {
+                    // Squares that are all done would show nothing.
+                    <img src={browser::art(&job.program)} width="432" height="288" alt="" />
                 } else {
                     <TaskGrid squares={shown.progress.squares.clone()} tasks_per_square={shown.progress.tasks_per_square.max(1)} {label} />
                 }

@@ -1,18 +1,21 @@
-//! Leads readers of somebody else's job to the page on which their browser helps with it.
+//! Start, for readers of somebody else's job. It leads to the page that shows their work.
 
 use super::known::KnownJobProps;
-use crate::compute::{NodeLocation, use_compute};
+use crate::compute::{NodeCommand, NodeLocation, use_compute};
 use crate::route::Route;
-use crate::shell::link::PageLink;
 use crate::texts::use_texts;
 use shared::api::jobs::{JobState, WaitingReason};
+use shared::volunteer::protocol::ProjectChoice;
 use yew::prelude::*;
+use yew_router::prelude::use_navigator;
 
 /// Shows nothing if this browser computes already, or cannot help.
 #[component]
 pub(crate) fn Help(KnownJobProps { job }: &KnownJobProps) -> Html {
     let texts = use_texts();
-    let view = use_compute().view;
+    let compute = use_compute();
+    let view = &compute.view;
+    let navigator = use_navigator().expect("every page is drawn inside the router");
     let can_start = view.location == NodeLocation::NotRunning && !view.is_blocked();
     // A newcomer would get no tasks of such a job.
     let is_closed = matches!(
@@ -28,17 +31,31 @@ pub(crate) fn Help(KnownJobProps { job }: &KnownJobProps) -> Html {
     if !can_start || is_closed || !is_running || !job.is_of_somebody_else() {
         return Html::default();
     }
-    let to = job
-        .project()
-        .map_or(Route::Volunteer, |name| Route::Project {
-            name: name.to_owned(),
-        });
-    let number = job.public_number().filter(|_| job.project().is_none());
-    let query = number.map(|number| (AttrValue::from("job"), number.to_string().into()));
+    let project = job.project().map(|name| ProjectChoice {
+        name: name.to_owned(),
+        helps_others: false,
+    });
+    let number = job.public_number();
+    let on_command = compute.on_command.clone();
+    let onclick = Callback::from(move |_: MouseEvent| {
+        on_command.emit(NodeCommand::Project(project.clone()));
+        on_command.emit(NodeCommand::Start);
+        match (&project, number) {
+            (Some(ProjectChoice { name, .. }), _) => {
+                navigator.push(&Route::Project { name: name.clone() });
+            }
+            (None, Some(number)) => {
+                let query = [("job", number.to_string())];
+                // A number always fits in a query.
+                drop(navigator.push_with_query(&Route::Volunteer, &query));
+            }
+            (None, None) => navigator.push(&Route::Volunteer),
+        }
+    });
     html! {
         <section class="notice ends" id="help" aria-label={texts.say("job-help")}>
             <p>{ if job.project().is_some() { texts.say("job-help-project") } else { texts.say("job-help-what") } }</p>
-            <PageLink {to} {query} class="button primary">{ texts.say("job-help") }</PageLink>
+            <button type="button" id="start-helping" class="primary" {onclick}>{ texts.say("home-start") }</button>
         </section>
     }
 }

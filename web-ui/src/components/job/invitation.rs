@@ -17,15 +17,20 @@ pub(super) fn invitation(texts: &Texts, job: &KnownJob, address: &SiteAddress) -
                 <p class="note" id="invitation">{ texts.say("job-invite") }{ " " }<a href={url.clone()} target="_blank" rel="noopener">{ url }</a></p>
             }
         }
-        Some(false) if job.waiting().as_ref().is_some_and(wants_volunteers) => html! {
+        Some(false) if !job.waiting().as_ref().is_some_and(wants_volunteers) => Html::default(),
+        // The same address keeps this browser's key, so that advice comes first.
+        Some(false) if job.is_own() => html! {
             <>
-                { nobody_can_join(texts) }
-                if job.is_own() {
-                    <p class="note" id="own-volunteers">{ texts.say("job-invite-alone") }{ " " }<code>{ "manyhands serve --volunteers 3" }</code></p>
-                }
+                <p class="note" id="own-volunteers">{ texts.say("job-invite-alone") }{ " " }<code>{ "--volunteers 3" }</code></p>
+                <details>
+                    <summary>{ texts.say("job-invite-devices") }</summary>
+                    { nobody_can_join(texts) }
+                    <p>{ texts.say("job-invite-new-address") }</p>
+                </details>
             </>
         },
-        _ => Html::default(),
+        Some(false) => nobody_can_join(texts),
+        None => Html::default(),
     }
 }
 

@@ -83,7 +83,8 @@ impl KnownJob {
 
     pub(crate) fn headline(&self) -> Option<Headline> {
         let (tasks, count) = self.tasks()?;
-        Some(Headline::of(self.state()?, tasks.failed, count).with_reason(self.waiting()))
+        let of_state = Headline::of(self.state()?, tasks.failed, count).with_reason(self.waiting());
+        Some(self.activity().headline(of_state))
     }
 
     /// The verdict, if anything speaks against the result. That of the server counts until this

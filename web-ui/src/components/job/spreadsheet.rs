@@ -5,13 +5,14 @@ use crate::browser;
 use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
 use crate::components::short::short_id;
-use crate::submitter::{use_messages, use_submitter};
+use crate::submitter::use_submitter;
 use crate::texts::use_texts;
 use page_protocol::submit::{FromSubmitter, PageError, RequestKind, TableExport, ToSubmitter};
 use shared::ids::JobId;
 use std::cell::Cell;
 use std::rc::Rc;
-use wasm_bindgen::JsCast as _;
+use wasm_bindgen::{JsCast as _, JsValue};
+use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -48,27 +49,38 @@ pub(super) fn SaveSpreadsheet(props: &SaveSpreadsheetProps) -> Html {
     };
     let name = format!("result-{}.{ending}", short_id(props.id));
     let is_making = use_memo((), |()| Cell::new(false));
-    let (setter, was_making) = (stage.setter(), Rc::clone(&is_making));
-    use_messages(move |message, attached| match message {
-        FromSubmitter::Spreadsheet(made) if *made == export => {
-            was_making.set(false);
-            browser::download_blob(&name, attached.unchecked_ref());
-            setter.set(Stage::Idle);
-        }
-        FromSubmitter::Failed {
-            what: RequestKind::Spreadsheet,
-            error,
-        } if was_making.take() => setter.set(Stage::Failed(error.clone())),
-        _ => {}
-    });
     let (setter, columns) = (stage.setter(), props.columns.clone());
     // Not disabled meanwhile: the button would lose the focus.
     let onclick = on_download(&submitter.clone(), move || {
-        if !is_making.replace(true) {
-            setter.set(Stage::Making);
-            let columns = columns.clone();
-            submitter.send(&ToSubmitter::Spreadsheet { export, columns });
+        if is_making.replace(true) {
+            return;
         }
+        setter.set(Stage::Making);
+        let request = ToSubmitter::Spreadsheet {
+            export,
+            columns: columns.clone(),
+        };
+        let (submitter, setter) = (submitter.clone(), setter.clone());
+        let (name, is_making) = (name.clone(), Rc::clone(&is_making));
+        // This outlives the button, so that leaving the page does not lose the file.
+        spawn_local(async move {
+            let pick = move |message: &FromSubmitter, file: &JsValue| match message {
+                FromSubmitter::Spreadsheet(made) if *made == export => Some(Ok(file.clone())),
+                FromSubmitter::Failed {
+                    what: RequestKind::Spreadsheet,
+                    error,
+                } => Some(Err(error.clone())),
+                _ => None,
+            };
+            match submitter.ask(&request, &[], pick).await.flatten() {
+                Ok(file) => {
+                    browser::download_blob(&name, file.unchecked_ref());
+                    setter.set(Stage::Idle);
+                }
+                Err(error) => setter.set(Stage::Failed(error)),
+            }
+            is_making.set(false);
+        });
     });
     let class = if props.is_main { "primary" } else { "quiet" };
     html! {

@@ -62,6 +62,9 @@ pub(crate) struct TableProps {
     pub(crate) columns: Vec<String>,
     /// The columns of a chart. The highest values come first then.
     pub(crate) chart: Option<ChartNotes>,
+    /// Whether the rows are left out.
+    #[prop_or_default]
+    pub(crate) is_chart_only: bool,
 }
 
 #[component]
@@ -70,6 +73,7 @@ pub(crate) fn Table(
         sha256,
         columns,
         chart,
+        is_chart_only,
     }: &TableProps,
 ) -> Html {
     let texts = use_texts();
@@ -83,6 +87,7 @@ pub(crate) fn Table(
     let (page, error) = use_rows(*sha256, wanted.0.clone());
     let Some(page) = page else {
         return match error {
+            _ if *is_chart_only => Html::default(),
             Some(error) => html! { <ErrorBox {error} is_final=true /> },
             None => {
                 html! { <p class="note" role="status">{ texts.say("job-preview-loading") }</p> }
@@ -94,6 +99,9 @@ pub(crate) fn Table(
     let names = column_names(&texts, columns, &page);
     let find = texts.say_with("job-rows-search", [("count", page.total.into())]);
     let on_change = ask.reform(Change::Chart);
+    if *is_chart_only {
+        return html! { <ResultChart {page} {names} {on_change} /> };
+    }
     html! {
         <div id="preview" class={if page.chart.is_some() { "two" } else { "stack" }}>
             <ResultChart page={Rc::clone(&page)} names={names.clone()} {on_change} />

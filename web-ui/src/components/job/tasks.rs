@@ -1,26 +1,33 @@
 //! Tasks of a job, and for one of them who computed it and what its guests wrote.
 
 use super::dispute::{DisputeBox, seat_table};
-use super::dissent::outcome_details;
+use crate::api;
 use crate::browser;
 use crate::components::chart::scale::clipped;
 use crate::components::error::ErrorBox;
 use crate::components::events::on_toggle;
 use crate::components::ledger::words::relaxed;
-use crate::components::outcome::failure_words;
+use crate::components::outcome::{failure_words, outcome_words};
 use crate::components::short::short;
 use crate::components::submit::hints::with_hints;
+use crate::pages::me::credit_time;
+use crate::polling::use_polled_every;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, lang_of_words, use_texts};
 use page_protocol::submit::{FromSubmitter, PageError, RequestKind, ToSubmitter};
 use shared::api::jobs::{SeatView, TaskCounts, TaskLog, TaskState, TaskView};
 use shared::guest::exit_codes::SuccessCodes;
+use shared::ids::NodeKey;
 use shared::vote::cert::Relaxed;
+use std::collections::{BTreeMap, BTreeSet};
 use web_sys::Element;
 use yew::prelude::*;
 
 /// Maximum number of characters of a task's input and parameters that are shown.
 const LABEL_CHARS: usize = 120;
+/// Most volunteers of a page whose names are looked up. Each costs a request.
+const NAMES: usize = 20;
+const NAMES_EVERY_MS: u32 = 300_000;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct TasksProps {
@@ -97,6 +104,7 @@ fn TaskList(
     let page = use_state(String::new);
     let progress = (*counts, *output_files);
     let list = use_task_list(*selected, progress, (*failed_only, (*page).clone()));
+    let names = use_names(list.tasks.as_deref().unwrap_or_default());
     let toggle = {
         let (failed_only, page) = (failed_only.clone(), page.clone());
         Callback::from(move |_: Event| {
@@ -124,7 +132,7 @@ fn TaskList(
                 None if list.error.is_some() => Html::default(),
                 None => html! { <p class="note" role="status">{ texts.say("job-tasks-loading") }</p> },
                 Some(tasks) if tasks.is_empty() => html! { <p class="note">{ texts.say("job-tasks-none") }</p> },
-                Some(tasks) => table(&texts, tasks, &list.labels, success, &open),
+                Some(tasks) => table(&texts, tasks, &list.labels, &names, success, &open),
             } }
             <div class="row">
                 if !page.is_empty() {
@@ -207,6 +215,28 @@ fn use_task_list(
     (*list).clone()
 }
 
+/// The names of the volunteers of these tasks, as far as they have one.
+#[hook]
+fn use_names(tasks: &[TaskView]) -> BTreeMap<NodeKey, String> {
+    let keys: BTreeSet<NodeKey> = tasks.iter().flat_map(voters).collect();
+    let found = use_polled_every(NAMES_EVERY_MS, keys, async |keys: BTreeSet<NodeKey>| {
+        let mut names = BTreeMap::new();
+        for key in keys.into_iter().take(NAMES) {
+            if let Some(name) = api::node(&key).await.and_then(|node| node.name) {
+                names.insert(key, name);
+            }
+        }
+        Some(names)
+    });
+    found.unwrap_or_default()
+}
+
+/// The volunteers whose votes were compared.
+fn voters(view: &TaskView) -> impl Iterator<Item = NodeKey> {
+    let judged = view.seats.iter().filter(|seat| seat.agrees.is_some());
+    judged.map(|seat| seat.node_key)
+}
+
 /// State of a task in words. An accepted outcome of a program that failed is a failure here.
 fn state(texts: &Texts, view: &TaskView, success: &SuccessCodes) -> String {
     let outcome = view.outcome.as_ref();
@@ -229,6 +259,7 @@ fn table(
     texts: &Texts,
     tasks: &[TaskView],
     labels: &[String],
+    names: &BTreeMap<NodeKey, String>,
     success: &SuccessCodes,
     open: &Callback<u32>,
 ) -> Html {
@@ -236,10 +267,21 @@ fn table(
         let (open, task) = (open.clone(), view.task);
         let open = Callback::from(move |_: MouseEvent| open.emit(task));
         let outcome = match (&view.outcome, &view.failure) {
-            (Some(outcome), _) => outcome_details(texts, outcome),
+            (Some(outcome), _) if success.accept(outcome) => {
+                let time = credit_time(texts, outcome.fuel);
+                html! { texts.say_with("job-task-time", [("time", time.into())]) }
+            }
+            (Some(outcome), _) => html! { { outcome_words(texts, outcome) } },
             (None, Some(failure)) => failure_words(texts, failure),
             (None, None) => Html::default(),
         };
+        let name = |key: NodeKey| {
+            names
+                .get(&key)
+                .cloned()
+                .unwrap_or_else(|| short(&key.to_string()))
+        };
+        let who = voters(view).map(name).collect::<Vec<_>>().join(", ");
         html! {
             <tr key={task}>
                 <td data-label={texts.say("job-task")}>
@@ -249,7 +291,7 @@ fn table(
                     }
                 </td>
                 <td data-label={texts.say("job-task-state")}>{ state(texts, view, success) }</td>
-                <td data-label={texts.say("job-task-seats")}>{ seats(texts, view) }</td>
+                <td data-label={texts.say("job-task-seats")}>{ seats(texts, view) }<br /><span class="note">{ who }</span></td>
                 <td data-label={texts.say("job-task-outcome")}>{ outcome }</td>
             </tr>
         }

@@ -120,21 +120,27 @@ pub(crate) fn Input(props: &PartProps) -> Html {
     let height = shown.map_or(0, |shown| shown.client_height());
     html! {
         <>
-            <Tabs name="input-kind" label={texts.say("submit-input-kind")} {tabs} chosen={chosen.name()} {on_choose} />
+            if form.needs_data() {
+                <Tabs name="input-kind" label={texts.say("submit-input-kind")} {tabs} chosen={chosen.name()} {on_choose} />
+            }
             <div class="two job-data">
                 <div class="stack">
                     { match &form.draft.input {
                         InputDraft::Files { .. } => files(form),
                         InputDraft::Text { text, .. } => text_field(props, &texts, text),
+                        InputDraft::Range { .. } if !form.needs_data() => html! {
+                            <details>
+                                <summary>{ texts.say("submit-range-tasks") }</summary>
+                                <Range form={form.clone()} />
+                                <p class="note">{ texts.say("submit-range-follows") }</p>
+                            </details>
+                        },
                         InputDraft::Range { .. } => html! { <Range form={form.clone()} /> },
                         InputDraft::Source { .. } => html! { <PublishedData form={form.clone()} /> },
                         InputDraft::Parameters => html! { <Sweep form={form.clone()} /> },
                     } }
                     <div><HeaderRow form={form.clone()} /></div>
                     <div><ColumnTypes form={form.clone()} /></div>
-                    if form.program.as_ref().is_some_and(|program| !program.range_end.is_empty()) {
-                        <p class="note">{ texts.say("submit-range-follows") }</p>
-                    }
                 </div>
                 <div ref={preview}>
                     <svg width="0" height={height.to_string()} aria-hidden="true" />

@@ -100,7 +100,7 @@ pub(crate) fn Post(props: &PartProps) -> Html {
                     { trial_beside_post(&texts, form) }
                     if form.is_being_checked() {
                         <div class="tight">
-                            if let Some(time) = seconds(form) {
+                            if let Some(time) = seconds(form).filter(|_| !form.trial.has_failed()) {
                                 <p id="job-time"><strong>{ texts.say_with("submit-time", [("time", time_range(&texts, Some(time)).into())]) }</strong></p>
                             }
                             <div><Volunteers form={form.clone()} /></div>

@@ -1,4 +1,4 @@
-//! The trust level: how many volunteers compute each task. The chosen level shows its risk.
+//! The trust level: how many volunteers compute each task. Each level says what it needs and costs.
 
 use super::PartProps;
 use super::select::Select;
@@ -26,7 +26,7 @@ pub(super) fn Trust(props: &PartProps) -> Html {
     let card = |id, name: String, k| level(props, &texts, id, &name, k);
     let custom = props.form.draft.trust.max(FIRST_CUSTOM);
     html! {
-        <fieldset id="trust" class="tight" aria-describedby="trust-risk">
+        <fieldset id="trust" class="tight">
             <legend>{ texts.say("submit-trust") }</legend>
             <div class="trust-levels">
                 { card("trust-standard", texts.say("submit-trust-standard"), 3) }
@@ -34,10 +34,10 @@ pub(super) fn Trust(props: &PartProps) -> Html {
                 { card("trust-strict", texts.say("submit-trust-strict"), 7) }
                 { card("trust-custom", texts.say("submit-trust-custom"), custom) }
             </div>
-            <p id="trust-risk" aria-live="polite">{ risk_words(&texts, props.form.draft.trust, *percent) }</p>
             <details>
                 <summary>{ texts.say("submit-trust-assumes") }</summary>
                 <div class="tight">
+                    <p id="trust-risk" aria-live="polite">{ risk_words(&texts, props.form.draft.trust, *percent) }</p>
                     { slider(&texts, &percent) }
                     <p>{ texts.say("submit-trust-assumption") }</p>
                     <p id="trust-runs">{ texts.say_with("submit-trust-price", [("runs", runs(&props.form).into())]) }</p>

@@ -33,9 +33,16 @@ thread_local! {
     static CHANGES: RefCell<Option<Changes>> = const { RefCell::new(None) };
 }
 
+#[derive(Properties, PartialEq)]
+pub(crate) struct NewsProps {
+    /// Whether it counts the results that wait for confirmation. My page does that itself.
+    #[prop_or(true)]
+    pub(crate) has_waiting: bool,
+}
+
 /// Shows nothing on a first visit, or if nothing has happened.
 #[component]
-pub(crate) fn News() -> Html {
+pub(crate) fn News(&NewsProps { has_waiting }: &NewsProps) -> Html {
     let texts = use_texts();
     let view = use_compute().view;
     let chosen = view.project.as_ref().map(|choice| choice.name.clone());
@@ -54,7 +61,10 @@ pub(crate) fn News() -> Html {
             }
         }))
     });
-    let changes = changes.newest().cloned().unwrap_or_default();
+    let mut changes = changes.newest().cloned().unwrap_or_default();
+    if !has_waiting {
+        changes.work.unconfirmed = 0;
+    }
     if changes == Changes::default() && gone.is_none() {
         return Html::default();
     }

@@ -1,8 +1,9 @@
-//! The picture of a project's newest job that draws one.
+//! The picture of a project's newest job that draws one, or else the chart of its newest result.
 
 use crate::api;
 use crate::components::headline::verdict_mark;
 use crate::components::home::projects::LIST_MS;
+use crate::pages::job::ResultChartOf;
 use crate::polling::use_polled_every;
 use crate::route::Route;
 use crate::shell::link::PageLink;
@@ -11,12 +12,15 @@ use shared::api::public::PublicJob;
 use shared::api::{Page, ROOT};
 use yew::prelude::*;
 
+/// A visitor's browser fetches and verifies every task for a chart, so larger jobs get none here.
+const MAX_CHART_TASKS: u32 = 2_000;
+
 #[derive(Properties, PartialEq)]
 pub(super) struct LatestPictureProps {
     pub(super) project: String,
 }
 
-/// Shows nothing if none of the newest jobs has a picture that is free of doubt.
+/// A result that is in doubt is not shown.
 #[component]
 pub(super) fn LatestPicture(LatestPictureProps { project }: &LatestPictureProps) -> Html {
     let texts = use_texts();
@@ -27,8 +31,11 @@ pub(super) fn LatestPicture(LatestPictureProps { project }: &LatestPictureProps)
     let has_picture = |job: &PublicJob| {
         job.picture.is_some() && job.tasks.stored > 0 && !job.verdict().is_doubted()
     };
-    let Some(job) = jobs.and_then(|jobs| jobs.items.into_iter().find(has_picture)) else {
+    let Some(jobs) = jobs else {
         return Html::default();
+    };
+    let Some(job) = jobs.items.into_iter().find(has_picture) else {
+        return html! { <LatestChart project={project.clone()} /> };
     };
     let (id, verdict) = (job.job_id, job.verdict());
     // The address changes with the picture, so that the browser fetches it again.
@@ -42,5 +49,20 @@ pub(super) fn LatestPicture(LatestPictureProps { project }: &LatestPictureProps)
                 { verdict_mark(&texts, &verdict) }
             </figcaption>
         </figure>
+    }
+}
+
+#[component]
+fn LatestChart(LatestPictureProps { project }: &LatestPictureProps) -> Html {
+    let path = format!("jobs/public?project={project}&published=true&page_size=1");
+    let newest = use_polled_every(LIST_MS, path, async |path: String| {
+        let page = api::json::<Page<PublicJob>>(&path).await.ok()?;
+        Some(page.items.into_iter().next())
+    });
+    match newest.flatten() {
+        Some(job) if job.task_count <= MAX_CHART_TASKS => {
+            html! { <ResultChartOf id={job.job_id} title={job.title} /> }
+        }
+        _ => Html::default(),
     }
 }

@@ -61,18 +61,17 @@ impl Form {
         }
     }
 
-    /// As on the command line, only a function waits for its trial.
+    /// The job waits for a bounded trial, so that a quick click does not post one that fails.
     pub(super) fn submit(&mut self) {
         self.submit_error = None;
-        self.is_held = self.draft.own_function().is_some()
-            && matches!(
-                self.trial,
-                Trial::Due
-                    | Trial::Running {
-                        is_bounded: true,
-                        ..
-                    }
-            );
+        self.is_held = matches!(
+            self.trial,
+            Trial::Due
+                | Trial::Running {
+                    is_bounded: true,
+                    ..
+                }
+        );
         if !self.is_held {
             self.submitting = Some((0, 0));
             self.submissions += 1;

@@ -1,4 +1,4 @@
-"""Reads the lines of `job results --stream` (docs/jobs.md) as tasks and their calls."""
+"""Reads the lines of `job results --stream` as tasks and their calls."""
 
 import binascii
 import contextlib

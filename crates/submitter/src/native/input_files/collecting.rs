@@ -29,7 +29,7 @@ impl FoundFiles {
                 });
             } else {
                 found.files.push(FoundFile {
-title: None,
+                    title: None,
                     path: path.clone(),
                     len: 0,
                     depth: 0,
@@ -49,7 +49,7 @@ title: None,
         }
         let pipe = (!about.is_file()).then(|| Arc::new(Pipe::at(path)));
         self.files.push(FoundFile {
-title: None,
+            title: None,
             path: path.to_owned(),
             len: about.len(),
             depth,
