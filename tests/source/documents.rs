@@ -87,15 +87,14 @@ fn listed(page: &Path, text: &str) -> Vec<PathBuf> {
 }
 
 #[test]
-fn the_manual_starts_with_the_tutorial_and_lists_every_page_for_its_reader() {
+fn the_manual_lists_every_page_for_its_reader() {
     let docs = root().join("docs");
     let manual = docs.join("README.md");
     let text = read(&manual);
-    assert_eq!(links(&text).next(), Some("tutorial.md"));
     for page in pages(&docs).iter().filter(|page| **page != manual) {
         let name = page.strip_prefix(&docs).unwrap().iter().next().unwrap();
         let entrance = match name.to_str().unwrap().trim_end_matches(".md") {
-            "tutorial" | "comparison" | "glossary" => "# The Manyhands manual",
+            "README.zh-CN" | "tutorial" | "comparison" | "glossary" => "# The Manyhands manual",
             "volunteering" => "Volunteers",
             "operations" | "threat-model" | "ledger-rules" => "Operators",
             "reference" => "Reference",

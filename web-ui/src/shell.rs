@@ -98,7 +98,7 @@ fn Footer() -> Html {
                         <li><PageLink to={Route::Admin}>{ texts.say("shell-footer-admin") }</PageLink></li>
                         // In a new tab: leaving this page would stop the node.
                         <li><a href="/docs/README.md" target="_blank" rel="noopener">{ texts.say("shell-footer-manual") }</a></li>
-                        <li><a href="/docs" target="_blank" rel="noopener">{ texts.say("shell-api-docs") }</a></li>
+                        <li><a href="/docs/index.html" target="_blank" rel="noopener">{ texts.say("shell-api-docs") }</a></li>
                     }
                     <li>{ texts.say_with("shell-version", [("version", version.into())]) }</li>
                 </ul>

@@ -10,7 +10,7 @@ use axum::extract::Request;
 use axum::http::HeaderValue;
 use axum::http::header::CONTENT_SECURITY_POLICY;
 use axum::middleware::{Next, from_fn};
-use axum::response::Response;
+use axum::response::{IntoResponse as _, Redirect, Response};
 use utoipa::openapi::path::Operation;
 use utoipa::openapi::security::{ApiKey, ApiKeyValue, HttpAuthScheme, HttpBuilder, SecurityScheme};
 use utoipa::{Modify, OpenApi};
@@ -132,9 +132,20 @@ const DOCS_CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self' 
     img-src 'self' data:; connect-src 'self'; font-src 'self'; base-uri 'none'; form-action 'none'; \
     frame-ancestors 'none'";
 
+/// The API explorer, at `/docs/index.html`.
 pub(super) fn docs(document: utoipa::openapi::OpenApi) -> Router {
     let swagger = SwaggerUi::new("/docs").url("/api/v1/openapi.json", document);
-    Router::from(swagger).layer(from_fn(with_csp))
+    Router::from(swagger)
+        .layer(from_fn(with_csp))
+        .layer(from_fn(lead_to_manual))
+}
+
+/// Swagger UI would answer at the address of its folder too, where people expect the manual.
+async fn lead_to_manual(request: Request, next: Next) -> Response {
+    match request.uri().path() {
+        "/docs" | "/docs/" => Redirect::temporary("/docs/README.md").into_response(),
+        _ => next.run(request).await,
+    }
 }
 
 async fn with_csp(request: Request, next: Next) -> Response {

@@ -3,6 +3,8 @@
 
 mod preview;
 
+pub(crate) use preview::escaped;
+
 use crate::files::Web;
 use axum::Router;
 use axum::body::Bytes;

@@ -129,6 +129,8 @@ impl OwnCommands {
         let mut submit = self.command(&["job", "submit", "--program=fractal", "--range=0..64"])?;
         submit
             .args(["--title=A sample picture", "--show=result"])
+            // Small enough that four votes on a tile take one laptop about a second.
+            .args(["--arg=width=768", "--arg=height=512"])
             .args(["--fresh", "--no-trial"])
             .arg(format!("--trust={SAMPLE_TRUST}"))
             .arg("--key")

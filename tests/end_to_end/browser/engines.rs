@@ -20,9 +20,8 @@ fn start(engine: Engine) -> Browser {
 fn volunteer(engine: Engine, cluster: &Cluster) -> Browser {
     let browser = start(engine);
     browser.volunteers(&cluster.url());
-    let identity = browser.text("section[aria-labelledby=identity]");
-    let is_safe = identity.is_some_and(|text| text.contains("where no script can read it"));
-    assert!(is_safe, "in {}", engine.name());
+    browser.press("Your volunteer key");
+    browser.until_text("main", "where no script can read it");
     browser
 }
 
@@ -132,9 +131,8 @@ fn helps_with_picture(pupil: &Browser, cluster: &mut Cluster) {
     let picture = [&["--program", "fractal"][..], &size, &tiles, &listing].concat();
     let job = cluster.submit(&[&picture[..], &["--arg", "place=whole"]].concat());
     pupil.open(&format!("{}/jobs/{job}", cluster.url()));
-    pupil.press("Help with this job");
+    pupil.click("#start-helping");
     pupil.until_text("#public-job", "Our fractal");
-    pupil.click("#start");
     pupil.until_connected();
     let _ = pupil.script("history.back()", &json!([]));
     pupil.until("the picture is empty", |pupil| {

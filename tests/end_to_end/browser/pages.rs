@@ -119,6 +119,15 @@ fn a_guide_has_the_menu_and_the_chosen_theme_of_the_site() {
     assert_eq!(browser.string(header), of_site);
     choose("");
     browser.assert_state_is_in_order("guide");
+    browser.until_text(".sidebar [aria-current]", "Posting jobs");
+    for (name, path) in [
+        ("manual", ""),
+        ("manual-zh-CN", "README.zh-CN.md"),
+        ("manual-search", "search?q=delete+a+job"),
+    ] {
+        browser.open(&format!("{}/docs/{path}", cluster.url()));
+        browser.assert_state_is_in_order(name);
+    }
     browser.set_width(375);
     browser.click(".menu-button");
     assert!(browser.has("#menu:popover-open"));

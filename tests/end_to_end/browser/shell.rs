@@ -37,7 +37,7 @@ fn going_from_page_to_page_changes_address_title_and_focus_without_loading_again
     for (link, path, title) in [
         ("Post a job", "/jobs/new", "Post a job"),
         ("Jobs", "/jobs", "Jobs"),
-        ("Data", "/data", "Published data"),
+        ("Projects", "/projects", "Projects"),
         ("My page", "/me", "My page"),
         ("Volunteer", "/", "Volunteer"),
     ] {

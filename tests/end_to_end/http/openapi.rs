@@ -174,7 +174,7 @@ async fn page(server: &TestServer, path: &str) -> (String, String) {
 #[tokio::test]
 async fn the_pages_for_people_run_under_their_own_policy() {
     let server = TestServer::start().await;
-    let (html, csp) = page(&server, "/docs/").await;
+    let (html, csp) = page(&server, "/docs/index.html").await;
     assert!(
         !html.contains("<script>") && !html.contains(" style="),
         "{html}"
@@ -207,12 +207,21 @@ async fn what_programmers_need_is_served_with_links_that_lead_on() {
         let (html, csp) = page(&server, &path).await;
         assert!(csp.starts_with("default-src 'none'"), "{path}: {csp}");
         let base = reqwest::Url::parse(&format!("http://localhost{path}")).unwrap();
-        let (_, text) = html.split_once("<main ").unwrap();
+        let (_, text) = html.split_once("<main ").unwrap_or_default();
+        for picture in text.split("<img src=\"").skip(1) {
+            let address = base.join(picture.split('"').next().unwrap()).unwrap();
+            let ask = server.anyone().ask_target(Method::GET, address.path());
+            let answer = ask.send().await;
+            assert!(
+                answer.header("content-type").starts_with("image/"),
+                "{address}"
+            );
+        }
         let links = text.split("href=\"").skip(1);
         let links = links.map(|link| link.split('"').next().unwrap());
         for link in links.filter(|link| !link.contains("://")) {
             let target = base.join(link).unwrap();
-            let id = target.fragment().unwrap_or_default();
+            let (_, id) = link.split_once('#').unwrap_or_default();
             headings.push((target.path().to_owned(), id.to_owned()));
             waiting.push(target.path().to_owned());
         }
@@ -221,18 +230,41 @@ async fn what_programmers_need_is_served_with_links_that_lead_on() {
     for (path, id) in headings.iter().filter(|(_, id)| !id.is_empty()) {
         assert!(read[path].contains(&format!("id=\"{id}\"")), "{path}#{id}");
     }
-    for folder in ["docs", "docs/operations", "docs/programs", "docs/spec"] {
+    for folder in [
+        "docs",
+        "docs/operations",
+        "docs/programs",
+        "docs/reference",
+        "docs/spec",
+    ] {
         for file in std::fs::read_dir(tests::workspace().join(folder)).unwrap() {
             let file = file.unwrap();
             let path = format!("/{folder}/{}", file.file_name().display());
-            // The binary does not contain the charts that trust.md needs.
-            let is_left_out = file.path().is_dir() || path == "/docs/trust.md";
             assert!(
-                is_left_out || read.contains_key(&path),
+                file.path().is_dir() || read.contains_key(&path),
                 "{path} is not served or not linked"
             );
         }
     }
+}
+
+#[tokio::test]
+async fn the_folder_leads_to_the_manual_whose_search_keeps_a_query_as_text() {
+    let server = TestServer::builder().routes(guides::router()).start().await;
+    for path in ["/docs", "/docs/"] {
+        let (html, _) = page(&server, path).await;
+        assert!(html.contains("<title>The Manyhands manual"), "{path}");
+    }
+    let (html, _) = page(
+        &server,
+        "/docs/search?q=%22%3E%3Cb%3Ebackup+%7B%7Bbody%7D%7D",
+    )
+    .await;
+    assert!(html.contains("value=\"&quot;&gt;&lt;b&gt;backup {{body}}\""));
+    assert!(
+        html.contains("href=\"/docs/operations/backup.md#"),
+        "{html}"
+    );
 }
 
 #[tokio::test]

@@ -177,7 +177,7 @@ fn the_server_can_neither_learn_the_sample_early_nor_skip_a_task_of_it() {
 #[test]
 fn a_finished_job_says_how_long_it_took_and_how_long_this_machine_would_take() {
     let cluster = start("", "");
-    let posted = run(&cluster, &format!("job submit {JOB} --wait")).ended(0);
+    let posted = run(&cluster, &format!("job submit {JOB} --wait --verbose")).ended(0);
     let summary = posted.json();
     let (job, time) = (summary["job_id"].as_str().unwrap(), &summary["time"]);
     let view = cluster.job(job);

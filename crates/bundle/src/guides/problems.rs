@@ -1,14 +1,20 @@
 //! Page that explains every problem code (`GET /docs/problems`). The `type` of each problem links
 //! here.
 
-use super::page;
+use super::page::Page;
 use axum::response::Response;
 use server::problem::code_name;
 use shared::api::problem::ProblemCode;
 use std::fmt::Write as _;
 
 pub(super) async fn problems() -> Response {
-    page::answer("Problems", &body())
+    let page = Page {
+        path: "/docs/problems",
+        title: "Problems",
+        body: body(),
+        query: "",
+    };
+    page.answer()
 }
 
 fn body() -> String {

@@ -39,8 +39,8 @@ fn tag(name: &str, content: &str) -> String {
     format!("<meta name=\"{name}\" property=\"{name}\" content=\"{content}\">")
 }
 
-/// Text as the value of an attribute.
-fn escaped(text: &str) -> String {
+/// Text as the content of an element, or as the value of an attribute.
+pub(crate) fn escaped(text: &str) -> String {
     text.replace('&', "&amp;")
         .replace('"', "&quot;")
         .replace('<', "&lt;")

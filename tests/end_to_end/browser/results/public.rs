@@ -48,9 +48,8 @@ fn a_class_sees_its_picture_grow_and_joins_by_the_code_on_the_big_screen() {
         (is_empty && pupil.count(".tile-waiting") == 8).then_some(())
     });
     assert!(!pupil.has("#cancel") && !pupil.has("#open-share"));
-    pupil.press("Help with this job");
+    pupil.click("#start-helping");
     pupil.until_text("#public-job", "Our class draws a fractal");
-    pupil.click("#start");
     pupil.until_connected();
     pupil.fill("#node-name", "Theo");
     pupil.click("#save-name");

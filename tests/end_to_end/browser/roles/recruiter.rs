@@ -57,7 +57,7 @@ fn a_recruiter_gets_a_page_whose_start_helps_that_project() {
     visitor.until_text("#chosen-project", &format!("only this project: {TITLE}"));
     visitor.until_phase("idle");
     checks_look(&visitor, "home-chosen-project");
-    visitor.press("owls");
+    visitor.click("#chosen-project a");
     visitor.until_text("#results", "Spring notes");
     visitor.until_has("#chart li");
     checks_look(&visitor, "project");

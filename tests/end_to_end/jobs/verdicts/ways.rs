@@ -93,8 +93,8 @@ pub(super) const PICTURE_ROUTE: &str = "jobs/{id}/picture";
 /// first lines, as a warning about privacy. `source check` cannot repair a file of outputs, and
 /// `call` prints the answer of a route.
 const OTHER_COMMANDS: &str = "
-    audit, backup, call, completions, confine, doctor replay, guest, man, referee, restore, serve,
-    storage, toolchain,
+    audit, backup, call, completions, confine, demo, doctor replay, guest, man, referee, restore,
+    serve, storage, toolchain,
     job cancel, job delete, job failures, job hide, job log, job pause, job priority, job publish,
     job resume, job share, job singles,
     key approve, key ask, key decline, key delete, key export, key import, key list, key quota,
