@@ -1,4 +1,4 @@
-//! Reads and checks the ledger for the pages. Each question carries what the browser stored: the
+//! Reads and checks the ledger for the pages. Each request carries what the browser stored: the
 //! policy pinned at the first visit, and the last head. `whole` verifies everything from block 0.
 
 mod block;
@@ -12,67 +12,76 @@ pub mod whole;
 pub(crate) use fetch::Routes;
 
 use crate::clock;
-use page_protocol::ledger::{Alarm, Answer, CheckError, Found, NotFetched, PinnedLedger, Question};
+use crate::submitter::Answer;
+use page_protocol::ledger::{Alarm, CheckError, NotFetched, PinnedLedger};
+use page_protocol::requests::ledger::{
+    AcceptLoss, CheckEntry, CompareHead, ExplainLoss, GetVerifiedRange, Pinning, ReadBlock,
+    ReadBlocks, ReadHead,
+};
 use page_protocol::submit::Fault;
 use shared::ledger::verify::Contradiction;
 use submitter::log::error::{HeadError, LedgerError};
 
-/// Answers a page's question. `kept` is what the page's browser stored earlier.
-pub async fn answer(question: Question, kept: Option<PinnedLedger>) -> Answer {
-    let mut keeps = None;
-    let found = match question {
-        Question::Head => head::read_head(kept).await.map(|(head, kept)| {
-            keeps = Some(Box::new(kept));
-            Found::Head(Box::new(head))
-        }),
-        Question::Compare { certificate } => head::compare(kept, &certificate).await.map(|kept| {
-            let policies = kept.texts();
-            keeps = Some(Box::new(kept));
-            Found::Compared(policies)
-        }),
-        Question::Blocks {
-            head,
-            before,
-            limit,
-        } => block::read_block_page(&head, before, limit)
-            .await
-            .map(Found::Blocks),
-        Question::Block { head, height } => {
-            let block = block::read_block(&head, height).await;
-            block.map(|block| Found::Block(Box::new(block)))
-        }
-        Question::Entry { view, before } => match kept {
-            Some(kept) => {
-                let mut check = entry::EntryCheck::new(*view, kept, before);
-                let (steps, error) = check.run().await;
-                keeps = check.keeps().map(Box::new);
-                Ok(Found::Entry(steps, error))
-            }
-            None => broken(
-                "policy_text",
-                "this browser keeps nothing, so nothing is pinned",
-            ),
-        },
-        Question::Explain => match kept {
-            Some(kept) => head::explain_loss(&kept).await.map(Found::Explained),
-            None => Ok(Found::Explained(None)),
-        },
-        Question::Accept { name } => match kept {
-            Some(kept) => {
-                let followed = head::accept_loss(kept, &name).await;
-                followed.map(|(head, kept)| {
-                    keeps = Some(Box::new(kept));
-                    Found::Head(Box::new(head))
-                })
-            }
-            None => head::read_head(None).await.map(|(head, kept)| {
-                keeps = Some(Box::new(kept));
-                Found::Head(Box::new(head))
-            }),
-        },
-        Question::Verified { head } => verified::extent(&head).await.map(Found::Verified),
+pub(crate) async fn read_head(ReadHead { kept }: ReadHead) -> Answer<ReadHead> {
+    Ok(pinning(head::read_head(kept).await))
+}
+
+pub(crate) async fn compare_head(request: CompareHead) -> Answer<CompareHead> {
+    let compared = head::compare(request.kept, &request.certificate).await;
+    Ok(pinning(compared.map(|kept| (kept.texts(), kept))))
+}
+
+pub(crate) async fn check_entry(request: CheckEntry) -> Answer<CheckEntry> {
+    let Some(kept) = request.kept else {
+        let words = "this browser keeps nothing, so nothing is pinned";
+        return Ok(pinning(broken("policy_text", words)));
     };
-    Answer { kept: keeps, found }
+    let mut check = entry::EntryCheck::new(request.view, kept, request.before);
+    let found = Ok(check.run().await);
+    let kept = check.keeps();
+    Ok(Pinning { kept, found })
+}
+
+pub(crate) async fn explain_loss(ExplainLoss { kept }: ExplainLoss) -> Answer<ExplainLoss> {
+    let found = match kept {
+        Some(kept) => head::explain_loss(&kept).await,
+        None => Ok(None),
+    };
+    Ok(Pinning { kept: None, found })
+}
+
+pub(crate) async fn accept_loss(AcceptLoss { kept, name }: AcceptLoss) -> Answer<AcceptLoss> {
+    let accepted = match kept {
+        Some(kept) => head::accept_loss(kept, &name).await,
+        None => head::read_head(None).await,
+    };
+    Ok(pinning(accepted))
+}
+
+pub(crate) async fn read_blocks(request: ReadBlocks) -> Answer<ReadBlocks> {
+    Ok(block::read_block_page(&request.head, request.before, request.limit).await)
+}
+
+pub(crate) async fn read_block(ReadBlock { head, height }: ReadBlock) -> Answer<ReadBlock> {
+    Ok(block::read_block(&head, height).await)
+}
+
+pub(crate) async fn get_verified_range(request: GetVerifiedRange) -> Answer<GetVerifiedRange> {
+    Ok(verified::extent(&request.0).await)
+}
+
+/// The answer of a check that has something new to pin if it passes.
+fn pinning<T>(checked: Result<(T, PinnedLedger), CheckError>) -> Pinning<T> {
+    match checked {
+        Ok((found, kept)) => Pinning {
+            kept: Some(kept),
+            found: Ok(found),
+        },
+        Err(error) => Pinning {
+            kept: None,
+            found: Err(error),
+        },
+    }
 }
 
 /// `Err` for a broken rule.

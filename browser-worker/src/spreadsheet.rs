@@ -61,15 +61,15 @@ pub async fn make(layout: &Layout, result: &[u8]) -> Result<Uint8Array, PageErro
         .map_err(|why| PageError::new(ErrorCode::TooLarge, why.as_string().unwrap_or_default()))
 }
 
-/// Reads a sheet in a new worker. Also returns the CSV, as a blob.
-pub async fn read(
-    file: Vec<u8>,
-    sheet: Option<String>,
-) -> Result<(SheetAnswer, JsValue), PageError> {
+/// Reads a sheet in a new worker. Also returns the CSV.
+pub async fn read(file: Vec<u8>, sheet: Option<String>) -> Result<(SheetAnswer, Blob), PageError> {
     let parts = ask(ToSpreadsheet::Read { file, sheet }).await?;
     let parts: Array = parts.dyn_into().map_err(|_| out_of_memory())?;
     let answer = wire::from_bytes(&Uint8Array::new(&parts.get(0)).to_vec());
-    Ok((answer.ok_or_else(out_of_memory)?, parts.get(1)))
+    Ok((
+        answer.ok_or_else(out_of_memory)?,
+        parts.get(1).unchecked_into(),
+    ))
 }
 
 async fn ask(request: ToSpreadsheet) -> Result<JsValue, PageError> {

@@ -1,11 +1,13 @@
 //! Submitter worker: holds a browser profile's submitter key, drafts and open job for the pages.
 //!
-//! `prepare` turns a draft into tasks, `trial` runs the first one here, and `post` submits them.
-//! `follow` verifies the results and finds them on the ledger, and `reduce` makes the final result
-//! in a sandbox. `publish` shares files as data for others, and `standing_job` lets a job run again
-//! for each new version of such data. Only signed statements of a coordinator are trusted.
+//! `calls` receives the page's requests, and `session` has their handlers. `prepare` turns a draft
+//! into tasks, `trial` runs the first one here, and `post` submits them. `follow` verifies the
+//! results and finds them on the ledger, and `reduce` makes the final result in a sandbox. `publish`
+//! shares files as data for others, and `standing_job` lets a job run again for each new version of
+//! such data. Only signed statements of a coordinator are trusted.
 
 mod api;
+mod calls;
 mod chunks;
 mod crash;
 mod device;
@@ -22,7 +24,6 @@ mod picture_preview;
 mod pieces;
 mod pinned;
 mod policy;
-mod port;
 mod post;
 mod posted_files;
 mod prepare;
@@ -44,17 +45,9 @@ mod trial;
 mod version;
 mod zip;
 
-use page_protocol::submit::FromSubmitter;
-use port::Port;
-use session::Session;
-use std::rc::Rc;
+pub(crate) use calls::Answer;
 
-/// Handles messages from the page.
+/// Answers the calls of the page.
 pub fn start() {
-    let Some(port) = Port::open() else {
-        return; // only a worker can be a submitter
-    };
-    let session = Rc::new(Session::new(port.clone()));
-    port.listen(move |message, files| session.handle_message(message, files));
-    port.post(&FromSubmitter::Ready);
+    session::router().serve();
 }

@@ -13,7 +13,7 @@ mod watch;
 pub(crate) use alarm::{AlarmState, LedgerProvider, use_alarm};
 pub(crate) use ask::{accept_loss, read_block, read_block_page, read_loss, read_steps};
 pub(crate) use fetch::{entry, find};
-pub(crate) use head_checks::answer_head_check;
+pub(crate) use head_checks::answer_head_checks;
 pub(crate) use pinned::{evidence, policies};
 pub(crate) use verification::use_ledger_verification;
 pub(crate) use watch::use_head;

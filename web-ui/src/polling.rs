@@ -14,7 +14,7 @@ use std::cell::Cell;
 use std::future::poll_fn;
 use std::pin::Pin;
 use std::rc::Rc;
-use std::task::Poll;
+use std::task::{Poll, Waker};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use yew::prelude::*;
@@ -64,18 +64,92 @@ pub(crate) async fn pause(ms: u32) {
     drop(wakers);
 }
 
-/// Runs `task` in the background, and returns the cleanup function for an effect. After the cleanup,
-/// the task never continues past the `await` at which it is waiting.
-pub(crate) fn spawn_effect(mut task: Pin<Box<dyn Future<Output = ()>>>) -> impl FnOnce() {
-    let is_cancelled = Rc::new(Cell::new(false));
-    let cancel = Rc::clone(&is_cancelled);
-    spawn_local(poll_fn(move |context| {
-        if is_cancelled.get() {
-            return Poll::Ready(());
+type BoxedFuture = Pin<Box<dyn Future<Output = ()>>>;
+
+/// A future that runs in the background. Dropping this drops the future at once, and so cancels its
+/// calls to the worker.
+pub(crate) struct Task(Rc<TaskState>);
+
+#[derive(Default)]
+struct TaskState {
+    /// `None` while it is being polled, and after its end.
+    future: Cell<Option<BoxedFuture>>,
+    is_dropped: Cell<bool>,
+    waker: Cell<Option<Waker>>,
+}
+
+impl Task {
+    pub(crate) fn spawn(future: BoxedFuture) -> Self {
+        let state = Rc::new(TaskState::default());
+        state.future.set(Some(future));
+        let task = Self(Rc::clone(&state));
+        spawn_local(poll_fn(move |context| {
+            let Some(mut future) = state.future.take() else {
+                return Poll::Ready(());
+            };
+            // The future may drop its own task while it is polled.
+            if future.as_mut().poll(context).is_ready() || state.is_dropped.get() {
+                return Poll::Ready(());
+            }
+            state.future.set(Some(future));
+            state.waker.set(Some(context.waker().clone()));
+            Poll::Pending
+        }));
+        task
+    }
+}
+
+impl Drop for Task {
+    fn drop(&mut self) {
+        self.0.is_dropped.set(true);
+        self.0.future.take();
+        // Lets the executor free the task.
+        if let Some(waker) = self.0.waker.take() {
+            waker.wake();
         }
-        task.as_mut().poll(context)
-    }));
-    move || cancel.set(true)
+    }
+}
+
+/// Runs `future` as a [`Task`], and returns the cleanup function for an effect.
+pub(crate) fn spawn_effect(future: BoxedFuture) -> impl FnOnce() {
+    let task = Task::spawn(future);
+    move || drop(task)
+}
+
+/// The place for one [`Task`] of a component.
+#[derive(Clone, Default)]
+pub(crate) struct TaskSlot(Rc<Cell<Option<Task>>>);
+
+impl TaskSlot {
+    /// Cancels the task before.
+    pub(crate) fn start(&self, future: impl Future<Output = ()> + 'static) {
+        self.0.set(Some(Task::spawn(Box::pin(future))));
+    }
+
+    pub(crate) fn cancel(&self) {
+        self.0.take();
+    }
+}
+
+/// A slot whose task is cancelled when the component disappears.
+#[hook]
+pub(crate) fn use_task() -> TaskSlot {
+    let slot = (*use_memo((), |()| TaskSlot::default())).clone();
+    let at_end = slot.clone();
+    use_effect_with((), |()| move || at_end.cancel());
+    slot
+}
+
+/// Number of changes that a page has made. As part of a question, it has each of them read back.
+#[derive(Debug, Default, PartialEq)]
+pub(crate) struct Changes(pub(crate) u32);
+
+impl Reducible for Changes {
+    type Action = ();
+
+    fn reduce(self: Rc<Self>, (): ()) -> Rc<Self> {
+        Rc::new(Self(self.0 + 1))
+    }
 }
 
 /// Calls `tick` every `every_ms` unless the page is hidden, until the interval is dropped.

@@ -7,7 +7,7 @@ use super::chunks;
 use super::pieces::joined;
 use super::zip::OutputFiles;
 use imagesize::ImageType;
-use js_sys::Array;
+use page_protocol::call::Attachment;
 use page_protocol::submit::{FILES_PER_PAGE, FilePreview, FilesPage, ListedFile, PageError};
 use shared::text::plain::{plain, plain_lines};
 
@@ -24,8 +24,12 @@ const PIXELS_PER_BYTE: u64 = 100;
 const MAX_PIXELS: u64 = 50_000_000;
 
 /// The files from the one with the number `first` on, and a blob for each.
-pub(super) async fn list(all: &OutputFiles, first: usize) -> Result<(FilesPage, Array), PageError> {
-    let (mut files, blobs) = (Vec::new(), Array::new());
+pub(super) async fn list(
+    all: &OutputFiles,
+    first: usize,
+) -> Result<(FilesPage, Vec<Attachment>), PageError> {
+    let mut files = Vec::new();
+    let mut blobs = Vec::new();
     let has_others = all.files.iter().any(|file| !is_stdout(&file.path));
     let listed = all
         .files
@@ -42,7 +46,7 @@ pub(super) async fn list(all: &OutputFiles, first: usize) -> Result<(FilesPage, 
             size_bytes,
             preview: preview(&head, size_bytes),
         });
-        blobs.push(&blob);
+        blobs.push(Attachment(blob));
     }
     Ok((
         FilesPage {

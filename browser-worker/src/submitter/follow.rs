@@ -24,10 +24,11 @@ use super::result_error::ResultError;
 use crate::clock;
 use crate::transport::FetchTransport;
 use followed_job::FollowedJob;
+use futures_channel::oneshot::Sender;
 use page_ledger::PageLedger;
-use page_protocol::submit::{
-    ErrorCode, FromSubmitter, JobReader, PageError, RequestKind, ResultState,
-};
+use page_protocol::call::{Attachment, ByteProgress};
+use page_protocol::requests::job::{JobEvent, Proof};
+use page_protocol::submit::{ErrorCode, JobReader, PageError, ResultState};
 use result_builder::ResultBuilder;
 use shared::api::jobs::{JobState, JobView};
 use shared::api::public::JobProgress;
@@ -94,12 +95,11 @@ async fn answer_rechecks_until_closed(open: &OpenJob, still_holds: bool) {
     }
 }
 
-fn answer_rechecks(open: &OpenJob, numbers: Vec<u32>, still_holds: bool) {
-    for number in numbers {
-        open.post(&FromSubmitter::Rechecked {
-            number,
-            still_holds,
-        });
+fn answer_rechecks(open: &OpenJob, questions: Vec<Sender<bool>>, still_holds: bool) {
+    for question in questions {
+        open.report(&JobEvent::Rechecked { still_holds });
+        // Its handler waits until it has the answer.
+        let _ = question.send(still_holds);
     }
 }
 
@@ -156,7 +156,7 @@ impl JobWatcher {
         }
         self.ask().await?;
         let Some(mut known) = self.read().await? else {
-            self.open.post(&FromSubmitter::OnlyProgress);
+            self.open.report(&JobEvent::OnlyProgress);
             return Ok(());
         };
         self.apply_choices(&mut known);
@@ -233,7 +233,7 @@ impl JobWatcher {
 
     /// Time until the next poll. `None` if nothing will change unless the user asks for it.
     fn pause_ms(&mut self) -> Option<u32> {
-        if self.known.is_some() && self.open.is_proof_wanted.get() {
+        if self.known.is_some() && self.open.is_proof_wanted() {
             return Some(LEDGER_PAUSE_MS);
         }
         let is_done = |known: &FollowedJob| {
@@ -270,7 +270,7 @@ impl JobWatcher {
 
     /// Takes a step of the reader. The page sees numbers and the picture grow meanwhile.
     async fn advance(&self, known: &mut FollowedJob) -> Result<(), ResultError> {
-        let before = updates::update(known);
+        let before = updates::update(&self.open, known);
         let (has_picture, parts) = (known.picture.is_some(), &mut known.parts_sent);
         let mut on_progress = |reader: &_| {
             if has_picture {
@@ -290,8 +290,7 @@ impl JobWatcher {
             Err(ReadError::Malformed { error, .. }) => Err(error.into()),
             Err(ReadError::Computing { error, .. }) => {
                 self.open.own.computes_here.set(false);
-                let what = RequestKind::Try;
-                self.open.post(&FromSubmitter::Failed { what, error });
+                self.open.computing_error.replace(Some(error));
                 // The reader goes on without computing.
                 self.open.notifier.notify();
                 Ok(())
@@ -301,22 +300,19 @@ impl JobWatcher {
 
     /// Makes the proof file, if the page has asked for it and all entries were found.
     async fn save_proof(&self, known: &mut FollowedJob) -> Result<(), ResultError> {
-        if !self.open.is_proof_wanted.get() {
+        if !self.open.is_proof_wanted() {
             return Ok(());
         }
         let Some(bundle) = known.reader.whole_proof(&self.server()).await? else {
             return Ok(());
         };
-        self.open.is_proof_wanted.set(false);
-        match blob_of(bundle.to_string().as_bytes()) {
-            Ok(file) => {
-                let policy = self.ledger.policy_text().to_owned();
-                self.open.post_with(&FromSubmitter::Proof { policy }, &file);
-            }
-            Err(error) => {
-                let what = RequestKind::Proof;
-                self.open.post(&FromSubmitter::Failed { what, error });
-            }
+        let proof = blob_of(bundle.to_string().as_bytes()).map(|file| Proof {
+            bundle: Attachment(file),
+            policy: self.ledger.policy_text().to_owned(),
+        });
+        if let Some(request) = self.open.proof_request.take() {
+            // Its handler waits until it has the answer.
+            let _ = request.send(proof);
         }
         Ok(())
     }
@@ -326,11 +322,9 @@ impl JobWatcher {
         let Some(posting) = draft::upload::load(&self.api, self.open.id).await else {
             return Ok(());
         };
-        let on_progress = |done_bytes, total_bytes| {
-            self.open.post(&FromSubmitter::Uploading {
-                done_bytes,
-                total_bytes,
-            });
+        let on_progress = |done, total| {
+            self.open
+                .report(&JobEvent::Uploading(ByteProgress { done, total }));
         };
         let submitted = posting.record(&self.api).await?;
         posting
@@ -364,7 +358,7 @@ impl JobWatcher {
         }
         if is_new || self.told.as_ref() != Some(&progress) {
             self.told = Some(progress.clone());
-            self.open.post(&FromSubmitter::Progress(Box::new(progress)));
+            self.open.report(&JobEvent::Progress(Box::new(progress)));
         }
     }
 

@@ -1,10 +1,11 @@
 //! Asks the page for the pinned policies. The pages store them and the last head, so that pages and
 //! worker trust the same signatures and compare with the same head.
 
-use super::port::Port;
+use super::calls::{Answer, Call, Watchers};
 use super::result_error::ResultError;
 use super::stop::Notifier;
-use page_protocol::submit::{ErrorCode, FromSubmitter, HeadCheck, PageError};
+use page_protocol::requests::ledger::{HeadQuestion, ReportHead, WatchHeads};
+use page_protocol::submit::{ErrorCode, HeadCheck, PageError};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -12,9 +13,9 @@ use std::rc::Rc;
 /// Timeout for the page's answer, ms. It only has to read a few tiles.
 const TIMEOUT_MS: u32 = 60_000;
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Pinned {
-    port: Port,
+    page: Watchers<WatchHeads>,
     next: Cell<u32>,
     pending: RefCell<BTreeMap<u32, Rc<Question>>>,
 }
@@ -26,20 +27,20 @@ struct Question {
 }
 
 impl Pinned {
-    pub(super) const fn new(port: Port) -> Self {
-        Self {
-            port,
-            next: Cell::new(0),
-            pending: RefCell::new(BTreeMap::new()),
-        }
+    pub(super) async fn watch(&self, _: WatchHeads, call: Call<WatchHeads>) -> Answer<WatchHeads> {
+        self.page.watch(call).await
     }
 
-    /// Handles an answer of the page.
-    pub(super) fn handle_message(&self, number: u32, check: HeadCheck) {
+    #[expect(clippy::unused_async, reason = "all handlers have the same signature")]
+    pub(super) async fn take_report(
+        &self,
+        ReportHead { number, check }: ReportHead,
+    ) -> Answer<ReportHead> {
         if let Some(question) = self.pending.borrow_mut().remove(&number) {
             question.answer.replace(Some(check));
             question.notifier.notify();
         }
+        Ok(())
     }
 
     /// Fails if the server has lost or changed entries that this browser has seen. Call it before
@@ -62,7 +63,7 @@ impl Pinned {
         let question = Rc::new(Question::default());
         let pending = Rc::clone(&question);
         self.pending.borrow_mut().insert(number, pending);
-        self.port.post(&FromSubmitter::Head {
+        self.page.report(&HeadQuestion {
             number,
             certificate,
         });

@@ -4,7 +4,8 @@ use super::api::Api;
 use super::chunks::{self, name, sort_by_name};
 use super::files::{CutFiles, Progress, read_chunks};
 use super::split_cache::{FilesOrText, SplitCache};
-use page_protocol::submit::{Cause, ErrorCode, PageError, SourceUpdate, VersionDraft};
+use page_protocol::requests::data::Published;
+use page_protocol::submit::{Cause, ErrorCode, PageError, VersionDraft};
 use shared::api::status::ServerLimits;
 use shared::job::input::begins_with_header;
 use shared::job::split::SplitSpec;
@@ -24,7 +25,7 @@ pub(super) async fn publish(
     mut files: Vec<Blob>,
     split_cache: &SplitCache,
     on_progress: impl Fn(u64, u64),
-) -> Result<SourceUpdate, PageError> {
+) -> Result<Published, PageError> {
     let key = api.submitter_key().ok_or(SubmitError::NoKey)?;
     let earlier = api.own_source(&draft.name).await?;
     let earlier = earlier.as_ref().map(|(_, earlier)| earlier);
@@ -61,7 +62,7 @@ pub(super) async fn publish(
     if let Some(Earlier { newest, .. }) = earlier
         && next.repeats(newest)
     {
-        return Ok(SourceUpdate::Published {
+        return Ok(Published {
             name: next.name,
             version: newest.version,
             is_new: false,
@@ -79,13 +80,13 @@ pub(super) async fn publish(
     upload.upload(api, published, read, on_uploaded).await?;
     progress.end();
     api.until_published(upload.id(), Some(&upload)).await?;
-    Ok(update_of(next, earlier))
+    Ok(newly_published(next, earlier))
 }
 
-/// The update that a version is published. `earlier` is what was there before.
-fn update_of(version: Source, earlier: Option<&Earlier>) -> SourceUpdate {
+/// `earlier` is what was there before.
+fn newly_published(version: Source, earlier: Option<&Earlier>) -> Published {
     let lost_original = earlier.and_then(Earlier::lost_original);
-    SourceUpdate::Published {
+    Published {
         lost_original: lost_original.filter(|_| version.copy_of.is_none()),
         name: version.name,
         version: version.version,
@@ -152,13 +153,13 @@ mod tests {
             };
             let changes = changes(&VersionDraft::default());
             let next = next_version("logs", key, Some(&earlier), changes, &DEFAULT_SPLIT);
-            let expected = SourceUpdate::Published {
+            let expected = Published {
                 name: "logs".to_owned(),
                 version: 2,
                 is_new: true,
                 lost_original,
             };
-            assert_eq!(update_of(next, Some(&earlier)), expected);
+            assert_eq!(newly_published(next, Some(&earlier)), expected);
         }
     }
 

@@ -7,7 +7,7 @@ use super::prepare::Prepared;
 use super::stop::Stop;
 use crate::clock;
 use crate::run_request::Trap;
-use js_sys::Uint8Array;
+use page_protocol::requests::form::TrialOutput;
 use page_protocol::submit::{Findings, PageError, TryReport};
 use shared::guest::argv::Stage;
 use shared::ids::{Digest, JobSeed, UnixMs};
@@ -20,7 +20,6 @@ use shared::vote::outcome::Status;
 use std::cell::{Cell, OnceCell, RefCell};
 use submitter::input::TaskInput;
 use submitter::trial::{Run, Sandbox, Trial};
-use wasm_bindgen::JsValue;
 
 /// What messages call data that is no file.
 pub(super) const DATA: &str = "your data";
@@ -67,14 +66,13 @@ pub(super) async fn trial_of<'a>(
     })
 }
 
-/// Checks the user's own function, or runs the first task of a program. Also returns the output of
-/// the last run as bytes, or a text that [describes](describe) its crash.
+/// Checks the user's own function, or runs the first task of a program.
 pub(super) async fn try_draft(
     api: &Api,
     prepared: &Prepared,
     is_bounded: bool,
     stop: Stop,
-) -> Result<(TryReport, JsValue), PageError> {
+) -> Result<(TryReport, TrialOutput), PageError> {
     let trial = trial_of(api, prepared, stop).await?;
     if is_bounded {
         trial.sandbox.fuel_left.set(BOUNDED_FUEL);
@@ -112,14 +110,14 @@ pub(super) async fn try_draft(
         lost_files: sandbox.lost_files.into_inner(),
         function: found.function,
     };
-    let attached = match sandbox.last_trap.into_inner() {
+    let output = match sandbox.last_trap.into_inner() {
         Some(trap) if report.outcome.status == Status::Trap => {
-            describe_crash(api, prepared, trap).await.into()
+            TrialOutput::Crash(describe_crash(api, prepared, trap).await)
         }
-        _ if !last.is_success => JsValue::UNDEFINED,
-        _ => Uint8Array::from(last.output.as_slice()).into(),
+        _ if !last.is_success => TrialOutput::Bytes(Vec::new()),
+        _ => TrialOutput::Bytes(last.output.clone()),
     };
-    Ok((report, attached))
+    Ok((report, output))
 }
 
 async fn describe_crash(api: &Api, prepared: &Prepared, mut trap: Trap) -> String {

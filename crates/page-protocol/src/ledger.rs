@@ -1,5 +1,4 @@
-//! Ledger messages between a page and its submitter worker. The worker reads and checks the ledger.
-//! The page stores what this browser has pinned, and sends it with each question.
+//! The ledger, as the submitter worker reports it to pages.
 
 mod contribution;
 
@@ -9,82 +8,9 @@ pub use shared::ledger::log::pinned::{EarlierHead, PinnedLedger, PinnedPolicy};
 use super::submit::Fault;
 use serde::{Deserialize, Serialize};
 use shared::api::bytes64;
-use shared::api::ledger::{BlockView, EntryView};
+use shared::api::ledger::BlockView;
 use shared::ids::{ChainId, Digest, UnixMs};
 use shared::ledger::verify::ContradictionKind;
-
-/// Question of a page.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Question {
-    /// Get the newest head.
-    Head,
-    /// Check whether the head of a proof continues the pinned ledger.
-    Compare {
-        /// The checkpoint with its signatures.
-        certificate: String,
-    },
-    /// List blocks, newest first.
-    Blocks {
-        /// Head that must cover the blocks.
-        head: Box<Head>,
-        /// Only blocks below this height.
-        before: Option<u64>,
-        limit: u32,
-    },
-    /// Get one block with its entries.
-    Block {
-        /// Head that must cover the block.
-        head: Box<Head>,
-        height: u64,
-    },
-    /// Check the steps that lead from an entry to a head.
-    Entry {
-        view: Box<EntryView>,
-        /// The head of the last visit.
-        before: Option<EarlierHead>,
-    },
-    /// Ask whether an operator's notice explains why the ledger does not continue from the pinned
-    /// head.
-    Explain,
-    /// Accept the loss that a restored ledger declares.
-    Accept {
-        /// Name of the notice (LEDGER.md section 8).
-        name: String,
-    },
-    /// Ask how far this browser has verified the whole ledger.
-    Verified {
-        /// Head of that ledger.
-        head: Box<Head>,
-    },
-}
-
-/// Answer of the worker.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Answer {
-    /// New pinned state for the page to store, if it has changed.
-    pub kept: Option<Box<PinnedLedger>>,
-    pub found: Result<Found, CheckError>,
-}
-
-/// Result, by kind of question.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Found {
-    /// A checked head.
-    Head(Box<Head>),
-    /// The head continues the pinned ledger. Contains the texts of the policies, from the pinned
-    /// one on.
-    Compared(Vec<String>),
-    Blocks(BlockPage),
-    Block(Box<Block>),
-    /// The steps that hold, and what is wrong with the next one.
-    Entry(Vec<EntryStep>, Option<CheckError>),
-    /// The loss that the operator declares, if it explains the difference.
-    Explained(Option<Loss>),
-    /// `None` when nothing of this ledger was verified.
-    Verified(Option<VerifiedRange>),
-}
 
 /// A checked head of the ledger.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,8 +3,10 @@
 
 #![forbid(unsafe_code)]
 
+pub mod call;
 pub mod curve;
 pub mod ledger;
+pub mod requests;
 pub mod submit;
 pub mod sum;
 pub mod volunteer;

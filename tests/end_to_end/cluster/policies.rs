@@ -221,7 +221,7 @@ fn a_policy_that_admits_enough_raises_no_doubt_and_a_withdrawn_one_gives_its_rea
     )
     .ended(0);
     cluster.user.file("one.js", "function map(x) { return 1; }");
-    let submit = "job submit --function one.js --range 0..2 --policy roomy";
+    let submit = "job submit --function one.js --range 0..2 --policy roomy --verbose";
     let said = run(&cluster, submit).ended(0).stderr;
     assert!(
         said.contains("that the policy admits") && !said.contains("Too few"),

@@ -5,8 +5,9 @@ use crate::polling::spawn_effect;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, lang_of_words, use_texts};
 use gloo_timers::future::TimeoutFuture;
-use page_protocol::submit::{PageError, PolicyFacts, PolicyRequest};
-use serde::de::DeserializeOwned;
+use page_protocol::call::Request;
+use page_protocol::requests::policies::ShowPolicy;
+use page_protocol::submit::{PageError, PolicyFacts};
 use shared::job::PolicyProgram;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -105,7 +106,7 @@ fn load_error(texts: &Texts, answer: Option<&Result<Rc<PolicyFacts>, PageError>>
 
 #[hook]
 fn use_facts(props: &PolicyProps) -> Answer<PolicyFacts> {
-    use_policy_answer(PolicyRequest::Show {
+    use_policy_answer(ShowPolicy {
         name: props.name.clone(),
         program: props.program,
     })
@@ -113,18 +114,18 @@ fn use_facts(props: &PolicyProps) -> Answer<PolicyFacts> {
 
 /// Asks the worker, and again while the server does not answer.
 #[hook]
-pub(crate) fn use_policy_answer<T>(request: PolicyRequest) -> Answer<T>
+pub(crate) fn use_policy_answer<R>(request: R) -> Answer<R::Answer>
 where
-    T: DeserializeOwned + 'static,
+    R: Request + Clone + PartialEq,
 {
     let submitter = use_submitter();
-    let state = use_state(|| None::<(PolicyRequest, Result<Rc<T>, PageError>)>);
+    let state = use_state(|| None::<(R, Result<Rc<R::Answer>, PageError>)>);
     let setter = state.setter();
     use_effect_with(request.clone(), move |request| {
         let request = request.clone();
         spawn_effect(Box::pin(async move {
             loop {
-                let answer = submitter.ask_policy::<T>(&request).await;
+                let answer = submitter.call(&request).await;
                 let is_final = !answer.as_ref().is_err_and(PageError::is_temporary);
                 setter.set(Some((request.clone(), answer.map(Rc::new))));
                 if is_final {

@@ -1,6 +1,5 @@
 //! Parts of the pages about standing jobs.
 
-mod action;
 pub(crate) mod begin;
 mod bounds;
 pub(crate) mod list;

@@ -2,19 +2,21 @@
 
 use super::pinned;
 use crate::submitter::Submitter;
+use page_protocol::call::Request;
 use page_protocol::ledger::{
-    Answer, Block, BlockPage, CheckError, EarlierHead, EntryStep, Found, Head, Loss, NotFetched,
-    PinnedLedger, Question, VerifiedRange,
+    Block, BlockPage, CheckError, EarlierHead, EntryStep, Head, Loss, NotFetched, PinnedLedger,
+    VerifiedRange,
 };
-use page_protocol::submit::{FromSubmitter, ToSubmitter};
+use page_protocol::requests::ledger::{
+    AcceptLoss, CheckEntry, CompareHead, ExplainLoss, GetVerifiedRange, Pinning, ReadBlock,
+    ReadBlocks, ReadHead,
+};
+use page_protocol::submit::PageError;
 use shared::api::ledger::EntryView;
 
 /// Reads the latest head and pins it.
 pub(super) async fn read_head(submitter: &Submitter) -> Result<Head, CheckError> {
-    match ask(submitter, Question::Head).await? {
-        Found::Head(head) => Ok(*head),
-        _ => no_answer(),
-    }
+    ask_with_pinned(submitter, |kept| ReadHead { kept }, Result::is_err).await
 }
 
 /// Texts of the policies since the pinned one, if this head extends the pinned head.
@@ -22,10 +24,11 @@ pub(super) async fn compare(
     submitter: &Submitter,
     certificate: String,
 ) -> Result<Vec<String>, CheckError> {
-    match ask(submitter, Question::Compare { certificate }).await? {
-        Found::Compared(policies) => Ok(policies),
-        _ => no_answer(),
-    }
+    let request = |kept| CompareHead {
+        kept,
+        certificate: certificate.clone(),
+    };
+    ask_with_pinned(submitter, request, Result::is_err).await
 }
 
 /// Blocks below a height, newest first.
@@ -35,15 +38,13 @@ pub(crate) async fn read_block_page(
     before: Option<u64>,
     limit: u32,
 ) -> Result<BlockPage, CheckError> {
-    let question = Question::Blocks {
-        head: Box::new(head.clone()),
+    let head = head.clone();
+    let call = submitter.call(&ReadBlocks {
+        head,
         before,
         limit,
-    };
-    match ask(submitter, question).await? {
-        Found::Blocks(block_page) => Ok(block_page),
-        _ => no_answer(),
-    }
+    });
+    call.await.map_err(no_answer)?
 }
 
 /// One block. Its entries match its header.
@@ -52,11 +53,9 @@ pub(crate) async fn read_block(
     head: &Head,
     height: u64,
 ) -> Result<Block, CheckError> {
-    let head = Box::new(head.clone());
-    match ask(submitter, Question::Block { head, height }).await? {
-        Found::Block(block) => Ok(*block),
-        _ => no_answer(),
-    }
+    let head = head.clone();
+    let call = submitter.call(&ReadBlock { head, height });
+    call.await.map_err(no_answer)?
 }
 
 /// Verifies an entry under a head. Returns the steps that passed, and why the next one failed.
@@ -65,29 +64,31 @@ pub(crate) async fn read_steps(
     view: EntryView,
     before: Option<EarlierHead>,
 ) -> (Vec<EntryStep>, Option<CheckError>) {
-    let view = Box::new(view);
-    match ask(submitter, Question::Entry { view, before }).await {
-        Ok(Found::Entry(steps, error)) => (steps, error),
-        Ok(_) => (Vec::new(), Some(NotFetched::Unreachable.into())),
-        Err(error) => (Vec::new(), Some(error)),
-    }
+    let request = |kept| CheckEntry {
+        kept,
+        view: view.clone(),
+        before,
+    };
+    let has_failed = |found: &_| !matches!(found, Ok((_, None)));
+    let found = ask_with_pinned(submitter, request, has_failed).await;
+    found.unwrap_or_else(|error| (Vec::new(), Some(error)))
 }
 
 /// The operator's notice about lost entries, if it explains why the ledger does not extend the
 /// pinned head.
 pub(crate) async fn read_loss(submitter: &Submitter) -> Result<Option<Loss>, CheckError> {
-    match ask(submitter, Question::Explain).await? {
-        Found::Explained(loss) => Ok(loss),
-        _ => no_answer(),
-    }
+    ask_with_pinned(submitter, |kept| ExplainLoss { kept }, Result::is_err).await
 }
 
-/// Accepts the loss with this name and pins the current head.
+/// Accepts the loss with this name and pins the current head, whatever was pinned meanwhile.
 pub(crate) async fn accept_loss(submitter: &Submitter, name: String) -> Result<(), CheckError> {
-    match ask(submitter, Question::Accept { name }).await? {
-        Found::Head(_) => Ok(()),
-        _ => no_answer(),
+    let kept = pinned::load();
+    let call = submitter.call(&AcceptLoss { kept, name });
+    let answer = call.await.map_err(no_answer)?;
+    if let Some(kept) = &answer.kept {
+        pinned::replace(kept);
     }
+    answer.found.map(drop)
 }
 
 /// How much of the ledger with this head this browser has verified.
@@ -95,63 +96,34 @@ pub(super) async fn read_verified_range(
     submitter: &Submitter,
     head: &Head,
 ) -> Result<Option<VerifiedRange>, CheckError> {
-    let head = Box::new(head.clone());
-    match ask(submitter, Question::Verified { head }).await? {
-        Found::Verified(range) => Ok(range),
-        _ => no_answer(),
-    }
+    let call = submitter.call(&GetVerifiedRange(head.clone()));
+    call.await.map_err(no_answer)?
 }
 
-/// The error when the worker fails, or gives an answer of the wrong kind, which one of the same
-/// build never does.
-fn no_answer<T>() -> Result<T, CheckError> {
-    Err(NotFetched::Unreachable.into())
+/// These requests fail only if the worker cannot be loaded.
+fn no_answer(_: PageError) -> CheckError {
+    NotFetched::Unreachable.into()
 }
 
 /// Asks with what is pinned, and pins what the answer says. If something else was pinned in the
 /// meantime, by another tab or another part of the page, the answer was not checked against that.
 /// Then it asks again.
-async fn ask(submitter: &Submitter, question: Question) -> Result<Found, CheckError> {
+async fn ask_with_pinned<T, R: Request<Answer = Pinning<T>>>(
+    submitter: &Submitter,
+    request: impl Fn(Option<PinnedLedger>) -> R,
+    has_failed: fn(&Result<T, CheckError>) -> bool,
+) -> Result<T, CheckError> {
     loop {
         let base = pinned::load();
-        let answer = ask_once(submitter, question.clone(), base.clone()).await;
-        let Some(Answer { kept, found }) = answer else {
-            return no_answer();
-        };
+        let call = submitter.call(&request(base.clone()));
+        let Pinning { kept, found } = call.await.map_err(no_answer)?;
         let is_current = match kept {
-            Some(kept) if matches!(question, Question::Accept { .. }) => {
-                pinned::replace(&kept);
-                true
-            }
             Some(kept) => pinned::save(&kept, base.as_ref()),
             // The user may have accepted a loss or forgotten the ledger since.
-            None => !is_refusal(&found) || pinned::is_current(base.as_ref()),
+            None => !has_failed(&found) || pinned::is_current(base.as_ref()),
         };
         if is_current {
             return found;
         }
     }
-}
-
-/// Whether the ledger failed a check.
-fn is_refusal(found: &Result<Found, CheckError>) -> bool {
-    matches!(found, Err(_) | Ok(Found::Entry(_, Some(_))))
-}
-
-async fn ask_once(
-    submitter: &Submitter,
-    question: Question,
-    kept: Option<PinnedLedger>,
-) -> Option<Answer> {
-    let number = submitter.next_number();
-    let request = ToSubmitter::Ledger {
-        number,
-        question,
-        kept: kept.map(Box::new),
-    };
-    let answer = submitter.ask(&request, &[], move |message, _| match message {
-        FromSubmitter::Ledger { number: of, answer } if *of == number => Some((**answer).clone()),
-        _ => None,
-    });
-    answer.await.ok()
 }

@@ -5,21 +5,30 @@ use super::alarm::AlarmState;
 use super::ask::{compare, read_head};
 use super::pinned::policies;
 use crate::submitter::Submitter;
+use futures_util::StreamExt as _;
 use page_protocol::ledger::{CheckError, NotFetched};
-use page_protocol::submit::{ErrorCode, Fault, HeadCheck, PageError, ToSubmitter};
+use page_protocol::requests::ledger::{HeadQuestion, ReportHead, WatchHeads};
+use page_protocol::submit::{ErrorCode, Fault, HeadCheck, PageError};
 use wasm_bindgen_futures::spawn_local;
 
-/// Answers one question. `number` is that of the question.
-pub(crate) fn answer_head_check(
-    submitter: Submitter,
-    alarm: AlarmState,
-    number: u32,
-    certificate: Option<String>,
-) {
+/// Answers for as long as the worker runs.
+pub(crate) fn answer_head_checks(submitter: &Submitter, alarm: AlarmState) {
+    let mut questions = submitter.call(&WatchHeads);
+    let submitter = submitter.clone();
     spawn_local(async move {
-        let check = check_head(&submitter, certificate, &alarm).await;
-        submitter.send(&ToSubmitter::Head { number, check });
+        while let Some(question) = questions.next().await {
+            spawn_local(answer(submitter.clone(), question, alarm.clone()));
+        }
     });
+}
+
+async fn answer(submitter: Submitter, question: HeadQuestion, alarm: AlarmState) {
+    let HeadQuestion {
+        number,
+        certificate,
+    } = question;
+    let check = check_head(&submitter, certificate, &alarm).await;
+    submitter.send(&ReportHead { number, check });
 }
 
 async fn check_head(

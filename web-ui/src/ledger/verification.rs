@@ -3,15 +3,14 @@
 
 use super::ask::read_verified_range;
 use super::pinned;
+use crate::polling::spawn_effect;
 use crate::submitter::use_submitter;
+use futures_util::StreamExt as _;
 use page_protocol::ledger::{
     Contribution, Contributor, Coverage, Head, VerificationProgress, VerificationState,
     VerifiedRange,
 };
-use page_protocol::submit::{FromSubmitter, ToSubmitter};
-use std::cell::Cell;
-use std::rc::Rc;
-use wasm_bindgen_futures::spawn_local;
+use page_protocol::requests::ledger::{StopVerifying, VerifyLedger, WatchVerification};
 use yew::prelude::*;
 
 #[derive(Debug, Clone, PartialEq)]
@@ -36,30 +35,20 @@ pub(crate) fn use_ledger_verification(head: &Head) -> LedgerVerification {
         let (submitter, progress, range) = (submitter.clone(), progress.setter(), range.setter());
         let head = head.clone();
         use_effect_with(head.origin.clone(), move |_| {
-            let is_shown = Rc::new(Cell::new(true));
-            let shown = Rc::clone(&is_shown);
-            let subscription = submitter.subscribe(move |message, _| {
-                if let FromSubmitter::Whole(latest) = message {
-                    progress.set(Some((**latest).clone()));
-                }
-            });
-            spawn_local(async move {
+            let mut reports = submitter.call(&WatchVerification);
+            spawn_effect(Box::pin(async move {
                 // Without an answer, nothing counts as verified.
-                let read = read_verified_range(&submitter, &head).await.ok().flatten();
-                if shown.get() {
-                    range.set(read);
+                range.set(read_verified_range(&submitter, &head).await.ok().flatten());
+                while let Some(latest) = reports.next().await {
+                    progress.set(Some(latest));
                 }
-            });
-            move || {
-                is_shown.set(false);
-                drop(subscription);
-            }
+            }))
         });
     }
     let begin = {
         let (submitter, progress, verified) = (submitter.clone(), progress.setter(), *range);
         Callback::from(move |count: Option<(Contributor, Coverage)>| {
-            let Some(kept) = pinned::load().map(Box::new) else {
+            let Some(kept) = pinned::load() else {
                 return; // a head is pinned before it is shown
             };
             progress.set(Some(VerificationProgress {
@@ -68,10 +57,10 @@ pub(crate) fn use_ledger_verification(head: &Head) -> LedgerVerification {
                 size: 0,
                 state: VerificationState::Running,
             }));
-            submitter.send(&ToSubmitter::VerifyLedger { kept, count });
+            submitter.send(&VerifyLedger { kept, count });
         })
     };
-    let stop = Callback::from(move |()| submitter.send(&ToSubmitter::StopVerifying));
+    let stop = Callback::from(move |()| submitter.send(&StopVerifying));
     let verified = progress.as_ref().and_then(|latest| latest.verified);
     LedgerVerification {
         verified: verified.or(*range),

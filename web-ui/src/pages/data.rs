@@ -18,6 +18,7 @@ use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
 use crate::texts::use_texts;
 use followed::use_followed_sources;
+use page_protocol::requests::data::Published;
 use page_protocol::submit::VersionDraft;
 use shared::api::Page;
 use shared::api::sources::SourceView;
@@ -46,7 +47,14 @@ pub(crate) fn DataPage() -> Html {
             let _ = navigator.replace_with_query(&Route::Data, &query);
         })
     };
-    let on_published = Callback::from(move |name: String| navigator.push(&Route::Source { name }));
+    let on_published = Callback::from(move |published: Published| {
+        // If the source is no longer marked as a copy, the form stays and says so.
+        if published.lost_original.is_none() {
+            navigator.push(&Route::Source {
+                name: published.name,
+            });
+        }
+    });
     let open = {
         let is_publishing = is_publishing.setter();
         Callback::from(move |_: MouseEvent| is_publishing.set(true))

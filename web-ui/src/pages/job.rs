@@ -14,11 +14,10 @@ use crate::components::error::ErrorBox;
 use crate::components::job::{
     actions::Actions,
     checked::{Broken, CheckedHere},
-    delete::{Deleted, use_deletion},
+    delete::{Deleted, Deletion, use_deletion},
     details::Details,
     dissent::Dissent,
     doubt::DoubtNotice,
-    download::NotDownloaded,
     failures::Failures,
     head::Head,
     help::Help,
@@ -46,6 +45,7 @@ use crate::texts::{Texts, use_texts};
 use following::{JobPageState, use_job};
 pub(super) use latest_chart::ResultChartOf;
 use link::use_link;
+use page_protocol::call::ByteProgress;
 use page_protocol::submit::{ErrorCode, JobReader, JobUpdate, ResultState};
 use screen::Screen;
 use shared::ids::JobId;
@@ -73,18 +73,10 @@ pub(crate) fn JobPage(JobPageProps { id }: &JobPageProps) -> Html {
     let state = use_job(*id, &card, link.clone());
     let address = use_address();
     let navigator = use_navigator().expect("every page is drawn inside the router");
-    {
-        let navigator = navigator.clone();
-        use_effect_with(state.is_duplicated, move |is_duplicated| {
-            if *is_duplicated {
-                navigator.push(&Route::Submit);
-            }
-        });
-    }
     let project = use_project_title(state.job.project().map(str::to_owned));
     let deletion = use_deletion(*id);
     // Volunteers who look at the job of somebody else go on computing.
-    use_distributing(state.job.is_own() && !state.job.has_ended() && deletion.is_none());
+    use_distributing(state.job.is_own() && !state.job.has_ended() && deletion.progress.is_none());
     let selected = use_query_value("task").and_then(|task| task.parse().ok());
     let route = use_route();
     let is_on_screen = matches!(route, Route::Screen { .. });
@@ -96,7 +88,7 @@ pub(crate) fn JobPage(JobPageProps { id }: &JobPageProps) -> Html {
             navigator.replace(&Route::Job { id: *id });
         }
     });
-    if let Some(deletion) = deletion {
+    if let Some(deletion) = deletion.progress {
         return html! { <Deleted {deletion} /> };
     }
     let title = title_of(&texts, &state.job);
@@ -119,7 +111,7 @@ pub(crate) fn JobPage(JobPageProps { id }: &JobPageProps) -> Html {
             } else {
                 { match &state.job.update {
                     Some(update) if is_broken => html! { <Broken update={update.clone()} /> },
-                    Some(update) => job(&state, update, &card, selected, &address, title),
+                    Some(update) => job(&state, update, &card, selected, &address, title, deletion),
                     None => visit(&state, &card, &address),
                 } }
                 { on_command_line(&texts, *id, &state, link.as_deref()) }
@@ -188,7 +180,7 @@ fn error_boxes(texts: &Texts, state: &JobPageState) -> Html {
             if state.has_error(&[ErrorCode::OtherLedger]) {
                 <p><PageLink to={Route::Ledger} class="button">{ texts.say("job-other-ledger") }</PageLink></p>
             }
-            if let Some((done, total)) = state.uploading {
+            if let Some(ByteProgress { done, total }) = state.uploading {
                 <p role="status">{ texts.say_with("job-uploading", [
                     ("done", bytes(texts, done).into()),
                     ("total", bytes(texts, total).into()),
@@ -209,6 +201,7 @@ fn job(
     selected: Option<u32>,
     address: &SiteAddress,
     title: String,
+    deletion: Deletion,
 ) -> Html {
     let is_own = update.reader == JobReader::Owner;
     let is_at_storage_node = browser::is_at_storage_node();
@@ -236,7 +229,7 @@ fn job(
     html! {
         <>
             <Head job={state.job.clone()} address={address.url.clone()} />
-            <NotDownloaded />
+            <NotDownloaded is_shown={state.is_download_refused} />
             <DoubtNotice update={update.clone()} />
             { above }
             { early_result }
@@ -260,7 +253,7 @@ fn job(
             <Dissent update={update.clone()} />
             <section>
                 if is_own && !is_at_storage_node {
-                    <Actions update={update.clone()} has_ended={state.job.has_ended()} error={state.act_error.clone()} />
+                    <Actions update={update.clone()} has_ended={state.job.has_ended()} {deletion} listing_error={state.listing_error.clone()} />
                     <Tasks {counts} output_files={update.output_files} {task_count} {has_failed} {selected} success={update.success.clone()} />
                 }
                 <Reuse update={update.clone()} />
@@ -270,6 +263,23 @@ fn job(
                 <OwnKey card={card.clone()} />
             }
         </>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct NotDownloadedProps {
+    is_shown: bool,
+}
+
+/// Says why the last download did not begin. It cannot be a part of the result, which moves on the
+/// page when it is withheld.
+#[component]
+fn NotDownloaded(props: &NotDownloadedProps) -> Html {
+    let texts = use_texts();
+    html! {
+        if props.is_shown {
+            <p class="notice" role="alert" id="not-downloaded">{ texts.say("job-result-changed") }</p>
+        }
     }
 }
 

@@ -9,26 +9,16 @@ use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
 use crate::submitter::form::newest_program;
-use crate::submitter::{use_messages, use_submitter};
+use crate::submitter::use_answer;
 use crate::texts::{Texts, lang_of_words, use_texts};
-use page_protocol::submit::{FromSubmitter, PageError, ProgramLine, RequestKind, ToSubmitter};
+use page_protocol::requests::form::ListPrograms;
+use page_protocol::submit::ProgramLine;
 use yew::prelude::*;
 
 #[component]
 pub(crate) fn ProgramsPage() -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
-    let programs = use_state(|| None::<Result<Vec<ProgramLine>, PageError>>);
-    let setter = programs.setter();
-    use_messages(move |message, _| match message {
-        FromSubmitter::Programs(lines) => setter.set(Some(Ok(lines.clone()))),
-        FromSubmitter::Failed {
-            what: RequestKind::Programs | RequestKind::Worker,
-            error,
-        } => setter.set(Some(Err(error.clone()))),
-        _ => {}
-    });
-    use_effect_with((), move |()| submitter.send(&ToSubmitter::Programs));
+    let programs = use_answer(Some(ListPrograms), ());
     let wanted = use_state(String::new);
     let setter = wanted.setter();
     let on_search = use_callback((), move |text, ()| setter.set(text));
@@ -43,11 +33,13 @@ pub(crate) fn ProgramsPage() -> Html {
                 <p class="lead">{ texts.say("programs-lead") }</p>
                 <SearchField id="find-program" label={texts.say("programs-search")} value={(*wanted).clone()} {on_search} />
             </header>
-            { match &*programs {
-                None => html! { <p class="note" role="status">{ texts.say("shell-loading") }</p> },
-                Some(Err(error)) => html! { <ErrorBox error={error.clone()} /> },
-                Some(Ok(lines)) => cards(&texts, lines, &wanted.to_lowercase()),
-            } }
+            if let Some(lines) = &programs.answer {
+                { cards(&texts, lines, &wanted.to_lowercase()) }
+            } else if let Some(error) = programs.error {
+                <ErrorBox {error} />
+            } else {
+                <p class="note" role="status">{ texts.say("shell-loading") }</p>
+            }
             <section class="stack" aria-labelledby="nothing-fits">
                 <h2 id="nothing-fits">{ texts.say("programs-own") }</h2>
                 <p>{ texts.say("programs-own-function") }</p>

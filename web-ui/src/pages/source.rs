@@ -31,12 +31,14 @@ use crate::components::standing_job::begin::BeginStanding;
 use crate::components::submit::key::use_key;
 use crate::components::submit::workbooks::keeps_bytes;
 use crate::followed::use_followed;
+use crate::polling::Changes;
 use crate::route::Route;
 use crate::shell::page_title::PageTitle;
 use crate::submitter::form::KeyCard;
 use crate::texts::{Texts, use_texts};
 use answers::{Answers, use_answers};
-use page_protocol::submit::{SourceRequest, VersionDraft};
+use page_protocol::requests::data::SourceAction;
+use page_protocol::submit::VersionDraft;
 use records::{ListPages, Records, use_records};
 use shared::api::verdict::{Remedy, Verdict};
 use yew::prelude::*;
@@ -53,9 +55,11 @@ pub(crate) fn SourcePage(SourcePageProps { name }: &SourcePageProps) -> Html {
     let texts = use_texts();
     let card = use_key();
     let key = card.key.as_ref().map(|key| key.key);
-    let (answers, on_act) = use_answers(name, key);
+    let changes = use_reducer(Changes::default);
     let pages = use_state(ListPages::default);
-    let (records, problem) = use_records(name, key, answers.changes, &pages);
+    let (records, problem) = use_records(name, changes.0, &pages);
+    let (answers, on_act) = use_answers(records.as_ref(), key, &changes);
+    let on_change = Callback::from(changes.dispatcher());
     let navigator = use_navigator().expect("every page is drawn inside the router");
     let real_name = records.as_ref().map(Records::name);
     {
@@ -94,7 +98,7 @@ pub(crate) fn SourcePage(SourcePageProps { name }: &SourcePageProps) -> Html {
                 if let Some(verdict) = records.source.verdict() {
                     { verdict_notice(&texts, &verdict) }
                 }
-                <Shown {records} {pages} {answers} {on_act} {card} />
+                <Shown {records} {pages} {answers} {on_act} {on_change} {card} />
             }
         </>
     }
@@ -164,7 +168,9 @@ struct ShownProps {
     pages: UseStateHandle<ListPages>,
     answers: Answers,
     /// Sends what the user asks for or decides.
-    on_act: Callback<SourceRequest>,
+    on_act: Callback<SourceAction>,
+    /// Has the source read again.
+    on_change: Callback<()>,
     card: KeyCard,
 }
 
@@ -177,6 +183,7 @@ fn Shown(props: &ShownProps) -> Html {
         pages,
         answers,
         on_act,
+        on_change,
         card,
     } = props;
     let name = records.name();
@@ -254,7 +261,7 @@ fn Shown(props: &ShownProps) -> Html {
                     if records.source.written_by.is_some() {
                         <p class="notice" id="written-by">{ texts.say("data-written-by") }</p>
                     }
-                    <Publish {draft} kept_bytes={keeps_bytes(&version.split)} />
+                    <Publish {draft} kept_bytes={keeps_bytes(&version.split)} on_published={on_change.reform(drop)} />
                 </section>
             }
             <div>

@@ -2,7 +2,6 @@
 
 use crate::components::error::ErrorBox;
 use crate::components::study::create::Create;
-use crate::components::study::request::ask;
 use crate::components::study::rules::limits;
 use crate::polling::use_polled_every;
 use crate::route::Route;
@@ -10,7 +9,8 @@ use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use page_protocol::sum::{Overview, SumAnswer, SumRequest};
+use page_protocol::requests::sums::ListStudies;
+use page_protocol::sum::Overview;
 use yew::prelude::*;
 use yew_router::prelude::use_navigator;
 
@@ -20,14 +20,14 @@ const EVERY_MS: u32 = 10_000;
 pub(crate) fn StudiesPage() -> Html {
     let (texts, submitter) = (use_texts(), use_submitter());
     let answered = use_polled_every(EVERY_MS, (), async move |()| {
-        Some(ask(&submitter, &SumRequest::Overview, &[]).await)
+        Some(submitter.call(&ListStudies).await)
     });
     // The helpers at the time when the form was opened. An outage must not close it.
     let creating = use_state(|| None);
     let navigator = use_navigator().expect("every page is drawn inside the router");
     let on_created = Callback::from(move |name| navigator.push(&Route::Study { name }));
     let helpers = match &answered {
-        Some(Ok(SumAnswer::Overview(overview))) => Some(overview.helpers.clone()),
+        Some(Ok(overview)) => Some(overview.helpers.clone()),
         _ => None,
     };
     let open = {
@@ -52,9 +52,9 @@ pub(crate) fn StudiesPage() -> Html {
                 </section>
             }
             { match answered {
-                Some(Ok(SumAnswer::Overview(overview))) => list(&texts, &overview),
+                Some(Ok(overview)) => list(&texts, &overview),
                 Some(Err(error)) => html! { <ErrorBox {error} /> },
-                _ => html! { <p class="note soon" role="status">{ texts.say("shell-loading") }</p> },
+                None => html! { <p class="note soon" role="status">{ texts.say("shell-loading") }</p> },
             } }
             { limits(&texts) }
         </>

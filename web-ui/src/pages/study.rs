@@ -5,14 +5,14 @@ use crate::components::error::ErrorBox;
 use crate::components::study::ask::Ask;
 use crate::components::study::contributors::Contributors;
 use crate::components::study::question::Question;
-use crate::components::study::request::{ShownStudy, ask};
+use crate::components::study::request::ShownStudy;
 use crate::components::study::rules::{Rules, limits};
 use crate::components::submit::key::{Key, use_key};
-use crate::polling::use_polled;
+use crate::polling::{Changes, use_polled};
 use crate::shell::page_title::PageTitle;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use page_protocol::sum::{StudyRequest, SumAnswer, SumRequest};
+use page_protocol::requests::sums::{ShowStudy, StudyAddress};
 use shared::sum::Invitation;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -38,23 +38,20 @@ pub(crate) fn StudyPage(StudyPageProps { name }: &StudyPageProps) -> Html {
     let is_cut = invitation
         .as_deref()
         .is_some_and(|fragment| Invitation::parse(fragment).is_none());
-    let changes = use_state(|| 0);
-    let refresh = {
-        let (changes, submitter) = (changes.setter(), submitter.clone());
-        use_callback((), move |(), ()| changes.set(submitter.next_number()))
-    };
-    let request = SumRequest::OfStudy {
+    let changes = use_reducer(Changes::default);
+    let dispatcher = changes.dispatcher();
+    let refresh = use_callback((), move |(), ()| dispatcher.dispatch(()));
+    let request = ShowStudy(StudyAddress {
         name: name.clone(),
         invitation: invitation.clone(),
-        request: StudyRequest::Show,
-    };
-    let answered = use_polled((request, key, *changes), async move |(request, ..)| {
-        Some(ask(&submitter, &request, &[]).await)
+    });
+    let answered = use_polled((request, key, changes.0), async move |(request, ..)| {
+        Some(submitter.call(&request).await)
     });
     // What was typed stays during an outage.
     let known = use_mut_ref(|| None);
-    if let Some(Ok(SumAnswer::Study(page))) = &answered {
-        known.replace(Some(Rc::new((**page).clone())));
+    if let Some(Ok(page)) = &answered {
+        known.replace(Some(Rc::new(page.clone())));
     }
     let study = known.borrow().clone().map(|page| ShownStudy {
         page,

@@ -7,11 +7,13 @@ mod trial;
 pub(crate) use trial::Trial;
 
 use super::function::{Example, FunctionLanguage, TypedFunctions};
+use page_protocol::call::ByteProgress;
+use page_protocol::requests::form::{Preparation, SavedDraft};
 use page_protocol::submit::{
-    CheckedPolicy, Draft, DraftNotice, ErrorCode, FileFacts, FromSubmitter, InputDraft, KeyFacts,
-    PageError, PolicySource, ProgramChoice, ProgramFacts, ProgramLine, RequestKind, SplitFacts,
-    ToolCommand,
+    CheckedPolicy, Draft, DraftNotice, ErrorCode, FileFacts, InputDraft, KeyFacts, PageError,
+    PolicySource, ProgramChoice, ProgramFacts, ProgramLine, SplitFacts, ToolCommand,
 };
+use shared::api::keys::PostingRight;
 use shared::api::status::Status;
 use shared::ids::{JobId, UnixMs};
 use shared::job::Shown;
@@ -60,6 +62,10 @@ pub(crate) struct Form {
     pub(crate) programs: Option<Vec<ProgramLine>>,
     /// Why the programs could not be loaded.
     pub(crate) programs_error: Option<PageError>,
+    /// Grows whenever the worker should list the programs again.
+    pub(crate) program_lists: u32,
+    /// Grows whenever the worker should load the program of the draft.
+    pub(crate) program_choices: u32,
     /// The chosen program, once it was checked.
     pub(crate) program: Option<Rc<ProgramFacts>>,
     /// Why the program cannot be used.
@@ -138,11 +144,29 @@ pub(crate) enum Change {
     AbleVolunteers(u32),
     /// The check of a policy program has begun or ended.
     PolicyCheck(PolicySource, PolicyCheck),
-    /// A message of the worker, and the start of an output if one came with it.
-    Message(Box<FromSubmitter>, String),
     /// The user wants a trial without a bound.
     TryToEnd,
     StopTrial,
+    /// The user expects that a program was published meanwhile.
+    ReloadPrograms,
+    /// This browser has got a key, or another one.
+    Key,
+    /// The worker has looked for a saved draft.
+    DraftLoaded(Result<Option<Box<SavedDraft>>, PageError>),
+    ProgramsListed(Result<Vec<ProgramLine>, PageError>),
+    ProgramLoaded(Result<Box<ProgramFacts>, PageError>),
+    PostingRight(PostingRight),
+    /// The worker has replaced the input files by these, which it has converted from this encoding.
+    Converted {
+        encoding: String,
+        files: Vec<FileFacts>,
+    },
+    /// News of the tasks of this version of the draft.
+    Preparation(u32, Preparation),
+    /// The trial with this number has ended.
+    TrialEnded(u32, Trial),
+    Submitting(ByteProgress),
+    Submitted(Result<JobId, PageError>),
 }
 
 impl Reducible for Form {
@@ -151,28 +175,7 @@ impl Reducible for Form {
     fn reduce(self: Rc<Self>, change: Change) -> Rc<Self> {
         let mut form = (*self).clone();
         match change {
-            Change::Draft(mut draft) => {
-                form.fit_range(&mut draft);
-                // Only when `{}` appears, so that the user can turn files off for a tool that
-                // needs the braces themselves.
-                draft.output_files |=
-                    draft.command.has_braces() && !form.draft.tool_command().has_braces();
-                if discriminant(&draft.input) != discriminant(&form.draft.input) {
-                    Example::fit_to_input(&mut draft, true);
-                }
-                if !matches!(draft.input, InputDraft::Files { .. }) {
-                    form.input_from = None;
-                }
-                if draft.input != form.draft.input {
-                    form.unused_text = None;
-                }
-                let is_same_work = trial::is_same_work(&form.draft, &draft);
-                form.draft = *draft;
-                form.draft_changed();
-                if is_same_work {
-                    form.trial.clone_from(&self.trial);
-                }
-            }
+            Change::Draft(draft) => form.edit(*draft),
             Change::Program(choice) => form.choose_program(choice),
             Change::ProgramWithExample(name) => {
                 form.choose_program(ProgramChoice::Published(name));
@@ -180,21 +183,7 @@ impl Reducible for Form {
             }
             Change::Function(name) => form.write_function(name),
             Change::Example(example) => form.choose_example(example),
-            Change::Files { files, folder } => {
-                // The row was chosen for the former files, unless it belongs to the sweep's file.
-                if !form.files.is_empty() && form.draft.sweep_file.is_none() {
-                    form.draft.header_row.clear();
-                }
-                if !form.files.is_empty() {
-                    form.draft.column_types.clear();
-                }
-                form.files = files;
-                form.file_choice = FileChoice::Made;
-                form.folder = folder;
-                form.input_from = None;
-                form.draft.encoding.clear();
-                form.draft_changed();
-            }
+            Change::Files { files, folder } => form.choose_files(files, folder),
             Change::Convert => form.file_choice = FileChoice::Converting,
             Change::InputFrom(job) => form.wait_for_result(job),
             Change::Common(common) => {
@@ -209,9 +198,52 @@ impl Reducible for Form {
                     form.policy_check = Some((source, check));
                 }
             }
-            Change::Message(message, output) => form.apply_message(*message, output),
             Change::TryToEnd => form.start_trial(false),
             Change::StopTrial => form.trial = Trial::Stopped,
+            Change::ReloadPrograms => form.program_lists += 1,
+            // Another key may be allowed to read the data.
+            Change::Key if form.lacks_source() => form.draft_changed(),
+            Change::DraftLoaded(Ok(Some(saved))) => form.restore(*saved),
+            Change::DraftLoaded(Ok(None)) => form.loaded(),
+            Change::DraftLoaded(Err(error)) => {
+                form.loaded();
+                form.program_error = Some(error);
+            }
+            Change::ProgramsListed(Ok(programs)) => {
+                form.programs = Some(programs);
+                form.programs_error = None;
+            }
+            Change::ProgramsListed(Err(error)) => form.programs_error = Some(error),
+            Change::ProgramLoaded(Ok(program)) => form.set_program(*program),
+            Change::ProgramLoaded(Err(error)) => {
+                form.program = None;
+                form.program_error = Some(error);
+                form.split = None;
+            }
+            Change::PostingRight(right) => {
+                form.may_post = Some(right.may_post);
+                form.asked_at_ms = right.asked_at_ms;
+            }
+            // If the user has chosen other files meanwhile, the worker has those by now.
+            Change::Converted { encoding, files } if form.file_choice == FileChoice::Converting => {
+                form.file_choice = FileChoice::Made;
+                form.draft.encoding = encoding;
+                form.files = files;
+                form.draft_changed();
+            }
+            Change::Preparation(version, news) if form.is_current(version) => form.prepared(news),
+            Change::Key | Change::Converted { .. } | Change::Preparation(..) => {}
+            Change::TrialEnded(number, end) => form.end_trial(number, end),
+            Change::Submitting(ByteProgress { done, total }) => {
+                form.submitting = Some((done, total));
+            }
+            Change::Submitted(result) => {
+                form.submitting = None;
+                match result {
+                    Ok(job) => form.submitted = Some(job),
+                    Err(error) => form.submit_error = Some(error),
+                }
+            }
         }
         form.start_due_trial();
         Rc::new(form)
@@ -256,6 +288,45 @@ impl Form {
         error.filter(|error| error.code == code && error.arg.as_deref() == Some(name))
     }
 
+    fn edit(&mut self, mut draft: Draft) {
+        self.fit_range(&mut draft);
+        // Only when `{}` appears, so that the user can turn files off for a tool that needs the
+        // braces themselves.
+        draft.output_files |= draft.command.has_braces() && !self.draft.tool_command().has_braces();
+        if discriminant(&draft.input) != discriminant(&self.draft.input) {
+            Example::fit_to_input(&mut draft, true);
+        }
+        if !matches!(draft.input, InputDraft::Files { .. }) {
+            self.input_from = None;
+        }
+        if draft.input != self.draft.input {
+            self.unused_text = None;
+        }
+        let is_same_work = trial::is_same_work(&self.draft, &draft);
+        let trial = std::mem::take(&mut self.trial);
+        self.draft = draft;
+        self.draft_changed();
+        if is_same_work {
+            self.trial = trial;
+        }
+    }
+
+    fn choose_files(&mut self, files: Vec<FileFacts>, folder: Option<String>) {
+        // The row was chosen for the former files, unless it belongs to the sweep's file.
+        if !self.files.is_empty() && self.draft.sweep_file.is_none() {
+            self.draft.header_row.clear();
+        }
+        if !self.files.is_empty() {
+            self.draft.column_types.clear();
+        }
+        self.files = files;
+        self.file_choice = FileChoice::Made;
+        self.folder = folder;
+        self.input_from = None;
+        self.draft.encoding.clear();
+        self.draft_changed();
+    }
+
     fn choose_program(&mut self, choice: ProgramChoice) {
         // An input that came from the old program would be wrong for the new one.
         if self.has_program_input() {
@@ -270,6 +341,7 @@ impl Form {
 
     fn replace_program(&mut self, choice: ProgramChoice) {
         self.draft.program = choice;
+        self.program_choices += 1;
         self.draft.args.clear();
         // The files that `{}` has turned on go with the command line.
         self.draft.output_files &= !self.draft.tool_command().has_braces();
@@ -447,71 +519,28 @@ impl Form {
         }
     }
 
-    fn apply_message(&mut self, message: FromSubmitter, output: String) {
-        match message {
-            FromSubmitter::Programs(programs) => {
-                self.programs = Some(programs);
-                self.programs_error = None;
+    fn restore(&mut self, saved: SavedDraft) {
+        self.notice = saved.notice;
+        self.draft = saved.draft;
+        self.files = saved.files;
+        self.folder = None;
+        self.common = saved.common;
+        self.program_choices += 1;
+        self.draft_changed();
+    }
+
+    fn prepared(&mut self, news: Preparation) {
+        self.preparing = None;
+        match news {
+            Preparation::Reading(ByteProgress { done, total }) => {
+                self.preparing = Some((done, total));
             }
-            FromSubmitter::Program(program) => self.set_program(*program),
-            FromSubmitter::Draft {
-                draft,
-                files,
-                common,
-                notice,
-                ..
-            } => {
-                self.notice = notice;
-                self.draft = *draft;
-                self.files = files;
-                self.folder = None;
-                self.common = common;
-                self.draft_changed();
-            }
-            FromSubmitter::NoDraft { .. } => self.loaded(),
-            FromSubmitter::Posting(right) => {
-                (self.may_post, self.asked_at_ms) = (Some(right.may_post), right.asked_at_ms);
-            }
-            // If the user has chosen other files meanwhile, the worker has those by now.
-            FromSubmitter::Converted { encoding, files }
-                if self.file_choice == FileChoice::Converting =>
-            {
-                self.file_choice = FileChoice::Made;
-                (self.draft.encoding, self.files) = (encoding, files);
-                self.draft_changed();
-            }
-            FromSubmitter::Preparing {
-                number,
-                done_bytes,
-                total_bytes,
-            } if self.is_current(number) => self.preparing = Some((done_bytes, total_bytes)),
-            FromSubmitter::Prepared { number, split } if self.is_current(number) => {
-                self.preparing = None;
-                self.split = Some(Rc::new(*split));
-            }
-            FromSubmitter::NotPrepared { number, error } if self.is_current(number) => {
-                self.preparing = None;
+            Preparation::Ready(split) => self.split = Some(Rc::new(*split)),
+            Preparation::Refused(error) => {
                 self.split = None;
                 self.is_held = false;
                 self.error = Some(error);
             }
-            // Another key may be allowed to read the data.
-            FromSubmitter::Key(Some(_)) if self.lacks_source() => self.draft_changed(),
-            FromSubmitter::Tried { number, report } => {
-                let end = report.map_or_else(Trial::Broken, |report| Trial::Ended(report, output));
-                self.end_trial(number, end);
-            }
-            FromSubmitter::Submitting {
-                done_bytes,
-                total_bytes,
-            } => self.submitting = Some((done_bytes, total_bytes)),
-            FromSubmitter::Submitted { job_id } => {
-                self.submitting = None;
-                self.submitted = Some(job_id);
-            }
-            FromSubmitter::Failed { what, error } => self.fail(what, error),
-            // The rest is for other components, or about an older draft.
-            _ => {}
         }
     }
 
@@ -554,28 +583,6 @@ impl Form {
         self.program_error = None;
         self.draft_changed();
     }
-
-    fn fail(&mut self, what: RequestKind, error: PageError) {
-        match what {
-            RequestKind::Programs => self.programs_error = Some(error),
-            RequestKind::Program => {
-                self.program = None;
-                self.program_error = Some(error);
-                self.split = None;
-            }
-            RequestKind::Submit => {
-                self.submitting = None;
-                self.submit_error = Some(error);
-            }
-            RequestKind::Worker => {
-                self.loaded();
-                self.programs_error = Some(error.clone());
-                self.program_error = Some(error);
-            }
-            // The component that has asked shows the error.
-            _ => {}
-        }
-    }
 }
 
 /// Whether the program gives an answer for each point of a sweep.
@@ -599,7 +606,7 @@ pub(crate) struct KeyCard {
     pub(crate) key: Option<KeyFacts>,
     /// Whether the worker has looked for a key.
     pub(crate) is_known: bool,
-    /// Why the last action with the key failed.
+    /// Why the key cannot be read.
     pub(crate) error: Option<PageError>,
 }
 

@@ -1,13 +1,15 @@
 //! The open job. Requests of the page use it to reach the task that follows the job.
 
 use super::task_list::TaskList;
+use crate::submitter::calls::{Answer, Call};
 use crate::submitter::files::Files;
 use crate::submitter::pieces::Piece;
-use crate::submitter::port::Port;
 use crate::submitter::stop::{Notifier, Stop};
 use crate::submitter::table::ResultRows;
 use crate::submitter::zip::OutputFiles;
-use page_protocol::submit::FromSubmitter;
+use futures_channel::oneshot::{self, Receiver, Sender};
+use page_protocol::requests::job::{FollowJob, JobEvent, MakeProof};
+use page_protocol::submit::PageError;
 use shared::api::public::JobProgress;
 use shared::ids::JobId;
 use shared::job::Limits;
@@ -18,7 +20,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::Arc;
 use submitter::reader::OwnRuns;
-use wasm_bindgen::JsValue;
 
 /// The verified job, and its decided tasks without output.
 type Verified = (Arc<VerifiedJob>, Arc<[u32]>);
@@ -49,7 +50,8 @@ pub(in crate::submitter) struct OpenJob {
     pub(in crate::submitter) stop: Stop,
     /// Whether the page is hidden. Shared with the session, because the page may open another job.
     is_page_hidden: Rc<Cell<bool>>,
-    port: Port,
+    /// Gets the events of the job.
+    call: Call<FollowJob>,
     is_closed: Cell<bool>,
     /// Whether the user has changed the job since it was last read.
     pub(super) is_changed: Cell<bool>,
@@ -60,9 +62,12 @@ pub(in crate::submitter) struct OpenJob {
     pub(super) is_fold_wanted: Cell<bool>,
     /// Whether the user wants the result even if it is known to be wrong.
     pub(super) accepts_doubt: Cell<bool>,
-    /// Numbers of the page's questions whether the verdict still holds.
-    pub(super) rechecks: RefCell<Vec<u32>>,
-    pub(in crate::submitter) is_proof_wanted: Cell<bool>,
+    /// The page's open questions whether the verdict still holds.
+    pub(super) rechecks: RefCell<Vec<Sender<bool>>>,
+    /// The page's open request for the proof bundle.
+    pub(super) proof_request: RefCell<Option<Sender<Answer<MakeProof>>>>,
+    /// Why computing tasks in this browser has failed.
+    pub(super) computing_error: RefCell<Option<PageError>>,
     pub(super) posted: Option<PostedJob>,
     pub(super) is_sample_skipped: Cell<bool>,
     pub(super) own: Rc<OwnWork>,
@@ -80,15 +85,14 @@ pub(in crate::submitter) struct OpenJob {
 
 impl OpenJob {
     pub(in crate::submitter) fn new(
-        port: Port,
-        id: JobId,
-        link: Option<String>,
+        FollowJob { id, link }: FollowJob,
+        call: Call<FollowJob>,
         posted: Option<PostedJob>,
         own: Rc<OwnWork>,
         is_page_hidden: Rc<Cell<bool>>,
     ) -> Self {
         Self {
-            port,
+            call,
             id,
             link,
             notifier: Notifier::default(),
@@ -101,7 +105,8 @@ impl OpenJob {
             is_fold_wanted: Cell::new(false),
             accepts_doubt: Cell::new(false),
             rechecks: RefCell::default(),
-            is_proof_wanted: Cell::new(false),
+            proof_request: RefCell::default(),
+            computing_error: RefCell::default(),
             posted,
             is_sample_skipped: Cell::new(false),
             own,
@@ -125,14 +130,10 @@ impl OpenJob {
         self.is_closed.get()
     }
 
-    /// Sends a message about the open job, unless the page has left it.
-    pub(in crate::submitter) fn post(&self, message: &FromSubmitter) {
-        self.post_with(message, &JsValue::UNDEFINED);
-    }
-
-    pub(in crate::submitter) fn post_with(&self, message: &FromSubmitter, attached: &JsValue) {
+    /// Sends an event to the page, unless it has left the job.
+    pub(in crate::submitter) fn report(&self, event: &JobEvent) {
         if !self.is_closed() {
-            self.port.post_with(message, attached);
+            self.call.report(event);
         }
     }
 
@@ -183,14 +184,21 @@ impl OpenJob {
     }
 
     /// Asks for the proof bundle. It is made when all results were found on the ledger.
-    pub(in crate::submitter) fn save_proof(&self) {
-        self.is_proof_wanted.set(true);
+    pub(in crate::submitter) fn make_proof(&self) -> Receiver<Answer<MakeProof>> {
+        let (sender, receiver) = oneshot::channel();
+        self.proof_request.replace(Some(sender));
         self.notifier.notify();
+        receiver
+    }
+
+    pub(super) fn is_proof_wanted(&self) -> bool {
+        self.proof_request.borrow().is_some()
     }
 
     /// Starts or stops computing the tasks that lack a sound result.
     pub(in crate::submitter) fn compute_here(&self, is_wanted: bool) {
         self.own.computes_here.set(is_wanted);
+        self.computing_error.take();
         self.stop.clear();
         self.notifier.notify();
     }
@@ -200,10 +208,12 @@ impl OpenJob {
         self.notifier.notify();
     }
 
-    /// Asks the server again, and then answers the page's question with this number.
-    pub(in crate::submitter) fn recheck(&self, number: u32) {
-        self.rechecks.borrow_mut().push(number);
+    /// Has the server asked again. The answer is whether the verdict still holds.
+    pub(in crate::submitter) fn recheck(&self) -> Receiver<bool> {
+        let (sender, receiver) = oneshot::channel();
+        self.rechecks.borrow_mut().push(sender);
         self.notifier.notify();
+        receiver
     }
 
     /// Asks for a result of the tasks that have an output, without the others.

@@ -12,9 +12,8 @@ use crate::submitter::posted_files::PostedFiles;
 use crate::submitter::reduce::SandboxReducer;
 use crate::submitter::table::{ResultRows, in_format};
 use crate::submitter::zip::OutputFiles;
-use page_protocol::submit::{
-    ErrorCode, FromSubmitter, JobReader, PageError, RequestKind, ResultState,
-};
+use page_protocol::call::Attachment;
+use page_protocol::submit::{ErrorCode, JobReader, PageError, ResultState};
 use shared::ids::Digest;
 use shared::job::sweep::TextParameters;
 use shared::program::function::has_values;
@@ -216,10 +215,8 @@ impl ResultBuilder<'_> {
             && let Some(outcome) = known.collection().outcome_of(task)
         {
             let detail = format!("task {task}: {}\n{stderr}", outcome.words());
-            self.open.post(&FromSubmitter::Failed {
-                what: RequestKind::Try,
-                error: PageError::new(ErrorCode::Guest, detail),
-            });
+            let error = PageError::new(ErrorCode::Guest, detail);
+            self.open.computing_error.replace(Some(error));
         }
     }
 
@@ -266,7 +263,7 @@ impl ResultBuilder<'_> {
         let texts = TextParameters::of_job(known.collection().job().job());
         let rows = ResultRows::new(result, layout, known.chart, sweep, texts);
         self.open.set_rows(rows);
-        tell_with(self.open, known, &shown);
+        tell_with(self.open, known, Some(Attachment(shown)));
         Ok(())
     }
 

@@ -3,7 +3,9 @@
 
 use super::OpenJob;
 use crate::submitter::api::Api;
-use page_protocol::submit::{FromSubmitter, PageError};
+use crate::submitter::calls::Call;
+use page_protocol::requests::job::{ListTasks, TaskPage};
+use page_protocol::submit::PageError;
 use shared::api::jobs::TaskView;
 use shared::guest::files::TaskLabel;
 use shared::job::Input;
@@ -18,8 +20,10 @@ const MAX_PAGE_BYTES: u64 = 64 << 20;
 /// The page of the list that was read last.
 #[derive(Debug, Default)]
 pub(super) struct TaskList {
-    /// Whether it has only failed tasks, and its token.
-    wanted: (bool, String),
+    /// The newest call. It also gets what the handlers of earlier calls still download.
+    call: Option<Call<ListTasks>>,
+    /// Which page it is.
+    wanted: Option<ListTasks>,
     tasks: Vec<TaskView>,
     next_page_token: String,
     /// Bytes of inputs that were downloaded for it.
@@ -46,14 +50,17 @@ impl OpenJob {
     pub(in crate::submitter) async fn list_tasks(
         &self,
         api: &Api,
-        failed_only: bool,
-        page_token: &str,
+        request: ListTasks,
+        call: Call<ListTasks>,
     ) -> Result<(), PageError> {
-        let page = api.tasks(self.id, failed_only, page_token).await?;
+        self.task_list.borrow_mut().call = Some(call);
+        let page = api
+            .tasks(self.id, request.failed_only, &request.page_token)
+            .await?;
         let numbers: Vec<u32> = page.items.iter().map(|view| view.task).collect();
         {
             let mut list = self.task_list.borrow_mut();
-            let wanted = (failed_only, page_token.to_owned());
+            let wanted = Some(request);
             if list.wanted != wanted {
                 list.wanted = wanted;
                 list.spent = 0;
@@ -61,12 +68,12 @@ impl OpenJob {
             list.tasks = page.items;
             list.next_page_token = page.next_page_token;
         }
-        self.post_tasks();
+        self.report_tasks();
         self.read_labels(api, numbers).await;
         Ok(())
     }
 
-    fn post_tasks(&self) {
+    fn report_tasks(&self) {
         let list = self.task_list.borrow();
         let of_outputs = self.labels.borrow();
         let label = |view: &TaskView| {
@@ -74,11 +81,14 @@ impl OpenJob {
             let found = found.or_else(|| list.labels.get(&view.task));
             plain(found.map_or("", String::as_str))
         };
-        self.post(&FromSubmitter::Tasks {
+        let page = TaskPage {
             tasks: list.tasks.clone(),
             labels: list.tasks.iter().map(label).collect(),
             next_page_token: list.next_page_token.clone(),
-        });
+        };
+        if let Some(call) = &list.call {
+            call.report(&page);
+        }
     }
 
     /// Ends at the first input that cannot be had. The list is of use also without labels.
@@ -98,7 +108,7 @@ impl OpenJob {
             };
             let input = api.blob(self.id, sha256, most).await.unwrap_or_default();
             self.task_list.borrow_mut().add_label(task, &input);
-            self.post_tasks();
+            self.report_tasks();
         }
     }
 

@@ -1,4 +1,4 @@
-//! Messages to the page about its open job.
+//! Events for the page about its open job.
 
 use super::OpenJob;
 use super::followed_job::FollowedJob;
@@ -7,9 +7,10 @@ use crate::clock;
 use crate::submitter::pieces::Outputs;
 use crate::submitter::result_error::ResultError;
 use crate::verifier_worker::cores;
+use page_protocol::call::Attachment;
+use page_protocol::requests::job::JobEvent;
 use page_protocol::submit::{
-    Checked, ErrorCode, FromSubmitter, JobUpdate, OnLedger, PageError, RequestKind, ResultState,
-    SubsetUpdate,
+    Checked, ErrorCode, JobUpdate, OnLedger, PageError, ResultState, SubsetUpdate,
 };
 use page_protocol::submit::{Recomputed, Repair};
 use shared::api::jobs::JobView;
@@ -20,7 +21,6 @@ use shared::submitter::job_results::TaskFate;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use submitter::reader::Reader;
-use wasm_bindgen::JsValue;
 
 /// Number of differing tasks that the page names.
 const NAMED_TASKS: usize = 16;
@@ -28,18 +28,18 @@ const NAMED_TASKS: usize = 16;
 type PageReader = Reader<Outputs, ThisBrowser>;
 
 pub(super) fn tell(open: &OpenJob, known: &FollowedJob) {
-    tell_with(open, known, &JsValue::UNDEFINED);
+    tell_with(open, known, None);
 }
 
-pub(super) fn tell_with(open: &OpenJob, known: &FollowedJob, attached: &JsValue) {
+pub(super) fn tell_with(open: &OpenJob, known: &FollowedJob, result: Option<Attachment>) {
     let collection = known.collection();
     open.set_verified(Arc::clone(collection.job()), collection.failed());
     open.reruns
         .replace(collection.jobs().skip(1).cloned().collect());
     open.in_doubt
         .replace(known.reader.findings().in_doubt.clone());
-    let update = FromSubmitter::Job(Box::new(update(known)));
-    open.post_with(&update, attached);
+    let update = Box::new(update(open, known));
+    open.report(&JobEvent::Update { update, result });
 }
 
 pub(super) fn tell_stale(
@@ -50,13 +50,13 @@ pub(super) fn tell_stale(
 ) {
     let again_at = clock::now().plus(pause_ms.into());
     let message = match known {
-        Some(known) => FromSubmitter::Job(Box::new(JobUpdate {
+        Some(known) => without_result(JobUpdate {
             stale: Some((error, again_at)),
-            ..update(known)
-        })),
-        None => failed(error),
+            ..update(open, known)
+        }),
+        None => JobEvent::Failed(error),
     };
-    open.post(&message);
+    open.report(&message);
 }
 
 /// Reports why following the job has ended. After a broken rule, nothing of the job counts as
@@ -64,31 +64,31 @@ pub(super) fn tell_stale(
 pub(super) fn tell_end(open: &OpenJob, known: Option<&FollowedJob>, error: ResultError) {
     let fault = match error {
         ResultError::Broken(fault) => fault,
-        ResultError::Page(error) => return open.post(&failed(error)),
+        ResultError::Page(error) => return open.report(&JobEvent::Failed(error)),
     };
-    open.post(&if let Some(known) = known {
-        FromSubmitter::Job(Box::new(JobUpdate {
+    open.report(&if let Some(known) = known {
+        without_result(JobUpdate {
             checked: Checked::default(),
             ledger: OnLedger::default(),
             result: ResultState::Broken(fault),
             as_input: None,
-            ..update(known)
-        }))
+            ..update(open, known)
+        })
     } else {
         let detail = format!("rule {}: {}", fault.rule, fault.words);
-        failed(PageError::new(ErrorCode::Tampered, detail))
+        JobEvent::Failed(PageError::new(ErrorCode::Tampered, detail))
     });
 }
 
 /// Tells the page how far a step is that takes long. `before` is the update from before the step.
 pub(super) fn tell_progress(open: &OpenJob, before: &JobUpdate, reader: &PageReader) {
-    open.post(&FromSubmitter::Job(Box::new(JobUpdate {
+    open.report(&without_result(JobUpdate {
         checked: reader.collection().checked().clone(),
         ledger: on_ledger(reader),
         verdict: reader.verdict().clone(),
         as_input: None,
         ..before.clone()
-    })));
+    }));
 }
 
 /// Sends those parts of the picture that the reader has released since. `sent` has the hashes of
@@ -101,7 +101,7 @@ pub(super) fn send_parts(open: &OpenJob, reader: &PageReader, sent: &mut BTreeMa
             && let Ok(blob) = output.stdout.to_blob()
         {
             sent.insert(task, outcome.output_sha256);
-            open.post_with(&FromSubmitter::Part { task }, &blob);
+            open.report(&JobEvent::Part(Attachment(blob)));
         }
     }
 }
@@ -135,10 +135,10 @@ pub(super) fn with_own_results(mut progress: JobProgress, reader: &PageReader) -
     progress
 }
 
-fn failed(error: PageError) -> FromSubmitter {
-    FromSubmitter::Failed {
-        what: RequestKind::Job,
-        error,
+fn without_result(update: JobUpdate) -> JobEvent {
+    JobEvent::Update {
+        update: Box::new(update),
+        result: None,
     }
 }
 
@@ -197,7 +197,7 @@ fn recomputed(reader: &PageReader) -> Option<Recomputed> {
     })
 }
 
-pub(super) fn update(known: &FollowedJob) -> JobUpdate {
+pub(super) fn update(open: &OpenJob, known: &FollowedJob) -> JobUpdate {
     let (reader, collection) = (&known.reader, known.collection());
     let (view, jobs) = (&known.jobs().view, collection.jobs());
     let programs = jobs.filter_map(|verified| verified.job().policy.program());
@@ -225,6 +225,7 @@ pub(super) fn update(known: &FollowedJob) -> JobUpdate {
         ledger: on_ledger(reader),
         verdict: reader.verdict().clone(),
         repair: repair(reader),
+        computing_error: open.computing_error.borrow().clone(),
         recomputed: recomputed(reader),
         result: known.result.clone(),
         as_input: known.as_input.clone(),

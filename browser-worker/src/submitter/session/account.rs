@@ -2,10 +2,14 @@
 
 use crate::keys::{self, ProfileKey};
 use crate::submitter::api::{Api, connect};
+use crate::submitter::calls::{Answer, Call, Router, Watchers};
 use crate::submitter::key;
-use crate::submitter::port::Port;
 use crate::transport::FetchTransport;
-use page_protocol::submit::{ErrorCode, FromSubmitter, KeyFacts, PageError};
+use page_protocol::requests::account::{
+    ApproveKey, AskToPost, ExportKey, ForgetSeed, GetPostingRight, ImportKey, LoadKey, MakeKey,
+    UseEarlierKey, WatchKey,
+};
+use page_protocol::submit::{ErrorCode, KeyFacts, PageError};
 use shared::crypto::key_file::{self, KeyRole};
 use shared::ids::SubmitterKey;
 use std::cell::{Cell, RefCell};
@@ -22,9 +26,9 @@ struct Key {
     earlier: Vec<SubmitterKey>,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Account {
-    port: Port,
+    watchers: Watchers<WatchKey>,
     key: RefCell<Option<Key>>,
     /// Whether the browser's storage was read.
     is_loaded: Cell<bool>,
@@ -32,15 +36,6 @@ pub(super) struct Account {
 }
 
 impl Account {
-    pub(super) fn new(port: Port) -> Self {
-        Self {
-            port,
-            key: RefCell::default(),
-            is_loaded: Cell::new(false),
-            api: RefCell::default(),
-        }
-    }
-
     /// The public key, if one is loaded.
     pub(super) fn key(&self) -> Option<SubmitterKey> {
         Some(SubmitterKey(self.key.borrow().as_ref()?.current.public))
@@ -97,17 +92,17 @@ impl Account {
         Ok(())
     }
 
-    pub(super) async fn use_key(&self, key: ProfileKey) {
+    async fn use_key(&self, key: ProfileKey) {
         // If it is the same key, keep the current object: it may still have the seed to save.
         if self.key() != Some(SubmitterKey(key.public)) {
             self.set_key(Some(key)).await;
             self.api.replace(None);
             key::tell_volunteer();
         }
-        self.tell_key();
+        self.report_key();
     }
 
-    pub(super) fn tell_key(&self) {
+    fn report_key(&self) {
         let facts = self.key.borrow().as_ref().map(|key| KeyFacts {
             key: SubmitterKey(key.current.public),
             storage: key.current.storage,
@@ -115,56 +110,86 @@ impl Account {
             is_saved: key.is_saved,
             earlier: key.earlier.clone(),
         });
-        self.port.post(&FromSubmitter::Key(facts));
+        self.watchers.report(&facts);
     }
+}
 
-    /// Tells the page whether the key may post here, after having it approved with a `code`.
-    pub(super) async fn check_posting(&self, code: Option<String>) -> Result<(), PageError> {
-        let approved = match code {
-            Some(code) => self.approve_key(code).await,
-            None => Ok(()),
-        };
-        let right = self.api().await?.posting_right().await?;
-        self.port.post(&FromSubmitter::Posting(right));
-        approved
-    }
+pub(super) fn add_handlers(router: &mut Router, account: &Rc<Account>) {
+    router.on_call(account, watch_key);
+    router.on(account, load_key);
+    router.on(account, make_key);
+    router.on(account, import_key);
+    router.on(account, use_earlier_key);
+    router.on(account, export_key);
+    router.on(account, forget_seed);
+    router.on(account, get_posting_right);
+    router.on(account, approve_key);
+    router.on(account, ask_to_post);
+}
 
-    pub(super) async fn ask_to_post(&self, note: String) -> Result<(), PageError> {
-        self.make_key().await?;
-        let right = self.api().await?.ask_to_post(note).await?;
-        self.port.post(&FromSubmitter::Posting(right));
-        Ok(())
-    }
+async fn watch_key(account: &Account, _: WatchKey, call: Call<WatchKey>) -> Answer<WatchKey> {
+    account.watchers.watch(call).await
+}
 
-    async fn approve_key(&self, code: String) -> Result<(), PageError> {
-        self.make_key().await?;
-        self.api().await?.approve_own_key(code).await?;
-        Ok(())
-    }
+async fn load_key(account: &Account, _: LoadKey) -> Answer<LoadKey> {
+    account.load_key().await?;
+    account.report_key();
+    Ok(())
+}
 
-    /// Gives the page the key file.
-    pub(super) async fn export_key(&self) -> Result<(), PageError> {
-        if let Some(key) = self.key() {
-            keys::note_download(key.0).await;
-        }
-        let text = self.key.borrow_mut().as_mut().and_then(|key| {
-            let secret = key.current.unsaved.as_ref()?;
-            key.is_saved = true;
-            Some(key_file::write(KeyRole::Submitter, secret))
-        });
-        let text = text
-            .ok_or_else(|| PageError::new(ErrorCode::Key, "the key can no longer be read here"))?;
-        self.port.post(&FromSubmitter::KeyFile { text });
-        self.tell_key();
-        Ok(())
-    }
+async fn make_key(account: &Account, _: MakeKey) -> Answer<MakeKey> {
+    account.make_key().await?;
+    account.report_key();
+    Ok(())
+}
 
-    /// Removes the seed: the user has saved the key file. The key can no longer be saved to a file.
-    pub(super) fn forget_seed(&self) {
-        if let Some(key) = &mut *self.key.borrow_mut() {
-            key.current.unsaved = None;
-            spawn_local(keys::forget_seed(key.current.public));
-        }
-        self.tell_key();
+async fn import_key(account: &Account, ImportKey { text }: ImportKey) -> Answer<ImportKey> {
+    account.use_key(key::import(&text).await?).await;
+    Ok(())
+}
+
+async fn use_earlier_key(
+    account: &Account,
+    UseEarlierKey(key): UseEarlierKey,
+) -> Answer<UseEarlierKey> {
+    account.use_key(key::return_to(key).await?).await;
+    Ok(())
+}
+
+async fn export_key(account: &Account, _: ExportKey) -> Answer<ExportKey> {
+    if let Some(key) = account.key() {
+        keys::note_download(key.0).await;
     }
+    let text = account.key.borrow_mut().as_mut().and_then(|key| {
+        let secret = key.current.unsaved.as_ref()?;
+        key.is_saved = true;
+        Some(key_file::write(KeyRole::Submitter, secret))
+    });
+    account.report_key();
+    text.ok_or_else(|| PageError::new(ErrorCode::Key, "the key can no longer be read here"))
+}
+
+/// From now on, the key cannot be saved to a file.
+async fn forget_seed(account: &Account, _: ForgetSeed) -> Answer<ForgetSeed> {
+    if let Some(key) = &mut *account.key.borrow_mut() {
+        key.current.unsaved = None;
+        spawn_local(keys::forget_seed(key.current.public));
+    }
+    account.report_key();
+    Ok(())
+}
+
+async fn get_posting_right(account: &Account, _: GetPostingRight) -> Answer<GetPostingRight> {
+    Ok(account.api().await?.posting_right().await?)
+}
+
+async fn approve_key(account: &Account, ApproveKey { code }: ApproveKey) -> Answer<ApproveKey> {
+    account.make_key().await?;
+    account.api().await?.approve_own_key(code).await?;
+    Ok(())
+}
+
+async fn ask_to_post(account: &Account, AskToPost { note }: AskToPost) -> Answer<AskToPost> {
+    account.make_key().await?;
+    Ok(account.api().await?.ask_to_post(note).await?)
 }

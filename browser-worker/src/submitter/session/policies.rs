@@ -1,38 +1,31 @@
-//! Answers the requests of any page about selection policies that are programs.
+//! Requests about selection policies that are programs.
 
 use super::account::Account;
 use crate::submitter::api::connect;
+use crate::submitter::calls::{Answer, Router};
 use crate::submitter::policy;
-use crate::submitter::port::Port;
 use crate::transport::FetchTransport;
-use page_protocol::submit::{
-    CheckedPolicy, FromSubmitter, PageError, PolicyFacts, PolicyLine, PolicyRequest, PolicySource,
-};
-use page_protocol::wire;
-use shared::job::PolicyProgram;
+use page_protocol::requests::policies::{CheckPolicy, ListPolicies, ShowPolicy};
+use std::rc::Rc;
 
-pub(super) async fn answer(port: &Port, account: &Account, number: u32, request: &[u8]) {
-    let answer = match wire::from_bytes::<PolicyRequest>(request) {
-        Some(PolicyRequest::List) => wire::to_bytes(&list(account).await),
-        Some(PolicyRequest::Show { name, program }) => wire::to_bytes(&show(name, program).await),
-        Some(PolicyRequest::Check(source)) => wire::to_bytes(&check(account, source).await),
-        None => return,
-    };
-    port.post(&FromSubmitter::Policy { number, answer });
+pub(super) fn add_handlers(router: &mut Router, account: &Rc<Account>) {
+    router.on(account, list);
+    router.on_stateless(show);
+    router.on(account, check);
 }
 
-async fn list(account: &Account) -> Result<Vec<PolicyLine>, PageError> {
+async fn list(account: &Account, _: ListPolicies) -> Answer<ListPolicies> {
     let api = account.api().await?;
     policy::list(&api).await
 }
 
 /// Policies are public, so this works even if the browser's key cannot be read.
-async fn show(name: Option<String>, program: PolicyProgram) -> Result<PolicyFacts, PageError> {
+async fn show(ShowPolicy { name, program }: ShowPolicy) -> Answer<ShowPolicy> {
     let api = connect(FetchTransport::of_visitor(None)).await?;
     policy::show(&api, name, program).await
 }
 
-async fn check(account: &Account, source: PolicySource) -> Result<CheckedPolicy, PageError> {
+async fn check(account: &Account, CheckPolicy(source): CheckPolicy) -> Answer<CheckPolicy> {
     account.make_key().await?;
     let api = account.api().await?;
     policy::check(&api, source).await

@@ -69,6 +69,8 @@ pub struct JobUpdate {
     /// The verdict on these results, with what this browser has computed itself.
     pub verdict: Verdict,
     pub repair: Repair,
+    /// Why computing tasks in this browser has failed, until the user tries again.
+    pub computing_error: Option<PageError>,
     /// `None` until the sample has ended.
     pub recomputed: Option<Recomputed>,
     /// State of the result.

@@ -1,5 +1,4 @@
-//! Ledger messages between a page and its submitter worker. The page stores what this browser has
-//! pinned. The worker checks bundles, which would block the page for too long.
+//! What pages learn from the ledger about a job and its proof bundle.
 
 use super::PageError;
 use serde::{Deserialize, Serialize};

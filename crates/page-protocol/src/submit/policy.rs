@@ -1,4 +1,4 @@
-//! Selection policies that are programs: what pages ask their worker about them, and its answers.
+//! Selection policies that are programs, as pages show them.
 
 use serde::{Deserialize, Serialize};
 use shared::api::programs::PolicyReach;
@@ -19,22 +19,6 @@ impl PolicySource {
         let (Self::Published(text) | Self::Script(text)) = self;
         text.trim().is_empty()
     }
-}
-
-/// A request about policy programs. The comments name the type of each answer.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum PolicyRequest {
-    /// List the newest version of each published policy: `Vec<PolicyLine>`.
-    List,
-    /// Load a policy and check it against these hashes: [`PolicyFacts`].
-    Show {
-        /// `NAME@VERSION`, if it is known.
-        name: Option<String>,
-        program: PolicyProgram,
-    },
-    /// Publish a script, and count the volunteers that the policy admits: [`CheckedPolicy`]. Makes
-    /// a key if there is none.
-    Check(PolicySource),
 }
 
 /// A published policy in a list.

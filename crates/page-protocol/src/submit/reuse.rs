@@ -1,34 +1,10 @@
-//! Messages about the inputs of the open job, and who may read them.
+//! Who may read the inputs of a job, and what a run of one of its tasks finds.
 
-use super::{InputList, JobReader, PageError};
+use super::JobReader;
 use serde::{Deserialize, Serialize};
-use shared::api::public::{InputReaders, SharedInputs};
 use shared::ids::Digest;
 use shared::job::{Input, Job, Shown};
 use shared::vote::outcome::Outcome;
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum ReuseRequest {
-    /// Run this task here, and compare it with the voted outcome.
-    RunTask(u32),
-    /// Stop that run.
-    StopTask,
-    /// Say who may read the inputs.
-    ShareInputs {
-        /// `None` only asks.
-        readers: Option<InputReaders>,
-        /// Days until that ends. `None` keeps the expiry time that it has, if any.
-        days: Option<u32>,
-    },
-}
-
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum ReuseAnswer {
-    TaskRun(Result<TaskRun, PageError>),
-    Sharing(Result<(InputList, SharedInputs), PageError>),
-}
 
 /// A task that has run in this browser.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

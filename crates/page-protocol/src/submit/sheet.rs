@@ -6,7 +6,6 @@ use shared::job::input::{SheetProblem, SheetReport};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SheetAnswer {
-    /// The sheet comes with this message, as CSV.
     Read(SheetReport),
     Refused(SheetReport, SheetProblem),
     /// The file is only named like a workbook, and stays as it is.

@@ -1,62 +1,10 @@
-//! Shared data: what pages ask their worker to do with the submitter's key, and its answers. What
-//! is public about a source needs no key, so pages read that themselves. Only the chain comes from
-//! the worker, because pages need its whole types.
+//! Shared data, as pages and their worker see it.
 
-use super::PageError;
 use serde::{Deserialize, Serialize};
-use shared::api::chain::ChainView;
 use shared::api::sources::{AccessRequestView, SourceAccess};
-use shared::ids::{DAY_MS, SourceId, SubmitterKey, UnixMs};
+use shared::ids::{DAY_MS, UnixMs};
 use shared::source::Grant;
 use tables::{Record, Table};
-
-/// A request about a source. The submitter's key signs it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum SourceRequest {
-    /// Report what the key may do with the source.
-    Look {
-        name: String,
-        /// Whether the source belongs to the key. Then report only who asks to read it.
-        is_own: bool,
-    },
-    /// Ask the owner to let the key read the source.
-    Ask {
-        name: String,
-        /// Who asks, and what for. Plain text.
-        note: String,
-    },
-    /// Let another key read a source of this key, or take that back.
-    Allow {
-        name: String,
-        reader: SubmitterKey,
-        permission: Permission,
-    },
-    /// Decline the request of a key to read a source of this key.
-    Decline { name: String, reader: SubmitterKey },
-    /// Report which sources of this key have requests that wait.
-    CountRequests,
-    /// Return the first rows of a version, `NAME@VERSION`.
-    Preview { version: String },
-    /// Return all of a version as one file. [`ToSubmitter::StopRun`](super::ToSubmitter) ends that.
-    Download { version: String },
-    /// Publish the files that come with this message as the next version of a source.
-    Publish(Box<VersionDraft>),
-    /// Take a source of this key down.
-    TakeDown {
-        name: String,
-        /// Everybody can read it.
-        reason: String,
-    },
-    /// Return the chain around a source.
-    GetChain { name: String },
-    /// Reduce a version that has the outputs of a job. [`ToSubmitter::StopRun`](super::ToSubmitter)
-    /// ends that.
-    Reduce {
-        /// `NAME@VERSION`.
-        version: String,
-    },
-}
 
 /// How long a key may read a source.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -97,78 +45,9 @@ pub struct VersionDraft {
     pub keep: Option<u16>,
 }
 
-/// Answer to a [`SourceRequest`].
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum SourceUpdate {
-    /// What the key may do with a source.
-    Rights(SourceRights),
-    /// Names of the key's sources that others ask to read, with the numbers of requests.
-    Requests(Vec<(String, usize)>),
-    /// The first rows of a version.
-    Beginning {
-        version: String,
-        beginning: Beginning,
-    },
-    /// Progress of downloading a version.
-    Downloading { done_bytes: u64, total_bytes: u64 },
-    /// A version comes with this message as a `Blob`.
-    Downloaded { file_name: String },
-    /// The owner's decision about a reader, or to take the source down, was recorded.
-    Decided,
-    /// Progress of a publication. Once all bytes are uploaded, the version waits for the ledger.
-    Publishing {
-        /// Name of the source.
-        name: String,
-        done_bytes: u64,
-        total_bytes: u64,
-    },
-    /// The publication has ended.
-    Published {
-        /// Name of the source.
-        name: String,
-        /// The newest version.
-        version: u64,
-        /// Whether it was published now. Otherwise it was there before, and nothing has changed.
-        is_new: bool,
-        /// The version that the source was a copy of, if the new version does not say so any
-        /// longer: the key may no longer read the original.
-        lost_original: Option<SourceId>,
-    },
-    /// The publication has failed.
-    NotPublished {
-        /// Name of the source.
-        name: String,
-        error: PageError,
-    },
-    /// The standing jobs around a source.
-    Chain {
-        /// Name of the source.
-        name: String,
-        chain: ChainView,
-    },
-    /// Progress of downloading a version that is reduced. Once all bytes are here, the reduce stage
-    /// runs.
-    Reducing {
-        /// `NAME@VERSION`.
-        version: String,
-        done_bytes: u64,
-        total_bytes: u64,
-    },
-    /// A version is reduced. The result comes with this message as a `Blob`.
-    Reduced {
-        /// `NAME@VERSION`.
-        version: String,
-        /// Media type of the result, from the program's manifest.
-        media_type: String,
-    },
-}
-
 /// What a key may do with a source.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SourceRights {
-    /// Name of the source.
-    pub name: String,
     /// `None` if the source belongs to the key.
     pub access: Option<SourceAccess>,
     /// Who asks to read it. Empty unless the source belongs to the key.

@@ -1,27 +1,7 @@
-//! Standing jobs: what pages ask their worker to do with the submitter's key, and its answers.
+//! Standing jobs, as the user describes them in a form.
 
 use serde::{Deserialize, Serialize};
-use shared::api::standing_jobs::StandingJobView;
-use shared::ids::{DAY_MS, JobId, StandingJobId, UnixMs};
-
-/// A request about the standing jobs of the submitter's key.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum StandingJobRequest {
-    /// List them.
-    List,
-    /// Sign one, and begin it.
-    Begin(Box<StandingJobDraft>),
-    /// Sign one again with new bounds, and end the old one.
-    Renew {
-        standing: StandingJobId,
-        bounds: StandingJobBounds,
-        /// Whether it gets the newest version of its program.
-        upgrade: bool,
-    },
-    /// End one.
-    Cancel { standing: StandingJobId },
-}
+use shared::ids::{DAY_MS, JobId, UnixMs};
 
 /// A standing job that repeats a job for each new version of a source.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -72,16 +52,6 @@ impl StandingJobBounds {
         let usual = chunks.saturating_mul(2).min(allowed).max(chunks);
         self.most_tasks.unwrap_or(usual)
     }
-}
-
-/// Answer to a [`StandingJobRequest`].
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum StandingJobEvent {
-    /// The standing jobs of the key, newest first.
-    Listed(Vec<StandingJobView>),
-    /// The coordinator has recorded what the user wants.
-    Recorded,
 }
 
 #[cfg(test)]

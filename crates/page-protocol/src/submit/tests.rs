@@ -1,6 +1,7 @@
 //! Tests of drafts and their command lines.
 
 use super::*;
+use shared::api::jobs::Priority;
 use shared::job::{Limits, Shown};
 use shared::submitter::job_request::{self, LimitArg};
 

@@ -1,13 +1,16 @@
 //! Tests of the encoding of messages between a page and its submitter worker.
 
 use super::*;
-use crate::ledger::{Answer, BlockPage, CheckError, Found, ListedBlock, PinnedLedger, Question};
+use crate::ledger::{BlockPage, CheckError, ListedBlock, PinnedLedger};
+use crate::requests::data::{SourceAction, StandingJobAction};
+use crate::requests::form::{Preparation, PrepareDraft};
+use crate::requests::job::{FollowJob, GetRows, JobEvent, JobList, Link, SetListing};
+use crate::requests::ledger::ExplainLoss;
 use crate::submit::{
-    Chart, Checked, ColumnKind, Draft, Fault, FromSubmitter, InputDraft, JobReader, JobUpdate,
-    LimitsDraft, ListingDraft, OnLedger, OutputsDraft, Permission, ProgramChoice, ProgramLine,
-    Repair, ResultState, RowsPage, RowsQuery, SourceRequest, SourceUpdate, SplitFacts,
-    StandingJobBounds, StandingJobDraft, StandingJobEvent, StandingJobRequest, TaskEstimate,
-    TaskSizing, ToSubmitter,
+    Chart, Checked, ColumnKind, Draft, Fault, InputDraft, JobReader, JobUpdate, LimitsDraft,
+    ListingDraft, OnLedger, OutputsDraft, Permission, ProgramChoice, ProgramLine, Repair,
+    ResultState, RowsPage, RowsQuery, SplitFacts, StandingJobBounds, StandingJobDraft,
+    TaskEstimate, TaskSizing,
 };
 use serde_json::json;
 use shared::api::chain::{ChainInput, ChainSource, ChainView};
@@ -62,56 +65,41 @@ fn what_a_page_asks_is_read_back() {
         newest: Some((7, Digest([1; 32]))),
         restored: 2,
     };
-    let messages = [
-        ToSubmitter::LookAtKey,
-        ToSubmitter::Prepare {
-            number: 7,
-            draft: Box::new(draft),
+    assert_read_back(&PrepareDraft(draft));
+    assert_read_back(&ExplainLoss { kept: Some(kept) });
+    assert_read_back(&SourceAction::Allow {
+        name: "logs".into(),
+        reader: SubmitterKey([2; 32]),
+        permission: Permission::Days(3),
+    });
+    assert_read_back(&StandingJobAction::Begin(Box::new(StandingJobDraft {
+        job: JobId([1; 32]),
+        reads: "logs".into(),
+        bounds: StandingJobBounds {
+            days: 30,
+            runs: 1_000,
+            most_tasks: None,
         },
-        ToSubmitter::Ledger {
-            number: 1,
-            question: Question::Explain,
-            kept: Some(Box::new(kept)),
-        },
-        ToSubmitter::Source(SourceRequest::Allow {
-            name: "logs".into(),
-            reader: SubmitterKey([2; 32]),
-            permission: Permission::Days(3),
+        publishes: Some(OutputsDraft {
+            name: "counts".into(),
+            everybody: true,
         }),
-        ToSubmitter::StandingJob(StandingJobRequest::Begin(Box::new(StandingJobDraft {
-            job: JobId([1; 32]),
-            reads: "logs".into(),
-            bounds: StandingJobBounds {
-                days: 30,
-                runs: 1_000,
-                most_tasks: None,
-            },
-            publishes: Some(OutputsDraft {
-                name: "counts".into(),
-                everybody: true,
-            }),
-        }))),
-        ToSubmitter::Publish {
-            title: "Words".into(),
-            listing: listing_draft(),
-        },
-        ToSubmitter::OpenJob {
-            number: 7,
-            job_id: JobId([1; 32]),
-            link: Some("mhl_0f".into()),
-        },
-        ToSubmitter::Share {
-            shared: Some(true),
-            days: Some(7),
-        },
-        ToSubmitter::Rows(RowsQuery {
-            sort: Some((1, true)),
-            search: "a".into(),
-            first: 100,
-            chart: Some(ChartNotes { label: 0, value: 1 }.into()),
-        }),
-    ];
-    messages.iter().for_each(assert_read_back);
+    })));
+    assert_read_back(&SetListing {
+        title: "Words".into(),
+        listing: listing_draft(),
+    });
+    assert_read_back(&FollowJob {
+        id: JobId([1; 32]),
+        link: Some("mhl_0f".into()),
+    });
+    assert_read_back(&Link::Share { days: Some(7) });
+    assert_read_back(&GetRows(RowsQuery {
+        sort: Some((1, true)),
+        search: "a".into(),
+        first: 100,
+        chart: Some(ChartNotes { label: 0, value: 1 }.into()),
+    }));
 }
 
 fn listing_draft() -> ListingDraft {
@@ -154,9 +142,9 @@ fn a_job_is_read_back_with_the_reason_for_which_it_waits() {
         has_lone_votes: false,
     };
     assert_eq!(job.waiting, Some(reason));
-    assert_read_back(&FromSubmitter::Jobs {
+    assert_read_back(&JobList {
         jobs: vec![job],
-        truncated: true,
+        is_truncated: true,
     });
 }
 
@@ -259,10 +247,7 @@ fn a_disputed_task_is_read_back_with_its_outputs() {
         failure: Some("no majority".into()),
         disputes: vec![dispute],
     };
-    assert_read_back(&FromSubmitter::Task {
-        view: Box::new(view),
-        log: None,
-    });
+    assert_read_back(&view);
 }
 
 #[test]
@@ -300,10 +285,7 @@ fn the_tasks_of_a_draft_are_read_back_with_notes_and_advice() {
             sizing: Some(TaskSizing::UNKNOWN),
         },
     };
-    assert_read_back(&FromSubmitter::Prepared {
-        number: 7,
-        split: Box::new(split),
-    });
+    assert_read_back(&Preparation::Ready(Box::new(split)));
 }
 
 #[test]
@@ -335,11 +317,8 @@ fn answers_about_the_ledger_are_read_back() {
         next: Some(1),
     };
     let broken = CheckError::Broken(Fault::new("fork", "it was rewritten"));
-    for found in [Ok(Found::Blocks(block_page)), Err(broken)] {
-        assert_read_back(&FromSubmitter::Ledger {
-            number: 7,
-            answer: Box::new(Answer { kept: None, found }),
-        });
+    for found in [Ok(block_page), Err(broken)] {
+        assert_read_back(&found);
     }
 }
 
@@ -419,6 +398,7 @@ fn the_open_job_is_read_back_with_its_listing_and_its_failures() {
             [].into_iter(),
         )),
         recomputed: None,
+        computing_error: None,
         result: ResultState::Waiting,
         lacking: FailureCounts::default(),
         offered: ServerLimits::default(),
@@ -427,7 +407,10 @@ fn the_open_job_is_read_back_with_its_listing_and_its_failures() {
         failures: vec![group],
         first_output: b"Ulm".to_vec(),
     };
-    assert_read_back(&FromSubmitter::Job(Box::new(update)));
+    assert_read_back(&JobEvent::Update {
+        update: Box::new(update),
+        result: None,
+    });
 }
 
 #[test]
@@ -484,13 +467,8 @@ fn standing_jobs_are_read_back_with_their_runs_and_problems() {
         standing_jobs: vec![standing.clone()],
         cut: false,
     };
-    assert_read_back(&FromSubmitter::StandingJob(StandingJobEvent::Listed(vec![
-        standing,
-    ])));
-    assert_read_back(&FromSubmitter::Source(SourceUpdate::Chain {
-        name: "logs".into(),
-        chain,
-    }));
+    assert_read_back(&standing);
+    assert_read_back(&chain);
 }
 
 #[test]
@@ -534,7 +512,7 @@ fn progress_is_read_back_with_helpers_and_with_or_without_a_listing() {
             listing,
             has_private_files: false,
         };
-        assert_read_back(&FromSubmitter::Progress(Box::new(progress)));
+        assert_read_back(&JobEvent::Progress(Box::new(progress)));
     }
 }
 
@@ -557,12 +535,12 @@ fn rows_and_programs_are_read_back() {
             is_thinned: false,
         }),
     };
-    assert_read_back(&FromSubmitter::Rows(Box::new(page)));
+    assert_read_back(&page);
     let titles = ("Count words".into(), "Counts words.".into());
-    assert_read_back(&FromSubmitter::Programs(vec![ProgramLine {
+    assert_read_back(&ProgramLine {
         name: "wordcount@1.0.0".into(),
         summary: "Counts words.".into(),
         titles: [("en".into(), titles)].into(),
         python: Some(shared::program::python::released_numpy()),
-    }]));
+    });
 }

@@ -6,7 +6,8 @@ use crate::components::submit::key::Key;
 use crate::components::submit::store_input;
 use crate::submitter::form::KeyCard;
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{PageError, SourceRequest};
+use page_protocol::requests::data::SourceAction;
+use page_protocol::submit::PageError;
 use shared::api::sources::{MAX_NOTE_CHARS, SourceAccess};
 use std::cell::Cell;
 use yew::prelude::*;
@@ -21,7 +22,7 @@ pub(crate) struct AccessProps {
     /// Why the server could not say it.
     pub(crate) error: Option<PageError>,
     /// Gets the request to read the source.
-    pub(crate) on_ask: Callback<SourceRequest>,
+    pub(crate) on_ask: Callback<SourceAction>,
 }
 
 #[component]
@@ -81,7 +82,7 @@ fn rights(texts: &Texts, props: &AccessProps, access: SourceAccess) -> Html {
 #[derive(Properties, PartialEq)]
 struct AskProps {
     name: String,
-    on_ask: Callback<SourceRequest>,
+    on_ask: Callback<SourceAction>,
 }
 
 /// Form with a note to the owner.
@@ -94,7 +95,7 @@ fn Ask(AskProps { name, on_ask }: &AskProps) -> Html {
         let (name, note) = (name.clone(), note.clone());
         on_ask.reform(move |event: SubmitEvent| {
             event.prevent_default();
-            SourceRequest::Ask {
+            SourceAction::Ask {
                 name: name.clone(),
                 note: (*note).clone(),
             }

@@ -7,12 +7,12 @@ use crate::components::icon::{IconName, state_mark};
 use crate::components::standing_job::words::{
     newest_run, standing_problem, standing_runs, standing_state,
 };
-use crate::polling::while_visible;
+use crate::polling::use_polled_every;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{FromSubmitter, SourceRequest, SourceUpdate, ToSubmitter};
+use page_protocol::requests::data::GetChain;
 use shared::api::chain::{ChainItem, ChainRow, ChainSource, ChainView};
 use shared::api::standing_jobs::StandingJobView;
 use std::rc::Rc;
@@ -139,21 +139,10 @@ fn standing_box(texts: &Texts, standing: &StandingJobView) -> Html {
 #[hook]
 fn use_chain(name: &str) -> Option<Rc<ChainView>> {
     let submitter = use_submitter();
-    let chain = use_state_eq(|| None::<Rc<ChainView>>);
-    let setter = chain.setter();
-    use_effect_with(name.to_owned(), move |name| {
-        let (wanted, request) = (name.clone(), SourceRequest::GetChain { name: name.clone() });
-        let subscription = submitter.subscribe(move |message, _| {
-            if let FromSubmitter::Source(SourceUpdate::Chain { name, chain }) = message
-                && *name == wanted
-            {
-                setter.set(Some(Rc::new(chain.clone())));
-            }
-        });
-        let request = ToSubmitter::Source(request);
-        submitter.send(&request);
-        let polling = while_visible(REFRESH_MS, move || submitter.send(&request));
-        move || drop((polling, subscription))
-    });
-    (*chain).clone()
+    let request = GetChain {
+        name: name.to_owned(),
+    };
+    use_polled_every(REFRESH_MS, request, async move |request| {
+        submitter.call(&request).await.ok().map(Rc::new)
+    })
 }

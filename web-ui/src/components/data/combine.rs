@@ -9,16 +9,17 @@ use crate::components::icon::{Icon, IconName};
 use crate::components::job::preview::ResultPreview;
 use crate::components::job::result::ending;
 use crate::components::selection_policy::JobPolicy;
+use crate::polling::use_task;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{
-    ErrorCode, FromSubmitter, PageError, RequestKind, SourceRequest, SourceUpdate, ToSubmitter,
-};
+use futures_util::StreamExt as _;
+use page_protocol::call::ByteProgress;
+use page_protocol::requests::data::ReduceVersion;
+use page_protocol::submit::{ErrorCode, PageError};
 use shared::api::sources::SourceView;
 use shared::ids::Digest;
 use shared::job::read_job;
 use shared::program::notes::ChartNotes;
-use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::Blob;
 use yew::prelude::*;
@@ -149,61 +150,32 @@ async fn is_wrong_by_now(version: &str) -> bool {
 fn use_combining() -> (UseStateHandle<Combining>, Callback<Option<String>>) {
     let submitter = use_submitter();
     let combining = use_state(Combining::default);
-    let is_running = use_mut_ref(|| false);
-    let act = {
-        let (submitter, setter) = (submitter.clone(), combining.setter());
-        let is_running = is_running.clone();
-        Callback::from(move |version: Option<String>| match version {
-            Some(version) => {
-                is_running.replace(true);
-                setter.set(Combining::Running(0, 0));
-                submitter.send(&ToSubmitter::Source(SourceRequest::Reduce { version }));
-            }
-            None => submitter.send(&ToSubmitter::StopRun),
-        })
-    };
+    let task = use_task();
     let setter = combining.setter();
-    use_effect_with((), move |()| {
-        let running = is_running.clone();
-        let subscription = submitter.subscribe(move |message, attached| {
-            if !*running.borrow() {
-                return;
-            }
-            if let Some(update) = update(message, attached) {
-                running.replace(matches!(update, Combining::Running(..)));
-                setter.set(update);
-            }
+    let act = Callback::from(move |version: Option<String>| {
+        let Some(version) = version else {
+            task.cancel();
+            let stopped = PageError::new(ErrorCode::Stopped, "it was stopped");
+            return setter.set(Combining::Failed(stopped));
+        };
+        setter.set(Combining::Running(0, 0));
+        let mut call = submitter.call(&ReduceVersion {
+            version: version.clone(),
         });
-        move || {
-            drop(subscription);
-            if *is_running.borrow() {
-                submitter.send(&ToSubmitter::StopRun);
+        let setter = setter.clone();
+        task.start(async move {
+            while let Some(ByteProgress { done, total }) = call.next().await {
+                setter.set(Combining::Running(done, total));
             }
-        }
+            setter.set(match call.await {
+                Ok(reduced) => Combining::Ready {
+                    version,
+                    media_type: reduced.media_type,
+                    file: reduced.result.0,
+                },
+                Err(error) => Combining::Failed(error),
+            });
+        });
     });
     (combining, act)
-}
-
-/// What a message of the worker says about the reduction. `attached` is the file that came with it.
-fn update(message: &FromSubmitter, attached: &JsValue) -> Option<Combining> {
-    Some(match message {
-        FromSubmitter::Source(SourceUpdate::Reducing {
-            done_bytes,
-            total_bytes,
-            ..
-        }) => Combining::Running(*done_bytes, *total_bytes),
-        FromSubmitter::Source(SourceUpdate::Reduced {
-            version,
-            media_type,
-        }) => Combining::Ready {
-            version: version.clone(),
-            media_type: media_type.clone(),
-            file: attached.dyn_ref::<Blob>()?.clone(),
-        },
-        FromSubmitter::Failed {
-            what: RequestKind::Reduce | RequestKind::Worker,
-            error,
-        } => Combining::Failed(error.clone()),
-        _ => return None,
-    })
 }

@@ -4,13 +4,13 @@ use crate::browser;
 use crate::components::bytes::bytes;
 use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
-use crate::submitter::{use_messages, use_submitter};
+use crate::polling::{spawn_effect, use_task};
+use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{
-    Beginning, ErrorCode, FromSubmitter, PageError, RequestKind, SourceRequest, SourceUpdate,
-    ToSubmitter,
-};
-use wasm_bindgen::{JsCast as _, JsValue};
+use futures_util::StreamExt as _;
+use page_protocol::call::ByteProgress;
+use page_protocol::requests::data::{Download, DownloadVersion, PreviewVersion};
+use page_protocol::submit::{Beginning, PageError};
 use web_sys::Blob;
 use yew::prelude::*;
 
@@ -24,90 +24,35 @@ pub(crate) struct ContentProps {
 #[component]
 pub(crate) fn Content(ContentProps { version, size }: &ContentProps) -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
-    let beginning = use_state(|| None::<(String, Beginning)>);
-    let (progress, error) = (
-        use_state(|| None::<(u64, u64)>),
-        use_state(|| None::<PageError>),
-    );
-    let (set_beginning, set_progress, set_error) =
-        (beginning.setter(), progress.setter(), error.setter());
-    let is_for_excel = use_mut_ref(|| false);
-    let wants_mark = is_for_excel.clone();
-    use_messages(move |message, attached| match message {
-        FromSubmitter::Source(SourceUpdate::Beginning { version, beginning }) => {
-            set_beginning.set(Some((version.clone(), beginning.clone())));
-            set_error.set(None);
-        }
-        FromSubmitter::Source(SourceUpdate::Downloading {
-            done_bytes,
-            total_bytes,
-        }) => {
-            set_progress.set(Some((*done_bytes, *total_bytes)));
-            set_error.set(None);
-        }
-        FromSubmitter::Source(SourceUpdate::Downloaded { file_name }) => {
-            let marked = wants_mark
-                .take()
-                .then(|| with_byte_order_mark(attached))
-                .flatten();
-            browser::download_blob(
-                file_name,
-                marked.as_ref().unwrap_or(attached.unchecked_ref()),
-            );
-            set_progress.set(None);
-        }
-        FromSubmitter::Failed {
-            what: RequestKind::Content,
-            error,
-        } => {
-            set_progress.set(None);
-            set_error.set(Some(error.clone()).filter(|error| error.code != ErrorCode::Stopped));
-        }
-        _ => {}
-    });
-    {
-        let submitter = submitter.clone();
-        use_effect_with(version.clone(), move |version| {
-            submitter.send(&ToSubmitter::Source(SourceRequest::Preview {
-                version: version.clone(),
-            }));
-        });
-    }
-    let (label, message) = match *progress {
-        Some(_) => (texts.say("data-download-stop"), ToSubmitter::StopRun),
-        None => (
-            texts.say_with("data-download", [("size", bytes(&texts, *size).into())]),
-            ToSubmitter::Source(SourceRequest::Download {
-                version: version.clone(),
-            }),
-        ),
+    let beginning = use_beginning(version);
+    let (state, download) = use_download(version);
+    let is_downloading = matches!(state, DownloadState::Running(_));
+    let label = if is_downloading {
+        texts.say("data-download-stop")
+    } else {
+        texts.say_with("data-download", [("size", bytes(&texts, *size).into())])
     };
-    let download = |for_excel: bool| {
-        let (is_for_excel, send) = (is_for_excel.clone(), submitter.on_click(message.clone()));
-        Callback::from(move |event: MouseEvent| {
-            is_for_excel.replace(for_excel);
-            send.emit(event);
-        })
-    };
-    let is_table = matches!(*beginning, Some((_, Beginning::Table(_))));
+    let download = |for_excel: bool| download.reform(move |_: MouseEvent| for_excel);
+    let is_table = matches!(beginning, Some(Ok(Beginning::Table(_))));
     html! {
         <section class="stack" aria-labelledby="content-heading">
             <div class="ends">
                 <h2 id="content-heading">{ texts.say("data-content") }</h2>
                 <div class="row">
                     <button type="button" id="download-source" onclick={download(false)}><Icon name={IconName::Down} />{ label }</button>
-                    if is_table && progress.is_none() {
+                    if is_table && !is_downloading {
                         <button type="button" id="download-for-excel" class="quiet" onclick={download(true)}>{ texts.say("data-download-excel") }</button>
                     }
                 </div>
             </div>
-            if let Some((done, total)) = *progress {
+            if let DownloadState::Running(ByteProgress { done, total }) = state {
                 <progress aria-labelledby="content-heading" max={total.max(1).to_string()} value={done.to_string()} />
             }
-            if let Some(error) = (*error).clone() {
+            if let DownloadState::Failed(error) = state {
                 <ErrorBox {error} is_final=true />
-            } else if let Some((_, beginning)) = beginning.as_ref().filter(|(of, _)| of == version) {
+            } else if let Some(Err(error)) = beginning {
+                <ErrorBox {error} is_final=true />
+            } else if let Some(Ok(beginning)) = &beginning {
                 { first_rows(&texts, beginning) }
             } else {
                 <p class="note" role="status">{ texts.say("data-loading") }</p>
@@ -116,9 +61,74 @@ pub(crate) fn Content(ContentProps { version, size }: &ContentProps) -> Html {
     }
 }
 
+/// The first rows of this version. `None` until the worker has answered.
+#[hook]
+fn use_beginning(version: &str) -> Option<Result<Beginning, PageError>> {
+    let submitter = use_submitter();
+    let beginning = use_state(|| None);
+    let setter = beginning.setter();
+    use_effect_with(version.to_owned(), move |version| {
+        setter.set(None);
+        let call = submitter.call(&PreviewVersion {
+            version: version.clone(),
+        });
+        spawn_effect(Box::pin(async move { setter.set(Some(call.await)) }))
+    });
+    (*beginning).clone()
+}
+
+#[derive(Clone)]
+enum DownloadState {
+    Idle,
+    Running(ByteProgress),
+    Failed(PageError),
+}
+
+/// The state of the download, and a callback that starts or stops it. That gets whether the file is
+/// for Excel.
+#[hook]
+fn use_download(version: &str) -> (DownloadState, Callback<bool>) {
+    let submitter = use_submitter();
+    let task = use_task();
+    let state = use_state(|| DownloadState::Idle);
+    let shown = (*state).clone();
+    let version = version.to_owned();
+    let toggle = Callback::from(move |for_excel: bool| {
+        if matches!(*state, DownloadState::Running(_)) {
+            task.cancel();
+            return state.set(DownloadState::Idle);
+        }
+        let mut call = submitter.call(&DownloadVersion {
+            version: version.clone(),
+        });
+        let setter = state.setter();
+        task.start(async move {
+            while let Some(progress) = call.next().await {
+                setter.set(DownloadState::Running(progress));
+            }
+            match call.await {
+                Ok(download) => {
+                    save(download, for_excel);
+                    setter.set(DownloadState::Idle);
+                }
+                Err(error) => setter.set(DownloadState::Failed(error)),
+            }
+        });
+    });
+    (shown, toggle)
+}
+
+fn save(Download { file, file_name }: Download, for_excel: bool) {
+    let mut file = file.0;
+    if for_excel {
+        file = with_byte_order_mark(&file).unwrap_or(file);
+    }
+    browser::download_blob(&file_name, &file);
+}
+
 /// Published tables have no such mark. Excel needs it to open a CSV file as UTF-8 ("Opening CSV
 /// UTF-8 files correctly in Excel" in Microsoft's support pages).
-fn with_byte_order_mark(file: &JsValue) -> Option<Blob> {
+fn with_byte_order_mark(file: &Blob) -> Option<Blob> {
     Blob::new_with_str_sequence(&js_sys::Array::of2(&"\u{feff}".into(), file)).ok()
 }
 

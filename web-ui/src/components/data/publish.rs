@@ -13,15 +13,15 @@ use crate::components::submit::workbooks::{Tables, keeps_bytes, use_workbooks};
 use crate::components::submit::{chosen_files, file_facts, input_value};
 use crate::route::Route;
 use crate::shell::link::PageLink;
-use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{FileFacts, SourceRequest, ToSubmitter, VersionDraft};
-use publication::{Change, Progress, use_publication};
+use page_protocol::call::{Attachment, ByteProgress};
+use page_protocol::requests::data::{PublishVersion, Published};
+use page_protocol::submit::{FileFacts, VersionDraft};
+use publication::{Progress, use_publication};
 use shared::job::input::has_secret_name;
 use shared::program::is_program_name;
 use shared::source::split::DEFAULT_SPLIT_TEXT;
 use shared::source::{KEEP_ALL, MAX_TITLE_BYTES};
-use wasm_bindgen::JsValue;
 use web_sys::File;
 use yew::prelude::*;
 
@@ -32,28 +32,23 @@ pub(crate) struct PublishProps {
     /// Whether the version before has its files unchanged. So has the next, unless a split is typed.
     #[prop_or_default]
     pub(crate) kept_bytes: bool,
-    /// Gets the name of the source once its version is published.
-    #[prop_or_default]
-    pub(crate) on_published: Callback<String>,
+    pub(crate) on_published: Callback<Published>,
 }
 
 /// The form. It also offers to make a key, which signs the version.
 #[component]
 pub(crate) fn Publish(props: &PublishProps) -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
     let card = use_key();
     let draft = use_state(|| props.draft.clone());
     let files = use_state(Vec::<File>::new);
-    let publication = use_publication();
-    {
-        let on_published = props.on_published.clone();
-        use_effect_with(publication.published(), move |name| {
-            if let Some(name) = name {
-                on_published.emit(name.clone());
-            }
-        });
-    }
+    let (progress, begin) = use_publication();
+    let on_published = props.on_published.clone();
+    use_effect_with(progress.published(), move |published| {
+        if let Some(published) = published {
+            on_published.emit(published.clone());
+        }
+    });
     let set_files = files.setter();
     let is_unchanged = match draft.split.trim() {
         "" => props.kept_bytes,
@@ -72,13 +67,14 @@ pub(crate) fn Publish(props: &PublishProps) -> Html {
     };
     let chosen: Vec<_> = files.iter().map(file_facts).collect();
     let publish = {
-        let (draft, files, publication) = (draft.clone(), files.clone(), publication.dispatcher());
-        Callback::from(move |event: SubmitEvent| {
+        let draft = draft.clone();
+        let files = files.clone();
+        begin.reform(move |event: SubmitEvent| {
             event.prevent_default();
-            publication.dispatch(Change::Begin(draft.name.clone()));
-            let request = SourceRequest::Publish(Box::new((*draft).clone()));
-            let files: Vec<JsValue> = files.iter().cloned().map(JsValue::from).collect();
-            submitter.send_with_files(&ToSubmitter::Source(request), &files);
+            PublishVersion {
+                draft: (*draft).clone(),
+                files: Attachment::list(files.iter().cloned()),
+            }
         })
     };
     let lacks = if !is_program_name(&draft.name) {
@@ -108,11 +104,11 @@ pub(crate) fn Publish(props: &PublishProps) -> Html {
                 <h3>{ texts.say("data-key") }</h3>
                 <Key card={card.clone()} />
             }
-            <button id="publish-now" class="primary" disabled={!lacks.is_empty() || publication.progress.is_running()} aria-describedby="publish-lacks">
+            <button id="publish-now" class="primary" disabled={!lacks.is_empty() || progress.is_running()} aria-describedby="publish-lacks">
                 { texts.say("data-publish-now") }
             </button>
             <p id="publish-lacks" class="note" role="status">{ lacks }</p>
-            { render(&texts, &publication.progress) }
+            { render(&texts, &progress) }
         </form>
     }
 }
@@ -221,7 +217,7 @@ fn render(texts: &Texts, progress: &Progress) -> Html {
             return html! { <ErrorBox error={error.clone()} is_final=true /> };
         }
         Progress::Reading => texts.say("data-reading"),
-        Progress::Uploading(done, total) if done < total => {
+        Progress::Uploading(ByteProgress { done, total }) if done < total => {
             let (done, total) = (bytes(texts, *done), bytes(texts, *total));
             texts.say_with(
                 "data-uploading",
@@ -229,17 +225,15 @@ fn render(texts: &Texts, progress: &Progress) -> Html {
             )
         }
         Progress::Uploading(..) => texts.say("data-recording"),
-        Progress::Done {
-            version,
-            is_new: true,
-            ..
-        } => texts.say_with("data-published", [("version", (*version).into())]),
-        Progress::Done { version, .. } => {
-            texts.say_with("data-unchanged", [("version", (*version).into())])
+        Progress::Done(published) if published.is_new => {
+            texts.say_with("data-published", [("version", published.version.into())])
+        }
+        Progress::Done(published) => {
+            texts.say_with("data-unchanged", [("version", published.version.into())])
         }
     };
     let lost_original = match progress {
-        Progress::Done { lost_original, .. } => lost_original.map(|id| id.to_string()),
+        Progress::Done(published) => published.lost_original.map(|id| id.to_string()),
         _ => None,
     };
     html! {

@@ -4,7 +4,8 @@ use super::take_down::DecisionProps;
 use crate::components::short::short;
 use crate::components::submit::store_input;
 use crate::texts::use_texts;
-use page_protocol::submit::{Permission, SourceRequest};
+use page_protocol::requests::data::SourceAction;
+use page_protocol::submit::Permission;
 use shared::api::sources::{AccessRequestView, ReaderView};
 use shared::ids::SubmitterKey;
 use yew::prelude::*;
@@ -21,7 +22,7 @@ pub(crate) struct ReadersProps {
     /// Whether others may read the source only if its owner lets them in.
     pub(crate) needs_permission: bool,
     /// Gets the owner's decisions.
-    pub(crate) on_decide: Callback<SourceRequest>,
+    pub(crate) on_decide: Callback<SourceAction>,
 }
 
 /// Shows nothing if there are no readers and nobody can be let in here.
@@ -78,7 +79,7 @@ pub(crate) struct AccessRequestsProps {
     /// Newest first, as the server sends them.
     pub(crate) requests: Vec<AccessRequestView>,
     /// Gets the owner's decisions.
-    pub(crate) on_decide: Callback<SourceRequest>,
+    pub(crate) on_decide: Callback<SourceAction>,
 }
 
 /// Who asks to read a source of this browser's key, with buttons to let them in or to decline.
@@ -101,7 +102,7 @@ pub(crate) fn AccessRequests(props: &AccessRequestsProps) -> Html {
         let name = props.name.clone();
         let decline = props
             .on_decide
-            .reform(move |_: MouseEvent| SourceRequest::Decline {
+            .reform(move |_: MouseEvent| SourceAction::Decline {
                 name: name.clone(),
                 reader: key,
             });
@@ -130,10 +131,10 @@ pub(crate) fn AccessRequests(props: &AccessRequestsProps) -> Html {
 }
 
 /// A callback that changes what a key may do with a source of this browser's key.
-fn allow(name: &str, on_decide: &Callback<SourceRequest>) -> Callback<(SubmitterKey, Permission)> {
+fn allow(name: &str, on_decide: &Callback<SourceAction>) -> Callback<(SubmitterKey, Permission)> {
     let name = name.to_owned();
     on_decide.reform(
-        move |(reader, permission): (SubmitterKey, Permission)| SourceRequest::Allow {
+        move |(reader, permission): (SubmitterKey, Permission)| SourceAction::Allow {
             name: name.clone(),
             reader,
             permission,
@@ -155,7 +156,7 @@ fn LetIn(DecisionProps { name, on_decide }: &DecisionProps) -> Html {
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             if let Some((reader, permission)) = choice {
-                on_decide.emit(SourceRequest::Allow {
+                on_decide.emit(SourceAction::Allow {
                     name: name.clone(),
                     reader,
                     permission,

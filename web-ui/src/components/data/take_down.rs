@@ -2,7 +2,7 @@
 
 use crate::components::submit::store_input;
 use crate::texts::use_texts;
-use page_protocol::submit::SourceRequest;
+use page_protocol::requests::data::SourceAction;
 use shared::source::MAX_ABOUT_BYTES;
 use yew::prelude::*;
 
@@ -11,7 +11,7 @@ pub(crate) struct DecisionProps {
     /// Name of the source.
     pub(crate) name: String,
     /// Gets the owner's decision.
-    pub(crate) on_decide: Callback<SourceRequest>,
+    pub(crate) on_decide: Callback<SourceAction>,
 }
 
 /// A closed section, so that nobody takes data down by mistake.
@@ -24,7 +24,7 @@ pub(crate) fn TakeDown(DecisionProps { name, on_decide }: &DecisionProps) -> Htm
         let (name, reason) = (name.clone(), reason.clone());
         on_decide.reform(move |event: SubmitEvent| {
             event.prevent_default();
-            SourceRequest::TakeDown {
+            SourceAction::TakeDown {
                 name: name.clone(),
                 reason: (*reason).clone(),
             }

@@ -3,9 +3,9 @@
 use crate::components::submit::key::use_key;
 use crate::route::Route;
 use crate::shell::link::PageLink;
-use crate::submitter::{may_have_key, use_messages, use_submitter};
+use crate::submitter::{may_have_key, use_answer};
 use crate::texts::use_texts;
-use page_protocol::submit::{FromSubmitter, SourceRequest, SourceUpdate, ToSubmitter};
+use page_protocol::requests::data::CountAccessRequests;
 use yew::prelude::*;
 
 /// Shows nothing if nobody asks.
@@ -17,20 +17,9 @@ pub(crate) fn WaitingRequests() -> Html {
 #[component]
 fn Counts() -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
-    let counts = use_state_eq(Vec::new);
-    let setter = counts.setter();
-    use_messages(move |message, _| {
-        if let FromSubmitter::Source(SourceUpdate::Requests(counts)) = message {
-            setter.set(counts.clone());
-        }
-    });
-    let card = use_key();
-    use_effect_with(card.key.map(|key| key.key), move |key| {
-        if key.is_some() {
-            submitter.send(&ToSubmitter::Source(SourceRequest::CountRequests));
-        }
-    });
+    let key = use_key().key.map(|facts| facts.key);
+    let counts = use_answer(key.map(|_| CountAccessRequests), key);
+    let counts = counts.answer.unwrap_or_default();
     let line = |(name, count): &(String, usize)| {
         html! {
             <li key={name.as_str()}>

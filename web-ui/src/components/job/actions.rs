@@ -1,13 +1,15 @@
 //! What the submitter can do with a job: copy it, change its priority, cancel or delete it.
 
 use super::cancel::Cancel;
-use super::delete::DeleteJob;
+use super::delete::{DeleteButton, Deletion};
 use super::priority::PriorityForm;
 use super::reuse::use_copying;
 use crate::components::error::ErrorBox;
 use crate::route::Route;
 use crate::shell::link::PageLink;
+use crate::submitter::use_action;
 use crate::texts::use_texts;
+use page_protocol::requests::job::CancelJob;
 use page_protocol::submit::{JobUpdate, PageError};
 use std::rc::Rc;
 use yew::prelude::*;
@@ -17,14 +19,21 @@ pub(crate) struct ActionsProps {
     pub(crate) update: Rc<JobUpdate>,
     /// Whether the job has ended, so that it cannot be cancelled.
     pub(crate) has_ended: bool,
-    /// Why the last action failed.
-    pub(crate) error: Option<PageError>,
+    pub(crate) deletion: Deletion,
+    /// Why the job was posted without what everybody should see of it.
+    pub(crate) listing_error: Option<PageError>,
 }
 
 #[component]
 pub(crate) fn Actions(props: &ActionsProps) -> Html {
     let texts = use_texts();
     let copying = use_copying();
+    let cancelling = use_action();
+    let errors = [
+        props.listing_error.clone(),
+        cancelling.error(),
+        copying.error,
+    ];
     let view = &props.update.view;
     // A rerun is used and deleted with its parent.
     let is_whole = view.parent.is_none() && view.deleted_at_ms.is_none();
@@ -50,12 +59,12 @@ pub(crate) fn Actions(props: &ActionsProps) -> Html {
                         <PriorityForm current={view.priority} />
                     }
                     <div class="row">
-                        if !props.has_ended { <Cancel /> }
-                        if is_whole { <DeleteJob /> }
+                        if !props.has_ended { <Cancel on_confirm={cancelling.on_click(CancelJob)} /> }
+                        if is_whole { <DeleteButton deletion={props.deletion.clone()} /> }
                     </div>
                 </div>
             </details>
-            if let Some(error) = props.error.clone() {
+            for error in errors.into_iter().flatten() {
                 <ErrorBox {error} is_final=true />
             }
         </>

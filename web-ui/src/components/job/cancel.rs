@@ -1,15 +1,17 @@
 //! Button to cancel a job. It asks for confirmation.
 
-use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use page_protocol::submit::ToSubmitter;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
+#[derive(Properties, PartialEq)]
+pub(super) struct CancelProps {
+    pub(super) on_confirm: Callback<MouseEvent>,
+}
+
 #[component]
-pub(crate) fn Cancel() -> Html {
+pub(super) fn Cancel(CancelProps { on_confirm }: &CancelProps) -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
     let is_asking = use_state(|| false);
     let [open, no] = [use_node_ref(), use_node_ref()];
     use_focus(*is_asking, &open, &no);
@@ -19,9 +21,9 @@ pub(crate) fn Cancel() -> Html {
     };
     let cancel = {
         let is_asking = is_asking.clone();
-        Callback::from(move |_: MouseEvent| {
+        on_confirm.reform(move |event| {
             is_asking.set(false);
-            submitter.send(&ToSubmitter::Cancel);
+            event
         })
     };
     html! {

@@ -1,11 +1,10 @@
 //! The button with which the owner of a job finishes it in this browser.
 
 use crate::components::error::ErrorBox;
-use crate::submitter::{use_failure, use_submitter};
+use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use page_protocol::submit::{
-    JobReader, JobUpdate, PageError, RequestKind, ResultState, ToSubmitter,
-};
+use page_protocol::requests::job::SetComputingHere;
+use page_protocol::submit::{JobReader, JobUpdate, ResultState};
 use shared::api::doubts::Obstacle;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -21,16 +20,7 @@ pub(super) struct ComputeHereProps {
 pub(super) fn ComputeHere(ComputeHereProps { update, is_needed }: &ComputeHereProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
-    let error = use_state(|| None::<PageError>);
-    let setter = error.setter();
-    use_failure(RequestKind::Try, move |error| {
-        setter.set(Some(error));
-    });
-    let setter = error.setter();
-    let onclick = Callback::from(move |_: MouseEvent| {
-        setter.set(None);
-        submitter.send(&ToSubmitter::ComputeHere { is_wanted: true });
-    });
+    let onclick = submitter.on_click(SetComputingHere(true));
     html! {
         <>
             if *is_needed && is_possible(update) {
@@ -39,7 +29,7 @@ pub(super) fn ComputeHere(ComputeHereProps { update, is_needed }: &ComputeHerePr
                     <p class="note" id="compute-here-what">{ texts.say("job-here-what") }</p>
                 </div>
             }
-            if let Some(error) = (*error).clone() {
+            if let Some(error) = update.computing_error.clone() {
                 <ErrorBox {error} is_final=true />
             }
         </>

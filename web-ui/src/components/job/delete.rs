@@ -2,38 +2,38 @@
 
 use super::cancel::use_focus;
 use crate::components::error::ErrorBox;
+use crate::polling::use_task;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
-use crate::submitter::{use_failure, use_messages, use_submitter};
+use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use page_protocol::submit::{FromSubmitter, JobDeletion, PageError, RequestKind, ToSubmitter};
+use futures_util::StreamExt as _;
+use page_protocol::requests::job::DeleteJob;
+use page_protocol::submit::{JobDeletion, PageError};
 use shared::ids::JobId;
 use yew::prelude::*;
 
+#[derive(Properties, PartialEq)]
+pub(super) struct DeleteButtonProps {
+    pub(super) deletion: Deletion,
+}
+
 #[component]
-pub(crate) fn DeleteJob() -> Html {
+pub(super) fn DeleteButton(DeleteButtonProps { deletion }: &DeleteButtonProps) -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
     let is_asking = use_state(|| false);
-    let error = use_state(|| None::<PageError>);
     let [open, no] = [use_node_ref(), use_node_ref()];
     use_focus(*is_asking, &open, &no);
-    let setter = error.setter();
-    use_failure(RequestKind::DeleteJob, move |error| {
-        setter.set(Some(error));
-    });
     let ask = |yes: bool| {
         let is_asking = is_asking.setter();
         Callback::from(move |_: MouseEvent| is_asking.set(yes))
     };
     let delete = {
-        let (is_asking, error) = (is_asking.setter(), error.setter());
-        Callback::from(move |_: MouseEvent| {
-            is_asking.set(false);
-            error.set(None);
-            submitter.send(&ToSubmitter::DeleteJob);
-        })
+        let is_asking = is_asking.setter();
+        deletion
+            .begin
+            .reform(move |_: MouseEvent| is_asking.set(false))
     };
     html! {
         <div class="tight">
@@ -49,24 +49,61 @@ pub(crate) fn DeleteJob() -> Html {
             } else {
                 <button type="button" id="delete-job" class="danger" ref={open} onclick={ask(true)}>{ texts.say("job-delete") }</button>
             }
-            if let Some(error) = (*error).clone() {
+            if let Some(error) = deletion.error.clone() {
                 <ErrorBox {error} is_final=true />
             }
         </div>
     }
 }
 
-/// How far the deletion of this job is, once the user has asked for it on this page.
+/// The deletion of the open job. It belongs to the page, because it replaces the button.
+#[derive(Clone, PartialEq)]
+pub(crate) struct Deletion {
+    /// How far it is, once the server has recorded it.
+    pub(crate) progress: Option<JobDeletion>,
+    error: Option<PageError>,
+    begin: Callback<()>,
+}
+
 #[hook]
-pub(crate) fn use_deletion(id: JobId) -> Option<JobDeletion> {
-    let state = use_state_eq(|| None::<JobDeletion>);
+pub(crate) fn use_deletion(id: JobId) -> Deletion {
+    let submitter = use_submitter();
+    let task = use_task();
+    let state = use_state_eq(|| Ok(None::<JobDeletion>));
+    {
+        let task = task.clone();
+        let setter = state.setter();
+        use_effect_with(id, move |_| {
+            task.cancel();
+            setter.set(Ok(None));
+        });
+    }
     let setter = state.setter();
-    use_messages(move |message, _| {
-        if let FromSubmitter::Deleting(deletion) = message {
-            setter.set(Some(*deletion));
-        }
+    let begin = use_callback((), move |(), ()| {
+        setter.set(Ok(None));
+        let mut call = submitter.call(&DeleteJob);
+        let setter = setter.clone();
+        task.start(async move {
+            while let Some(progress) = call.next().await {
+                setter.set(Ok(Some(progress)));
+            }
+            if let Err(error) = call.await {
+                setter.set(Err(error));
+            }
+        });
     });
-    (*state).filter(|deletion| deletion.job_id == id)
+    match &*state {
+        Ok(progress) => Deletion {
+            progress: progress.filter(|progress| progress.job_id == id),
+            error: None,
+            begin,
+        },
+        Err(error) => Deletion {
+            progress: None,
+            error: Some(error.clone()),
+            begin,
+        },
+    }
 }
 
 #[derive(Properties, PartialEq)]

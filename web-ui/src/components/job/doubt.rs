@@ -6,9 +6,10 @@ use super::verdict::{explanation, renewal};
 use crate::components::error::ErrorBox;
 use crate::components::headline::verdict_headline;
 use crate::components::ledger::joined;
-use crate::submitter::{use_failure, use_submitter};
+use crate::submitter::use_action;
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{JobReader, JobUpdate, PageError, RequestKind, ToSubmitter};
+use page_protocol::requests::job::Rerun;
+use page_protocol::submit::{JobReader, JobUpdate};
 use shared::api::doubts::Obstacle;
 use shared::api::verdict::Remedy;
 use yew::prelude::*;
@@ -83,21 +84,15 @@ fn repair_words(texts: &Texts, update: &JobUpdate) -> String {
 
 #[component]
 fn RerunButton() -> Html {
-    let (texts, submitter) = (use_texts(), use_submitter());
-    let state = use_state(|| (false, None::<PageError>));
-    let (is_posting, error) = (*state).clone();
-    let setter = state.setter();
-    use_failure(RequestKind::Rerun, move |error| {
-        setter.set((false, Some(error)));
-    });
-    let onclick = Callback::from(move |_: MouseEvent| {
-        state.set((true, None));
-        submitter.send(&ToSubmitter::RerunInDoubt);
-    });
+    let texts = use_texts();
+    let action = use_action();
+    // It stays disabled until the page shows the new job.
+    let is_posting = action.is_running() || action.is_done();
+    let onclick = action.on_click(Rerun::InDoubt);
     html! {
         <>
             <button type="button" id="rerun-in-doubt" disabled={is_posting} {onclick}>{ texts.say("job-doubt-rerun") }</button>
-            if let Some(error) = error {
+            if let Some(error) = action.error() {
                 <ErrorBox {error} is_final=true />
             }
         </>

@@ -6,19 +6,13 @@ use crate::components::bytes::bytes;
 use crate::components::error::ErrorBox;
 use crate::components::focus::use_focus_after_press;
 use crate::components::object_url::use_image_url;
-use crate::submitter::use_submitter;
+use crate::submitter::{Latest, use_answer, use_submitter};
 use crate::texts::{Texts, lang_of_words, use_texts};
-use js_sys::Array;
-use page_protocol::submit::{
-    FILES_PER_PAGE, FilePreview, FilesPage, FromSubmitter, ListedFile, PageError, RequestKind,
-    ResultState, ToSubmitter,
-};
-use wasm_bindgen::JsCast as _;
+use page_protocol::call::Attachment;
+use page_protocol::requests::job::ListOutputFiles;
+use page_protocol::submit::{FILES_PER_PAGE, FilePreview, FilesPage, ListedFile, ResultState};
 use web_sys::Blob;
 use yew::prelude::*;
-
-/// A page of the list, and the content of each of its files.
-type Listed = (FilesPage, Vec<Blob>);
 
 #[derive(Properties, PartialEq)]
 pub(super) struct FileListProps {
@@ -32,19 +26,21 @@ pub(super) struct FileListProps {
 pub(super) fn FileList(FileListProps { count, result }: &FileListProps) -> Html {
     let texts = use_texts();
     let wanted = use_state_eq(|| 0_usize);
-    let (listed, error) = use_files(*wanted, result.clone());
+    let request = ListOutputFiles { first: *wanted };
+    let Latest { answer, error } = use_answer(Some(request), result.clone());
+    let listed = answer.as_deref();
     let place = use_node_ref();
-    let first = listed.as_ref().map(|(page, _)| page.first);
+    let first = listed.map(|(page, _)| page.first);
     let pressed = use_focus_after_press(place.clone(), first);
     let setter = wanted.setter();
     let turn = Callback::from(move |first: usize| {
         pressed.emit(());
         setter.set(first);
     });
-    let item = |(file, blob): (&ListedFile, &Blob)| html! { <FileItem key={file.path.clone()} file={file.clone()} blob={blob.clone()} /> };
+    let item = |(file, Attachment(blob)): (&ListedFile, &Attachment)| html! { <FileItem key={file.path.clone()} file={file.clone()} blob={blob.clone()} /> };
     html! {
         <div id="result-files" class="stack" tabindex="-1" ref={place}>
-            if let Some((page, blobs)) = &listed {
+            if let Some((page, blobs)) = listed {
                 <ul class="result-files" role="list">{ for page.files.iter().zip(blobs).map(item) }</ul>
                 if page.files.len() < page.count {
                     { turning(&texts, page, &turn) }
@@ -77,36 +73,6 @@ fn turning(texts: &Texts, page: &FilesPage, turn: &Callback<usize>) -> Html {
             }
         </div>
     }
-}
-
-/// The files that the worker has listed, and why it has not listed the last ones that it was asked
-/// for.
-#[hook]
-fn use_files(first: usize, result: ResultState) -> (Option<Listed>, Option<PageError>) {
-    let submitter = use_submitter();
-    let listed = use_state(|| None::<Listed>);
-    let failed = use_state(|| None::<PageError>);
-    {
-        let (listed, failed) = (listed.setter(), failed.setter());
-        use_effect_with((first, result), move |_| {
-            let subscription = submitter.subscribe(move |message, attached| match message {
-                FromSubmitter::OutputFiles(page) if page.first == first => {
-                    let blobs = attached.unchecked_ref::<Array>().iter();
-                    let blobs: Vec<Blob> = blobs.map(Blob::from).collect();
-                    listed.set(Some((page.clone(), blobs)));
-                    failed.set(None);
-                }
-                FromSubmitter::Failed {
-                    what: RequestKind::OutputFiles,
-                    error,
-                } => failed.set(Some(error.clone())),
-                _ => {}
-            });
-            submitter.send(&ToSubmitter::OutputFiles { first });
-            move || drop(subscription)
-        });
-    }
-    ((*listed).clone(), (*failed).clone())
 }
 
 #[derive(Properties, PartialEq)]

@@ -10,7 +10,8 @@ use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{ResultState, ToSubmitter};
+use page_protocol::requests::job::RetryNow;
+use page_protocol::submit::ResultState;
 use shared::api::jobs::{Headline, JobReason};
 use yew::prelude::*;
 
@@ -28,7 +29,7 @@ pub(crate) struct HeadProps {
 pub(crate) fn Head(HeadProps { job, address }: &HeadProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
-    let retry = submitter.on_click(ToSubmitter::RetryNow);
+    let retry = submitter.on_click(RetryNow);
     let stale = job.update.as_ref().and_then(|update| {
         let (error, again_at) = update.stale.as_ref()?;
         Some((error.code, *again_at, update.at_ms))

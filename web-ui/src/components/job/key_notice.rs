@@ -1,9 +1,12 @@
 //! Reminds the submitter to save the key file while that is possible.
 
+use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
-use crate::submitter::use_submitter;
+use crate::components::submit::key::on_save_key;
+use crate::submitter::use_action;
 use crate::texts::use_texts;
-use page_protocol::submit::{KeyFacts, ToSubmitter};
+use page_protocol::requests::account::ForgetSeed;
+use page_protocol::submit::KeyFacts;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -18,7 +21,7 @@ pub(crate) struct KeyNoticeProps {
 #[component]
 pub(crate) fn KeyNotice(KeyNoticeProps { facts, why }: &KeyNoticeProps) -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
+    let action = use_action();
     if !facts.can_save {
         return Html::default();
     }
@@ -34,13 +37,16 @@ pub(crate) fn KeyNotice(KeyNoticeProps { facts, why }: &KeyNoticeProps) -> Html 
                 }
             </p>
             <div class="row">
-                <button type="button" id="save-submitter-key" onclick={submitter.on_click(ToSubmitter::ExportKey)}>
+                <button type="button" id="save-submitter-key" onclick={on_save_key(&action)}>
                     <Icon name={IconName::Down} />{ texts.say("job-key-save") }
                 </button>
                 if facts.is_saved {
-                    <button type="button" id="submitter-key-is-safe" onclick={submitter.on_click(ToSubmitter::ForgetSeed)}>{ texts.say("job-key-safe") }</button>
+                    <button type="button" id="submitter-key-is-safe" onclick={action.on_click(ForgetSeed)}>{ texts.say("job-key-safe") }</button>
                 }
             </div>
+            if let Some(error) = action.error() {
+                <ErrorBox {error} />
+            }
         </section>
     }
 }

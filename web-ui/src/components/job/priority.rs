@@ -2,9 +2,9 @@
 
 use crate::components::error::ErrorBox;
 use crate::components::submit::select::Select;
-use crate::submitter::{use_failure, use_submitter};
+use crate::submitter::use_action;
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{PageError, RequestKind, ToSubmitter};
+use page_protocol::requests::job::SetPriority;
 use shared::api::jobs::Priority;
 use yew::prelude::*;
 
@@ -18,31 +18,26 @@ pub(crate) struct PriorityFormProps {
 #[component]
 pub(crate) fn PriorityForm(props: &PriorityFormProps) -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
+    let action = use_action();
+    let error = action.error();
     // The choice that is on its way to the server.
     let chosen = use_state(|| None::<Priority>);
-    let (error, is_edited) = (use_state(|| None::<PageError>), use_state(|| false));
-    let (set_error, reset) = (error.setter(), chosen.setter());
-    use_failure(RequestKind::Priority, move |error| {
-        set_error.set(Some(error));
-        reset.set(None);
-    });
     let reset = chosen.setter();
     use_effect_with(props.current, move |_| reset.set(None));
-    let priority = (*chosen).unwrap_or(props.current);
-    let is_saved = *is_edited && priority == props.current && error.is_none();
-    let clear_error = error.setter();
+    let priority = match *chosen {
+        Some(chosen) if error.is_none() => chosen,
+        _ => props.current,
+    };
+    let is_saved = action.is_done() && priority == props.current;
     let on_choose = Callback::from(move |priority: Priority| {
         chosen.set(Some(priority));
-        is_edited.set(true);
-        clear_error.set(None);
-        submitter.send(&ToSubmitter::SetPriority(priority));
+        action.run(&SetPriority(priority));
     });
     html! {
         <div>
             { priority_field(&texts, priority, &on_choose) }
             <p role="status" id="priority-now">if is_saved { { texts.say("job-saved") } }</p>
-            if let Some(error) = (*error).clone() {
+            if let Some(error) = error {
                 <ErrorBox {error} is_final=true />
             }
         </div>

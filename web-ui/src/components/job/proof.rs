@@ -8,11 +8,11 @@ use crate::components::command::Command;
 use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
 use crate::components::short::short_id;
+use crate::polling::use_task;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use page_protocol::submit::{FromSubmitter, PageError, RequestKind, ResultState, ToSubmitter};
-use wasm_bindgen::JsCast as _;
-use web_sys::Blob;
+use page_protocol::requests::job::MakeProof;
+use page_protocol::submit::{PageError, ResultState};
 use yew::prelude::*;
 
 #[derive(Debug, Clone, PartialEq)]
@@ -33,35 +33,28 @@ pub(crate) fn SaveProof(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     let short = short_id(update.view.job_id);
     let name = format!("job-{short}.bundle");
     let policy_name = format!("job-{short}.policy.txt");
-    {
-        let (submitter, state) = (submitter.clone(), state.setter());
-        use_effect_with(name.clone(), move |name| {
-            let name = name.clone();
-            let subscription = submitter.subscribe(move |message, attached| match message {
-                FromSubmitter::Proof { policy } => {
-                    if let Some(file) = attached.dyn_ref::<Blob>() {
-                        browser::download_blob(&name, file);
-                        state.set(SaveState::Saved(policy.clone()));
-                    }
-                }
-                FromSubmitter::Failed {
-                    what: RequestKind::Proof,
-                    error,
-                } => state.set(SaveState::Failed(error.clone())),
-                _ => {}
-            });
-            move || drop(subscription)
-        });
-    }
+    let task = use_task();
     let decided = update.ledger.size > 0 && update.ledger.open == 0;
     if !update.view.state.has_ended() || !decided || update.view.parent.is_some() {
         return Html::default();
     }
     let save = {
         let state = state.setter();
+        let name = name.clone();
         on_download(&submitter.clone(), move || {
             state.set(SaveState::Preparing);
-            submitter.send(&ToSubmitter::SaveProof);
+            let call = submitter.call(&MakeProof);
+            let state = state.clone();
+            let name = name.clone();
+            task.start(async move {
+                match call.await {
+                    Ok(proof) => {
+                        browser::download_blob(&name, &proof.bundle.0);
+                        state.set(SaveState::Saved(proof.policy));
+                    }
+                    Err(error) => state.set(SaveState::Failed(error)),
+                }
+            });
         })
     };
     html! {

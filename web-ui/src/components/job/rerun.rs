@@ -9,11 +9,10 @@ use crate::components::short::short_id;
 use crate::components::submit::input_value;
 use crate::route::Route;
 use crate::shell::link::PageLink;
-use crate::submitter::{use_failure, use_submitter};
+use crate::submitter::use_action;
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{
-    JobReader, LimitsDraft, PageError, RequestKind, SubsetUpdate, ToSubmitter,
-};
+use page_protocol::requests::job::Rerun;
+use page_protocol::submit::{JobReader, LimitsDraft, SubsetUpdate};
 use shared::api::status::ServerLimits;
 use shared::ids::JobId;
 use shared::job::Limits;
@@ -104,12 +103,15 @@ fn Form(props: &FormProps) -> Html {
     let raised = lacking.raise(last, &props.offered);
     let limits = (*edited).clone();
     let limits = limits.unwrap_or_else(|| LimitsDraft::for_rerun(last, raised));
-    let (rerun, is_posting, error) = use_rerun();
+    let action = use_action();
+    // The button stays disabled until the page shows the new job.
+    let is_posting = action.is_running() || action.is_done();
+    let error = action.error();
     let post = {
         let limits = limits.clone();
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            rerun.emit(limits.clone());
+            action.run(&Rerun::Failed(limits.clone()));
         })
     };
     let field = |id: &'static str,
@@ -186,28 +188,4 @@ fn Form(props: &FormProps) -> Html {
             }
         </form>
     }
-}
-
-/// Posts the failed tasks again. Also returns whether that is going on, and why it has failed.
-#[hook]
-fn use_rerun() -> (Callback<LimitsDraft>, bool, Option<PageError>) {
-    let submitter = use_submitter();
-    let is_posting = use_state(|| false);
-    let error = use_state(|| None::<PageError>);
-    {
-        let (posting, error) = (is_posting.setter(), error.setter());
-        use_failure(RequestKind::Rerun, move |why| {
-            posting.set(false);
-            error.set(Some(why));
-        });
-    }
-    let post = {
-        let (posting, error) = (is_posting.setter(), error.setter());
-        Callback::from(move |limits: LimitsDraft| {
-            posting.set(true);
-            error.set(None);
-            submitter.send(&ToSubmitter::Rerun { limits });
-        })
-    };
-    (post, *is_posting, (*error).clone())
 }

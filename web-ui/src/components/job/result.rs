@@ -16,9 +16,10 @@ use crate::components::outcome::no_output_words;
 use crate::components::short::short_id;
 use crate::submitter::{Submitter, use_submitter};
 use crate::texts::{Texts, lang_of_words, use_texts};
-use page_protocol::submit::{
-    ErrorCode, JobUpdate, MAX_TABLE_BYTES, ResultState, TableExport, ToSubmitter,
+use page_protocol::requests::job::{
+    AcceptDoubt, FoldPartial, SetComputingHere, SkipSample, StopFolding,
 };
+use page_protocol::submit::{ErrorCode, JobUpdate, MAX_TABLE_BYTES, ResultState, TableExport};
 use shared::api::jobs::Warning;
 use shared::program::function::has_values;
 use shared::submitter::equal_runs::EqualRuns;
@@ -51,7 +52,7 @@ pub(crate) fn JobResult(props: &ResultProps) -> Html {
     let pressed = use_focus_after_press(place.clone(), is_withheld);
     let onclick = Callback::from(move |_: MouseEvent| {
         pressed.emit(());
-        submitter.send(&ToSubmitter::AcceptDoubt);
+        submitter.send(&AcceptDoubt);
     });
     html! {
         <div class="stack job-result" tabindex="-1" ref={place}>
@@ -73,7 +74,7 @@ fn ShownResult(props: &ResultProps) -> Html {
     let submitter = use_submitter();
     let ResultProps { update, result, .. } = props;
     let partial = || {
-        let fold = submitter.on_click(ToSubmitter::FoldPartial);
+        let fold = submitter.on_click(FoldPartial);
         html! { <button type="button" id="fold-partial" onclick={fold}>{ texts.say("job-result-partial") }</button> }
     };
     // A tool that only writes files has nothing else to show.
@@ -102,21 +103,21 @@ fn ShownResult(props: &ResultProps) -> Html {
         ResultState::Folding => html! {
             <div class="row">
                 <span role="status">{ texts.say("job-result-reducing") }</span>
-                <button type="button" id="stop-result" onclick={submitter.on_click(ToSubmitter::StopRun)}>{ texts.say("job-result-stop") }</button>
+                <button type="button" id="stop-result" onclick={submitter.on_click(StopFolding)}>{ texts.say("job-result-stop") }</button>
             </div>
         },
         ResultState::Recomputing { done, count } => html! {
             <div class="row">
                 <label for="recomputing">{ texts.say_with("job-sample-progress", [("done", (*done).into()), ("count", (*count).into())]) }</label>
                 <progress id="recomputing" max={count.to_string()} value={done.to_string()} />
-                <button type="button" id="skip-sample" onclick={submitter.on_click(ToSubmitter::SkipSample)}>{ texts.say("job-sample-skip") }</button>
+                <button type="button" id="skip-sample" onclick={submitter.on_click(SkipSample)}>{ texts.say("job-sample-skip") }</button>
             </div>
         },
         ResultState::Computing { done } => html! {
             <div class="row">
                 <label for="computing-here">{ texts.say_with("job-here-progress", [("done", (*done).into()), ("count", update.view.task_count.into())]) }</label>
                 <progress id="computing-here" max={update.view.task_count.to_string()} value={done.to_string()} />
-                <button type="button" id="stop-result" onclick={submitter.on_click(ToSubmitter::ComputeHere { is_wanted: false })}>{ texts.say("job-result-stop") }</button>
+                <button type="button" id="stop-result" onclick={submitter.on_click(SetComputingHere(false))}>{ texts.say("job-result-stop") }</button>
             </div>
         },
         ResultState::Incomplete {
@@ -137,7 +138,7 @@ fn ShownResult(props: &ResultProps) -> Html {
                 <ErrorBox error={error.clone()} />
                 // Without the user or the browser in the way, the same work may succeed.
                 if matches!(error.code, ErrorCode::Stopped | ErrorCode::Browser) {
-                    <button type="button" id="fold-again" onclick={submitter.on_click(ToSubmitter::FoldPartial)}>{ texts.say("job-result-again") }</button>
+                    <button type="button" id="fold-again" onclick={submitter.on_click(FoldPartial)}>{ texts.say("job-result-again") }</button>
                 }
             </div>
         },

@@ -7,15 +7,15 @@ use crate::components::error::ErrorBox;
 use crate::components::focus::use_focus_after_press;
 use crate::components::icon::{IconName, state_mark};
 use crate::components::submit::store_input;
-use crate::route::use_query_value;
+use crate::polling::use_task;
+use crate::route::{Route, use_query_value};
 use crate::submitter::output_preview::preview_output;
-use crate::submitter::{use_failure, use_messages, use_submitter};
+use crate::submitter::{ActionState, use_submitter};
 use crate::texts::{Texts, lang_of_words, use_texts};
-use page_protocol::submit::{
-    ErrorCode, FromSubmitter, JobReader, PageError, RequestKind, ReuseAnswer, ReuseRequest,
-    TaskRun, ToSubmitter,
-};
+use page_protocol::requests::job::{DuplicateJob, RunTask};
+use page_protocol::submit::{JobReader, PageError, TaskRun};
 use yew::prelude::*;
+use yew_router::prelude::use_navigator;
 
 /// Shows nothing unless the server still has the inputs, and gives them to this reader.
 #[component]
@@ -41,7 +41,7 @@ pub(crate) fn Reuse(JobUpdateProps { update }: &JobUpdateProps) -> Html {
         <details id="reuse" open={selected.is_some()}>
             <summary>{ heading }</summary>
             <div class="stack">
-                <RunTask {first} task_count={view.task_count} />
+                <RunTaskForm {first} task_count={view.task_count} />
                 if offers_copy {
                     <MakeCopy />
                 }
@@ -65,7 +65,7 @@ enum RunState {
 }
 
 #[component]
-fn RunTask(props: &RunTaskProps) -> Html {
+fn RunTaskForm(props: &RunTaskProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
     let typed = use_state(|| props.first.to_string());
@@ -73,25 +73,31 @@ fn RunTask(props: &RunTaskProps) -> Html {
         let typed = typed.setter();
         use_effect_with(props.first, move |first| typed.set(first.to_string()));
     }
-    let state = use_run_state();
+    let state = use_state(|| RunState::Idle);
+    let run = use_task();
     let is_running = *state == RunState::Running;
     let place = use_node_ref();
     let pressed = use_focus_after_press(place.clone(), is_running);
     let task: Option<u32> = typed.trim().parse().ok();
     let task = task.filter(|task| *task < props.task_count);
     let onsubmit = {
-        let (submitter, setter) = (submitter.clone(), state.setter());
+        let run = run.clone();
+        let setter = state.setter();
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             if let Some(task) = task.filter(|_| !is_running) {
                 setter.set(RunState::Running);
-                submitter.send(&ToSubmitter::Reuse(ReuseRequest::RunTask(task)));
+                let call = submitter.call(&RunTask(task));
+                let setter = setter.clone();
+                run.start(async move { setter.set(RunState::Ended(call.await)) });
             }
         })
     };
+    let setter = state.setter();
     let stop = Callback::from(move |_: MouseEvent| {
         pressed.emit(());
-        submitter.send(&ToSubmitter::Reuse(ReuseRequest::StopTask));
+        run.cancel();
+        setter.set(RunState::Idle);
     });
     let last = props.task_count.saturating_sub(1);
     let report = match &*state {
@@ -117,29 +123,6 @@ fn RunTask(props: &RunTaskProps) -> Html {
             { report }
         </form>
     }
-}
-
-/// Follows the worker's answers. Stops the run when the page is left.
-#[hook]
-fn use_run_state() -> UseStateHandle<RunState> {
-    let submitter = use_submitter();
-    let state = use_state(|| RunState::Idle);
-    let setter = state.setter();
-    use_messages(move |message, _| {
-        if let FromSubmitter::Reuse(answer) = message {
-            match &**answer {
-                ReuseAnswer::TaskRun(Err(error)) if error.code == ErrorCode::Stopped => {
-                    setter.set(RunState::Idle);
-                }
-                ReuseAnswer::TaskRun(ended) => setter.set(RunState::Ended(ended.clone())),
-                ReuseAnswer::Sharing(_) => {}
-            }
-        }
-    });
-    use_effect_with((), move |()| {
-        move || submitter.send(&ToSubmitter::Reuse(ReuseRequest::StopTask))
-    });
-    state
 }
 
 fn comparison(texts: &Texts, run: &TaskRun) -> Html {
@@ -198,28 +181,39 @@ fn MakeCopy() -> Html {
     }
 }
 
-/// A copy of the open job on its way to the form. The page opens the form when it is there.
+/// A copy of the open job on its way to the form. The form opens when it is there.
 pub(super) struct Copying {
     pub(super) begin: Callback<MouseEvent>,
     pub(super) is_running: bool,
     /// Why the last one has failed.
-    error: Option<PageError>,
+    pub(super) error: Option<PageError>,
 }
 
 #[hook]
 pub(super) fn use_copying() -> Copying {
     let submitter = use_submitter();
-    let shown = use_state(|| (false, None::<PageError>));
-    let (is_running, error) = (*shown).clone();
-    let setter = shown.setter();
-    use_failure(RequestKind::Duplicate, move |error| {
-        setter.set((false, Some(error)));
-    });
+    let navigator = use_navigator().expect("every page is drawn inside the router");
+    let task = use_task();
+    let state = use_state(ActionState::default);
+    let is_running = *state == ActionState::Running;
+    let error = match &*state {
+        ActionState::Failed(error) => Some(error.clone()),
+        _ => None,
+    };
     let begin = Callback::from(move |_: MouseEvent| {
-        if !is_running {
-            shown.set((true, None));
-            submitter.send(&ToSubmitter::Duplicate);
+        if is_running {
+            return;
         }
+        state.set(ActionState::Running);
+        let call = submitter.call(&DuplicateJob);
+        let navigator = navigator.clone();
+        let setter = state.setter();
+        task.start(async move {
+            match call.await {
+                Ok(()) => navigator.push(&Route::Submit),
+                Err(error) => setter.set(ActionState::Failed(error)),
+            }
+        });
     });
     Copying {
         begin,

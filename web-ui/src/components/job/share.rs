@@ -11,9 +11,11 @@ use crate::components::events::{call, on_toggle};
 use crate::components::shared_outputs::shared_outputs;
 use crate::route::Route;
 use crate::submitter::output_preview::preview_output;
+use crate::submitter::use_requests;
 use crate::texts::use_texts;
-use inputs::{InputSharing, use_sharing};
-use link::{LinkForm, use_link};
+use inputs::InputSharing;
+use link::LinkForm;
+use page_protocol::requests::job::{InputAccess, Link};
 use page_protocol::submit::JobUpdate;
 use shared::job::Shown;
 use std::rc::Rc;
@@ -59,7 +61,15 @@ pub(crate) fn Share(props: &ShareProps) -> Html {
 #[component]
 fn Content(props: &ShareProps) -> Html {
     let texts = use_texts();
-    let ((link, link_error), (inputs, inputs_error)) = (use_link(), use_sharing());
+    let (link, ask_link) = use_requests::<Link>();
+    let (inputs, ask_inputs) = use_requests::<InputAccess>();
+    let get_link = ask_link.clone();
+    use_effect_with((), move |()| get_link.emit(Link::Get));
+    // Revoking the job's link, or hiding its result, also ends the sharing of its inputs.
+    let get_inputs = ask_inputs.reform(|()| InputAccess::Get);
+    let on_recorded = get_inputs.clone();
+    let has_link = link.answer.as_ref().is_some_and(|link| link.link.is_some());
+    use_effect_with(has_link, move |_| get_inputs.emit(()));
     let (update, id) = (&props.update, props.update.view.job_id);
     let page = format!("{}{}", props.address, Route::Job { id }.to_path());
     let shown = update
@@ -68,7 +78,7 @@ fn Content(props: &ShareProps) -> Html {
         .map_or(Shown::Nothing, |listing| listing.shown);
     html! {
         <div class="stack">
-            <LinkForm page={page.clone()} link={link.clone()} error={link_error.clone()} />
+            <LinkForm page={page.clone()} link={link.answer.as_deref().cloned()} error={link.error.clone()} on_change={ask_link} />
             { shared_outputs(&texts, &preview_output(&update.first_output)) }
             <h3>{ texts.say("job-audience") }</h3>
             if update.view.outputs_expired {
@@ -78,17 +88,17 @@ fn Content(props: &ShareProps) -> Html {
                 <p class="notice" id="share-private-files">{ texts.say("job-audience-private-files") }</p>
             }
             // A list that lacks a working link would mislead.
-            if let (Some(link), Some((_, inputs))) = (&link, &inputs) {
+            if let (Some(link), Some((_, inputs))) = (&link.answer, inputs.answer.as_deref()) {
                 { audience::list(&texts, shown, &props.project, link, inputs) }
-            } else if link_error.is_none() && inputs_error.is_none() {
+            } else if link.error.is_none() && inputs.error.is_none() {
                 <p role="status">{ texts.say("job-loading") }</p>
             }
             <div>
-                <Visibility update={update.clone()} project={props.project.clone()} />
-                if let Some((list, shared)) = inputs {
-                    <InputSharing {page} list={(!update.view.outputs_expired).then_some(list)} {shared} is_public={shown == Shown::Result} has_failed={inputs_error.is_some()} />
+                <Visibility update={update.clone()} project={props.project.clone()} {on_recorded} />
+                if let Some((list, shared)) = inputs.answer.as_deref().cloned() {
+                    <InputSharing {page} list={(!update.view.outputs_expired).then_some(list)} {shared} is_public={shown == Shown::Result} has_failed={inputs.error.is_some()} on_change={ask_inputs} />
                 }
-                if let Some(error) = inputs_error {
+                if let Some(error) = inputs.error {
                     <ErrorBox {error} is_final=true />
                 }
             </div>

@@ -5,14 +5,11 @@ use crate::browser;
 use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
 use crate::components::short::short_id;
-use crate::submitter::use_submitter;
+use crate::submitter::{ActionState, use_action, use_submitter};
 use crate::texts::use_texts;
-use page_protocol::submit::{FromSubmitter, PageError, RequestKind, TableExport, ToSubmitter};
+use page_protocol::requests::job::ExportTable;
+use page_protocol::submit::TableExport;
 use shared::ids::JobId;
-use std::cell::Cell;
-use std::rc::Rc;
-use wasm_bindgen::{JsCast as _, JsValue};
-use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -25,18 +22,12 @@ pub(super) struct SaveSpreadsheetProps {
     pub(super) columns: Vec<String>,
 }
 
-#[derive(PartialEq)]
-enum Stage {
-    Idle,
-    Making,
-    Failed(PageError),
-}
-
 #[component]
 pub(super) fn SaveSpreadsheet(props: &SaveSpreadsheetProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
-    let stage = use_state(|| Stage::Idle);
+    let action = use_action();
+    let state = action.state().clone();
     let export = props.export;
     let (ending, words) = if export == TableExport::Workbook {
         ("xlsx", texts.say("job-result-xlsx"))
@@ -48,38 +39,20 @@ pub(super) fn SaveSpreadsheet(props: &SaveSpreadsheetProps) -> Html {
         ("csv", texts.say("job-result-csv"))
     };
     let name = format!("result-{}.{ending}", short_id(props.id));
-    let is_making = use_memo((), |()| Cell::new(false));
-    let (setter, columns) = (stage.setter(), props.columns.clone());
+    let request = ExportTable {
+        format: export,
+        columns: props.columns.clone(),
+    };
     // Not disabled meanwhile: the button would lose the focus.
-    let onclick = on_download(&submitter.clone(), move || {
-        if is_making.replace(true) {
+    let onclick = on_download(&submitter, move || {
+        if action.is_running() {
             return;
         }
-        setter.set(Stage::Making);
-        let request = ToSubmitter::Spreadsheet {
-            export,
-            columns: columns.clone(),
-        };
-        let (submitter, setter) = (submitter.clone(), setter.clone());
-        let (name, is_making) = (name.clone(), Rc::clone(&is_making));
-        // This outlives the button, so that leaving the page does not lose the file.
-        spawn_local(async move {
-            let pick = move |message: &FromSubmitter, file: &JsValue| match message {
-                FromSubmitter::Spreadsheet(made) if *made == export => Some(Ok(file.clone())),
-                FromSubmitter::Failed {
-                    what: RequestKind::Spreadsheet,
-                    error,
-                } => Some(Err(error.clone())),
-                _ => None,
-            };
-            match submitter.ask(&request, &[], pick).await.flatten() {
-                Ok(file) => {
-                    browser::download_blob(&name, file.unchecked_ref());
-                    setter.set(Stage::Idle);
-                }
-                Err(error) => setter.set(Stage::Failed(error)),
+        let name = name.clone();
+        action.run_then(&request, move |file| {
+            if let Some(file) = file {
+                browser::download_blob(&name, &file.0);
             }
-            is_making.set(false);
         });
     });
     let class = if props.is_main { "primary" } else { "quiet" };
@@ -89,10 +62,10 @@ pub(super) fn SaveSpreadsheet(props: &SaveSpreadsheetProps) -> Html {
                 if props.is_main { <Icon name={IconName::Down} /> }
                 { words }
             </button>
-            { match &*stage {
-                Stage::Idle => Html::default(),
-                Stage::Making => html! { <span class="note" role="status">{ texts.say("job-result-xlsx-making") }</span> },
-                Stage::Failed(error) => html! { <ErrorBox error={error.clone()} is_final=true /> },
+            { match &state {
+                ActionState::Idle | ActionState::Done => Html::default(),
+                ActionState::Running => html! { <span class="note" role="status">{ texts.say("job-result-xlsx-making") }</span> },
+                ActionState::Failed(error) => html! { <ErrorBox error={error.clone()} is_final=true /> },
             } }
         </>
     }

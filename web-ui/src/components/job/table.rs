@@ -4,12 +4,11 @@ use super::chart::{ChartChange, ResultChart};
 use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
 use crate::components::submit::input_value;
-use crate::submitter::{use_messages, use_submitter};
+use crate::submitter::{Latest, use_requests};
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Timeout;
-use page_protocol::submit::{
-    ColumnKind, FromSubmitter, PageError, RequestKind, RowsPage, RowsQuery, ToSubmitter,
-};
+use page_protocol::requests::job::GetRows;
+use page_protocol::submit::{ColumnKind, RowsPage, RowsQuery};
 use shared::ids::Digest;
 use shared::program::notes::ChartNotes;
 use std::rc::Rc;
@@ -84,7 +83,10 @@ pub(crate) fn Table(
             ..RowsQuery::default()
         })
     });
-    let (page, error) = use_rows(*sha256, wanted.0.clone());
+    let Latest {
+        answer: page,
+        error,
+    } = use_rows(*sha256, wanted.0.clone());
     let Some(page) = page else {
         return match error {
             _ if *is_chart_only => Html::default(),
@@ -128,39 +130,23 @@ pub(crate) fn Table(
 /// The rows that the worker has found, and why it has not found the last ones that it was asked
 /// for.
 #[hook]
-fn use_rows(sha256: Digest, query: RowsQuery) -> (Option<Rc<RowsPage>>, Option<PageError>) {
+fn use_rows(sha256: Digest, query: RowsQuery) -> Latest<RowsPage> {
     let texts = use_texts();
-    let submitter = use_submitter();
-    let page = use_state(|| None::<Rc<RowsPage>>);
-    let failed = use_state(|| None::<PageError>);
-    {
-        let (page, failed) = (page.setter(), failed.setter());
-        use_messages(move |message, _| match message {
-            FromSubmitter::Rows(found) => {
-                page.set(Some(Rc::new((**found).clone())));
-                failed.set(None);
-            }
-            FromSubmitter::Failed {
-                what: RequestKind::Rows,
-                error,
-            } => failed.set(Some(error.clone())),
-            _ => {}
-        });
-    }
+    let (rows, ask) = use_requests::<GetRows>();
     use_effect_with((sha256, query), move |(_, query)| {
         let pause = if query.search.is_empty() {
             0
         } else {
             TYPING_MS
         };
-        let message = ToSubmitter::Rows(RowsQuery {
+        let request = GetRows(RowsQuery {
             search: searched(&texts, &query.search),
             ..query.clone()
         });
-        let asking = Timeout::new(pause, move || submitter.send(&message));
+        let asking = Timeout::new(pause, move || ask.emit(request));
         move || drop(asking)
     });
-    ((*page).clone(), (*failed).clone())
+    rows
 }
 
 /// The text to search for. The user may type a number as the page writes it, with separators.

@@ -11,15 +11,19 @@ use crate::components::outcome::{failure_words, outcome_words};
 use crate::components::short::short;
 use crate::components::submit::hints::with_hints;
 use crate::pages::me::credit_time;
-use crate::polling::use_polled_every;
+use crate::polling::{spawn_effect, use_polled_every};
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, lang_of_words, use_texts};
-use page_protocol::submit::{FromSubmitter, PageError, RequestKind, ToSubmitter};
+use futures_util::StreamExt as _;
+use page_protocol::requests::job::{GetTask, ListTasks, TaskPage};
+use page_protocol::submit::PageError;
 use shared::api::jobs::{SeatView, TaskCounts, TaskLog, TaskState, TaskView};
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::NodeKey;
 use shared::vote::cert::Relaxed;
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+use wasm_bindgen_futures::spawn_local;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -54,6 +58,30 @@ struct TaskListState {
     open: Option<(TaskView, Option<TaskLog>)>,
     /// Why the last request failed.
     error: Option<PageError>,
+}
+
+enum Loaded {
+    Page(TaskPage),
+    Task(Box<TaskView>, Option<TaskLog>),
+}
+
+impl Reducible for TaskListState {
+    type Action = Result<Loaded, PageError>;
+
+    fn reduce(self: Rc<Self>, loaded: Self::Action) -> Rc<Self> {
+        let mut list = Rc::unwrap_or_clone(self);
+        list.error = None;
+        match loaded {
+            Ok(Loaded::Page(page)) => {
+                list.tasks = Some(page.tasks);
+                list.labels = page.labels;
+                list.next = page.next_page_token;
+            }
+            Ok(Loaded::Task(view, log)) => list.open = Some((*view, log)),
+            Err(error) => list.error = Some(error),
+        }
+        Rc::new(list)
+    }
 }
 
 /// A closed section. The tasks are asked for when the reader opens it.
@@ -99,11 +127,14 @@ fn TaskList(
     }: &TaskListProps,
 ) -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
     let failed_only = use_state(|| false);
     let page = use_state(String::new);
     let progress = (*counts, *output_files);
-    let list = use_task_list(*selected, progress, (*failed_only, (*page).clone()));
+    let wanted = ListTasks {
+        failed_only: *failed_only,
+        page_token: (*page).clone(),
+    };
+    let (list, open) = use_task_list(*selected, progress, wanted);
     let names = use_names(list.tasks.as_deref().unwrap_or_default());
     let toggle = {
         let (failed_only, page) = (failed_only.clone(), page.clone());
@@ -116,7 +147,6 @@ fn TaskList(
         let page = page.clone();
         Callback::from(move |_: MouseEvent| page.set(to.clone()))
     };
-    let open = Callback::from(move |task: u32| submitter.send(&ToSubmitter::Task { task }));
     html! {
         <div class="stack">
             if *has_failed {
@@ -149,70 +179,57 @@ fn TaskList(
     }
 }
 
-/// The tasks of the open job, as the worker reports them, and the task that is open. `wanted` says
-/// whether only failed tasks are listed, and has the token of the page. They are loaded again when
+/// A page of the open job's tasks, and a callback that opens one of them. Both are loaded again when
 /// `progress` changes.
 #[hook]
 fn use_task_list(
     selected: Option<u32>,
     progress: (TaskCounts, usize),
-    wanted: (bool, String),
-) -> TaskListState {
+    wanted: ListTasks,
+) -> (TaskListState, Callback<u32>) {
     let submitter = use_submitter();
-    let list = use_state(TaskListState::default);
-    // Kept when the URL changes to another task.
-    let latest = use_mut_ref(TaskListState::default);
-    {
-        let (submitter, setter) = (submitter.clone(), list.setter());
-        use_effect_with(selected, move |selected| {
-            let subscription = submitter.subscribe(move |message, _| {
-                let mut latest = latest.borrow_mut();
-                match message {
-                    FromSubmitter::Tasks {
-                        tasks,
-                        labels,
-                        next_page_token,
-                    } => {
-                        latest.tasks = Some(tasks.clone());
-                        latest.labels.clone_from(labels);
-                        latest.next.clone_from(next_page_token);
-                    }
-                    FromSubmitter::Task { view, log } => {
-                        latest.open = Some(((**view).clone(), log.clone()));
-                    }
-                    FromSubmitter::Failed {
-                        what: RequestKind::Tasks,
-                        error,
-                    } => {
-                        latest.error = Some(error.clone());
-                        return setter.set(latest.clone());
-                    }
-                    _ => return,
-                }
-                latest.error = None;
-                setter.set(latest.clone());
+    let list = use_reducer(TaskListState::default);
+    let open_task = {
+        let submitter = submitter.clone();
+        let dispatcher = list.dispatcher();
+        Callback::from(move |task: u32| {
+            let call = submitter.call(&GetTask(task));
+            let dispatcher = dispatcher.clone();
+            spawn_local(async move {
+                let loaded = call
+                    .await
+                    .map(|(view, log)| Loaded::Task(Box::new(view), log));
+                dispatcher.dispatch(loaded);
             });
-            if let Some(task) = *selected {
-                submitter.send(&ToSubmitter::Task { task });
-            }
-            move || drop(subscription)
-        });
-    }
+        })
+    };
+    let open_selected = open_task.clone();
+    use_effect_with(selected, move |selected| {
+        if let Some(task) = *selected {
+            open_selected.emit(task);
+        }
+    });
     let open = list.open.as_ref().map(|(view, _)| view.task);
     use_effect_with(open, |_| {
         let details = browser::document().get_element_by_id("task-details");
         details.inspect(Element::scroll_into_view);
     });
-    use_effect_with((progress, wanted), move |(_, (failed_only, page))| {
-        submitter.send(&ToSubmitter::Tasks {
-            failed_only: *failed_only,
-            page_token: page.clone(),
-        });
+    let dispatcher = list.dispatcher();
+    let reopen = open_task.clone();
+    use_effect_with((progress, wanted), move |(_, wanted)| {
+        let mut pages = submitter.call(wanted);
         if let Some(task) = open {
-            submitter.send(&ToSubmitter::Task { task });
+            reopen.emit(task);
         }
+        spawn_effect(Box::pin(async move {
+            while let Some(page) = pages.next().await {
+                dispatcher.dispatch(Ok(Loaded::Page(page)));
+            }
+            let Err(error) = pages.await;
+            dispatcher.dispatch(Err(error));
+        }))
     });
-    (*list).clone()
+    ((*list).clone(), open_task)
 }
 
 /// The names of the volunteers of these tasks, as far as they have one.

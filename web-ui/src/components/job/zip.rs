@@ -5,11 +5,13 @@ use crate::browser;
 use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
 use crate::components::short::short_id;
+use crate::polling::use_task;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use page_protocol::submit::{FromSubmitter, JobUpdate, PageError, RequestKind, ToSubmitter};
+use futures_util::StreamExt as _;
+use page_protocol::requests::job::ZipOutputFiles;
+use page_protocol::submit::{JobUpdate, PageError};
 use std::rc::Rc;
-use wasm_bindgen::JsCast as _;
 use yew::prelude::*;
 
 enum ZipState {
@@ -31,29 +33,25 @@ pub(super) fn SaveFiles(SaveFilesProps { update, is_main }: &SaveFilesProps) -> 
     let texts = use_texts();
     let submitter = use_submitter();
     let state = use_state(|| ZipState::Idle);
-    {
-        let (submitter, state) = (submitter.clone(), state.setter());
-        use_effect_with(update.view.job_id, move |id| {
-            let name = format!("result-{}.zip", short_id(*id));
-            let subscription = submitter.subscribe(move |message, attached| match message {
-                FromSubmitter::Zipping { done } => state.set(ZipState::Packing(*done)),
-                FromSubmitter::Zip => {
-                    browser::download_blob(&name, attached.unchecked_ref());
-                    state.set(ZipState::Idle);
-                }
-                FromSubmitter::Failed {
-                    what: RequestKind::Zip,
-                    error,
-                } => state.set(ZipState::Failed(error.clone())),
-                _ => {}
-            });
-            move || drop(subscription)
-        });
-    }
+    let task = use_task();
+    let id = update.view.job_id;
     let setter = state.setter();
     let onclick = on_download(&submitter.clone(), move || {
         setter.set(ZipState::Packing(0));
-        submitter.send(&ToSubmitter::SaveFiles);
+        let mut call = submitter.call(&ZipOutputFiles);
+        let setter = setter.clone();
+        task.start(async move {
+            while let Some(done) = call.next().await {
+                setter.set(ZipState::Packing(done));
+            }
+            match call.await {
+                Ok(zip) => {
+                    browser::download_blob(&format!("result-{}.zip", short_id(id)), &zip.0);
+                    setter.set(ZipState::Idle);
+                }
+                Err(error) => setter.set(ZipState::Failed(error)),
+            }
+        });
     });
     let count = update.output_files;
     html! {

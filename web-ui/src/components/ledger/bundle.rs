@@ -11,16 +11,15 @@ use crate::components::icon::{IconName, state_mark};
 use crate::components::selection_policy::JobPolicy;
 use crate::components::submit::{chosen_files, listed_files};
 use crate::ledger::policies;
+use crate::polling::use_task;
 use crate::route::Route;
 use crate::shell::link::PageLink;
-use crate::submitter::use_submitter;
+use crate::submitter::{Submitter, use_submitter};
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{
-    BundleCheck, BundleFacts, FromSubmitter, PageError, RequestKind, ToSubmitter,
-};
-use std::cell::Cell;
+use page_protocol::call::Attachment;
+use page_protocol::requests::ledger::CheckBundle;
+use page_protocol::submit::{BundleCheck, BundleFacts, PageError};
 use std::rc::Rc;
-use wasm_bindgen::JsValue;
 use web_sys::{File, HtmlInputElement};
 use yew::prelude::*;
 
@@ -87,28 +86,9 @@ pub(crate) fn Bundle() -> Html {
 fn use_check() -> (BundleState, Callback<Vec<File>>) {
     let submitter = use_submitter();
     let state = use_state(|| BundleState::Empty);
-    let newest = use_memo((), |()| (Cell::new(0_u32), Cell::new(String::new())));
-    {
-        let (submitter, newest, state) = (submitter.clone(), Rc::clone(&newest), state.setter());
-        use_effect_with((), move |()| {
-            // Starts the worker now: a bundle may be dropped when the server is gone.
-            submitter.start();
-            let subscription = submitter.subscribe(move |message, _| match message {
-                FromSubmitter::Bundle { number, check } if *number == newest.0.get() => {
-                    state.set(BundleState::Checked {
-                        name: newest.1.take(),
-                        check: Rc::new(check.clone()),
-                    });
-                }
-                FromSubmitter::Failed {
-                    what: RequestKind::Worker,
-                    error,
-                } => state.set(BundleState::Failed(error.clone())),
-                _ => {}
-            });
-            move || drop(subscription)
-        });
-    }
+    let task = use_task();
+    // Starts the worker now: a bundle may be dropped when the server is gone.
+    use_effect_with(submitter.clone(), Submitter::start);
     let setter = state.setter();
     let check = Callback::from(move |files: Vec<File>| {
         if files.is_empty() {
@@ -119,14 +99,22 @@ fn use_check() -> (BundleState, Callback<Vec<File>>) {
             return;
         }
         let names: Vec<_> = files.iter().map(File::name).collect();
-        let (number, name) = (newest.0.get().wrapping_add(1), names.join(" + "));
-        newest.0.set(number);
-        newest.1.set(name.clone());
-        setter.set(BundleState::Checking { name });
-        let policies = policies();
-        let request = ToSubmitter::CheckBundle { number, policies };
-        let files: Vec<JsValue> = files.into_iter().map(JsValue::from).collect();
-        submitter.send_with_files(&request, &files);
+        let name = names.join(" + ");
+        setter.set(BundleState::Checking { name: name.clone() });
+        let call = submitter.call(&CheckBundle {
+            files: Attachment::list(files),
+            policies: policies(),
+        });
+        let setter = setter.clone();
+        task.start(async move {
+            setter.set(match call.await {
+                Ok(check) => BundleState::Checked {
+                    name,
+                    check: Rc::new(check),
+                },
+                Err(error) => BundleState::Failed(error),
+            });
+        });
     });
     ((*state).clone(), check)
 }

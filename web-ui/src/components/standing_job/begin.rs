@@ -1,6 +1,5 @@
 //! Lets a job of this browser's key run again for each new version of its data.
 
-use super::action::{ActionState, use_action};
 use super::bounds::use_bounds;
 use crate::api::{self, Remote};
 use crate::components::compute::helped::program_name;
@@ -11,8 +10,10 @@ use crate::components::submit::select::Select;
 use crate::polling::{retry, spawn_effect};
 use crate::route::Route;
 use crate::shell::link::PageLink;
+use crate::submitter::{ActionState, use_action};
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{OutputsDraft, StandingJobDraft, StandingJobRequest};
+use page_protocol::requests::data::StandingJobAction;
+use page_protocol::submit::{OutputsDraft, StandingJobDraft};
 use shared::api::Page;
 use shared::api::sources::SourceJob;
 use shared::ids::SubmitterKey;
@@ -77,7 +78,8 @@ fn Form(FormProps { name, jobs }: &FormProps) -> Html {
         everybody: false,
     });
     let (bounds, fields) = use_bounds();
-    let (action, act) = use_action();
+    let action = use_action();
+    let state = action.state().clone();
     let options = jobs.iter().map(|job| job_option(&texts, job));
     let options: Vec<(AttrValue, AttrValue)> = options.collect();
     let first = options.first().map(|(id, _)| id.to_string());
@@ -97,11 +99,11 @@ fn Form(FormProps { name, jobs }: &FormProps) -> Html {
         }),
         _ => None,
     };
-    let is_ready = draft.is_some() && action != ActionState::Running;
+    let is_ready = draft.is_some() && !action.is_running();
     let begin = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
         if let Some(draft) = draft.clone() {
-            act.emit(StandingJobRequest::Begin(Box::new(draft)));
+            action.run(&StandingJobAction::Begin(Box::new(draft)));
         }
     });
     let choose = {
@@ -117,7 +119,7 @@ fn Form(FormProps { name, jobs }: &FormProps) -> Html {
             { fields }
             { output_fields(&texts, &outputs, wrong_name) }
             <button id="begin-now" class="primary" disabled={!is_ready}>{ texts.say("standing-begin-now") }</button>
-            { render(&texts, &action) }
+            { render(&texts, &state) }
         </form>
     }
 }
@@ -176,7 +178,7 @@ fn render(texts: &Texts, action: &ActionState) -> Html {
     match action {
         ActionState::Idle => Html::default(),
         ActionState::Running => html! { <p role="status">{ texts.say("standing-acting") }</p> },
-        ActionState::Recorded => {
+        ActionState::Done => {
             let query = Some((AttrValue::from("whose"), AttrValue::from("standing")));
             html! {
                 <p role="status" id="standing-begun">

@@ -1,29 +1,21 @@
 //! The standing jobs of this browser's key, with buttons to renew and to end them.
 
-use super::action::{ActionState, use_action};
 use super::bounds::use_bounds;
 use super::words::{newest_run, standing_problem, standing_runs, standing_state};
 use crate::components::compute::helped::program_name;
 use crate::components::error::ErrorBox;
 use crate::components::focus::use_focus_after_press;
-use crate::polling::while_visible;
 use crate::route::Route;
 use crate::shell::link::PageLink;
-use crate::submitter::use_submitter;
+use crate::submitter::{Latest, use_action, use_polled_answer};
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{
-    FromSubmitter, PageError, RequestKind, StandingJobEvent, StandingJobRequest, ToSubmitter,
-};
+use page_protocol::requests::data::{ListStandingJobs, StandingJobAction};
 use shared::api::standing_jobs::{StandingJobProblem, StandingJobState, StandingJobView};
 use shared::ids::{StandingJobId, SubmitterKey};
-use std::cell::RefCell;
 use yew::prelude::*;
 
 /// Time between two requests, ms.
 const REFRESH_MS: u32 = 10_000;
-
-/// The standing jobs, and why the last request failed. `None` until they are known.
-type Known = (Option<Vec<StandingJobView>>, Option<PageError>);
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct StandingJobsProps {
@@ -34,12 +26,25 @@ pub(crate) struct StandingJobsProps {
 #[component]
 pub(crate) fn StandingJobs(StandingJobsProps { own_key }: &StandingJobsProps) -> Html {
     let texts = use_texts();
-    let (action, on_act) = use_action();
-    let (standing_jobs, error) = use_standing_jobs(*own_key, action == ActionState::Recorded);
+    let action = use_action();
+    let on_act = {
+        let action = action.clone();
+        Callback::from(move |request: StandingJobAction| action.run(&request))
+    };
+    let Latest {
+        answer: standing_jobs,
+        error,
+    } = use_polled_answer(
+        REFRESH_MS,
+        *own_key,
+        Some(ListStandingJobs),
+        action.is_done(),
+    );
+    let standing_jobs = standing_jobs.as_deref();
     let renewed = use_state(|| None::<StandingJobId>);
     {
         let renewed = renewed.setter();
-        use_effect_with(action == ActionState::Recorded, move |is_recorded| {
+        use_effect_with(action.is_done(), move |is_recorded| {
             if *is_recorded {
                 renewed.set(None);
             }
@@ -53,7 +58,7 @@ pub(crate) fn StandingJobs(StandingJobsProps { own_key }: &StandingJobsProps) ->
     };
     let place = use_node_ref();
     let is_open = |standing: &&StandingJobView| standing.state != StandingJobState::Ended;
-    let (open, ended): (Vec<_>, Vec<_>) = standing_jobs.iter().flatten().partition(is_open);
+    let (open, ended): (Vec<_>, Vec<_>) = standing_jobs.into_iter().flatten().partition(is_open);
     // The button is gone once it was pressed.
     let without_button = ended
         .iter()
@@ -62,9 +67,9 @@ pub(crate) fn StandingJobs(StandingJobsProps { own_key }: &StandingJobsProps) ->
     let pressed = use_focus_after_press(place.clone(), without_button);
     let on_end = on_act.reform(move |standing: StandingJobId| {
         pressed.emit(());
-        StandingJobRequest::Cancel { standing }
+        StandingJobAction::Cancel { standing }
     });
-    let is_acting = action == ActionState::Running;
+    let is_acting = action.is_running();
     let item = |standing: &StandingJobView| {
         let form = (*renewed == Some(standing.standing_id)).then(|| {
             html! { <Renew standing={standing.clone()} on_act={on_act.clone()} /> }
@@ -110,7 +115,7 @@ pub(crate) fn StandingJobs(StandingJobsProps { own_key }: &StandingJobsProps) ->
     };
     html! {
         <section class="stack" id="standing-jobs" aria-label={texts.say("standing-jobs")} tabindex="-1" ref={place}>
-            if let ActionState::Failed(error) = action {
+            if let Some(error) = action.error() {
                 <ErrorBox {error} is_final=true />
             }
             if let Some(error) = error {
@@ -177,51 +182,10 @@ fn buttons(
     }
 }
 
-/// The standing jobs of a key. They are asked for again while the page is visible, and when
-/// `is_changed` changes.
-#[hook]
-fn use_standing_jobs(key: Option<SubmitterKey>, is_changed: bool) -> Known {
-    let submitter = use_submitter();
-    let known = use_state(Known::default);
-    {
-        let (submitter, setter) = (submitter.clone(), known.setter());
-        use_effect_with(key, move |key| {
-            let latest = RefCell::new(Known::default());
-            setter.set(Known::default());
-            let subscription = submitter.subscribe(move |message, _| {
-                let mut latest = latest.borrow_mut();
-                match message {
-                    FromSubmitter::StandingJob(StandingJobEvent::Listed(standing_jobs)) => {
-                        *latest = (Some(standing_jobs.clone()), None);
-                    }
-                    FromSubmitter::Failed {
-                        what: RequestKind::StandingJobs | RequestKind::Worker,
-                        error,
-                    } => latest.1 = Some(error.clone()),
-                    _ => return,
-                }
-                setter.set(latest.clone());
-            });
-            let polling = key.is_some().then(|| {
-                while_visible(REFRESH_MS, move || {
-                    submitter.send(&ToSubmitter::StandingJob(StandingJobRequest::List));
-                })
-            });
-            move || drop((polling, subscription))
-        });
-    }
-    use_effect_with((key, is_changed), move |(key, _)| {
-        if key.is_some() {
-            submitter.send(&ToSubmitter::StandingJob(StandingJobRequest::List));
-        }
-    });
-    (*known).clone()
-}
-
 #[derive(Properties, PartialEq)]
 struct RenewProps {
     standing: StandingJobView,
-    on_act: Callback<StandingJobRequest>,
+    on_act: Callback<StandingJobAction>,
 }
 
 /// Form that signs a standing job again with new bounds.
@@ -241,7 +205,7 @@ fn Renew(RenewProps { standing, on_act }: &RenewProps) -> Html {
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             if let Some(bounds) = bounds {
-                on_act.emit(StandingJobRequest::Renew {
+                on_act.emit(StandingJobAction::Renew {
                     standing,
                     bounds,
                     upgrade,

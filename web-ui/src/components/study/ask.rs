@@ -2,14 +2,15 @@
 
 use super::figures::{Shown, table};
 use super::inputs::{Draft, Field, Kind, checkbox, on_submit, use_draft};
-use super::request::{Answered, ShownStudy, StudyProps, ask, use_request};
+use super::request::{ShownStudy, StudyProps, use_request};
 use super::total::{SEED, saved_seed};
 use crate::browser;
 use crate::components::submit::select::Select;
 use crate::submitter::Submitter;
 use crate::texts::{Texts, use_texts};
+use page_protocol::requests::sums::{AskQuestion, EstimateTotal, NewSeed};
 use page_protocol::submit::{ErrorCode, PageError};
-use page_protocol::sum::{Estimate, StudyPage, StudyRequest, SumAnswer, SumRequest};
+use page_protocol::sum::{Estimate, StudyPage};
 use shared::ids::DAY_MS;
 use shared::sum::Statistic;
 use shared::sum::form::{Asked, Bins, Form, Histogram, Statistics, Values};
@@ -62,7 +63,10 @@ pub(crate) fn Ask(StudyProps { study }: &StudyProps) -> Html {
         let (study, estimating) = (study.clone(), estimating.clone());
         use_effect_with(now.asked(), move |asked| match asked.clone() {
             Some(asked) => estimating.send(
-                study.request(StudyRequest::Estimate(asked)),
+                &EstimateTotal {
+                    study: study.address(),
+                    asked,
+                },
                 Callback::noop(),
             ),
             None => estimating.clear(),
@@ -112,7 +116,7 @@ pub(crate) fn Ask(StudyProps { study }: &StudyProps) -> Html {
                         { Field::new("ask-days", texts.say("study-days"), Kind::Whole(1, 90), &now.days).draw(&draft.edit(|draft, text| draft.days = text)) }
                     </div>
                     { estimating.status(&texts) }
-                    if let Some(SumAnswer::Estimate(found)) = estimating.answer() {
+                    if let Some(found) = estimating.answer() {
                         { estimate(&texts, page, found) }
                     }
                     <p class="note">{ if page.form.options.share_total { texts.say("study-ask-what-shared") } else { texts.say("study-ask-what") } }</p>
@@ -234,13 +238,18 @@ fn statistics(texts: &Texts, form: &Form, draft: &Draft<QuestionDraft>) -> Html 
 }
 
 /// The key for totals is stored first: without it nobody can read the total.
-async fn post(submitter: &Submitter, study: &ShownStudy, draft: QuestionDraft) -> Answered {
-    if saved_seed().is_none()
-        && let SumAnswer::Seed(seed) = ask(submitter, &SumRequest::NewSeed, &[]).await?
-        && saved_seed().is_none()
-    {
-        browser::save(SEED, &seed.to_string());
-        browser::ask_to_persist(|_| {});
+async fn post(
+    submitter: &Submitter,
+    study: &ShownStudy,
+    draft: QuestionDraft,
+) -> Result<(), PageError> {
+    if saved_seed().is_none() {
+        let seed = submitter.call(&NewSeed).await?;
+        // Another tab may have stored one meanwhile.
+        if saved_seed().is_none() {
+            browser::save(SEED, &seed.to_string());
+            browser::ask_to_persist(|_| {});
+        }
     }
     let seed = saved_seed()
         .ok_or_else(|| PageError::new(ErrorCode::Browser, "it stores nothing for this site"))?;
@@ -252,15 +261,12 @@ async fn post(submitter: &Submitter, study: &ShownStudy, draft: QuestionDraft) -
         .parse::<u64>()
         .unwrap_or(1)
         .saturating_mul(DAY_MS);
-    ask(
-        submitter,
-        &study.request(StudyRequest::Ask {
-            asked,
-            purpose: draft.purpose,
-            open_ms,
-            seed,
-        }),
-        &[],
-    )
-    .await
+    let request = AskQuestion {
+        study: study.address(),
+        asked,
+        purpose: draft.purpose,
+        open_ms,
+        seed,
+    };
+    submitter.call(&request).await
 }

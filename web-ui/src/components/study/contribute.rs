@@ -4,7 +4,7 @@
 use super::figures::{Shown, table};
 use super::inputs::{Draft, Field, Kind, checkbox, on_submit, use_draft};
 use super::question::QuestionProps;
-use super::request::{ShownStudy, ask, use_request};
+use super::request::{ShownStudy, use_request};
 use super::{file_problem, rules};
 use crate::browser;
 use crate::components::submit::chosen_files;
@@ -12,11 +12,12 @@ use crate::components::submit::select::Select;
 use crate::components::submit::workbooks::{Tables, use_workbooks};
 use crate::texts::{Texts, use_texts};
 use js_sys::Array;
-use page_protocol::sum::{Preview, StudyPage, StudyRequest, SumAnswer};
+use page_protocol::call::Attachment;
+use page_protocol::requests::sums::{Measure, SendReport};
+use page_protocol::sum::{Preview, StudyPage};
 use shared::api::sums::ReportState;
 use shared::job::sweep::TableFormat;
 use shared::sum::form::{Bins, Column, Values};
-use wasm_bindgen::JsValue;
 use web_sys::{Blob, File, HtmlInputElement};
 use yew::prelude::*;
 
@@ -67,14 +68,15 @@ fn AnswerForm(QuestionProps { study, question }: &QuestionProps) -> Html {
             sending.clone(),
             has_declined.setter(),
         );
-        Callback::from(move |file: JsValue| {
+        Callback::from(move |file: Blob| {
             has_declined.set(false);
             sending.clear();
-            let request = study.request(StudyRequest::Measure(id));
-            measuring.run(
-                async move |submitter| ask(&submitter, &request, &[file]).await,
-                Callback::noop(),
-            );
+            let request = Measure {
+                study: study.address(),
+                question: id,
+                file: Attachment(file),
+            };
+            measuring.send(&request, Callback::noop());
         })
     };
     let on_ready = {
@@ -90,10 +92,11 @@ fn AnswerForm(QuestionProps { study, question }: &QuestionProps) -> Html {
         let (study, sending) = (study.clone(), sending.clone());
         Callback::from(move |preview| {
             sending.send(
-                study.request(StudyRequest::Send {
+                &SendReport {
+                    study: study.address(),
                     question: id,
                     preview,
-                }),
+                },
                 study.refresh.clone(),
             );
         })
@@ -128,10 +131,10 @@ fn AnswerForm(QuestionProps { study, question }: &QuestionProps) -> Html {
             if *has_declined {
                 <p class="declined" role="status">{ texts.say("study-nothing-sent") }</p>
             }
-            if let Some(SumAnswer::Measured(Err(problem))) = measuring.answer() {
+            if let Some(Err(problem)) = measuring.answer() {
                 <div class="problem" role="alert">{ file_problem::words(&texts, problem) }<p>{ texts.say("study-nothing-sent") }</p></div>
             }
-            if let Some(SumAnswer::Measured(Ok(preview))) = measuring.answer() {
+            if let Some(Ok(preview)) = measuring.answer() {
                 { consent(&texts, &study.page, preview) }
                 <div class="row">
                     <button type="button" class="primary agree" disabled={is_sent} onclick={send.reform({ let number = preview.number; move |_| number })}>{ texts.say("study-agree") }</button>
@@ -193,7 +196,7 @@ fn row_form(
     id: &str,
     columns: &[Column],
     typed: &Draft<Vec<String>>,
-    (on_typed, measure): (&Callback<()>, &Callback<JsValue>),
+    (on_typed, measure): (&Callback<()>, &Callback<Blob>),
 ) -> Html {
     let field = |((at, column), value): ((usize, &Column), &String)| {
         let (id, on_typed) = (format!("{id}-{at}"), on_typed.clone());
@@ -241,7 +244,7 @@ fn row_form(
     let measure = measure.clone();
     let onsubmit = on_submit(move || {
         if let Ok(blob) = Blob::new_with_str_sequence(&Array::of1(&file.as_str().into())) {
-            measure.emit(blob.into());
+            measure.emit(blob);
         }
     });
     html! {

@@ -2,28 +2,34 @@
 
 use super::inputs::{Field, Kind, keys, lines, on_submit, use_draft};
 use super::labels::Labels;
-use super::request::{Answered, ShownStudy, StudyProps, ask, use_request};
+use super::request::{ShownStudy, StudyProps, use_request};
 use crate::browser;
 use crate::components::address::use_address;
 use crate::submitter::Submitter;
 use crate::texts::use_texts;
-use page_protocol::sum::{StudyRequest, SumAnswer};
+use page_protocol::requests::sums::{ChangeContributors, Invite};
+use page_protocol::submit::PageError;
+use shared::ids::SubmitterKey;
 use yew::prelude::*;
 
 /// Most keys that the list shows.
 pub(super) const MAX_SHOWN: usize = 500;
 
+/// Invitation links, each with its key.
+type Links = Vec<(String, SubmitterKey)>;
+
 #[component]
 pub(crate) fn Contributors(StudyProps { study }: &StudyProps) -> Html {
     let (texts, address) = (use_texts(), use_address());
-    let (inviting, changing) = (use_request(), use_request());
+    let inviting = use_request::<Links>();
+    let changing = use_request();
     let draft = use_draft(|| ("3".to_owned(), String::new()));
     let (names, labels) = (use_draft(String::new), Labels::read(study.page.view.id));
     // Links of earlier requests stay: they cannot be shown again.
     let links = use_draft(String::new);
     {
         let new = match inviting.answer() {
-            Some(SumAnswer::Links(new)) => new
+            Some(new) => new
                 .iter()
                 .map(|(link, key)| {
                     let line = format!("{link}\t{key}\t{}", labels.of(*key));
@@ -31,7 +37,7 @@ pub(crate) fn Contributors(StudyProps { study }: &StudyProps) -> Html {
                 })
                 .collect::<Vec<_>>()
                 .concat(),
-            _ => String::new(),
+            None => String::new(),
         };
         let add = links.edit(|links, new: String| links.push_str(&new));
         use_effect_with(new, move |new| add.emit(new.clone()));
@@ -61,7 +67,11 @@ pub(crate) fn Contributors(StudyProps { study }: &StudyProps) -> Html {
         let (study, changing) = (study.clone(), changing.clone());
         Callback::from(move |(admit, remove)| {
             changing.send(
-                study.request(StudyRequest::Contributors { admit, remove }),
+                &ChangeContributors {
+                    study: study.address(),
+                    admit,
+                    remove,
+                },
                 study.refresh.clone(),
             );
         })
@@ -108,7 +118,7 @@ pub(crate) fn Contributors(StudyProps { study }: &StudyProps) -> Html {
                 <pre id="links" class="tall" tabindex="0"><code>{ shown }</code></pre>
                 <p><button type="button" onclick={save}>{ texts.say("study-save-links") }</button></p>
             }
-            if let Some(SumAnswer::Contributors(contributors)) = changing.answer() {
+            if let Some(contributors) = changing.answer() {
                 <p role="status">{ texts.say_with("study-keys-count", [("count", contributors.len().into())]) }</p>
                 <ul role="list" class="lines" id="keys">
                     for one in contributors.iter().take(MAX_SHOWN).copied() {
@@ -131,19 +141,21 @@ async fn invite(
     url: String,
     count: u32,
     names: &[String],
-) -> Answered {
+) -> Result<Links, PageError> {
     let count = match u32::try_from(names.len()) {
         Ok(0) | Err(_) => count,
         Ok(one_each) => one_each,
     };
-    let request = study.request(StudyRequest::Invite { count, url });
-    let answer = ask(submitter, &request, &[]).await?;
-    if let SumAnswer::Links(links) = &answer {
-        for ((_, key), name) in links.iter().zip(names) {
-            Labels::add(study.page.view.id, *key, name);
-        }
+    let request = Invite {
+        study: study.address(),
+        count,
+        url,
+    };
+    let links = submitter.call(&request).await?;
+    for ((_, key), name) in links.iter().zip(names) {
+        Labels::add(study.page.view.id, *key, name);
     }
-    Ok(answer)
+    Ok(links)
 }
 
 /// The lines of the saved file as the page shows them: each link below its label, if it has one.

@@ -8,7 +8,7 @@ use crate::components::submit::key::{Key, use_key};
 use crate::components::submit::select::Select;
 use crate::texts::{Texts, use_texts};
 use draft::{ColumnDraft, RangeDraft, RulesDraft};
-use page_protocol::sum::SumRequest;
+use page_protocol::requests::sums::CreateStudy;
 use shared::sum::Helper;
 use yew::prelude::*;
 
@@ -50,7 +50,7 @@ pub(crate) fn Create(
             if let Ok(rules) = rules.clone() {
                 let name = rules.name.clone();
                 request.send(
-                    SumRequest::Create(Box::new(rules)),
+                    &CreateStudy(rules),
                     on_created.reform(move |()| name.clone()),
                 );
             }

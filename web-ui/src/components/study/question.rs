@@ -8,7 +8,8 @@ use super::total::Total;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
-use page_protocol::sum::{ShownQuestion, StudyRequest, SumAnswer};
+use page_protocol::requests::sums::{CloseQuestion, ListUnanswered};
+use page_protocol::sum::ShownQuestion;
 use shared::api::sums::{QuestionState, ReportState};
 use shared::sum::form::Asked;
 use yew::prelude::*;
@@ -86,10 +87,11 @@ pub(crate) fn Question(QuestionProps { study, question }: &QuestionProps) -> Htm
         let (study, closing, question) = (study.clone(), closing.clone(), view.id);
         Callback::from(move |_| {
             closing.send(
-                study.request(StudyRequest::Close {
+                &CloseQuestion {
+                    study: study.address(),
                     question,
                     without_total: !has_enough,
-                }),
+                },
                 study.refresh.clone(),
             );
         })
@@ -181,7 +183,10 @@ fn Unanswered(QuestionProps { study, question }: &QuestionProps) -> Html {
         let (study, listing, id) = (study.clone(), listing.clone(), question.view.id);
         Callback::from(move |_| {
             listing.send(
-                study.request(StudyRequest::Unanswered(id)),
+                &ListUnanswered {
+                    study: study.address(),
+                    question: id,
+                },
                 Callback::noop(),
             );
         })
@@ -191,7 +196,7 @@ fn Unanswered(QuestionProps { study, question }: &QuestionProps) -> Html {
         <div class="tight unanswered">
             <p><button type="button" onclick={list}>{ texts.say("study-list-unanswered") }</button></p>
             { listing.status(&texts) }
-            if let Some(SumAnswer::Contributors(contributors)) = listing.answer() {
+            if let Some(contributors) = listing.answer() {
                 <p role="status">{ texts.say_with("study-unanswered-count", [("count", contributors.len().into())]) }</p>
                 <ul role="list" class="lines">
                     for one in contributors.iter().take(MAX_SHOWN) {

@@ -1,27 +1,16 @@
 //! Requests to the submitter worker about private sums, and their state on the page.
 
 use crate::components::error::ErrorBox;
+use crate::polling::{TaskSlot, use_task};
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::{Submitter, use_submitter};
 use crate::texts::Texts;
+use page_protocol::requests::sums::StudyAddress;
 use page_protocol::submit::{ErrorCode, PageError};
-use page_protocol::sum::{StudyPage, StudyRequest, SumAnswer, SumRequest};
-use std::cell::Cell;
+use page_protocol::sum::StudyPage;
 use std::rc::Rc;
-use wasm_bindgen::JsValue;
-use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
-
-pub(crate) type Answered = Result<SumAnswer, PageError>;
-
-pub(crate) async fn ask(
-    submitter: &Submitter,
-    request: &SumRequest,
-    files: &[JsValue],
-) -> Answered {
-    submitter.ask_sum(request, files).await
-}
 
 /// The study that a page shows.
 #[derive(Clone, PartialEq)]
@@ -36,11 +25,10 @@ pub(crate) struct ShownStudy {
 }
 
 impl ShownStudy {
-    pub(super) fn request(&self, request: StudyRequest) -> SumRequest {
-        SumRequest::OfStudy {
+    pub(super) fn address(&self) -> StudyAddress {
+        StudyAddress {
             name: self.page.rules.name.clone(),
             invitation: self.invitation.clone(),
-            request,
         }
     }
 }
@@ -50,77 +38,92 @@ pub(crate) struct StudyProps {
     pub(crate) study: ShownStudy,
 }
 
-/// The newest request of a component. Answers to earlier ones are dropped.
-#[derive(Clone)]
-pub(crate) struct Request {
+enum RequestState<T> {
+    Idle,
+    Running,
+    Answered(Result<T, PageError>),
+}
+
+/// The newest request of a component, with an answer of type `T`. Earlier ones are cancelled.
+pub(super) struct Request<T> {
     submitter: Submitter,
-    /// Whether it runs, and the last answer.
-    state: UseStateHandle<(bool, Option<Rc<Answered>>)>,
-    newest: Rc<Cell<u32>>,
+    state: UseStateHandle<RequestState<T>>,
+    task: TaskSlot,
+}
+
+impl<T> Clone for Request<T> {
+    fn clone(&self) -> Self {
+        Self {
+            submitter: self.submitter.clone(),
+            state: self.state.clone(),
+            task: self.task.clone(),
+        }
+    }
 }
 
 #[hook]
-pub(crate) fn use_request() -> Request {
+pub(super) fn use_request<T>() -> Request<T>
+where
+    T: 'static,
+{
     Request {
         submitter: use_submitter(),
-        state: use_state(|| (false, None)),
-        newest: use_memo((), |()| Cell::new(0)),
+        state: use_state(|| RequestState::Idle),
+        task: use_task(),
     }
 }
 
-impl Request {
+impl<T: 'static> Request<T> {
     pub(super) fn is_running(&self) -> bool {
-        self.state.0
+        matches!(*self.state, RequestState::Running)
     }
 
-    pub(super) fn answer(&self) -> Option<&SumAnswer> {
-        self.state.1.as_deref()?.as_ref().ok()
+    pub(super) fn answer(&self) -> Option<&T> {
+        match &*self.state {
+            RequestState::Answered(Ok(answer)) => Some(answer),
+            _ => None,
+        }
     }
 
     pub(super) fn clear(&self) {
-        self.newest.set(self.newest.get().wrapping_add(1));
-        self.state.set((false, None));
+        self.task.cancel();
+        self.state.set(RequestState::Idle);
     }
 
     /// `on_done` is called unless it fails.
-    pub(super) fn send(&self, request: SumRequest, on_done: Callback<()>) {
-        self.run(
-            async move |submitter| ask(&submitter, &request, &[]).await,
-            on_done,
-        );
+    pub(super) fn send(
+        &self,
+        request: &impl page_protocol::call::Request<Answer = T>,
+        on_done: Callback<()>,
+    ) {
+        let call = self.submitter.call(request);
+        self.run(async move |_| call.await, on_done);
     }
 
     pub(super) fn run(
         &self,
-        work: impl AsyncFnOnce(Submitter) -> Answered + 'static,
+        work: impl AsyncFnOnce(Submitter) -> Result<T, PageError> + 'static,
         on_done: Callback<()>,
     ) {
-        self.clear();
-        self.state.set((true, None));
-        let (this, number) = (self.clone(), self.newest.get());
-        spawn_local(async move {
-            let answered = work(this.submitter.clone()).await;
-            if this.newest.get() == number {
-                let is_done = answered.is_ok();
-                this.state.set((false, Some(Rc::new(answered))));
-                if is_done {
-                    on_done.emit(());
-                }
+        self.state.set(RequestState::Running);
+        let submitter = self.submitter.clone();
+        let setter = self.state.setter();
+        self.task.start(async move {
+            let answer = work(submitter).await;
+            let is_done = answer.is_ok();
+            setter.set(RequestState::Answered(answer));
+            if is_done {
+                on_done.emit(());
             }
         });
     }
 
     /// Says that it runs, or why it has failed.
     pub(super) fn status(&self, texts: &Texts) -> Html {
-        let error = self
-            .state
-            .1
-            .as_deref()
-            .and_then(|answered| answered.as_ref().err());
         html! {
             if self.is_running() {
                 <p class="note soon" role="status">{ texts.say("study-working") }</p>
-            } else if let Some(error) = error {
+            } else if let RequestState::Answered(Err(error)) = &*self.state {
                 <ErrorBox error={error.clone()} is_final=true />
                 if error.code == ErrorCode::NotApproved {
                     <p><PageLink to={Route::Submit}>{ texts.say("study-get-approved") }</PageLink></p>

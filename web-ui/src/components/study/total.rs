@@ -5,7 +5,7 @@ use super::file_problem;
 use super::request::{ShownStudy, use_request};
 use crate::browser;
 use crate::texts::use_texts;
-use page_protocol::sum::{StudyRequest, SumAnswer};
+use page_protocol::requests::sums::OpenTotal;
 use shared::ids::{Digest, QuestionId};
 use shared::job::sweep::TableFormat;
 use shared::sum::Figure;
@@ -33,10 +33,11 @@ pub(super) fn Total(TotalProps { study, id }: &TotalProps) -> Html {
         let (study, request, question) = (study.clone(), request.clone(), *id);
         Callback::from(move |()| {
             request.send(
-                study.request(StudyRequest::Total {
+                &OpenTotal {
+                    study: study.address(),
                     question,
                     seed: saved_seed(),
-                }),
+                },
                 Callback::noop(),
             );
         })
@@ -57,8 +58,8 @@ pub(super) fn Total(TotalProps { study, id }: &TotalProps) -> Html {
         });
     }
     let total = match request.answer() {
-        Some(SumAnswer::Total(Some(total))) => total,
-        Some(_) => return html! { <p class="note">{ texts.say("study-asked-elsewhere") }</p> },
+        Some(Some(total)) => total,
+        Some(None) => return html! { <p class="note">{ texts.say("study-asked-elsewhere") }</p> },
         None => {
             return html! {
                 <>

@@ -16,12 +16,11 @@ use crate::submitter::form::{Change, Form};
 use crate::submitter::function::FunctionLanguage;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{
-    DEFAULT_POLICY, SCRIPT_POLICY, ToSubmitter, command_line, function_file, top_name,
-};
+use page_protocol::call::Attachment;
+use page_protocol::requests::form::UseCommonFile;
+use page_protocol::submit::{DEFAULT_POLICY, SCRIPT_POLICY, command_line, function_file, top_name};
 use shared::api::jobs::Priority;
 use shared::job::ReuseMode;
-use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
 #[component]
@@ -156,8 +155,8 @@ fn SharedFile(props: &PartProps) -> Html {
         Callback::from(move |event: Event| {
             let files = chosen_files(&event.target_unchecked_into());
             let facts = files.first().map(file_facts);
-            let files: Vec<JsValue> = files.into_iter().take(1).map(JsValue::from).collect();
-            submitter.send_with_files(&ToSubmitter::CommonFile, &files);
+            let file = files.into_iter().next().map(Attachment::new);
+            submitter.send(&UseCommonFile(file));
             form.dispatch(Change::Common(facts));
         })
     };

@@ -8,13 +8,17 @@ use crate::components::error::ErrorBox;
 use crate::polling::while_visible;
 use crate::route::Route;
 use crate::site::url_on_its_machine;
-use crate::submitter::{use_failure, use_submitter};
+use crate::submitter::form::{Change, Form};
+use crate::submitter::{Submitter, use_submitter};
 use crate::texts::use_texts;
-use page_protocol::submit::{ErrorCode, PageError, RequestKind, ToSubmitter};
+use page_protocol::requests::account::{ApproveKey, AskToPost, GetPostingRight};
+use page_protocol::submit::{ErrorCode, PageError};
+use shared::api::keys::PostingRight;
 use shared::api::sources::MAX_NOTE_CHARS;
 use shared::ids::SubmitterKey;
 use std::cell::Cell;
 use std::rc::Rc;
+use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 use yew_router::prelude::{use_location, use_navigator};
 
@@ -27,20 +31,24 @@ const CHECK_MS: u32 = 3_000;
 #[component]
 pub(crate) fn Approval(PartProps { form }: &PartProps) -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
     let card = use_key();
     let key = card.key.as_ref().map(|facts| facts.key);
     let is_refused = form.may_post == Some(false);
     // Whether the user has come with the operator's link, or was told to wait.
     let has_waited = use_memo((), |()| Cell::new(false));
-    use_operators_link(&has_waited);
-    let link_error = use_link_error();
+    let error = use_state(|| None::<PageError>);
+    let checker = Checker {
+        submitter: use_submitter(),
+        form: form.dispatcher(),
+        error: error.setter(),
+    };
+    use_operators_link(&checker, &has_waited);
     let note = use_state(String::new);
     // Whether a request of this browser has waited.
     let has_asked = use_memo(key, |_| Cell::new(false));
     // The answer about the link comes first.
     let can_ask = card.is_looked_up() && (form.may_post.is_some() || !has_waited.get());
-    use_checks(can_ask, key, is_refused);
+    use_checks(&checker, can_ask, key, is_refused);
     if !is_refused {
         if form.may_post == Some(true) && has_waited.get() {
             return html! { <p class="notice" id="approved" role="status">{ texts.say("submit-approval-done") }</p> };
@@ -53,16 +61,14 @@ pub(crate) fn Approval(PartProps { form }: &PartProps) -> Html {
     let value = (*note).clone();
     let onsubmit = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
-        submitter.send(&ToSubmitter::AskToPost {
-            note: note.trim().to_owned(),
-        });
+        spawn_local(checker.clone().ask(note.trim().to_owned()));
         // The operator approves this key and no other. The browser's answer changes nothing here.
         browser::ask_to_persist(|_| {});
     });
     html! {
         <section class="panel" id="approval" aria-labelledby="approval-heading">
             <h2 id="approval-heading">{ texts.say("submit-approval") }</h2>
-            if let Some(error) = link_error.filter(|_| form.asked_at_ms.is_none()) {
+            if let Some(error) = (*error).clone().filter(|_| form.asked_at_ms.is_none()) {
                 <ErrorBox {error} />
             }
             <p>{ texts.say("submit-approval-what") }</p>
@@ -89,6 +95,40 @@ pub(crate) fn Approval(PartProps { form }: &PartProps) -> Html {
     }
 }
 
+/// Finds out whether this browser may post, and tells the form.
+#[derive(Clone)]
+struct Checker {
+    submitter: Submitter,
+    form: UseReducerDispatcher<Form>,
+    /// Why the operator's link or a request was refused.
+    error: UseStateSetter<Option<PageError>>,
+}
+
+impl Checker {
+    async fn check(self) {
+        self.show(self.submitter.call(&GetPostingRight).await);
+    }
+
+    async fn ask(self, note: String) {
+        self.show(self.submitter.call(&AskToPost { note }).await);
+    }
+
+    async fn approve(self, code: String) {
+        if let Err(error) = self.submitter.call(&ApproveKey { code }).await {
+            self.show(Err(error));
+        }
+        self.check().await;
+    }
+
+    fn show(&self, answer: Result<PostingRight, PageError>) {
+        match answer {
+            Ok(right) => self.form.dispatch(Change::PostingRight(right)),
+            Err(error) if error.code == ErrorCode::Unreachable => {}
+            Err(error) => self.error.set(Some(error)),
+        }
+    }
+}
+
 /// The command with which the operator approves a key.
 fn approve_line(key: SubmitterKey, site: &str) -> String {
     let url = url_on_its_machine(site);
@@ -105,44 +145,30 @@ fn code_in(hash: &str) -> Option<&str> {
 /// Has this browser approved if its user has opened the link that the server prints for its
 /// operator.
 #[hook]
-fn use_operators_link(has_waited: &Rc<Cell<bool>>) {
-    let submitter = use_submitter();
+fn use_operators_link(checker: &Checker, has_waited: &Rc<Cell<bool>>) {
+    let checker = checker.clone();
     let location = use_location().expect("every page is drawn inside the router");
     let navigator = use_navigator().expect("every page is drawn inside the router");
     let has_waited = Rc::clone(has_waited);
     let code = code_in(location.hash()).map(str::to_owned);
     use_effect_with(code, move |code| {
-        if code.is_some() {
+        if let Some(code) = code {
             has_waited.set(true);
-            let code = code.clone();
-            submitter.send(&ToSubmitter::CheckPosting { code });
+            spawn_local(checker.approve(code.clone()));
             // The code works once, and nobody should copy it with the address.
             navigator.replace(&Route::Submit);
         }
     });
 }
 
-/// Why the operator's link or a request was refused.
-#[hook]
-fn use_link_error() -> Option<PageError> {
-    let error = use_state(|| None::<PageError>);
-    let setter = error.setter();
-    use_failure(RequestKind::Posting, move |error| {
-        if error.code != ErrorCode::Unreachable {
-            setter.set(Some(error));
-        }
-    });
-    (*error).clone()
-}
-
 /// Asks whether the key may post, and again and again while it may not.
 #[hook]
-fn use_checks(can_ask: bool, key: Option<SubmitterKey>, is_refused: bool) {
-    let submitter = use_submitter();
+fn use_checks(checker: &Checker, can_ask: bool, key: Option<SubmitterKey>, is_refused: bool) {
+    let checker = checker.clone();
     use_effect_with(
         (can_ask, key, is_refused),
         move |(can_ask, _, is_refused)| {
-            let check = move || submitter.send(&ToSubmitter::CheckPosting { code: None });
+            let check = move || spawn_local(checker.clone().check());
             if *can_ask {
                 check();
             }

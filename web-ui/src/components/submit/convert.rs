@@ -5,31 +5,20 @@ use super::PartProps;
 use super::select::Select;
 use crate::components::error::ErrorBox;
 use crate::submitter::form::Change;
-use crate::submitter::{use_messages, use_submitter};
+use crate::submitter::use_action;
 use crate::texts::use_texts;
-use page_protocol::submit::{FromSubmitter, InputDraft, PageError, RequestKind, ToSubmitter};
+use page_protocol::requests::form::ConvertInput;
+use page_protocol::submit::InputDraft;
 use shared::job::input::{LegacyEncoding, Remark};
 use yew::prelude::*;
 
 #[component]
 pub(super) fn Convert(PartProps { form }: &PartProps) -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
+    let action = use_action();
+    let is_converting = action.is_running();
+    let error = action.error();
     let chosen = use_state(|| None::<String>);
-    let (is_converting, error) = (use_state(|| false), use_state(|| None::<PageError>));
-    let (set_converting, set_error) = (is_converting.setter(), error.setter());
-    use_messages(move |message, _| {
-        let error = match message {
-            FromSubmitter::Converted { .. } => None,
-            FromSubmitter::Failed {
-                what: RequestKind::Convert,
-                error,
-            } => Some(error.clone()),
-            _ => return,
-        };
-        set_converting.set(false);
-        set_error.set(error);
-    });
     if !matches!(form.draft.input, InputDraft::Files { .. }) {
         return Html::default();
     }
@@ -50,13 +39,17 @@ pub(super) fn Convert(PartProps { form }: &PartProps) -> Html {
     let value = (*chosen)
         .clone()
         .unwrap_or_else(|| guess.label().to_owned());
-    let (encoding, set_converting) = (value.clone(), is_converting.setter());
+    let encoding = value.clone();
     let dispatcher = form.dispatcher();
     let onclick = Callback::from(move |_: MouseEvent| {
         dispatcher.dispatch(Change::Convert);
-        set_converting.set(true);
-        submitter.send(&ToSubmitter::ConvertInput {
+        let encoding = encoding.clone();
+        let request = ConvertInput {
             encoding: encoding.clone(),
+        };
+        let dispatcher = dispatcher.clone();
+        action.run_then(&request, move |files| {
+            dispatcher.dispatch(Change::Converted { encoding, files });
         });
     });
     // Labels of the WHATWG Encoding Standard.
@@ -79,12 +72,12 @@ pub(super) fn Convert(PartProps { form }: &PartProps) -> Html {
             <label for="encoding">{ texts.say("submit-encoding") }</label>
             <div class="row">
                 <Select id="encoding" {value} {options} {on_choose} />
-                <button type="button" id="convert" disabled={*is_converting} {onclick}>{ texts.say("submit-convert") }</button>
-                if *is_converting {
+                <button type="button" id="convert" disabled={is_converting} {onclick}>{ texts.say("submit-convert") }</button>
+                if is_converting {
                     <span class="note" role="status">{ texts.say("submit-converting") }</span>
                 }
             </div>
-            if let Some(error) = (*error).clone() {
+            if let Some(error) = error {
                 <ErrorBox {error} is_final=true />
             }
         </div>

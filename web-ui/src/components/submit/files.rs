@@ -14,9 +14,10 @@ use crate::submitter::form::{Change, Form};
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use js_sys::Array;
-use page_protocol::submit::{ErrorCode, FileFacts, InputDraft, ToSubmitter};
+use page_protocol::call::Attachment;
+use page_protocol::requests::form::UseInputFiles;
+use page_protocol::submit::{ErrorCode, FileFacts, InputDraft};
 use shared::job::input::is_system_file;
-use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{File, HtmlInputElement};
 use yew::prelude::*;
@@ -158,8 +159,8 @@ fn use_take(form: &UseReducerHandle<Form>) -> Callback<Chosen> {
             sorted.insert(at, (name, file));
         }
         let files = sorted.iter().map(|(_, file)| file_facts(file)).collect();
-        let sent: Vec<JsValue> = sorted.into_iter().map(|(_, file)| file.into()).collect();
-        submitter.send_with_files(&ToSubmitter::InputFiles, &sent);
+        let sent = Attachment::list(sorted.into_iter().map(|(_, file)| file));
+        submitter.send(&UseInputFiles(sent));
         dispatcher.dispatch(Change::Files { files, folder });
     })
 }

@@ -9,23 +9,16 @@ use super::upload::guide_link;
 use super::{PartProps, input_value};
 use crate::browser;
 use crate::components::tabs::Tabs;
-use crate::submitter::form::{Change, Form};
+use crate::submitter::form::Change;
 use crate::submitter::function::{Example, FunctionLanguage};
-use crate::submitter::{Submitter, use_submitter};
 use crate::texts::{Texts, use_texts};
 use editor::Editor;
-use page_protocol::submit::{InputDraft, ToSubmitter};
+use page_protocol::submit::InputDraft;
 use python::PythonPackages;
 use yew::prelude::*;
 
 /// Id of the field with the function.
 pub(super) const EDITOR: &str = "function";
-
-/// Chooses a program that runs functions, `NAME@VERSION`.
-pub(super) fn write_function(form: &UseReducerHandle<Form>, submitter: &Submitter, name: String) {
-    form.dispatch(Change::Function(name.clone()));
-    submitter.send(&ToSubmitter::ChooseProgram { name });
-}
 
 #[component]
 pub(super) fn OwnFunction(props: &PartProps) -> Html {
@@ -70,7 +63,6 @@ pub(super) fn OwnFunction(props: &PartProps) -> Html {
 #[component]
 fn Languages(props: &PartProps) -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
     let form = &props.form;
     let language = FunctionLanguage::of(&form.draft);
     let is_offered = |offered: &FunctionLanguage| {
@@ -87,7 +79,7 @@ fn Languages(props: &PartProps) -> Html {
         let form = form.clone();
         Callback::from(move |program: String| {
             if let Some(newest) = form.newest(&program) {
-                write_function(&form, &submitter, newest.name.clone());
+                form.dispatch(Change::Function(newest.name.clone()));
             }
         })
     };

@@ -11,42 +11,38 @@ use crate::components::job::result::file_name;
 use crate::components::job::verdict::message;
 use crate::components::short::short_id;
 use crate::components::waiting::waiting_sentence;
+use crate::polling::{Task, TaskSlot};
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::form::Change;
-use crate::submitter::{Submitter, use_messages, use_submitter};
+use crate::submitter::{Submitter, use_answer, use_submitter};
 use crate::texts::{Texts, use_texts};
+use futures_util::StreamExt as _;
 use js_sys::Array;
+use page_protocol::call::Attachment;
+use page_protocol::requests::form::{UseInputFiles, UseResult};
+use page_protocol::requests::job::{ExportTable, FollowJob, JobEvent, ListJobs};
 use page_protocol::submit::{
-    ErrorCode, FromSubmitter, JobUpdate, PageError, ProgramLine, RequestKind, ResultState,
-    TableExport, ToSubmitter,
+    ErrorCode, JobUpdate, PageError, ProgramLine, ResultState, TableExport,
 };
 use shared::api::jobs::{EarlierResult, JobState, JobView, WaitingReason};
 use shared::ids::JobId;
 use shared::text::plain::plain;
-use std::cell::Cell;
 use std::rc::Rc;
-use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::{Blob, File, FilePropertyBag};
 use yew::prelude::*;
 
 /// What the worker has last said of the earlier job.
 type Report = Result<Rc<JobUpdate>, PageError>;
 
-/// The link to the earlier job, and its result in these three forms. One that it lacks is empty.
-type Taken = (EarlierResult, Vec<File>);
-
 /// Shows nothing to users who have no job with a result to come.
 #[component]
 pub(super) fn InputFrom(props: &PartProps) -> Html {
     let texts = use_texts();
     let jobs = use_own_jobs();
-    let submitter = use_submitter();
     let dispatcher = props.form.dispatcher();
-    let take = Callback::from(move |(earlier, forms): Taken| {
-        let files = forms.iter().take(1).map(file_facts).collect();
-        let sent: Vec<JsValue> = forms.into_iter().map(Into::into).collect();
-        submitter.send_with_files(&ToSubmitter::InputResult(earlier), &sent);
+    let take = Callback::from(move |result: File| {
+        let files = vec![file_facts(&result)];
         dispatcher.dispatch(Change::Files {
             files,
             folder: None,
@@ -58,7 +54,7 @@ pub(super) fn InputFrom(props: &PartProps) -> Html {
         return Html::default();
     }
     let mut options = vec![option(String::new(), texts.say("submit-from-choose"))];
-    for job in &*jobs {
+    for job in &jobs {
         let name = job_name(
             &texts,
             job,
@@ -153,23 +149,11 @@ fn state(texts: &Texts, report: Option<&Report>) -> Html {
 
 /// The newest jobs of this browser's key that have a result, or may get one.
 #[hook]
-fn use_own_jobs() -> UseStateHandle<Vec<JobView>> {
-    let submitter = use_submitter();
-    let card = use_key();
-    let jobs = use_state(Vec::<JobView>::new);
-    let setter = jobs.setter();
-    use_messages(move |message, _| {
-        if let FromSubmitter::Jobs { jobs: listed, .. } = message {
-            let usable = listed.iter().filter(|job| may_have_result(job));
-            setter.set(usable.cloned().collect());
-        }
-    });
-    use_effect_with(card.key.as_ref().map(|facts| facts.key), move |key| {
-        if key.is_some() {
-            submitter.send(&ToSubmitter::Jobs);
-        }
-    });
-    jobs
+fn use_own_jobs() -> Vec<JobView> {
+    let key = use_key().key.map(|facts| facts.key);
+    let listed = use_answer(key.map(|_| ListJobs), key);
+    let jobs = listed.answer.iter().flat_map(|listed| &listed.jobs);
+    jobs.filter(|job| may_have_result(job)).cloned().collect()
 }
 
 /// The result of a rerun is part of its parent's.
@@ -178,116 +162,107 @@ fn may_have_result(job: &JobView) -> bool {
     !is_cut_short && !job.outputs_expired && job.deleted_at_ms.is_none() && job.parent.is_none()
 }
 
-/// Has the worker follow a job, as its own page does. `on_result` gets the result once it is whole.
+/// Has the worker follow a job, as its own page does. `on_result` gets the result once it is whole,
+/// and the worker has it as the form's input.
 #[hook]
-fn use_result(job: Option<JobId>, on_result: Callback<Taken>) -> Option<Report> {
+fn use_result(job: Option<JobId>, on_result: Callback<File>) -> Option<Report> {
     let submitter = use_submitter();
     let report = use_state(|| None::<Report>);
     let setter = report.setter();
     use_effect_with(job, move |job| {
         setter.set(None);
-        let subscription = job.map(|job_id| {
-            // The worker has its own list of the input files.
-            submitter.send(&ToSubmitter::InputFiles);
-            let number = submitter.next_number();
-            let subscription =
-                submitter.subscribe(listener(submitter.clone(), number, setter, on_result));
-            submitter.send(&ToSubmitter::OpenJob {
-                number,
-                job_id,
-                link: None,
-            });
-            subscription
-        });
-        move || {
-            if subscription.is_some() {
-                submitter.send(&ToSubmitter::CloseJob);
-            }
-            drop(subscription);
-        }
+        let following =
+            job.map(|id| Task::spawn(Box::pin(follow(submitter, id, setter, on_result))));
+        move || drop(following)
     });
     (*report).clone()
 }
 
-/// Takes the worker's messages about the job that is opened with this number.
-fn listener(
+async fn follow(
     submitter: Submitter,
-    number: u32,
-    setter: UseStateSetter<Option<Report>>,
-    on_result: Callback<Taken>,
-) -> impl Fn(&FromSubmitter, &JsValue) + 'static {
-    // Messages before `Opened` are about the job that was open before.
-    let is_open = Cell::new(false);
-    let result = Cell::new(None::<Taken>);
+    id: JobId,
+    report: UseStateSetter<Option<Report>>,
+    on_result: Callback<File>,
+) {
+    // The worker has its own list of the input files.
+    submitter.send(&UseInputFiles(Vec::new()));
+    let mut events = submitter.call(&FollowJob { id, link: None });
     // The bytes come only once, and a doubt about them may end later.
-    let held = Cell::new(JsValue::UNDEFINED);
-    let ask_for = move |export| {
-        let columns = Vec::new();
-        submitter.send(&ToSubmitter::Spreadsheet { export, columns });
-    };
-    move |message: &FromSubmitter, attached: &JsValue| match message {
-        FromSubmitter::Opened { number: opened } => is_open.set(*opened == number),
-        FromSubmitter::Job(update) if is_open.get() => {
-            let earlier = held.take();
-            let bytes = if attached.is_undefined() {
-                earlier
-            } else {
-                attached.clone()
-            };
-            if let Some((earlier, file)) = whole_result(update, &bytes) {
-                result.set(Some((earlier, vec![file])));
-                ask_for(TableExport::NextStage);
-            } else {
-                held.set(bytes);
-                setter.set(Some(Ok(Rc::new((**update).clone()))));
+    let mut bytes = None;
+    // A newer result replaces one that is still being converted.
+    let taking = TaskSlot::default();
+    while let Some(event) = events.next().await {
+        match event {
+            JobEvent::Update { update, result } => {
+                bytes = result.or(bytes);
+                let Some((earlier, file)) = whole_result(&update, bytes.as_ref()) else {
+                    report.set(Some(Ok(Rc::new(*update))));
+                    continue;
+                };
+                bytes = None;
+                let submitter = submitter.clone();
+                let report = report.clone();
+                let on_result = on_result.clone();
+                taking.start(async move {
+                    match take_result(&submitter, earlier, &file).await {
+                        Ok(()) => on_result.emit(file),
+                        Err(error) => report.set(Some(Err(error))),
+                    }
+                });
             }
-        }
-        FromSubmitter::Spreadsheet(TableExport::NextStage) => {
-            if let Some((earlier, mut forms)) = result.take() {
-                forms.truncate(1);
-                forms.extend(converted_file(attached, &forms));
-                result.set(Some((earlier, forms)));
-                ask_for(TableExport::NextValues);
+            JobEvent::OnlyProgress => {
+                report.set(Some(Err(PageError::new(ErrorCode::NotFound, ""))));
             }
+            JobEvent::Failed(error) => report.set(Some(Err(error))),
+            _ => {}
         }
-        FromSubmitter::Spreadsheet(TableExport::NextValues) => match result.take() {
-            Some((earlier, mut forms)) if forms.len() == 2 => {
-                forms.extend(converted_file(attached, &forms));
-                on_result.emit((earlier, forms));
-            }
-            // This answers a request about an earlier state of the result.
-            waiting => result.set(waiting),
-        },
-        FromSubmitter::OnlyProgress if is_open.get() => {
-            setter.set(Some(Err(PageError::new(ErrorCode::NotFound, ""))));
-        }
-        FromSubmitter::Failed {
-            what: RequestKind::Job | RequestKind::Spreadsheet,
-            error,
-        } if is_open.get() => setter.set(Some(Err(error.clone()))),
-        _ => {}
     }
+    let Err(error) = events.await;
+    report.set(Some(Err(error)));
 }
 
 /// A result that is in doubt or may still change is no input.
-fn whole_result(update: &JobUpdate, attached: &JsValue) -> Option<(EarlierResult, File)> {
+fn whole_result(update: &JobUpdate, bytes: Option<&Attachment>) -> Option<(EarlierResult, File)> {
     let earlier = update.as_input.clone()?;
     if update.verdict.is_doubted() || update.repair.may_change {
         return None;
     }
-    Some((earlier, file_of(attached, &file_name(update))?))
+    Some((earlier, file_of(&bytes?.0, &file_name(update))?))
 }
 
-/// Another form of the result that `forms` begin with. Its name has no ending, which would say how
-/// to read it.
-fn converted_file(attached: &JsValue, forms: &[File]) -> Option<File> {
-    let name = forms.first()?.name();
-    let name = name.split('.').next()?;
-    file_of(attached, name).or_else(|| File::new_with_blob_sequence(&Array::new(), name).ok())
+/// Makes the result of the open job the form's input, in all its forms.
+async fn take_result(
+    submitter: &Submitter,
+    earlier: EarlierResult,
+    result: &File,
+) -> Result<(), PageError> {
+    // The other forms have no ending, which would say how to read them.
+    let name = result.name();
+    let name = name.split('.').next().unwrap_or_default();
+    let mut other_forms = Vec::new();
+    for format in [TableExport::NextStage, TableExport::NextValues] {
+        let request = ExportTable {
+            format,
+            columns: Vec::new(),
+        };
+        let file = match submitter.call(&request).await? {
+            Some(Attachment(bytes)) => file_of(&bytes, name),
+            None => File::new_with_blob_sequence(&Array::new(), name).ok(),
+        };
+        let file = file.ok_or_else(|| PageError::new(ErrorCode::Browser, "no file can be made"))?;
+        other_forms.push(Attachment::new(file));
+    }
+    let result = Attachment::new(result.clone());
+    submitter
+        .call(&UseResult {
+            earlier,
+            result,
+            other_forms,
+        })
+        .await
 }
 
-fn file_of(attached: &JsValue, name: &str) -> Option<File> {
-    let bytes = attached.dyn_ref::<Blob>()?;
+fn file_of(bytes: &Blob, name: &str) -> Option<File> {
     let options = FilePropertyBag::new();
     options.set_type(&bytes.type_());
     File::new_with_blob_sequence_and_options(&Array::of1(bytes), name, &options).ok()

@@ -3,12 +3,15 @@
 use crate::browser;
 use crate::components::error::ErrorBox;
 use crate::components::key_file::key_file_button;
+use crate::polling::spawn_effect;
 use crate::submitter::form::KeyCard;
-use crate::submitter::use_submitter;
+use crate::submitter::{Action, use_action, use_submitter};
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{FromSubmitter, RequestKind, ToSubmitter};
+use futures_util::StreamExt as _;
+use page_protocol::requests::account::{
+    ExportKey, ForgetSeed, ImportKey, LoadKey, MakeKey, UseEarlierKey, WatchKey,
+};
 use page_protocol::volunteer::KeyStorage;
-use std::cell::RefCell;
 use yew::prelude::*;
 
 /// The key as the worker reports it. Asks the worker when a component first uses it.
@@ -16,32 +19,38 @@ use yew::prelude::*;
 pub(crate) fn use_key() -> KeyCard {
     let submitter = use_submitter();
     let card = use_state(KeyCard::default);
-    {
-        let setter = card.setter();
-        use_effect_with((), move |()| {
-            let latest = RefCell::new(KeyCard::default());
-            let subscription = submitter.subscribe(move |message, _| {
-                let mut latest = latest.borrow_mut();
-                match message {
-                    FromSubmitter::Key(key) => {
-                        latest.key.clone_from(key);
-                        latest.is_known = true;
-                        latest.error = None;
-                    }
-
-                    FromSubmitter::Failed {
-                        what: RequestKind::Key | RequestKind::Worker,
-                        error,
-                    } => latest.error = Some(error.clone()),
-                    _ => return,
-                }
-                setter.set(latest.clone());
-            });
-            submitter.send(&ToSubmitter::LookAtKey);
-            move || drop(subscription)
-        });
-    }
+    let setter = card.setter();
+    use_effect_with((), move |()| {
+        let mut keys = submitter.call(&WatchKey);
+        let loading = submitter.call(&LoadKey);
+        spawn_effect(Box::pin(async move {
+            if let Err(error) = loading.await {
+                setter.set(KeyCard {
+                    error: Some(error),
+                    ..KeyCard::default()
+                });
+            }
+            // Even after an error, the user may load a key from a file.
+            while let Some(key) = keys.next().await {
+                setter.set(KeyCard {
+                    key,
+                    is_known: true,
+                    error: None,
+                });
+            }
+        }))
+    });
     (*card).clone()
+}
+
+/// A click handler that downloads the key file.
+pub(crate) fn on_save_key(action: &Action) -> Callback<MouseEvent> {
+    let action = action.clone();
+    Callback::from(move |_| {
+        action.run_then(&ExportKey, |text| {
+            browser::download("manyhands-submitter.key", &text);
+        });
+    })
 }
 
 #[derive(Properties, PartialEq)]
@@ -55,23 +64,23 @@ pub(crate) struct KeyProps {
 #[component]
 pub(crate) fn Key(KeyProps { card, can_make }: &KeyProps) -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
+    let action = use_action();
     let make = {
-        let submitter = submitter.clone();
+        let action = action.clone();
         Callback::from(move |_: MouseEvent| {
-            submitter.send(&ToSubmitter::MakeKey);
+            action.run(&MakeKey);
             // Losing the key means losing the results. The browser's answer changes nothing here.
             browser::ask_to_persist(|_| {});
         })
     };
     let load = {
-        let submitter = submitter.clone();
+        let action = action.clone();
         // The worker reports what is wrong with the file.
         key_file_button(
             "load-submitter-key",
             texts.say("submit-key-load"),
             move |text| {
-                submitter.send(&ToSubmitter::ImportKey { text });
+                action.run(&ImportKey { text });
                 browser::ask_to_persist(|_| {});
             },
         )
@@ -95,9 +104,9 @@ pub(crate) fn Key(KeyProps { card, can_make }: &KeyProps) -> Html {
                         if key.can_save {
                             <p>{ if key.is_saved { texts.say("submit-key-saved") } else { texts.say("submit-key-save-now") } }</p>
                             <div class="row">
-                                <button type="button" id="save-submitter-key" onclick={submitter.on_click(ToSubmitter::ExportKey)}>{ texts.say("submit-key-save") }</button>
+                                <button type="button" id="save-submitter-key" onclick={on_save_key(&action)}>{ texts.say("submit-key-save") }</button>
                                 if key.is_saved {
-                                    <button type="button" id="submitter-key-is-safe" onclick={submitter.on_click(ToSubmitter::ForgetSeed)}>{ texts.say("submit-key-safe") }</button>
+                                    <button type="button" id="submitter-key-is-safe" onclick={action.on_click(ForgetSeed)}>{ texts.say("submit-key-safe") }</button>
                                 }
                             </div>
                         }
@@ -112,13 +121,13 @@ pub(crate) fn Key(KeyProps { card, can_make }: &KeyProps) -> Html {
                         { for key.earlier.iter().map(|key| html! {
                             <li>
                                 <code>{ key.to_string() }</code>{ " " }
-                                <button type="button" class="quiet" onclick={submitter.on_click(ToSubmitter::UseEarlierKey { key: *key })}>{ texts.say("submit-key-use-earlier") }</button>
+                                <button type="button" class="quiet" onclick={action.on_click(UseEarlierKey(*key))}>{ texts.say("submit-key-use-earlier") }</button>
                             </li>
                         }) }
                     </ul>
                 </details>
             }
-            if let Some(error) = card.error.clone() {
+            if let Some(error) = action.error().or_else(|| card.error.clone()) {
                 <ErrorBox {error} />
             }
         </div>

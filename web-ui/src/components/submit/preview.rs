@@ -7,13 +7,12 @@ use super::time::sizing_note;
 use crate::components::bytes::bytes;
 use crate::components::error::{ErrorBox, error_sentence};
 use crate::components::object_url::use_image_url;
+use crate::polling::use_task;
 use crate::submitter::form::Form;
-use crate::submitter::{use_messages, use_submitter};
+use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{
-    ErrorCode, FromSubmitter, InputDraft, PageError, RequestKind, SplitFacts, ToSubmitter,
-};
-use wasm_bindgen::JsCast as _;
+use page_protocol::requests::form::PreviewPicture;
+use page_protocol::submit::{ErrorCode, InputDraft, PageError, SplitFacts};
 use web_sys::Blob;
 use yew::prelude::*;
 
@@ -172,18 +171,7 @@ pub(super) fn PicturePreview(PartProps { form }: &PartProps) -> Html {
     let texts = use_texts();
     let submitter = use_submitter();
     let picture = use_state(|| PictureState::Drawing);
-    let setter = picture.setter();
-    use_messages(move |message, attached| match message {
-        FromSubmitter::PicturePreview => {
-            let blob = attached.dyn_ref::<Blob>().cloned();
-            setter.set(blob.map_or(PictureState::Missing, PictureState::Drawn));
-        }
-        FromSubmitter::Failed {
-            what: RequestKind::PicturePreview,
-            error,
-        } if error.code != ErrorCode::Stopped => setter.set(PictureState::Missing),
-        _ => {}
-    });
+    let task = use_task();
     // The picture stays while the user types a title.
     let shown = (
         form.draft.program.clone(),
@@ -197,10 +185,19 @@ pub(super) fn PicturePreview(PartProps { form }: &PartProps) -> Html {
         move |(shown, is_prepared, is_wrong)| {
             if *is_wrong {
                 drawn.take();
+                task.cancel();
                 setter.set(PictureState::Missing);
             } else if *is_prepared && drawn.replace(Some(shown.clone())).as_ref() != Some(shown) {
                 setter.set(PictureState::Drawing);
-                submitter.send(&ToSubmitter::PreviewPicture);
+                let call = submitter.call(&PreviewPicture);
+                task.start(async move {
+                    match call.await {
+                        Ok(Some(picture)) => setter.set(PictureState::Drawn(picture.0)),
+                        // The user has changed the draft meanwhile.
+                        Err(error) if error.code == ErrorCode::Stopped => {}
+                        Ok(None) | Err(_) => setter.set(PictureState::Missing),
+                    }
+                });
             }
         },
     );

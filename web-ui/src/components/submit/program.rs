@@ -2,7 +2,7 @@
 
 use super::PartProps;
 use super::args::Args;
-use super::function::{OwnFunction, write_function};
+use super::function::OwnFunction;
 use super::preview::PicturePreview;
 use super::select::Select;
 use super::task_files::TaskFiles;
@@ -15,9 +15,8 @@ use crate::components::icon::{Icon, IconName};
 use crate::components::tabs::Tabs;
 use crate::submitter::form::{Change, Form};
 use crate::submitter::function::FunctionLanguage;
-use crate::submitter::use_submitter;
 use crate::texts::{Texts, lang_of_words, use_texts};
-use page_protocol::submit::{ProgramChoice, ProgramFacts, ProgramLine, ToSubmitter};
+use page_protocol::submit::{ProgramChoice, ProgramFacts, ProgramLine};
 use yew::prelude::*;
 
 /// Tabs: a published program or an uploaded one, and a function.
@@ -27,17 +26,15 @@ const OWN: &str = "own";
 #[component]
 pub(crate) fn Program(props: &PartProps) -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
     let form = &props.form;
     let choose = {
-        let (form, submitter) = (form.clone(), submitter.clone());
+        let form = form.dispatcher();
         Callback::from(move |name: String| {
             if name.is_empty() {
                 form.dispatch(Change::Program(ProgramChoice::None));
                 return;
             }
-            form.dispatch(Change::Program(ProgramChoice::Published(name.clone())));
-            submitter.send(&ToSubmitter::ChooseProgram { name });
+            form.dispatch(Change::Program(ProgramChoice::Published(name)));
         })
     };
     let is_own = form.draft.own_function().is_some();
@@ -46,7 +43,7 @@ pub(crate) fn Program(props: &PartProps) -> Html {
     let choose_kind = {
         let (form, choose) = (form.clone(), choose.clone());
         Callback::from(move |kind: String| match &function {
-            Some(name) if kind == OWN => write_function(&form, &submitter, name.clone()),
+            Some(name) if kind == OWN => form.dispatch(Change::Function(name.clone())),
             _ => choose.emit(String::new()),
         })
     };

@@ -7,7 +7,8 @@ use super::{PartProps, input_value};
 use crate::components::file_button::FileButton;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use page_protocol::submit::ToSubmitter;
+use page_protocol::call::Attachment;
+use page_protocol::requests::form::UseSweepFile;
 use web_sys::File;
 use yew::prelude::*;
 
@@ -23,7 +24,7 @@ pub(super) fn Sweep(props: &PartProps) -> Html {
         let file = files.pop();
         (draft.sweep_file, draft.sweep_sheet) = (file.as_ref().map(File::name), sheet);
         if let Some(file) = file {
-            submitter.send_with_files(&ToSubmitter::SweepFile, &[file.into()]);
+            submitter.send(&UseSweepFile(Attachment::new(file)));
         }
     });
     let workbooks = use_workbooks("sweep-sheet".to_owned(), true, on_ready);

@@ -7,8 +7,9 @@ use crate::components::bytes::bytes;
 use crate::components::file_button::FileButton;
 use crate::submitter::{Submitter, use_submitter};
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{Draft, FileFacts, InputDraft, ToSubmitter, top_name};
-use wasm_bindgen::JsValue;
+use page_protocol::call::Attachment;
+use page_protocol::requests::form::UseTaskFiles;
+use page_protocol::submit::{Draft, FileFacts, InputDraft, top_name};
 use web_sys::File;
 use yew::prelude::*;
 
@@ -107,8 +108,10 @@ fn add(submitter: &Submitter, draft: &mut Draft, files: Vec<File>) {
         .map(|file| file.name.clone())
         .collect();
     draft.task_files.extend(added);
-    let files: Vec<JsValue> = files.into_iter().map(JsValue::from).collect();
-    submitter.send_with_files(&ToSubmitter::TaskFiles { kept }, &files);
+    submitter.send(&UseTaskFiles {
+        kept,
+        added: Attachment::list(files),
+    });
 }
 
 /// A chosen file or folder, with a button that removes it.

@@ -7,9 +7,10 @@ use crate::components::icon::{IconName, state_mark};
 use crate::submitter::form::Change;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{ProgramChoice, ToSubmitter, UploadFacts};
+use page_protocol::call::Attachment;
+use page_protocol::requests::form::UseModule;
+use page_protocol::submit::{ProgramChoice, UploadFacts};
 use shared::program::caveat::Caveat;
-use wasm_bindgen::JsValue;
 use web_sys::File;
 use yew::prelude::*;
 
@@ -38,8 +39,8 @@ pub(super) fn OwnModule(props: &PartProps) -> Html {
                 module: file_facts(module),
                 manifest: files.get(1).map(file_facts),
             }));
-            let files: Vec<JsValue> = files.into_iter().take(2).map(JsValue::from).collect();
-            submitter.send_with_files(&ToSubmitter::CheckModule, &files);
+            // The form loads the program only after this handler has ended.
+            submitter.send(&UseModule(Attachment::list(files.into_iter().take(2))));
         })
     };
     let choose = FileButton {

@@ -3,15 +3,17 @@
 use super::drawing::Drawing;
 use crate::browser;
 use crate::components::job::known::KnownJob;
-use crate::polling::AttentionListener;
+use crate::polling::{AttentionListener, Task};
 use crate::submitter::form::KeyCard;
-use crate::submitter::{Submitter, Subscription, use_submitter};
-use page_protocol::submit::{ErrorCode, FromSubmitter, PageError, RequestKind, ToSubmitter};
+use crate::submitter::{Call, use_submitter};
+use futures_util::StreamExt as _;
+use page_protocol::call::ByteProgress;
+use page_protocol::requests::job::{FollowJob, JobEvent, SetHidden};
+use page_protocol::submit::{ErrorCode, PageError};
 use shared::ids::JobId;
 use shared::program::picture::PictureShape;
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::rc::Rc;
-use wasm_bindgen::prelude::*;
 use web_sys::Blob;
 use yew::prelude::*;
 
@@ -22,52 +24,42 @@ pub(super) struct JobPageState {
     pub(super) result: Option<Blob>,
     /// Why the page has nothing newer, or nothing at all.
     pub(super) error: Option<PageError>,
-    /// Why the last action failed.
-    pub(super) act_error: Option<PageError>,
-    /// Progress of an upload: bytes sent, and all bytes.
-    pub(super) uploading: Option<(u64, u64)>,
-    pub(super) is_duplicated: bool,
+    /// Why the job was posted without what everybody should see of it.
+    pub(super) listing_error: Option<PageError>,
+    pub(super) uploading: Option<ByteProgress>,
+    /// Whether the last download did not begin, because the result or its verdict had changed.
+    pub(super) is_download_refused: bool,
 }
 
 impl JobPageState {
-    /// Takes a message of the worker. Returns whether it changed anything.
-    fn apply(&mut self, message: &FromSubmitter, result: Option<Blob>) -> bool {
-        match message {
-            FromSubmitter::Job(update) => {
-                self.job.update = Some(Rc::new((**update).clone()));
+    /// Returns whether the event has changed anything.
+    fn apply(&mut self, event: JobEvent) -> bool {
+        match event {
+            JobEvent::Update { update, result } => {
+                self.job.update = Some(Rc::new(*update));
                 self.job.is_visit = false;
-                self.result = result.or_else(|| self.result.take());
+                if let Some(result) = result {
+                    self.result = Some(result.0);
+                }
                 self.error = None;
                 self.uploading = None;
             }
-            FromSubmitter::Progress(progress) => {
-                self.job.progress = Some(Rc::new((**progress).clone()));
+            JobEvent::Progress(progress) => {
+                self.job.progress = Some(Rc::new(*progress));
                 self.clear_silence();
             }
             // It comes with each poll.
-            FromSubmitter::OnlyProgress => {
+            JobEvent::OnlyProgress => {
                 let was_visit = std::mem::replace(&mut self.job.is_visit, true);
                 return self.clear_silence() || !was_visit;
             }
-            FromSubmitter::Uploading {
-                done_bytes,
-                total_bytes,
-            } => self.uploading = Some((*done_bytes, *total_bytes)),
-            FromSubmitter::Duplicated => self.is_duplicated = true,
-            FromSubmitter::ListingRecorded => self.act_error = None,
-            FromSubmitter::Failed { what, error } => match what {
-                RequestKind::Job | RequestKind::Worker => self.error = Some(error.clone()),
-                RequestKind::Cancel | RequestKind::Duplicate => {
-                    self.act_error = Some(error.clone());
-                }
-                // The job was just posted, without what everybody shall see. Later the form for
-                // that says it.
-                RequestKind::Listing if self.job.update.is_none() => {
-                    self.act_error = Some(error.clone());
-                }
-                _ => return false,
-            },
-            _ => return false,
+            // It is drawn first.
+            JobEvent::Part(_) => return false,
+            JobEvent::Uploading(progress) => self.uploading = Some(progress),
+            JobEvent::NotListed(error) => self.listing_error = Some(error),
+            JobEvent::Listed => self.listing_error = None,
+            JobEvent::Rechecked { still_holds } => self.is_download_refused = !still_holds,
+            JobEvent::Failed(error) => self.error = Some(error),
         }
         true
     }
@@ -120,24 +112,6 @@ impl JobPageState {
     }
 }
 
-/// The page that shows the newest state.
-struct Shown {
-    latest: RefCell<JobPageState>,
-    setter: UseStateSetter<JobPageState>,
-    /// Whether the page still shows this job.
-    is_open: Cell<bool>,
-}
-
-impl Shown {
-    /// Draws the page again if `change` returns that it changed anything.
-    fn update(&self, change: impl FnOnce(&mut JobPageState) -> bool) {
-        let has_changed = change(&mut self.latest.borrow_mut());
-        if has_changed && self.is_open.get() {
-            self.setter.set(self.latest.borrow().clone());
-        }
-    }
-}
-
 /// Follows the job while the page is open. Starts again when another key is loaded.
 #[hook]
 pub(super) fn use_job(id: JobId, card: &KeyCard, link: Option<String>) -> JobPageState {
@@ -152,110 +126,51 @@ pub(super) fn use_job(id: JobId, card: &KeyCard, link: Option<String>) -> JobPag
             .then(|| card.key.as_ref().map(|key| key.key));
         use_effect_with((id, key, link), move |(id, key, link)| {
             setter.set(JobPageState::default());
-            let open = key.map(|_| OpenPage::new(submitter, setter, *id, link.clone()));
-            move || drop(open)
+            let request = FollowJob {
+                id: *id,
+                link: link.clone(),
+            };
+            let following =
+                key.map(|_| Task::spawn(Box::pin(follow(submitter.call(&request), setter))));
+            move || drop(following)
         });
     }
     (*state).clone()
 }
 
-/// A page that follows its job. Dropping this ends that.
-struct OpenPage {
-    submitter: Submitter,
-    shown: Rc<Shown>,
-    _subscription: Subscription,
-}
-
-impl OpenPage {
-    fn new(
-        submitter: Submitter,
-        setter: UseStateSetter<JobPageState>,
-        job_id: JobId,
-        link: Option<String>,
-    ) -> Self {
-        let shown = Rc::new(Shown {
-            latest: RefCell::default(),
-            setter,
-            is_open: Cell::new(true),
-        });
-        let number = submitter.next_number();
-        let subscription = submitter.subscribe(listener(number, Rc::clone(&shown)));
-        submitter.send(&ToSubmitter::OpenJob {
-            number,
-            job_id,
-            link,
-        });
-        Self {
-            submitter,
-            shown,
-            _subscription: subscription,
-        }
-    }
-}
-
-impl Drop for OpenPage {
-    fn drop(&mut self) {
-        self.shown.is_open.set(false);
-        self.submitter.send(&ToSubmitter::CloseJob);
-    }
-}
-
-/// Takes the worker's messages about the job that is opened with this number.
-fn listener(number: u32, shown: Rc<Shown>) -> impl Fn(&FromSubmitter, &JsValue) + 'static {
+/// Shows the events of a job until this future is dropped.
+async fn follow(mut events: Call<FollowJob>, setter: UseStateSetter<JobPageState>) {
+    let latest = Rc::new(RefCell::new(JobPageState::default()));
     let drawing = {
-        let shown = Rc::clone(&shown);
+        // Parts that are decoded after the page has left the job must not be shown.
+        let latest = Rc::downgrade(&latest);
+        let setter = setter.clone();
         Drawing::new(move |pixels| {
-            shown.update(|state| {
-                state.job.picture = Some(Rc::new(pixels));
-                true
-            });
+            if let Some(latest) = latest.upgrade() {
+                latest.borrow_mut().job.picture = Some(Rc::new(pixels));
+                setter.set(latest.borrow().clone());
+            }
         })
     };
-    let opening = Opening {
-        number,
-        is_done: Cell::new(false),
+    let show = |event| {
+        let has_changed = latest.borrow_mut().apply(event);
+        if has_changed {
+            setter.set(latest.borrow().clone());
+        }
     };
-    move |message: &FromSubmitter, attached: &JsValue| {
-        if !opening.lets_in(message) {
-            return;
+    while let Some(event) = events.next().await {
+        if let JobEvent::Part(part) = event {
+            drawing.add(part.0);
+            continue;
         }
-        let file = attached.dyn_ref::<Blob>().cloned();
-        if let FromSubmitter::Part { .. } = message {
-            if let Some(part) = file {
-                drawing.add(part);
-            }
-            return;
-        }
-        shown.update(|state| state.apply(message, file));
-        let shape = shown.latest.borrow().shape();
+        show(event);
+        let shape = latest.borrow().shape();
         if let Some(shape) = shape {
             drawing.set_shape(shape);
         }
     }
-}
-
-/// Tells messages about the job of this page from those about the job that was open before. Some of
-/// them are still on their way when a page opens.
-struct Opening {
-    number: u32,
-    is_done: Cell<bool>,
-}
-
-impl Opening {
-    /// Whether a message is for this page.
-    fn lets_in(&self, message: &FromSubmitter) -> bool {
-        match message {
-            FromSubmitter::Opened { number } => {
-                self.is_done.set(*number == self.number);
-                false
-            }
-            FromSubmitter::Failed {
-                what: RequestKind::Worker,
-                ..
-            } => true,
-            _ => self.is_done.get(),
-        }
-    }
+    let Err(error) = events.await;
+    show(JobEvent::Failed(error));
 }
 
 /// Tells the worker whether anybody can see the page. While nobody can, it asks the server less
@@ -265,8 +180,7 @@ fn use_attention() {
     let submitter = use_submitter();
     use_effect_with((), move |()| {
         let tell = move || {
-            let hidden = browser::document().hidden();
-            submitter.send(&ToSubmitter::Hidden { hidden });
+            submitter.send(&SetHidden(browser::document().hidden()));
         };
         tell();
         let listener = AttentionListener::new(tell);
@@ -279,7 +193,7 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    fn progress(state: &str) -> FromSubmitter {
+    fn progress(state: &str) -> JobEvent {
         let tasks = json!({
             "waiting": 0, "running": 0, "voted": 0, "accepted": 0, "stored": 3, "failed": 0,
         });
@@ -291,51 +205,26 @@ mod tests {
         let progress = json!({
             "job": job, "reruns": 0, "squares": "+++", "tasks_per_square": 1, "helpers": [],
         });
-        FromSubmitter::Progress(serde_json::from_value(progress).unwrap())
+        JobEvent::Progress(serde_json::from_value(progress).unwrap())
     }
 
     #[test]
     fn the_big_screen_reports_a_silent_server_until_it_answers_or_the_job_is_shown_whole() {
-        let failed = |code| FromSubmitter::Failed {
-            what: RequestKind::Job,
-            error: PageError::new(code, ""),
-        };
+        let failed = |code| JobEvent::Failed(PageError::new(code, ""));
         let mut state = JobPageState::default();
-        for (message, shown) in [
+        for (event, shown) in [
             (progress("running"), None),
-            (FromSubmitter::OnlyProgress, None),
+            (JobEvent::OnlyProgress, None),
             (failed(ErrorCode::Unreachable), Some(ErrorCode::Unreachable)),
-            (FromSubmitter::OnlyProgress, None),
+            (JobEvent::OnlyProgress, None),
             (failed(ErrorCode::Busy), Some(ErrorCode::Busy)),
             (progress("complete"), None),
             (failed(ErrorCode::Unreachable), None),
             (failed(ErrorCode::Deleted), Some(ErrorCode::Deleted)),
         ] {
-            assert!(state.apply(&message, None), "{message:?} changes the page");
-            assert_eq!(state.stale(), shown, "{message:?}");
+            assert!(state.apply(event.clone()), "{event:?} changes the page");
+            assert_eq!(state.stale(), shown, "{event:?}");
         }
-        assert!(!state.apply(&FromSubmitter::OnlyProgress, None));
-    }
-
-    #[test]
-    fn a_page_ignores_what_the_worker_said_of_the_job_before() {
-        let opening = Opening {
-            number: 7,
-            is_done: Cell::new(false),
-        };
-        let part = FromSubmitter::Part { task: 1 };
-        let failed = |what| FromSubmitter::Failed {
-            what,
-            error: PageError::new(ErrorCode::Browser, ""),
-        };
-        assert!(!opening.lets_in(&part) && !opening.lets_in(&failed(RequestKind::Job)));
-        assert!(
-            opening.lets_in(&failed(RequestKind::Worker)),
-            "no job opens"
-        );
-        opening.lets_in(&FromSubmitter::Opened { number: 6 });
-        assert!(!opening.lets_in(&part), "the page was opened twice");
-        opening.lets_in(&FromSubmitter::Opened { number: 7 });
-        assert!(opening.lets_in(&part));
+        assert!(!state.apply(JobEvent::OnlyProgress));
     }
 }

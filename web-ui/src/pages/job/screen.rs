@@ -13,10 +13,11 @@ use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
 use crate::site::SiteAddress;
-use crate::submitter::use_submitter;
+use crate::submitter::use_answer;
 use crate::texts::{Texts, use_texts};
 use crate::wake_lock::use_wake_lock;
-use page_protocol::submit::{ErrorCode, FromSubmitter, RequestKind, ToSubmitter};
+use page_protocol::requests::tools::{DrawQrCode, QrCode};
+use page_protocol::submit::ErrorCode;
 use shared::ids::{JobId, UnixMs};
 use std::collections::BTreeMap;
 use yew::prelude::*;
@@ -134,7 +135,7 @@ struct JoinProps {
 #[component]
 fn Join(JoinProps { text }: &JoinProps) -> Html {
     let texts = use_texts();
-    let code = use_code(text.clone());
+    let code = use_answer(Some(DrawQrCode { text: text.clone() }), ());
     let label = texts.say_with("job-screen-code", [("address", text.as_str().into())]);
     // People copy the address from the wall. A line ends after a slash, not within the name.
     let parts = text
@@ -142,52 +143,14 @@ fn Join(JoinProps { text }: &JoinProps) -> Html {
         .map(|part| html! { <>{ part }<wbr /></> });
     html! {
         <>
-            { match code {
-                QrState::Waiting => Html::default(),
-                QrState::Drawn(side, path) => html! {
-                    <svg class="qr" id="qr" viewBox={format!("0 0 {side} {side}")} role="img" aria-label={label} shape-rendering="crispEdges"><path d={path} /></svg>
-                },
-                QrState::Failed => html! { <p role="alert">{ texts.say("job-screen-no-code") }</p> },
-            } }
+            if code.error.is_some() {
+                <p role="alert">{ texts.say("job-screen-no-code") }</p>
+            } else if let Some(QrCode { side, path }) = code.answer.as_deref() {
+                <svg class="qr" id="qr" viewBox={format!("0 0 {side} {side}")} role="img" aria-label={label} shape-rendering="crispEdges"><path d={path.clone()} /></svg>
+            }
             <p>{ texts.say("job-screen-join") }<strong id="screen-address">{ for parts }</strong></p>
         </>
     }
-}
-
-/// The QR code that the worker draws.
-#[derive(Debug, Clone, PartialEq, Eq)]
-enum QrState {
-    Waiting,
-    /// Its side and its path.
-    Drawn(u32, String),
-    Failed,
-}
-
-#[hook]
-fn use_code(text: String) -> QrState {
-    let submitter = use_submitter();
-    let code = use_state(|| QrState::Waiting);
-    let setter = code.setter();
-    use_effect_with(text, move |wanted| {
-        let text = wanted.clone();
-        let subscription = submitter.subscribe(move |message, _| match message {
-            FromSubmitter::Qr {
-                text: of,
-                side,
-                path,
-            } if *of == text => setter.set(QrState::Drawn(*side, path.clone())),
-            FromSubmitter::Failed {
-                what: RequestKind::Qr,
-                ..
-            } => setter.set(QrState::Failed),
-            _ => {}
-        });
-        submitter.send(&ToSubmitter::Qr {
-            text: wanted.clone(),
-        });
-        move || drop(subscription)
-    });
-    (*code).clone()
 }
 
 #[cfg(test)]

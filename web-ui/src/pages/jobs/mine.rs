@@ -5,24 +5,17 @@ use super::programs::program_notice;
 use super::table::{JobTable, Row};
 use crate::components::error::ErrorBox;
 use crate::components::submit::key::Key;
-use crate::polling::while_visible;
 use crate::submitter::form::KeyCard;
-use crate::submitter::{use_messages, use_submitter};
+use crate::submitter::{use_answer, use_polled_answer};
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{FromSubmitter, PageError, ProgramLine, RequestKind, ToSubmitter};
+use page_protocol::requests::form::ListPrograms;
+use page_protocol::requests::job::ListJobs;
+use page_protocol::submit::ProgramLine;
 use shared::api::jobs::JobView;
-use std::cell::RefCell;
 use yew::prelude::*;
 
 /// Time between two requests, ms.
 const REFRESH_MS: u32 = 5_000;
-
-#[derive(Debug, Clone, Default, PartialEq)]
-struct JobListState {
-    /// The jobs, and whether there are more. `None` while they load.
-    jobs: Option<(Vec<JobView>, bool)>,
-    error: Option<PageError>,
-}
 
 #[derive(Properties, PartialEq)]
 pub(super) struct MyJobsProps {
@@ -33,10 +26,13 @@ pub(super) struct MyJobsProps {
 #[component]
 pub(super) fn MyJobs(MyJobsProps { card, filter }: &MyJobsProps) -> Html {
     let texts = use_texts();
-    let state = use_jobs(card.key.as_ref().map(|key| key.key.to_string()));
-    let mut listed = state.jobs.iter().flat_map(|(jobs, _)| jobs);
+    let key = card.key.as_ref().map(|facts| facts.key);
+    let state = use_polled_answer(REFRESH_MS, key, Some(ListJobs), ());
+    let mut listed = state.answer.iter().flat_map(|listed| &listed.jobs);
+    // Jobs without a title are named after their programs.
     let has_untitled = listed.any(|job| job.title.is_empty());
-    let programs = use_programs(has_untitled);
+    let programs = use_answer(has_untitled.then_some(ListPrograms), ());
+    let programs = programs.answer.unwrap_or_default();
     let has_no_key = card.is_known && card.key.is_none();
     let is_key_unreadable = !card.is_known && card.error.is_some();
     // A new key must be saved. A visitor without a key needs none yet.
@@ -46,12 +42,12 @@ pub(super) fn MyJobs(MyJobsProps { card, filter }: &MyJobsProps) -> Html {
             if let Some(error) = state.error.clone() {
                 <ErrorBox {error} />
             }
-            { match &state.jobs {
+            { match &state.answer {
                 _ if has_no_key => no_jobs(&texts),
                 None if state.error.is_some() || is_key_unreadable => Html::default(),
                 None => html! { <p role="status" class="note">{ texts.say("jobs-loading") }</p> },
-                Some((jobs, _)) if jobs.is_empty() => no_jobs(&texts),
-                Some((jobs, is_truncated)) => list(&texts, jobs, &programs, *is_truncated, filter),
+                Some(listed) if listed.jobs.is_empty() => no_jobs(&texts),
+                Some(listed) => list(&texts, &listed.jobs, &programs, listed.is_truncated, filter),
             } }
             <details open={needs_attention}>
                 <summary>{ texts.say("jobs-key") }<small>{ texts.say("jobs-key-what") }</small></summary>
@@ -95,58 +91,4 @@ fn list(
             }
         </>
     }
-}
-
-/// The server's programs, asked for once they are needed. Empty without an answer.
-#[hook]
-fn use_programs(is_needed: bool) -> UseStateHandle<Vec<ProgramLine>> {
-    let submitter = use_submitter();
-    let programs = use_state(Vec::<ProgramLine>::new);
-    let setter = programs.setter();
-    use_messages(move |message, _| {
-        if let FromSubmitter::Programs(lines) = message {
-            setter.set(lines.clone());
-        }
-    });
-    use_effect_with(is_needed, move |is_needed| {
-        if *is_needed {
-            submitter.send(&ToSubmitter::Programs);
-        }
-    });
-    programs
-}
-
-/// The jobs of a key, updated while the page is visible.
-#[hook]
-fn use_jobs(key: Option<String>) -> JobListState {
-    let submitter = use_submitter();
-    let state = use_state(JobListState::default);
-    {
-        let setter = state.setter();
-        use_effect_with(key, move |key| {
-            let latest = RefCell::new(JobListState::default());
-            setter.set(JobListState::default());
-            let subscription = submitter.subscribe(move |message, _| {
-                let mut latest = latest.borrow_mut();
-                match message {
-                    FromSubmitter::Jobs { jobs, truncated } => {
-                        latest.jobs = Some((jobs.clone(), *truncated));
-                        latest.error = None;
-                    }
-                    FromSubmitter::Failed {
-                        what: RequestKind::Jobs | RequestKind::Worker,
-                        error,
-                    } => latest.error = Some(error.clone()),
-                    _ => return,
-                }
-                setter.set(latest.clone());
-            });
-            let polling = key.is_some().then(|| {
-                submitter.send(&ToSubmitter::Jobs);
-                while_visible(REFRESH_MS, move || submitter.send(&ToSubmitter::Jobs))
-            });
-            move || drop((polling, subscription))
-        });
-    }
-    (*state).clone()
 }

@@ -11,7 +11,8 @@ use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use page_protocol::submit::{FromSubmitter, PageError, ToSubmitter};
+use page_protocol::requests::tools::LinkDevice;
+use page_protocol::submit::PageError;
 use shared::api::accounts::{AccountView, DeviceView};
 use shared::ids::AccountSecret;
 use wasm_bindgen_futures::spawn_local;
@@ -134,12 +135,7 @@ fn LinkButton(props: &LinkButtonProps) -> Html {
         is_busy.set(true);
         spawn_local(async move {
             let former = read_own().await.and_then(|account| account.team);
-            let request = ToSubmitter::LinkDevice(secret);
-            let answer = submitter.ask(&request, &[], |message, _| match message {
-                FromSubmitter::DeviceLinked(answer) => Some(answer.clone()),
-                _ => None,
-            });
-            let answer = answer.await.flatten();
+            let answer = submitter.call(&LinkDevice(secret)).await;
             if let Ok(key) = answer {
                 save_link(key, secret);
                 // The server keeps the team of an account, and the browser that of a lone device.

@@ -6,7 +6,8 @@ use crate::components::submit::store_input;
 use crate::route::Route;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use page_protocol::submit::{ErrorCode, PageError, ProjectRequest};
+use page_protocol::requests::projects::UpdateProject;
+use page_protocol::submit::{ErrorCode, PageError};
 use shared::api::projects::{
     ChangeProject, MAX_NAME_CHARS, MAX_TITLE_CHARS, Project, ProjectTexts,
 };
@@ -118,8 +119,11 @@ pub(super) fn use_change(
         let (name, submitter, on_saved) = (name.clone(), submitter.clone(), on_saved.clone());
         let (answer, is_sending) = (answer.setter(), is_sending.clone());
         spawn_local(async move {
-            let request = ProjectRequest::Change(name.clone(), change);
-            let result = submitter.ask_project(&request).await;
+            let request = UpdateProject {
+                name: name.clone(),
+                change,
+            };
+            let result = submitter.call(&request).await;
             is_sending.replace(false);
             if result.is_ok() {
                 on_saved.emit(name);

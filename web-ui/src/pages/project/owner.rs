@@ -10,7 +10,7 @@ use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::ProjectRequest;
+use page_protocol::requests::projects::GetProjectRisk;
 use shared::api::nodes::ProjectRisk;
 use shared::api::projects::{ChangeProject, MAX_UPDATE_CHARS, ProjectView};
 use std::rc::Rc;
@@ -35,8 +35,8 @@ pub(super) fn Owner(OwnerProps { view, on_saved }: &OwnerProps) -> Html {
     let facts = key.filter(|facts| facts.key == project.owner_key);
     let owned = facts.as_ref().map(|_| project.name.clone());
     let risk = use_polled(owned, async move |name: Option<String>| {
-        let request = ProjectRequest::Risk(name?);
-        Some(submitter.ask_project::<ProjectRisk>(&request).await.ok())
+        let request = GetProjectRisk { name: name? };
+        Some(submitter.call(&request).await.ok())
     });
     let text = use_state(String::new);
     let typed = text.setter();

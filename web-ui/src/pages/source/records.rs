@@ -4,8 +4,6 @@ use crate::api::{self, NotRead};
 use crate::browser;
 use crate::components::data::facts::is_for_everybody;
 use crate::polling::{pause, spawn_effect};
-use crate::submitter::use_submitter;
-use page_protocol::submit::{SourceRequest, ToSubmitter};
 use shared::api::Page;
 use shared::api::sources::{Readers, SourceJob, SourceView, VersionView};
 use shared::ids::SubmitterKey;
@@ -13,7 +11,7 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 /// Time between two requests, ms.
-const REFRESH_MS: u32 = 10_000;
+pub(super) const REFRESH_MS: u32 = 10_000;
 /// Versions and jobs on a page of their lists.
 const PAGE: u32 = 10;
 
@@ -91,34 +89,24 @@ impl Reducible for Latest {
 }
 
 /// What the server says, and why the last request failed. Read again while the page is visible, and
-/// at once after a change or when `pages` names others. If only some keys may read the source, the
-/// worker asks each time what this browser's key may do.
+/// at once after a change or when `pages` names others.
 #[hook]
 pub(super) fn use_records(
     name: &str,
-    key: Option<SubmitterKey>,
     changes: u32,
     pages: &ListPages,
 ) -> (Option<Records>, Option<NotRead>) {
-    let submitter = use_submitter();
     let latest = use_reducer(Latest::default);
     let (dispatcher, name) = (latest.dispatcher(), name.to_owned());
-    use_effect_with((key, changes, pages.clone()), move |(key, _, pages)| {
-        let (key, pages) = (*key, pages.clone());
+    use_effect_with((changes, pages.clone()), move |(_, pages)| {
+        let pages = pages.clone();
         spawn_effect(Box::pin(async move {
             let mut is_loaded = false;
             loop {
                 // Load once even if the page is opened in the background.
                 if !is_loaded || !browser::document().hidden() {
                     let read = Records::read(&name, &pages).await;
-                    if let Ok(records) = &read {
-                        is_loaded = true;
-                        if key.is_some() && records.needs_permission() {
-                            let (name, is_own) = (records.name(), records.belongs_to(key));
-                            let look = SourceRequest::Look { name, is_own };
-                            submitter.send(&ToSubmitter::Source(look));
-                        }
-                    }
+                    is_loaded |= read.is_ok();
                     dispatcher.dispatch(read);
                 }
                 pause(REFRESH_MS).await;

@@ -52,10 +52,7 @@ fn a_conversion_that_ends_after_other_files_were_chosen_does_not_rename_those() 
     };
     let converted = || {
         let (encoding, files) = ("gbk".to_owned(), named("old.txt"));
-        Change::Message(
-            Box::new(FromSubmitter::Converted { encoding, files }),
-            String::new(),
-        )
+        Change::Converted { encoding, files }
     };
     let done = form([choose("old.txt"), Change::Convert, converted()]);
     assert_eq!(done.draft.encoding, "gbk");
@@ -153,22 +150,19 @@ fn editing_an_example_loses_none_of_the_earlier_functions() {
 #[test]
 fn without_a_program_no_answer_of_the_worker_says_that_the_job_can_be_posted() {
     let prepared = |form: &Form| {
-        let message = FromSubmitter::Prepared {
-            number: form.version,
-            split: Box::new(SplitFacts {
-                task_count: 1,
-                total_bytes: 1,
-                limits: shared::job::Limits::default(),
-                longest_bytes: 1,
-                first: Vec::new(),
-                split: "lines:1MiB".to_owned(),
-                source: None,
-                notes: Vec::new(),
-                values: None,
-                pace: page_protocol::submit::TaskEstimate::default(),
-            }),
-        };
-        Change::Message(Box::new(message), String::new())
+        let split = Box::new(SplitFacts {
+            task_count: 1,
+            total_bytes: 1,
+            limits: shared::job::Limits::default(),
+            longest_bytes: 1,
+            first: Vec::new(),
+            split: "lines:1MiB".to_owned(),
+            source: None,
+            notes: Vec::new(),
+            values: None,
+            pace: page_protocol::submit::TaskEstimate::default(),
+        });
+        Change::Preparation(form.version, Preparation::Ready(split))
     };
     let chosen = form([write(JAVASCRIPT)]);
     let change = prepared(&chosen);
@@ -214,8 +208,7 @@ fn the_newest_version_of_a_program_is_offered() {
         python: None,
     };
     let names = ["grep@2.0.0", "wordcount@1.10.0", "wordcount@1.9.1"];
-    let programs = FromSubmitter::Programs(names.map(line).into());
-    let form = form([Change::Message(Box::new(programs), String::new())]);
+    let form = form([Change::ProgramsListed(Ok(names.map(line).into()))]);
     let newest = |name| form.newest(name).map(|line| &*line.name);
     assert_eq!(newest("wordcount"), Some("wordcount@1.10.0"));
     assert_eq!(newest("word"), None);
@@ -223,32 +216,21 @@ fn the_newest_version_of_a_program_is_offered() {
 
 #[test]
 fn data_that_could_not_be_read_is_tried_again_with_another_key() {
-    let told = |form: &Rc<Form>, message: FromSubmitter| {
-        Rc::clone(form).reduce(Change::Message(Box::new(message), String::new()))
-    };
-    let key = || {
-        FromSubmitter::Key(Some(KeyFacts {
-            key: shared::ids::SubmitterKey([1; 32]),
-            storage: page_protocol::volunteer::KeyStorage::Memory,
-            can_save: true,
-            is_saved: false,
-            earlier: Vec::new(),
-        }))
-    };
+    let told = |form: &Rc<Form>, change| Rc::clone(form).reduce(change);
     let mut draft = form([write(JAVASCRIPT)]).draft.clone();
     draft.input = InputDraft::Source {
         source: "logs".to_owned(),
     };
     let chosen = form([write(JAVASCRIPT), Change::Draft(Box::new(draft))]);
-    let same = told(&chosen, key());
+    let same = told(&chosen, Change::Key);
     assert_eq!(same.version, chosen.version, "nothing is wrong");
-    let refusal = FromSubmitter::NotPrepared {
-        number: chosen.version,
-        error: PageError::new(ErrorCode::Refused, ""),
-    };
+    let refusal = Change::Preparation(
+        chosen.version,
+        Preparation::Refused(PageError::new(ErrorCode::Refused, "")),
+    );
     let refused = told(&chosen, refusal);
     assert!(refused.error.is_some());
-    let again = told(&refused, key());
+    let again = told(&refused, Change::Key);
     assert_ne!(again.version, refused.version);
     assert!(again.error.is_none());
 }
@@ -318,9 +300,8 @@ fn a_function_waits_for_its_own_trial_and_after_a_failure_for_a_second_click() {
     let running = Rc::new(running).reduce(Change::Draft(Box::new(titled)));
     let held = running.reduce(Change::Submit);
     let ended = |form: &Rc<Form>, number, code| {
-        let report = Err(PageError::new(code, ""));
-        let message = Box::new(FromSubmitter::Tried { number, report });
-        Rc::clone(form).reduce(Change::Message(message, String::new()))
+        let end = Trial::Broken(PageError::new(code, ""));
+        Rc::clone(form).reduce(Change::TrialEnded(number, end))
     };
     assert_eq!(ended(&held, number - 1, ErrorCode::Browser), held);
     // Volunteers may run what this browser cannot.

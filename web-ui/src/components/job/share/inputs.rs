@@ -3,12 +3,10 @@
 use super::expiry::use_days;
 use crate::components::bytes::bytes;
 use crate::components::copy::CopyField;
-use crate::submitter::{use_messages, use_submitter};
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{
-    FromSubmitter, InputList, PageError, ReuseAnswer, ReuseRequest, ToSubmitter,
-};
-use shared::api::public::{InputReaders, JobLink, SharedInputs};
+use page_protocol::requests::job::InputAccess;
+use page_protocol::submit::InputList;
+use shared::api::public::{InputReaders, SharedInputs};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -22,12 +20,12 @@ pub(super) struct InputSharingProps {
     pub(super) is_public: bool,
     /// Whether the last request has failed.
     pub(super) has_failed: bool,
+    pub(super) on_change: Callback<InputAccess>,
 }
 
 #[component]
 pub(super) fn InputSharing(props: &InputSharingProps) -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
     let shared = &props.shared;
     let (days, days_field) = use_days("inputs-days");
     // `None` until the submitter chooses.
@@ -49,14 +47,15 @@ pub(super) fn InputSharing(props: &InputSharingProps) -> Html {
     };
     let sent = use_state(|| None::<InputReaders>);
     let is_saved = *sent == Some(readers) && readers == shared.readers && !props.has_failed;
-    let onsubmit = Callback::from(move |event: SubmitEvent| {
+    let onsubmit = props.on_change.reform(move |event: SubmitEvent| {
         event.prevent_default();
         sent.set(Some(readers));
-        let request = ReuseRequest::ShareInputs {
-            readers: Some(readers),
-            days: days.filter(|_| readers != InputReaders::Nobody),
+        let days = if readers == InputReaders::Nobody {
+            None
+        } else {
+            days
         };
-        submitter.send(&ToSubmitter::Reuse(request));
+        InputAccess::Set { readers, days }
     });
     html! {
         <details id="share-inputs">
@@ -114,39 +113,4 @@ fn visible(texts: &Texts, list: &InputList) -> Html {
             <p>{ texts.say("inputs-kept") }</p>
         </div>
     }
-}
-
-/// The worker's last answer, and why a later request has failed.
-type Sharing = (Option<(InputList, SharedInputs)>, Option<PageError>);
-
-#[hook]
-pub(super) fn use_sharing() -> Sharing {
-    let submitter = use_submitter();
-    let known = use_state(|| None::<(InputList, SharedInputs)>);
-    let error = use_state(|| None::<PageError>);
-    let look = ToSubmitter::Reuse(ReuseRequest::ShareInputs {
-        readers: None,
-        days: None,
-    });
-    {
-        let (known, error) = (known.setter(), error.setter());
-        let (submitter, look) = (submitter.clone(), look.clone());
-        use_messages(move |message, _| match message {
-            FromSubmitter::Reuse(answer) => match &**answer {
-                ReuseAnswer::Sharing(Ok(sharing)) => {
-                    known.set(Some(sharing.clone()));
-                    error.set(None);
-                }
-                ReuseAnswer::Sharing(Err(why)) => error.set(Some(why.clone())),
-                ReuseAnswer::TaskRun(_) => {}
-            },
-            // Revoking the job's link, or hiding its result, also ends the sharing of its inputs.
-            FromSubmitter::Link(JobLink { link: None, .. }) | FromSubmitter::ListingRecorded => {
-                submitter.send(&look);
-            }
-            _ => {}
-        });
-    }
-    use_effect_with((), move |()| submitter.send(&look));
-    ((*known).clone(), (*error).clone())
 }

@@ -4,9 +4,9 @@ use super::expiry::use_days;
 use crate::components::copy::CopyField;
 use crate::components::error::ErrorBox;
 use crate::components::focus::use_focus_after_press;
-use crate::submitter::{use_messages, use_submitter};
 use crate::texts::use_texts;
-use page_protocol::submit::{FromSubmitter, PageError, RequestKind, ToSubmitter};
+use page_protocol::requests::job::Link;
+use page_protocol::submit::PageError;
 use shared::api::public::JobLink;
 use yew::prelude::*;
 
@@ -17,32 +17,37 @@ pub(super) struct LinkFormProps {
     /// `None` until the server has answered.
     pub(super) link: Option<JobLink>,
     pub(super) error: Option<PageError>,
+    pub(super) on_change: Callback<Link>,
 }
 
 #[component]
-pub(super) fn LinkForm(LinkFormProps { page, link, error }: &LinkFormProps) -> Html {
+pub(super) fn LinkForm(
+    LinkFormProps {
+        page,
+        link,
+        error,
+        on_change,
+    }: &LinkFormProps,
+) -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
     let secret = link.as_ref().and_then(|link| link.link.as_ref());
     let (place, has_link) = (use_node_ref(), secret.is_some());
     let pressed = use_focus_after_press(place.clone(), has_link);
     let (days, days_field) = use_days("link-days");
     let onsubmit = {
-        let (submitter, pressed) = (submitter.clone(), pressed.clone());
-        Callback::from(move |event: SubmitEvent| {
+        let pressed = pressed.clone();
+        on_change.reform(move |event: SubmitEvent| {
             event.prevent_default();
             // Only a new link replaces the button.
             if !has_link {
                 pressed.emit(());
             }
-            let shared = Some(true);
-            submitter.send(&ToSubmitter::Share { shared, days });
+            Link::Share { days }
         })
     };
-    let revoke = Callback::from(move |_: MouseEvent| {
+    let revoke = on_change.reform(move |_: MouseEvent| {
         pressed.emit(());
-        let (shared, days) = (Some(false), None);
-        submitter.send(&ToSubmitter::Share { shared, days });
+        Link::Revoke
     });
     html! {
         <form id="sharing" class="tight" tabindex="-1" ref={place} {onsubmit}>
@@ -65,28 +70,4 @@ pub(super) fn LinkForm(LinkFormProps { page, link, error }: &LinkFormProps) -> H
             }
         </form>
     }
-}
-
-/// The link of the open job, and why the last request has failed.
-#[hook]
-pub(super) fn use_link() -> (Option<JobLink>, Option<PageError>) {
-    let submitter = use_submitter();
-    let (link, error) = (use_state(|| None), use_state(|| None));
-    let (set_link, set_error) = (link.setter(), error.setter());
-    use_messages(move |message, _| match message {
-        FromSubmitter::Link(found) => {
-            set_link.set(Some(found.clone()));
-            set_error.set(None);
-        }
-        FromSubmitter::Failed {
-            what: RequestKind::Link,
-            error,
-        } => set_error.set(Some(error.clone())),
-        _ => {}
-    });
-    let (shared, days) = (None, None);
-    use_effect_with((), move |()| {
-        submitter.send(&ToSubmitter::Share { shared, days });
-    });
-    ((*link).clone(), (*error).clone())
 }

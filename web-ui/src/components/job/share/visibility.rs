@@ -3,11 +3,10 @@
 use crate::components::error::ErrorBox;
 use crate::components::submit::input_value;
 use crate::components::submit::listing::ListingFields;
-use crate::submitter::{use_messages, use_submitter};
+use crate::submitter::use_action;
 use crate::texts::use_texts;
-use page_protocol::submit::{
-    FromSubmitter, JobUpdate, ListingDraft, PageError, RequestKind, ToSubmitter,
-};
+use page_protocol::requests::job::SetListing;
+use page_protocol::submit::{JobUpdate, ListingDraft};
 use shared::api::jobs::MAX_TITLE_CHARS;
 use shared::job::Shown;
 use std::rc::Rc;
@@ -36,14 +35,21 @@ fn shown_now(update: &JobUpdate, project: &str) -> Typed {
 pub(crate) struct VisibilityProps {
     pub(crate) update: Rc<JobUpdate>,
     pub(crate) project: String,
+    pub(crate) on_recorded: Callback<()>,
 }
 
 /// A closed section with the form.
 #[component]
-pub(crate) fn Visibility(VisibilityProps { update, project }: &VisibilityProps) -> Html {
+pub(crate) fn Visibility(
+    VisibilityProps {
+        update,
+        project,
+        on_recorded,
+    }: &VisibilityProps,
+) -> Html {
     let texts = use_texts();
     let signed_at = update.listing.as_ref().map(|listing| listing.time_ms);
-    let posting = use_posting();
+    let posting = use_action();
     // `None` until somebody types.
     let typed = use_state(|| None::<Typed>);
     {
@@ -66,10 +72,19 @@ pub(crate) fn Visibility(VisibilityProps { update, project }: &VisibilityProps) 
         Callback::from(move |listing: ListingDraft| typed.set(Some((title.clone(), listing))))
     };
     let publish = {
-        let (begin, typed) = (posting.begin.clone(), (title.clone(), listing.clone()));
+        let posting = posting.clone();
+        let on_recorded = on_recorded.clone();
+        let request = SetListing {
+            title: title.clone(),
+            listing: listing.clone(),
+        };
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            begin.emit(typed.clone());
+            // The button is not disabled meanwhile, because it would lose the focus.
+            if !posting.is_running() {
+                let on_recorded = on_recorded.clone();
+                posting.run_then(&request, move |()| on_recorded.emit(()));
+            }
         })
     };
     html! {
@@ -88,55 +103,17 @@ pub(crate) fn Visibility(VisibilityProps { update, project }: &VisibilityProps) 
                 <div class="row">
                     <button type="submit" id="publish-face" disabled={needs_title}>{ texts.say("job-shown-save") }</button>
                     <span role="status" id="face-state">
-                        if posting.is_running == Some(true) {
+                        if posting.is_running() {
                             { texts.say("job-shown-saving") }
-                        } else if posting.is_running.is_some() && posting.error.is_none() && typed.is_none() {
+                        } else if posting.is_done() && typed.is_none() {
                             { texts.say("job-saved") }
                         }
                     </span>
                 </div>
-                if let Some(error) = posting.error {
+                if let Some(error) = posting.error() {
                     <ErrorBox {error} is_final=true />
                 }
             </form>
         </details>
-    }
-}
-
-/// A listing on its way to the server.
-struct Posting {
-    begin: Callback<Typed>,
-    /// `None` before the first one.
-    is_running: Option<bool>,
-    /// Why the last one was not taken.
-    error: Option<PageError>,
-}
-
-/// Posts listings.
-#[hook]
-fn use_posting() -> Posting {
-    let submitter = use_submitter();
-    let shown = use_state(|| (None, None::<PageError>));
-    let setter = shown.setter();
-    use_messages(move |message, _| match message {
-        FromSubmitter::ListingRecorded => setter.set((Some(false), None)),
-        FromSubmitter::Failed {
-            what: RequestKind::Listing,
-            error,
-        } => setter.set((Some(false), Some(error.clone()))),
-        _ => {}
-    });
-    let (is_running, error) = (*shown).clone();
-    // The button is not disabled meanwhile, because it would lose the focus.
-    let begin = Callback::from(move |(title, listing): Typed| {
-        if is_running != Some(true) {
-            shown.set((Some(true), None));
-            submitter.send(&ToSubmitter::Publish { title, listing });
-        }
-    });
-    Posting {
-        begin,
-        is_running,
-        error,
     }
 }

@@ -2,10 +2,9 @@
 
 use crate::components::command::Command;
 use crate::components::submit::PartProps;
+use crate::submitter::form::Change;
 use crate::submitter::function::{ADD_PYTHON, MissingPackages, Packages};
-use crate::submitter::{Submitter, use_submitter};
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::ToSubmitter;
 use shared::program::PYTHON;
 use shared::program::notes::PythonSet;
 use yew::prelude::*;
@@ -14,17 +13,16 @@ use yew::prelude::*;
 #[component]
 pub(super) fn PythonPackages(props: &PartProps) -> Html {
     let texts = use_texts();
-    let submitter = use_submitter();
     let form = &props.form;
     let programs = form.programs.as_deref();
     let packages = programs.and_then(|programs| Packages::of(&form.draft, programs));
     let better = packages.as_ref().and_then(Packages::better_program);
     {
-        let (form, submitter) = (form.clone(), submitter.clone());
+        let dispatcher = form.dispatcher();
         let wanted = (better.map(str::to_owned), form.version);
         use_effect_with(wanted, move |(program, _)| {
             if let Some(program) = program {
-                super::write_function(&form, &submitter, program.clone());
+                dispatcher.dispatch(Change::Function(program.clone()));
             }
         });
     }
@@ -37,7 +35,7 @@ pub(super) fn PythonPackages(props: &PartProps) -> Html {
                     <div class="stack">
                         <p>{ texts.say("editor-add-python") }</p>
                         <Command id="add-python" line={ADD_PYTHON.to_owned()} />
-                        { check_again(&texts, &submitter) }
+                        { check_again(&texts, props) }
                     </div>
                 </details>
             }
@@ -49,7 +47,7 @@ pub(super) fn PythonPackages(props: &PartProps) -> Html {
         <div id="python-packages" class="tight">
             <p class="note" role="status">{ contents(&texts, packages.chosen_set()) }</p>
             if let Some(missing) = missing {
-                { missing_notice(&texts, &submitter, missing) }
+                { missing_notice(&texts, props, missing) }
             }
         </div>
     }
@@ -71,7 +69,7 @@ fn contents(texts: &Texts, set: Option<&PythonSet>) -> String {
     )
 }
 
-fn missing_notice(texts: &Texts, submitter: &Submitter, missing: MissingPackages) -> Html {
+fn missing_notice(texts: &Texts, props: &PartProps, missing: MissingPackages) -> Html {
     let MissingPackages { names, command } = missing;
     let names = names.join(", ");
     let lacks = texts.say_with("editor-missing", [("packages", names.into())]);
@@ -80,14 +78,15 @@ fn missing_notice(texts: &Texts, submitter: &Submitter, missing: MissingPackages
             <p role="status"><strong>{ lacks }</strong></p>
             <p>{ texts.say("editor-add-packages") }</p>
             <Command id="add-packages" line={command} />
-            { check_again(texts, submitter) }
+            { check_again(texts, props) }
             <p>{ texts.say("editor-add-wheel") }</p>
         </div>
     }
 }
 
 /// A button that loads the server's programs again.
-fn check_again(texts: &Texts, submitter: &Submitter) -> Html {
-    let onclick = submitter.on_click(ToSubmitter::Programs);
+fn check_again(texts: &Texts, props: &PartProps) -> Html {
+    let form = props.form.dispatcher();
+    let onclick = Callback::from(move |_| form.dispatch(Change::ReloadPrograms));
     html! { <button type="button" id="check-programs" {onclick}>{ texts.say("editor-check-again") }</button> }
 }

@@ -8,7 +8,8 @@ use crate::submitter::form::{Change, Form, PolicyCheck};
 use crate::submitter::{Submitter, use_submitter};
 use crate::texts::Texts;
 use gloo_timers::future::TimeoutFuture;
-use page_protocol::submit::{PolicyRequest, PolicySource};
+use page_protocol::requests::policies::CheckPolicy;
+use page_protocol::submit::PolicySource;
 use shared::api::programs::PolicyReach;
 use shared::vote::tally::majority;
 use std::cell::Cell;
@@ -20,7 +21,7 @@ use yew::prelude::*;
 const RECOUNT_MS: u32 = 5_000;
 
 async fn ask(submitter: &Submitter, source: PolicySource) -> PolicyCheck {
-    match submitter.ask_policy(&PolicyRequest::Check(source)).await {
+    match submitter.call(&CheckPolicy(source)).await {
         Ok(checked) => PolicyCheck::Passed(checked),
         Err(error) => PolicyCheck::Failed(error),
     }

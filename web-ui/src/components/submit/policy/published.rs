@@ -6,7 +6,8 @@ use crate::components::events::on_toggle;
 use crate::components::selection_policy::{PolicyScript, use_policy_answer};
 use crate::pages::jobs::search::SearchField;
 use crate::texts::{lang_of_words, use_texts};
-use page_protocol::submit::{PUBLISHED_POLICY, PolicyLine, PolicyRequest};
+use page_protocol::requests::policies::ListPolicies;
+use page_protocol::submit::{PUBLISHED_POLICY, PolicyLine};
 use yew::prelude::*;
 
 /// Maximum number of policies that are listed at once. A search finds the others.
@@ -15,7 +16,7 @@ const LISTED: usize = 8;
 #[component]
 pub(super) fn PublishedPolicies(props: &PartProps) -> Html {
     let texts = use_texts();
-    let answer = use_policy_answer::<Vec<PolicyLine>>(PolicyRequest::List);
+    let answer = use_policy_answer(ListPolicies);
     let wanted = use_state(String::new);
     let search = wanted.setter();
     let on_search = use_callback((), move |text, ()| search.set(text));

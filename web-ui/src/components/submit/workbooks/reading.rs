@@ -3,10 +3,10 @@
 use super::Tables;
 use crate::submitter::Submitter;
 use js_sys::Array;
-use page_protocol::submit::{ErrorCode, FromSubmitter, PageError, SheetAnswer, ToSubmitter};
-use page_protocol::wire;
+use page_protocol::call::Attachment;
+use page_protocol::requests::tools::ReadSheet;
+use page_protocol::submit::SheetAnswer;
 use shared::job::input::{SheetReport, has_workbook_name};
-use wasm_bindgen::JsValue;
 use web_sys::File;
 
 #[derive(Default)]
@@ -29,10 +29,16 @@ impl Reading {
             if !has_workbook_name(&name) {
                 continue;
             }
-            let (answer, csv) = ask(submitter, file, sheet.clone()).await;
+            let request = ReadSheet {
+                workbook: Attachment::new(file.clone()),
+                sheet: sheet.clone(),
+            };
+            let read = submitter.call(&request).await;
+            let (answer, csv) = read.unwrap_or_else(|error| (SheetAnswer::Failed(error), None));
             let table = match &answer {
                 SheetAnswer::NoWorkbook => continue,
-                SheetAnswer::Read(_) => File::new_with_blob_sequence(&Array::of1(&csv), &name).ok(),
+                SheetAnswer::Read(_) => csv
+                    .and_then(|csv| File::new_with_blob_sequence(&Array::of1(&csv.0), &name).ok()),
                 SheetAnswer::Refused(..) | SheetAnswer::Failed(_) => None,
             };
             reading.answers.push((name, answer));
@@ -71,22 +77,5 @@ impl Reading {
             SheetAnswer::Read(report) | SheetAnswer::Refused(report, _) => Some(report),
             SheetAnswer::NoWorkbook | SheetAnswer::Failed(_) => None,
         })
-    }
-}
-
-/// Returns the answer, and the blob that came with it.
-async fn ask(submitter: &Submitter, file: &File, sheet: Option<String>) -> (SheetAnswer, JsValue) {
-    let (own, files) = (submitter.next_number(), [file.clone().into()]);
-    let request = ToSubmitter::ReadSheet { number: own, sheet };
-    let answer = submitter.ask(&request, &files, move |message, csv| match message {
-        FromSubmitter::Sheet { number, answer } if *number == own => {
-            Some((wire::from_bytes(answer), csv.clone()))
-        }
-        _ => None,
-    });
-    let unknown = || SheetAnswer::Failed(PageError::new(ErrorCode::NotUnderstood, ""));
-    match answer.await {
-        Ok((answer, csv)) => (answer.unwrap_or_else(unknown), csv),
-        Err(error) => (SheetAnswer::Failed(error), JsValue::UNDEFINED),
     }
 }

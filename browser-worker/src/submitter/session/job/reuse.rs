@@ -2,81 +2,69 @@
 
 use super::JobPage;
 use crate::submitter::api::Api;
+use crate::submitter::calls::{Answer, Call, Router};
+use crate::submitter::duplicate::copy_of;
 use crate::submitter::follow::OpenJob;
 use crate::submitter::guest::Runner;
 use crate::submitter::result_error::ResultError;
-use crate::submitter::stop::Stop;
-use futures_util::future::{Either, select};
-use page_protocol::submit::{
-    ErrorCode, FromSubmitter, InputList, PageError, ReuseAnswer, ReuseRequest, TaskRun,
-};
-use shared::api::public::{InputReaders, ShareInputs, SharedInputs};
+use page_protocol::requests::job::{DuplicateJob, InputAccess, RunTask};
+use page_protocol::submit::{ErrorCode, InputList, PageError, TaskRun};
+use shared::api::public::ShareInputs;
 use shared::guest::files::TaskOutput;
 use shared::job::Limits;
 use shared::vote::outcome::{Outcome, Status};
-use std::cell::RefCell;
+use std::rc::Rc;
 
 /// How much of what a task has printed the page gets, bytes.
 const PRINTED_BYTES: usize = 1 << 10;
 
-impl JobPage {
-    /// `running` holds the stop flag of the run. Errors are part of the answer.
-    pub(in crate::submitter) async fn reuse(&self, request: ReuseRequest, running: &RefCell<Stop>) {
-        let open = self.open_job().ok();
-        let answer = match (request, &open) {
-            (ReuseRequest::StopTask, _) => return running.borrow().set(),
-            // The page has left the job.
-            (_, None) => return,
-            (ReuseRequest::RunTask(task), Some(open)) => {
-                let stop = Stop::default();
-                running.replace(stop.clone()).set();
-                let run = Box::pin(self.run_task(open, task, &stop));
-                let ended = match select(run, stop.stopped()).await {
-                    Either::Left((ended, _)) => ended,
-                    Either::Right(_) => Err(PageError::new(ErrorCode::Stopped, "it was stopped")),
-                };
-                ReuseAnswer::TaskRun(ended)
-            }
-            (ReuseRequest::ShareInputs { readers, days }, Some(open)) => {
-                ReuseAnswer::Sharing(Box::pin(self.share_inputs(open, readers, days)).await)
-            }
-        };
-        if let Some(open) = open {
-            open.post(&FromSubmitter::Reuse(Box::new(answer)));
-        }
-    }
+pub(super) fn add_handlers(router: &mut Router, page: &Rc<JobPage>) {
+    router.on(page, JobPage::input_access);
+    router.on_call(page, JobPage::duplicate);
+    router.on_call(page, JobPage::run_task);
+}
 
-    async fn share_inputs(
-        &self,
-        open: &OpenJob,
-        readers: Option<InputReaders>,
-        expires_in_days: Option<u32>,
-    ) -> Result<(InputList, SharedInputs), PageError> {
+impl JobPage {
+    async fn input_access(&self, request: InputAccess) -> Answer<InputAccess> {
+        let id = self.open_job()?.id;
         let api = self.account.api().await?;
-        let list = match api.input_list(open.id).await {
+        let list = match api.input_list(id).await {
             // A link outlives the data.
-            Err(_) if api.job(open.id).await?.outputs_expired => InputList::default(),
+            Err(_) if api.job(id).await?.outputs_expired => InputList::default(),
             list => list?,
         };
-        let shared = match readers {
-            Some(readers) => {
-                let request = ShareInputs {
+        let shared = match request {
+            InputAccess::Get => api.shared_inputs(id).await?,
+            InputAccess::Set { readers, days } => {
+                let change = ShareInputs {
                     readers,
-                    expires_in_days,
+                    expires_in_days: days,
                 };
-                api.share_inputs(open.id, &request).await?
+                api.share_inputs(id, &change).await?
             }
-            None => api.shared_inputs(open.id).await?,
         };
         Ok((list, shared))
     }
 
+    async fn duplicate(&self, _: DuplicateJob, call: Call<DuplicateJob>) -> Answer<DuplicateJob> {
+        let open = self.open_job()?;
+        let api = self.reader(&open).await?;
+        let copy = copy_of(&api, open.id, call.stop()).await?;
+        // If the user has left, the copy would replace what they type in the form meanwhile.
+        call.stop().check()?;
+        self.tab.begin_copy(copy).await;
+        Ok(())
+    }
+
     /// Everything that the run reads is checked against the hashes of the signed job.
-    async fn run_task(&self, open: &OpenJob, task: u32, stop: &Stop) -> Result<TaskRun, PageError> {
+    async fn run_task(&self, RunTask(task): RunTask, call: Call<RunTask>) -> Answer<RunTask> {
+        let open = &self.open_job()?;
+        let stop = call.stop();
         let (verified, _) = open
             .verified()
             .ok_or_else(|| PageError::new(ErrorCode::NotFound, "the job is not verified yet"))?;
-        let (api, job) = (self.reader(open).await?, verified.job());
+        let api = self.reader(open).await?;
+        let job = verified.job();
         let rerun = rerun_result(&api, open, task)
             .await
             .map_err(ResultError::into_error)?;

@@ -1,0 +1,41 @@
+//! Requests that need neither the submitter's key nor any state.
+
+use crate::spreadsheet;
+use crate::submitter::calls::{Answer, Router};
+use crate::submitter::{chunks, device};
+use page_protocol::call::Attachment;
+use page_protocol::requests::tools::{DrawQrCode, LinkDevice, QrCode, ReadSheet};
+use page_protocol::submit::{ErrorCode, PageError, SheetAnswer};
+use shared::job::input::{SheetProblem, SheetReport};
+use shared::text::qr;
+use submitter::input::workbook::{HEAD_BYTES, MAX_FILE_BYTES, begins_like_workbook};
+
+pub(super) fn add_handlers(router: &mut Router) {
+    router.on_stateless(read_sheet);
+    router.on_stateless(draw_qr_code);
+    router.on_stateless(link_device);
+}
+
+async fn read_sheet(ReadSheet { workbook, sheet }: ReadSheet) -> Answer<ReadSheet> {
+    let file = workbook.0;
+    if !begins_like_workbook(&chunks::slice(&file, 0, HEAD_BYTES).await?) {
+        return Ok((SheetAnswer::NoWorkbook, None));
+    }
+    if chunks::len(&file) > MAX_FILE_BYTES {
+        let refused = SheetAnswer::Refused(SheetReport::default(), SheetProblem::TooLarge);
+        return Ok((refused, None));
+    }
+    let bytes = chunks::slice(&file, 0, MAX_FILE_BYTES).await?;
+    let (answer, csv) = spreadsheet::read(bytes, sheet).await?;
+    Ok((answer, Some(Attachment(csv))))
+}
+
+async fn draw_qr_code(DrawQrCode { text }: DrawQrCode) -> Answer<DrawQrCode> {
+    let (side, path) = qr::path(&text)
+        .ok_or_else(|| PageError::new(ErrorCode::TooLarge, "the text is too long for a QR code"))?;
+    Ok(QrCode { side, path })
+}
+
+async fn link_device(LinkDevice(secret): LinkDevice) -> Answer<LinkDevice> {
+    device::link(secret).await
+}

@@ -1,0 +1,35 @@
+//! Requests that need neither the submitter's key nor any state. Their code is too large for the
+//! pages.
+
+use crate::call::{Attachment, request};
+use crate::submit::SheetAnswer;
+use serde::{Deserialize, Serialize};
+use shared::ids::{AccountSecret, NodeKey};
+
+/// Reads a sheet of a workbook. If that succeeds, the sheet comes with the answer, as CSV.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReadSheet {
+    pub workbook: Attachment,
+    /// By default the first visible one.
+    pub sheet: Option<String>,
+}
+request!(ReadSheet -> (SheetAnswer, Option<Attachment>));
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DrawQrCode {
+    pub text: String,
+}
+request!(DrawQrCode -> QrCode);
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct QrCode {
+    /// Side of the SVG's `viewBox`, which begins at 0. It includes the quiet zone.
+    pub side: u32,
+    /// SVG path of the dark modules.
+    pub path: String,
+}
+
+/// Links the volunteer's key to the account with this secret, or to none. Returns that key.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LinkDevice(pub Option<AccountSecret>);
+request!(LinkDevice -> NodeKey);
