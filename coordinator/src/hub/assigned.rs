@@ -22,6 +22,8 @@ const REMEMBERED: usize = 256;
 /// other half of the frame leaves room for the assignment that crosses this limit.
 const FRAME_BYTES: usize = MAX_FRAME_BYTES / 2;
 const FRAME_ASSIGNMENTS: usize = 256;
+/// Room for the ids, hashes and limits of one assignment, bytes.
+const FIXED_BYTES: usize = 400;
 
 /// What a vote on an assignment is checked against.
 #[derive(Debug, Clone)]
@@ -140,7 +142,8 @@ impl Assigned {
         seats: Vec<AssignedSeat>,
     ) -> Vec<Vec<u8>> {
         let mut frames = Vec::with_capacity(1);
-        let (mut batch, mut bytes) = (Vec::<Assignment>::new(), 0);
+        let mut batch = Vec::<Assignment>::new();
+        let mut bytes = 0;
         for assigned in seats {
             let nonce = assigned.seat.nonce;
             let Some(assignment) = self.register(hub, assigned).await else {
@@ -242,7 +245,7 @@ fn size(assignment: &Assignment) -> usize {
         AssignedInput::Fetch { .. } => 40,
     };
     let args: usize = assignment.args.iter().map(Vec::len).sum();
-    400 + assignment.title.len() * 4 + input + args
+    FIXED_BYTES + assignment.title.len() * 4 + input + args
 }
 
 #[cfg(test)]

@@ -64,7 +64,8 @@ impl Verifier {
         let votes = Arc::new(Mutex::new(votes));
         let threads = std::thread::available_parallelism().map_or(1, usize::from);
         for number in 0..threads {
-            let (votes, deliver) = (votes.clone(), deliver.clone());
+            let votes = votes.clone();
+            let deliver = deliver.clone();
             let signatures = signatures.clone();
             std::thread::Builder::new()
                 .name(format!("verify-{number}"))
@@ -152,7 +153,9 @@ fn find_fault(
         vote,
         ..
     } = unverified;
-    let (outcome, output) = (&vote.outcome, vote.output.as_slice());
+    let SignedVote {
+        outcome, output, ..
+    } = vote;
     let limits = &job.job.limits;
     if outcome.check().is_err()
         || outcome.fuel > limits.fuel

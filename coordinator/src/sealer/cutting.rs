@@ -65,7 +65,7 @@ impl Sealer {
                 return Ok(block);
             }
             let stop = self.stop.clone();
-            let rest = next.map(|_| PAUSE);
+            let rest = next.is_some().then_some(PAUSE);
             tokio::select! {
                 () = stop.cancelled() => return Err(RoundExit::Finished(SealerExit::Stopping)),
                 () = pause.cancelled() => {}

@@ -27,15 +27,13 @@ impl Sealer {
         block: Arc<Block>,
         proof: Option<CommitProof>,
     ) -> Result<Sealed, RoundExit> {
-        let acks = if let Some(proof) = &proof {
-            proof.acks.clone()
-        } else {
-            let acks = self.acks(&block).await?;
+        let mut acks = Vec::new();
+        if proof.is_none() {
+            acks = self.acks(&block).await?;
             // Another leader may have taken over with the help of a storage node that was wiped
             // after its ack (ADR 11).
             self.store.lease_check(&self.lease).await?;
-            acks
-        };
+        }
         let mut note = self.checkpoint(&block)?;
         let proof = proof.unwrap_or_else(|| CommitProof {
             height: block.header.height,
@@ -196,7 +194,8 @@ impl Policy {
 fn refused(block: &Block, broken: BTreeMap<String, (u32, String)>) -> RoundExit {
     let mut by_place: BTreeMap<u32, (usize, String)> = BTreeMap::new();
     for (place, rule) in broken.into_values() {
-        by_place.entry(place).or_insert((0, rule)).0 += 1;
+        let (count, _) = by_place.entry(place).or_insert((0, rule));
+        *count += 1;
     }
     // `max_by_key` returns the last of equals, which is the first place after `rev`.
     let most = by_place

@@ -348,11 +348,12 @@ impl Store {
         if let Some(row) = &changed {
             ledger::queue::add_of_job(&mut tx, EntryKind::Job, row.signed("num")?).await?;
         }
+        // If it cannot begin, it ends for the first of these reasons that applies.
         for end in [TOO_LATE, UNREADABLE, POLICY_WITHDRAWN, WITHDRAWN] {
-            if changed.is_none() {
-                let end = sql!(end, id, now);
-                changed = end.fetch_optional(tx.conn()).await?;
+            if changed.is_some() {
+                break;
             }
+            changed = sql!(end, id, now).fetch_optional(tx.conn()).await?;
         }
         let Some(row) = changed else {
             return Ok(None);
@@ -364,7 +365,12 @@ impl Store {
 
     /// Pauses or resumes a job. Returns `false` if it has ended, or only an admin may do that.
     pub async fn job_pause(&self, id: JobId, paused: bool, is_admin: bool) -> Result<bool> {
-        let by = i64::from(paused) * (1 + i64::from(is_admin));
+        // The values of the column `paused`.
+        let by: i64 = match (paused, is_admin) {
+            (false, _) => 0,
+            (true, false) => 1,
+            (true, true) => 2,
+        };
         let pause = sql!(PAUSE, id, by, is_admin);
         let done = pause.execute(&self.writer).await?;
         Ok(done.rows_affected() == 1)
@@ -412,17 +418,16 @@ impl Store {
     }
 }
 
-/// Writes the `job.state` event for an UPDATE made with `returning_moved!`. Returns the event's
+/// Writes the `job.state` event for an UPDATE made with `returning_job_state!`. Returns the event's
 /// number.
 pub(super) async fn record_job_state(tx: &mut Tx, row: &AnyRow, now: UnixMs) -> Result<u64> {
     let stage = JobStage::of_word(&row.string("state")?);
     let stage = stage.ok_or(StoreError::Corrupt("jobs.state"))?;
-    let (num, seq) = (row.signed("num")?, row.number("last_seq")?);
-    let (accepted, stored, failed): (u32, u32, u32) = (
-        row.number("accepted")?,
-        row.number("stored")?,
-        row.number("failed")?,
-    );
+    let num = row.signed("num")?;
+    let seq = row.number("last_seq")?;
+    let accepted: u32 = row.number("accepted")?;
+    let stored: u32 = row.number("stored")?;
+    let failed: u32 = row.number("failed")?;
     let count: u32 = row.number("task_count")?;
     let event = JobEvent::JobState {
         state: stage.state(),

@@ -72,11 +72,16 @@ pub(crate) fn run<Instance: GuestInstance>(
     let Ok(fuel) = i64::try_from(limit) else {
         return RunEnd::Unable(UnableReason::Engine);
     };
+    let files_switch = if spec.files.is_some() {
+        runnable.files_switch()
+    } else {
+        None
+    };
     let counters = FirstCounters {
         names: &runnable.names,
         fuel,
         memory_pages: spec.memory_pages.cast_signed(),
-        files_switch: runnable.files_switch().filter(|_| spec.files.is_some()),
+        files_switch,
     };
     let state = RunState {
         watch: RunWatchdog::start(spec.stop, spec.wall),
@@ -93,22 +98,22 @@ pub(crate) fn run<Instance: GuestInstance>(
         handles: None,
         end: None,
     };
-    let stop = match Instance::new(program, state, counters) {
-        Ok(mut instance) => match instance.execute() {
-            Stop::Guest(halt) => return finished(halt, limit, instance.finish(), None),
-            Stop::Trap(trap) => {
-                let trace = read_trace(trap, |name| instance.global(name));
-                return finished(Halt::Trapped, limit, instance.finish(), trace);
-            }
-            stop @ Stop::Unable(_) => stop,
-        },
-        Err(stop) => stop,
-    };
-    match stop {
+    let mut instance = match Instance::new(program, state, counters) {
+        Ok(instance) => instance,
         // A data or element segment does not fit.
-        Stop::Guest(_) | Stop::Trap(_) => failed_before_start(Status::Trap),
-        Stop::Unable(reason) => RunEnd::Unable(reason),
-    }
+        Err(Stop::Guest(_) | Stop::Trap(_)) => return failed_before_start(Status::Trap),
+        Err(Stop::Unable(reason)) => return RunEnd::Unable(reason),
+    };
+    let (halt, trace) = match instance.execute() {
+        Stop::Guest(halt) => (halt, None),
+        Stop::Trap(trap) => (
+            Halt::Trapped,
+            read_trace(trap, |name| instance.global(name)),
+        ),
+        Stop::Unable(reason) => return RunEnd::Unable(reason),
+    };
+    let (counters, written) = instance.finish();
+    finished(halt, limit, counters, written, trace)
 }
 
 /// The end of a program that ran no instruction, and so wrote nothing and used no fuel.
@@ -125,7 +130,8 @@ fn failed_before_start(status: Status) -> RunEnd {
 fn finished(
     halt: Halt,
     limit: u64,
-    (counters, written): (Counters, Written),
+    counters: Counters,
+    written: Written,
     trace: Option<Trace>,
 ) -> RunEnd {
     let halt = halt.with_output(&written);

@@ -126,7 +126,8 @@ impl Scheduler {
         };
         job.open_restored(number, job.new_task());
         // The certificate may have become void since it was read.
-        let sealed = sealed.filter(|_| !job.task(number).is_some_and(Task::is_undecided));
+        let is_void = job.task(number).is_some_and(Task::is_undecided);
+        let sealed = if is_void { None } else { sealed };
         let is_appeal = votes.is_empty();
         self.add_to_dispute(job_at.task(number), votes, sealed);
         self.change_dispute(job_at.task(number), |dispute| {
@@ -160,15 +161,19 @@ impl Scheduler {
                 .sealed
                 .or(sealed.map(|one| (one.attempt, one.outcome)));
             if is_new {
-                (dispute.answer, dispute.is_appeal) = (answer, !dispute.has_dissent());
+                dispute.answer = answer;
+                dispute.is_appeal = !dispute.has_dissent();
             }
         });
         self.forget_caught_votes(task_at);
-        match self.dispute(task_at).map(|dispute| dispute.answer) {
-            Some(Some(answer)) => self.apply_ruling(task_at, answer),
-            Some(None) if !self.config.defences.referee => self.give_up(task_at),
-            Some(None) if is_new => self.ask_referee(task_at),
-            Some(None) | None => {}
+        let Some(dispute) = self.dispute(task_at) else {
+            return; // it has ended without those votes
+        };
+        match dispute.answer {
+            Some(answer) => self.apply_ruling(task_at, answer),
+            None if !self.config.defences.referee => self.give_up(task_at),
+            None if is_new => self.ask_referee(task_at),
+            None => {}
         }
     }
 
@@ -234,8 +239,11 @@ impl Scheduler {
         let is_sealed = self
             .dispute(task_at)
             .is_some_and(|dispute| dispute.sealed.is_some());
-        let Some(job) = self.jobs.get(task_at.job).filter(|_| is_sealed) else {
+        if !is_sealed {
             return self.resolve(task_at);
+        }
+        let Some(job) = self.jobs.get(task_at.job) else {
+            return bug("a dispute has no job");
         };
         self.effects.push(Effect::Unresolved {
             job: job.id,

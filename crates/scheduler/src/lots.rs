@@ -217,7 +217,9 @@ impl Search<'_> {
                 let weight = roster
                     .get(at)
                     .map_or(0, |node| selection.weights.of(node.class));
-                if draw.below(selection.top_weight.into()) < weight.into() && fits(&at) {
+                // A node is kept with a probability in proportion to its weight.
+                let is_kept = draw.below(selection.top_weight.into()) < weight.into();
+                if is_kept && fits(&at) {
                     return Some(at);
                 }
             }
@@ -238,6 +240,7 @@ impl Search<'_> {
     ) -> SmallVec<[NodeIndex; COMPARED]> {
         let Self { roster, job, .. } = self;
         let places = roster.candidates(job);
+        // Random tries are quick if many nodes fit.
         if places > TRIES || enough == 1 {
             let tried = (0..TRIES.min(places)).map(|_| roster.candidate(job, draw.below(places)));
             let found: SmallVec<_> = tried.filter(&fits).take(enough).collect();
@@ -245,6 +248,7 @@ impl Search<'_> {
                 return found;
             }
         }
+        // Otherwise walk through the nodes in order, from a random place.
         let group = match &job.policy {
             Policy::Pool(name) => roster.pool(name),
             Policy::Proven => Some(roster.proven_nodes()),

@@ -39,6 +39,12 @@ use shared::volunteer::protocol::UnableReason;
 /// Smallest and largest pool of a job: tasks that wait for nodes at once.
 const POOL: std::ops::RangeInclusive<usize> = 8..=256;
 
+/// What a job does with its turn.
+enum Work {
+    Seat(TaskRef),
+    Check(JobIndex),
+}
+
 impl Scheduler {
     /// Assigns a node as many seats as it can take. Returns the number of turns that were used.
     pub(super) fn fill_node(&mut self, node: NodeIndex) -> usize {
@@ -86,18 +92,19 @@ impl Scheduler {
                 return Turn::NotForThisNode;
             }
             if job.may_begin_check() {
-                return Turn::Taken((job_at, None));
+                return Turn::Taken(Work::Check(job_at));
             }
             match find(job, node, draw, depth, rules) {
-                SearchResult::Task(task) => Turn::Taken((job_at, Some(task))),
+                SearchResult::Task(task) => Turn::Taken(Work::Seat(job_at.task(task))),
                 SearchResult::NotForThisNode => Turn::NotForThisNode,
                 SearchResult::NoWork => Turn::NoWork,
             }
         });
-        found.is_some_and(|(job_at, task)| match task {
-            Some(number) => self.assign_to_preferred(at, job_at.task(number)),
-            None => self.begin_check(job_at),
-        })
+        match found {
+            Some(Work::Seat(task_at)) => self.assign_to_preferred(at, task_at),
+            Some(Work::Check(job_at)) => self.begin_check(job_at),
+            None => false,
+        }
     }
 
     /// Assigns a seat to the node that asked for work, unless the lot or the job's policy chooses
@@ -137,14 +144,14 @@ impl Scheduler {
         let begins_with_proven = |job: &Job| self.rules().begins_with_proven(job, job.trust);
         // A random sample of all nodes would hardly find a few proven ones.
         if self.jobs.get(job_at).is_some_and(begins_with_proven) {
-            self.assign_job_among(job_at, true);
+            self.assign_job_among(job_at, Load::ALL.map(FreeNodes::proven));
         }
-        self.assign_job_among(job_at, false);
+        self.assign_job_among(job_at, Load::ALL.map(FreeNodes::all));
     }
 
-    fn assign_job_among(&mut self, job_at: JobIndex, only_proven: bool) {
+    fn assign_job_among(&mut self, job_at: JobIndex, groups: impl IntoIterator<Item = FreeNodes>) {
         let rules = self.rules();
-        for load in Load::ALL {
+        for group in groups {
             while self.may_assign > 0 {
                 let Some(job) = self.jobs.get(job_at).filter(|job| job.has_work()) else {
                     return;
@@ -154,13 +161,7 @@ impl Scheduler {
                     let node = roster.able(at);
                     node.is_some_and(|node| rules.admit(node, job))
                 };
-                let mut able = sample(
-                    roster,
-                    &mut self.draw,
-                    job,
-                    FreeNodes { load, only_proven },
-                    may,
-                );
+                let mut able = sample(roster, &mut self.draw, job, group, may);
                 let mut has_assigned = false;
                 while let Some(job) = self.jobs.get(job_at)
                     && let Some(node) = choose(&self.roster, &mut self.draw, job, None, &able)
@@ -257,11 +258,11 @@ impl Scheduler {
         let Some(task) = job.task_mut(task_at.number) else {
             return bug("a seat is assigned without a task");
         };
-        let Some((place, seat)) = task
-            .wanted()
-            .and_then(|place| Some((place, task.seats.get_mut(place)?)))
-        else {
+        let Some(place) = task.wanted() else {
             return bug("a seat is assigned that is not wanted");
+        };
+        let Some(seat) = task.seats.get_mut(place) else {
+            return bug("a wanted seat does not exist");
         };
         let holder = Holder::new(node, self.draw.nonce());
         seat.state = SeatState::Assigned(holder);
@@ -369,7 +370,7 @@ impl Scheduler {
             given_at: lease.given_at,
             may_return: why.may_return(),
         };
-        let (id, trust) = (job.id, job.trust);
+        let Job { id, trust, .. } = *job;
         let Some(task) = job.task_mut(number) else {
             return bug("a seat comes back whose task is not open");
         };
@@ -473,7 +474,8 @@ fn find(job: &mut Job, node: &Node, draw: &mut Draw, depth: Depth, rules: Rules)
     let mut depth = Depth { ahead, ..depth };
     if job.lone.are_collected {
         // Waiting votes are confirmed first, and the node's own ones do not hold it up.
-        (depth.pool, depth.ahead) = (1, depth.open);
+        depth.pool = 1;
+        depth.ahead = depth.open;
     }
     let may = |job: &Job, task: &Task| may_take(rules, node, job, task);
     job.find(

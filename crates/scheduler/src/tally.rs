@@ -55,7 +55,9 @@ impl Scheduler {
             }
             _ if awaits_ruling => self.set_phase(task_at, Phase::Disputed),
             Verdict::Accepted(outcome) => {
-                if !(had_lone_vote && self.asks_for_confirmation(task_at, outcome)) {
+                let awaits_confirmation =
+                    had_lone_vote && self.asks_for_confirmation(task_at, outcome);
+                if !awaits_confirmation {
                     self.accept(task_at, outcome);
                 }
             }
@@ -83,12 +85,11 @@ impl Scheduler {
             .last()
             .is_some_and(|seat| seat.attempt == task.attempt);
         if task.want(more) > 0 && is_same_attempt && task.is_contested() {
-            let (attempt, reason) = (task.attempt, AttemptReason::VotesDiffer);
             self.effects.push(Effect::Attempt {
                 job,
                 task: task_at.number,
-                attempt,
-                reason,
+                attempt: task.attempt,
+                reason: AttemptReason::VotesDiffer,
             });
         }
         self.set_phase(task_at, Phase::Voting);
@@ -107,6 +108,7 @@ impl Scheduler {
     /// Number of votes that a task collects if there are nodes for them; 0 if it has no extra seats.
     fn seats_with_extras(&mut self, task_at: TaskRef) -> usize {
         let defences = self.config.defences;
+        // Thousandths of the tasks that get one more seat than a majority.
         let share = usize::from(defences.shadows) + usize::from(defences.audits);
         let Some(job) = self.jobs.get_mut(task_at.job) else {
             return bug("seats are opened without a job");
@@ -120,15 +122,19 @@ impl Scheduler {
             return 1;
         }
         if task.answer.is_some() || task.counted_votes().next().is_none() {
-            0
-        } else if fills_all {
-            usize::from(trust)
-        } else if share > 0
-            && *task
-                .shadow_draw
-                .get_or_insert_with(|| self.draw.below(1000))
-                < share
-        {
+            return 0;
+        }
+        if fills_all {
+            return usize::from(trust);
+        }
+        if share == 0 {
+            return 0;
+        }
+        // Drawn once for each task.
+        let drawn = *task
+            .shadow_draw
+            .get_or_insert_with(|| self.draw.below(1000));
+        if drawn < share {
             usize::from(majority(trust)) + 1
         } else {
             0
@@ -198,7 +204,8 @@ impl Scheduler {
         };
         let attempt = task.attempt.saturating_add(1);
         if let Some(chosen) = chosen_seats(trust, attempt) {
-            (task.attempt, task.chosen) = (attempt, chosen);
+            task.attempt = attempt;
+            task.chosen = chosen;
             let reason = AttemptReason::NoMajority;
             self.effects.push(Effect::Attempt {
                 job: id,
@@ -208,18 +215,17 @@ impl Scheduler {
             });
             return self.tally_votes(task_at);
         }
-        match task
-            .answer()
-            .filter(|_| may_referee && !task.is_beyond_referee)
-        {
+        if !may_referee || task.is_beyond_referee {
+            return self.fail(task_at, FailReason::NoMajority);
+        }
+        match task.answer() {
             None => self.fail(task_at, FailReason::NoMajority),
             Some(answer) if answer.attempt == task.attempt => {
-                let (nonce, signature) = (answer.truth.nonce, answer.truth.signature);
-                self.certify(
-                    task_at,
-                    answer.truth.outcome,
-                    Some(RefereeVote { nonce, signature }),
-                );
+                let vote = RefereeVote {
+                    nonce: answer.truth.nonce,
+                    signature: answer.truth.signature,
+                };
+                self.certify(task_at, answer.truth.outcome, Some(vote));
             }
             // The referee's vote names an attempt, and can settle no other.
             Some(_) => {

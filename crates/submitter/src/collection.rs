@@ -279,6 +279,12 @@ impl<H: Host> Collection<H> {
             .expect("the job itself is the first part")
     }
 
+    /// The part of this job, with its position.
+    fn find_part(&self, id: JobId) -> Option<(usize, &Part<H::Piece>)> {
+        let mut parts = self.parts.iter().enumerate();
+        parts.find(|(_, part)| part.job.id() == id)
+    }
+
     /// State of each task, in task order. The newest good answer of the job and its subset jobs
     /// counts. Its piece is the standard output.
     pub(crate) fn tasks(&self) -> &[TaskFate<H::Piece>] {
@@ -322,9 +328,12 @@ impl<H: Host> Collection<H> {
                 part.job.parent_tasks().binary_search(&task).ok()?
             };
             let Decisions { fates, indexes } = part.results.decisions();
-            Some(((rank(fates.get(at)?), *indexes.get(at)?), part, at))
+            let rank = rank(fates.get(at)?);
+            let index = *indexes.get(at)?;
+            Some((rank, index, part, at))
         });
-        let ((_, index), part, at) = candidates.max_by_key(|(order, ..)| *order)?;
+        // The best kind of decision counts, and of those the newest.
+        let (_, index, part, at) = candidates.max_by_key(|(rank, index, ..)| (*rank, *index))?;
         let task = u32::try_from(at).ok()?;
         Some(CountedResult {
             job: &part.job,
@@ -501,10 +510,12 @@ impl<H: Host> Collection<H> {
         let open: Vec<JobId> = open.map(|part| part.job.id()).collect();
         for id in open {
             let mut after = self.asked_after(id);
-            while self
-                .fetch_page(client, id, &mut after, RESULTS_PAGE)
-                .await?
-            {}
+            let mut has_more = true;
+            while has_more {
+                has_more = self
+                    .fetch_page(client, id, &mut after, RESULTS_PAGE)
+                    .await?;
+            }
         }
         self.merge();
         Ok(())
@@ -548,8 +559,7 @@ impl<H: Host> Collection<H> {
         id: JobId,
         mut results: Vec<TaskResult>,
     ) -> Result<(), CollectError> {
-        let found = self.parts.iter().position(|part| part.job.id() == id);
-        let Some((at, part)) = found.and_then(|at| Some((at, self.parts.get(at)?))) else {
+        let Some((at, part)) = self.find_part(id) else {
             return Ok(());
         };
         // Skip results that are not on the ledger yet. They may still change.
@@ -589,8 +599,7 @@ impl<H: Host> Collection<H> {
         id: JobId,
         received: Vec<Received>,
     ) -> Result<(), CollectError> {
-        let found = self.parts.iter().position(|part| part.job.id() == id);
-        let Some((at, part)) = found.and_then(|at| Some((at, self.parts.get(at)?))) else {
+        let Some((at, part)) = self.find_part(id) else {
             return Ok(());
         };
         let (results, outputs): (Vec<_>, Vec<_>) = received
@@ -624,7 +633,8 @@ impl<H: Host> Collection<H> {
         let piece = match decision {
             Decision::Accepted(cert) if self.success.accept(&cert.outcome) => {
                 let sha256 = cert.outcome.output_sha256;
-                let (has_files, output) = (part.job.job().files, output.unwrap_or_default());
+                let has_files = part.job.job().files;
+                let output = output.unwrap_or_default();
                 let stored = store_output(&mut self.host, has_files, cert.task, output, sha256)?;
                 let stdout = stored.stdout.clone();
                 if has_files {

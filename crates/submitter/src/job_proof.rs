@@ -83,10 +83,12 @@ pub(crate) async fn find_all<T: Transport, L: PinnedLog, H: Host>(
     // If the result depends on no entry, this bundle shows that the job itself is on the ledger.
     let first = collection.used().next(L::PAGE).unwrap_or(0..L::PAGE);
     let finding = proof.until_found(client, log, collection, Some(&first));
-    let mut smallest = finding.await?.1.checkpoint;
+    let (_, verified) = finding.await?;
+    let mut smallest = verified.checkpoint;
     while let Some(tasks) = collection.used().next(L::PAGE) {
         let finding = proof.until_found(client, log, collection, Some(&tasks));
-        let found = finding.await?.1.checkpoint;
+        let (_, verified) = finding.await?;
+        let found = verified.checkpoint;
         if found.checkpoint.size < smallest.checkpoint.size {
             smallest = found;
         }
@@ -166,7 +168,8 @@ impl JobProof {
     ) -> Result<Proven, LedgerError> {
         let transport = client.transport();
         let began = transport.elapsed();
-        let (mut is_announced, mut pause) = (false, FIRST_PAUSE);
+        let mut is_announced = false;
+        let mut pause = FIRST_PAUSE;
         loop {
             // Reading the checkpoint costs less than a bundle that is too old.
             let (_, newest) = reader::newest(log.paths()).await?;
@@ -206,7 +209,8 @@ async fn fetch<T: Transport, L: PinnedLog, H: Host>(
     let own = Arc::clone(collection.job());
     let id = bundle_job(collection);
     let (policy, text) = log.policy();
-    let (policy, sha256) = (policy.clone(), Digest::of(text.as_bytes()));
+    let policy = policy.clone();
+    let sha256 = Digest::of(text.as_bytes());
     let bytes = download(client, sha256, collection, tasks, L::MAX_BYTES).await?;
     let used = match tasks {
         Some(tasks) => collection.used().open_in(tasks),
@@ -238,11 +242,16 @@ async fn download<T: Transport, H: Host>(
     tasks: Option<&Range<u32>>,
     max: u64,
 ) -> Result<Bytes, LedgerError> {
-    let (own, id) = (collection.job(), bundle_job(collection));
+    let own = collection.job();
+    let id = bundle_job(collection);
     // All open pages ask for the same sections, so they can share a bundle. The coordinator does
     // not make that again when a result of a subset job is taken back.
     let has_subsets = id != own.id() || collection.jobs().count() > 1;
-    let len = section_len(own.job().task_count).filter(|_| !has_subsets);
+    let len = if has_subsets {
+        None
+    } else {
+        section_len(own.job().task_count)
+    };
     let section = tasks.filter(|tasks| len == Some(tasks.end.saturating_sub(tasks.start)));
     let newest = section.and_then(|tasks| collection.used().open_in(tasks).newest());
     let min_size = newest.map(|index| index.saturating_add(1));

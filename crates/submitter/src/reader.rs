@@ -303,6 +303,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         on_progress: &mut impl FnMut(&Self),
     ) -> Result<Stage, ReadError<M::Error>> {
         self.store_runs()?;
+        // Whether results are reviewed and looked up while others are still to come.
         let is_early = server.is_some_and(|server| !matches!(server.pace, Pace::Bulk));
         if let Some(server) = server {
             Box::pin(self.collect(server, on_progress)).await?;
@@ -323,7 +324,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         if is_watched && Box::pin(self.appeal(server)).await && !self.options.computes_here {
             return Ok(Stage::Differs);
         }
-        if let Some(server) = server.filter(|_| is_early) {
+        if is_early && let Some(server) = server {
             Box::pin(self.prove_new(server, on_progress)).await?;
         }
         if let Some(waiting) = waiting {
@@ -407,8 +408,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
                 std::future::pending::<()>().await;
             }
         };
-        let (news, paused, ran) = (pin!(news), pin!(paused), pin!(ran));
-        match select(news, select(paused, ran)).await {
+        match select(pin!(news), select(pin!(paused), pin!(ran))).await {
             Either::Left((news, _)) => Some(news),
             Either::Right(_) => None,
         }

@@ -126,9 +126,12 @@ impl<P: Piece, R> Reduction<P, R> {
         H: Host<Piece = P>,
         R: Reducer<H>,
     {
-        let Some(reducer) = self.reducer.as_ref().filter(|_| !collection.is_sweep()) else {
+        let Some(reducer) = &self.reducer else {
             return Ok(());
         };
+        if collection.is_sweep() {
+            return Ok(());
+        }
         let joining = self.folding.joining();
         let groups = self.folding.groups(collection.tasks());
         collection.set_reduced(self.folding.tasks_folded());
@@ -154,9 +157,8 @@ impl<P: Piece, R> Reduction<P, R> {
         H: Host<Piece = P>,
         R: Reducer<H>,
     {
-        match incomplete(collection.tasks()) {
-            Some(incomplete) if !partial => return Err(incomplete.into()),
-            _ => {}
+        if !partial && let Some(incomplete) = incomplete(collection.tasks()) {
+            return Err(incomplete.into());
         }
         let pieces = self.reduce_rest(collection).await?;
         collection.set_all_reduced();
@@ -216,7 +218,8 @@ async fn sweep_values<H: Host>(
     texts: TextParameters,
 ) -> Result<Vec<H::Piece>, ClientError> {
     const PIECE_BYTES: usize = 1 << 20;
-    let (mut pieces, mut rows) = (Vec::new(), Vec::new());
+    let mut pieces = Vec::new();
+    let mut rows = Vec::new();
     for output in outputs {
         if rows.len() >= PIECE_BYTES {
             pieces.push(host.store(&rows, Digest::of(&rows))?);

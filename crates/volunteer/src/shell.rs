@@ -175,10 +175,9 @@ impl Shell {
     fn update_capacity(&mut self) {
         let files = &self.parts.input_cache.files;
         let left = self.parts.fetcher.limit.left();
-        // Each change is a message, so only the four highest bits count.
-        let step = 1_u64 << left.max(1).ilog2().saturating_sub(3);
+        // Each change is a message to the coordinator, so small ones are rounded away.
         self.inbox.push_back(Event::Capacity(Capacity {
-            files_bytes: files.max_bytes.min(left / step * step),
+            files_bytes: files.max_bytes.min(round_down(left)),
             ..self.parts.capacity
         }));
         self.inbox.push_back(Event::FileLists(files.held_lists()));
@@ -353,8 +352,10 @@ impl Shell {
     /// Answers a challenge on another thread, because the puzzle may take seconds.
     fn prove(&mut self, nonce: ChallengeNonce, chain_id: ChainId, work_bits: u8) {
         self.proving = CancellationToken::new();
-        let (key, owners) = (self.parts.key.clone(), self.parts.owners.clone());
-        let (stop, reports) = (self.proving.clone(), self.reports.clone());
+        let key = self.parts.key.clone();
+        let owners = self.parts.owners.clone();
+        let stop = self.proving.clone();
+        let reports = self.reports.clone();
         tokio::spawn(async move {
             let solve = move || prove(&key, &owners, chain_id, nonce, work_bits, &stop);
             if let Ok(Some(proof)) = tokio::task::spawn_blocking(solve).await {
@@ -364,13 +365,11 @@ impl Shell {
     }
 
     fn report(&mut self, report: &Report) {
-        if let (
-            Some(liar),
-            Report::Settled {
+        if let Some(liar) = &mut self.parts.liar
+            && let Report::Settled {
                 assignment,
                 verdict,
-            },
-        ) = (&mut self.parts.liar, report)
+            } = report
         {
             liar.settled(*assignment, *verdict);
         }
@@ -431,7 +430,8 @@ impl Shell {
                 .push_back(Event::Unprepared(nonce, UnableReason::Fetch));
             return;
         };
-        let (input_cache, reports) = (Arc::clone(&self.parts.input_cache), self.reports.clone());
+        let input_cache = Arc::clone(&self.parts.input_cache);
+        let reports = self.reports.clone();
         let cancel = self.loading.cancel.clone();
         let task = tokio::spawn(async move {
             let prepared = Box::pin(input_cache.prepare(assignment, access, cancel)).await;
@@ -468,7 +468,8 @@ impl Shell {
             None => Plan::Honest,
             Some(liar) => liar.plan(means.clock.now(), &prepared.assignment, lease_ms),
         };
-        let (halt, reports) = (Halt::default(), self.reports.clone());
+        let halt = Halt::default();
+        let reports = self.reports.clone();
         self.running.insert(nonce, halt.clone());
         tokio::spawn(async move {
             let ended = answer(means, *prepared, plan, halt).await;
@@ -487,10 +488,12 @@ impl Shell {
                 return;
             }
         };
-        let (pieces, sending) = (connection.pieces(), Arc::clone(&self.sending));
+        let pieces = connection.pieces();
+        let sending = Arc::clone(&self.sending);
         tokio::spawn(async move {
             let _turn = sending.lock().await;
             let mut offset = 0;
+            // An empty piece marks the end.
             let end: &[u8] = &[];
             for piece in output.chunks(OUTPUT_PIECE_BYTES).chain([end]) {
                 let message = ToCoordinator::Output {
@@ -505,6 +508,12 @@ impl Shell {
             }
         });
     }
+}
+
+/// Keeps the four highest bits of a number.
+fn round_down(bytes: u64) -> u64 {
+    let step = 1_u64 << bytes.max(1).ilog2().saturating_sub(3);
+    bytes / step * step
 }
 
 async fn next_heard(connection: &mut Option<Connection>) -> SocketEvent {

@@ -144,23 +144,24 @@ async fn check_unused(
 ) -> Result<u64, ApiError> {
     let limits = &api.config.limits;
     let used = api.store.blob_unreferenced_usage(owner).await?;
-    let is_full =
-        used.count >= limits.unreferenced_blobs || used.bytes >= limits.unreferenced_bytes;
-    let mut allowed = Some(u64::MAX);
+    if used.count < limits.unreferenced_blobs && used.bytes < limits.unreferenced_bytes {
+        return Ok(u64::MAX);
+    }
+    let mut allowed = u64::MAX;
     for (sha256, len) in blobs {
-        if is_full && allowed.is_some() {
-            let awaited = api.store.blob_awaited_bytes(owner, *sha256).await?;
-            allowed = awaited.filter(|awaited| len <= awaited);
+        match api.store.blob_awaited_bytes(owner, *sha256).await? {
+            Some(awaited) if *len <= awaited => allowed = awaited,
+            _ => return Err(too_many_unused(used.count, used.bytes)),
         }
     }
-    if let Some(allowed) = allowed {
-        return Ok(allowed);
-    }
+    Ok(allowed)
+}
+
+fn too_many_unused(count: u64, bytes: u64) -> ApiError {
     let detail = format!(
-        "this key holds {} blobs of {} bytes that no job or shared data uses; post that first, or wait: unused blobs are deleted after an hour",
-        used.count, used.bytes
+        "this key holds {count} blobs of {bytes} bytes that no job or shared data uses; post that first, or wait: unused blobs are deleted after an hour"
     );
-    Err(ApiError::later(ProblemCode::QuotaExceeded, 600, detail))
+    ApiError::later(ProblemCode::QuotaExceeded, 600, detail)
 }
 
 /// Size of the largest blob.

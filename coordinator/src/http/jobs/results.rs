@@ -67,6 +67,7 @@ pub(in super::super) async fn results(
     };
     let turn = take_turn(&api, &viewer, network, &record).await?;
     let verdict = verdict::header::for_job(&api, &record).await?;
+    // Only visitors take turns.
     if turn.is_none() {
         return Ok((verdict, Json(read(&api, id, key).await?)).into_response());
     }
@@ -115,11 +116,11 @@ async fn read(api: &Api, id: JobId, key: ResultsKey) -> Result<ResultsPage, ApiE
     let mut results = Vec::with_capacity(page.items.len());
     let mut is_full = false;
     for decision in page.items {
-        let earlier_job = decision.of_job.and_then(|job| earlier.get(&job));
-        is_full = room_for_jobs == 0;
-        if is_full {
+        if room_for_jobs == 0 {
+            is_full = true;
             break;
         }
+        let earlier_job = decision.of_job.and_then(|job| earlier.get(&job));
         room_for_jobs = room_for_jobs.saturating_sub(earlier_job.map_or(0, Vec::len));
         let earlier_job = earlier_job.cloned();
         results.push(result(api, decision, earlier_job, &mut room).await?);

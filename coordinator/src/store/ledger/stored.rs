@@ -142,7 +142,9 @@ impl Store {
                     let took = reuse::stored(&mut tx, &row, index, cut_at, now).await?;
                     if let Some((job, has_done)) = took {
                         stored.reused.push(job);
-                        again.extend(has_done.then_some(row.signed("job")?));
+                        if has_done {
+                            again.insert(row.signed("job")?);
+                        }
                     }
                 }
                 _ => other(&mut tx, &row, index, cut_at, now, &mut stored).await?,
@@ -157,8 +159,9 @@ impl Store {
         stored.reused.dedup();
         taken::forget_decided(&mut tx).await?;
         for job in again {
-            let ended = void::end_again(&mut tx, job, now).await?;
-            stored.ended.extend(ended.map(|(job, _)| job));
+            if let Some((id, _)) = void::end_again(&mut tx, job, now).await? {
+                stored.ended.push(id);
+            }
         }
         tx.commit().await?;
         if has_events {
@@ -190,6 +193,7 @@ async fn decisions(
             query = bind!(query, num, index);
         }
         for row in query.fetch_all(tx.conn()).await? {
+            // Kind 1 is a Fail, and kind 0 a certificate.
             let failed = row.flag("kind")? || row.signed("status")? != 0;
             let job = jobs.entry(row.signed("job")?).or_default();
             job.accepted = job.accepted.saturating_add(i64::from(!failed));
@@ -202,7 +206,9 @@ async fn decisions(
         of_job.tasks.sort_unstable();
         let tasks = of_job.tasks.iter().map(|(task, ..)| *task).collect();
         let (job, has_done) = count(tx, num, of_job.accepted, tasks, now).await?;
-        again.extend(has_done.then_some(num));
+        if has_done {
+            again.insert(num);
+        }
         let of_job = of_job.tasks.into_iter();
         all.extend(of_job.map(|(task, index, failed)| StoredTask {
             job,

@@ -39,6 +39,22 @@ pub(super) struct FreeNodes {
     pub(super) only_proven: bool,
 }
 
+impl FreeNodes {
+    pub(super) const fn all(load: Load) -> Self {
+        Self {
+            load,
+            only_proven: false,
+        }
+    }
+
+    pub(super) const fn proven(load: Load) -> Self {
+        Self {
+            load,
+            only_proven: true,
+        }
+    }
+}
+
 impl Search<'_> {
     /// Whether the node may have a seat of the task now.
     pub(crate) fn admits(self, at: NodeIndex) -> bool {

@@ -91,12 +91,8 @@ impl StorageNode {
         let ballot = Ballot::Leader(append.ballot);
         self.accept(state, &append, checked, &inline, ballot)
             .await?;
-        Ok(AppendAnswer::Ack(self.ack(
-            state,
-            append.ballot,
-            header.height,
-            hash,
-        )?))
+        let ack = self.ack(state, append.ballot, header.height, hash)?;
+        Ok(AppendAnswer::Ack(ack))
     }
 
     /// Checks that the header continues the committed log, and that its epoch is not above the
@@ -174,7 +170,9 @@ impl StorageNode {
         inline: &InlineBlobs<'_>,
         approval: Approval,
     ) -> Result<Result<Checked, AppendAnswer>> {
-        let (chain, bytes, checks) = (ledger.chain, append.clone(), self.checks.clone());
+        let chain = ledger.chain;
+        let bytes = append.clone();
+        let checks = self.checks.clone();
         let decoding = tokio::task::spawn_blocking(move || checks.decode(chain, &bytes));
         let decoded = match decoding.await? {
             Ok(decoded) => decoded,
@@ -211,14 +209,18 @@ impl StorageNode {
             Approval::Given => &append.gone[..],
             Approval::Needed => &[],
         };
-        let (entries, leaf_lists) = (&checked.block.entries, &checked.leaf_lists);
-        let present = self.blobs.check(entries, leaf_lists, inline, may_lack);
+        let entries = &checked.block.entries;
+        let present = self
+            .blobs
+            .check(entries, &checked.leaf_lists, inline, may_lack);
         checked.gone = match present.await? {
             BlobCheck::Fine(gone) => gone,
             refused => return Ok(Err(refused.into_refusal())),
         };
-        let reuse = self.reuse.check(&checked, inline, approval).await?;
-        Ok(reuse.map_or(Ok(checked), |refusal| Err(broken(refusal))))
+        if let Some(refusal) = self.reuse.check(&checked, inline, approval).await? {
+            return Ok(Err(broken(refusal)));
+        }
+        Ok(Ok(checked))
     }
 
     /// A Policy in the block must be approved. In block 0 it must be the one with which the ledger
@@ -256,7 +258,8 @@ impl StorageNode {
         ballot: Ballot,
     ) -> Result<()> {
         let header = &checked.block.header;
-        let (height, header_hash) = (header.height, checked.block.header_hash);
+        let height = header.height;
+        let header_hash = checked.block.header_hash;
         let body = body::encode(&append.entries, &append.header);
         let now = self.clock.now();
         let (promised, ballot) = match ballot {
@@ -314,8 +317,13 @@ impl StorageNode {
             accepted.ballot = ballot;
             state.promised = ballot;
         }
-        let (height, hash) = (accepted.height, accepted.header_hash);
-        Ok(AppendAnswer::Ack(self.ack(state, ballot, height, hash)?))
+        let Accepted {
+            height,
+            header_hash,
+            ..
+        } = *accepted;
+        let ack = self.ack(state, ballot, height, header_hash)?;
+        Ok(AppendAnswer::Ack(ack))
     }
 
     /// Acknowledges the last committed block again. A new leader may know it only as accepted and
@@ -418,9 +426,11 @@ fn is_committed(ledger: &Ledger, header: &Header, proof: &CommitProof) -> bool {
 
 /// Whether this is the last committed block.
 fn is_head(ledger: &Ledger, append: &Append) -> bool {
+    let Some(head) = ledger.tip.head else {
+        return false;
+    };
     let header = Header::decode_signed(ledger.chain, &append.header);
-    let hash = header.ok().map(|header| header.hash(ledger.chain));
-    hash.is_some() && hash == ledger.tip.head.map(|head| head.header_hash)
+    header.is_ok_and(|header| header.hash(ledger.chain) == head.header_hash)
 }
 
 fn broken(broken: Broken) -> AppendAnswer {
