@@ -189,7 +189,8 @@ fn pack(
             glibc = debian::glibc(&prefix.join("bin/manyhands"))?;
         }
         let platform = ("MANYHANDS_GLIBC", glibc.unwrap_or_default());
-        make_wheel(&prefix, target, folder, release, platform)
+        make_wheel(&prefix, target, folder, release, platform)?;
+        wheel_in(folder)
     })?];
     if has_gnu_tar() {
         packages.push(step("tarball", || {
@@ -213,7 +214,7 @@ fn make_wheel(
     folder: &Path,
     release: &Release,
     (name, value): (&str, String),
-) -> Result<PathBuf> {
+) -> Result<()> {
     let mut hatchling = Command::new(python::environment(target, &[])?.join("bin/hatchling"));
     hatchling
         .current_dir(workspace().join("clients/python"))
@@ -222,7 +223,18 @@ fn make_wheel(
         .env("SOURCE_DATE_EPOCH", &release.time)
         .env("PYTHONDONTWRITEBYTECODE", "1")
         .args(["build", "--target", "wheel", "--directory"]);
-    Ok(output(hatchling.arg(folder))?.trim().into())
+    output(hatchling.arg(folder)).map(drop)
+}
+
+/// The wheel in a folder that has only one.
+fn wheel_in(folder: &Path) -> Result<PathBuf> {
+    for entry in fs::read_dir(folder)? {
+        let path = entry?.path();
+        if path.extension().is_some_and(|ending| ending == "whl") {
+            return Ok(path);
+        }
+    }
+    anyhow::bail!("hatchling has written no wheel to {}", folder.display())
 }
 
 fn make_tarball(folder: &Path, name: &str, release: &Release, effort: Effort) -> Result<PathBuf> {
