@@ -13,4 +13,5 @@ for job in json.loads(jobs):
         again = ["--rerun", job["job_id"], "--program", program]
         check_output(["manyhands", "job", "submit", *again])
 check_output(["manyhands", "project", "follow", project, "--into=results", "--once"])
-print(sum(int(file.read_text().split()[1]) for file in Path().glob("results/*/result")))
+results = Path().glob("results/*/result")
+print(sum(json.loads(file.read_text())["count"] for file in results))
