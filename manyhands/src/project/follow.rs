@@ -11,6 +11,7 @@ use crate::failure::{BadResults, Exit, exit_of, in_words, usage, with_exit};
 use crate::job::reading::CheckArgs;
 use crate::job::{batch, verdict};
 use crate::print::line;
+use crate::verbosity_args::VerbosityArgs;
 use anyhow::{Context as _, Result};
 use clap::Args;
 use serde_json::json;
@@ -64,6 +65,8 @@ pub(crate) struct FollowArgs {
     checks: CheckArgs,
     #[command(flatten)]
     project: ProjectArgs,
+    #[command(flatten)]
+    verbosity: VerbosityArgs,
 }
 
 struct Follower<'a> {
@@ -78,6 +81,7 @@ struct Follower<'a> {
 
 impl FollowArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
+        self.verbosity.apply(console);
         let is_plain_name =
             Path::new(&self.result_name).file_name() == Some(self.result_name.as_ref());
         if !is_plain_name || [SUMMARY, batch::FILES].contains(&self.result_name.as_str()) {
