@@ -37,7 +37,7 @@ fn a_volunteer_who_follows_the_link_to_a_job_is_led_to_what_is_open_to_everyone(
     browser.press("Volunteer");
     browser.until_connected();
 
-    let target = "return document.querySelector(\"footer a[href='/docs']\").target";
+    let target = "return document.querySelector(\"footer a[href='/docs/README.md']\").target";
     assert_eq!(browser.string(target), "_blank", "this page stays");
 
     // The same with another submitter's key: the server answers that there is no such job.

@@ -68,15 +68,7 @@ fn heavy_work_is_cut_alike_by_both_commands_unless_a_split_is_named() {
         "lines",
         "--verbose",
     ];
-    let here = [
-        "program",
-        "run",
-        "heavy.wasm",
-        "--input",
-        "lines",
-        "--json",
-        "--verbose",
-    ];
+    let here = ["program", "run", "heavy.wasm", "--input", "lines", "--json"];
     for ran in [cluster.run(&submit), cluster.user.run(&here)] {
         let ran = ran.ended(0);
         assert_eq!(ran.json()["task_count"], 4, "{}", ran.stderr);

@@ -17,7 +17,7 @@ fn a_friend_verifies_a_result_over_data_that_only_its_submitter_may_read() {
     let link = shared["url"].as_str().expect("it has a link");
     let by_link = ["job", "results", "--link", link, "--output", "by-link"];
     let verified = friend.run(&by_link).ended(0).stderr;
-    assert!(verified.contains("Verified"), "{verified}");
+    assert!(verified.contains("Agreed by volunteers."), "{verified}");
 
     let listing = ["--title", "Words of a diary", "--show", "result"];
     let _ = cluster

@@ -44,7 +44,7 @@ fn commands_report_doubt_and_refuse_what_only_caught_liars_signed_until_others_c
     let job = finished(&cluster);
     let results = format!("job results {job} --recompute 0");
     catch(&cluster, "eve");
-    let warned = run(&cluster, &format!("{results} --proof bundle")).ended(0);
+    let warned = run(&cluster, &format!("{results} --proof bundle --verbose")).ended(0);
     assert_eq!(warned.json()["verified"], false);
     assert!(
         warned.stderr.contains("Warning: In doubt. 4 results are"),

@@ -162,7 +162,7 @@ mod tests {
             "programs/tables.md",
         ),
         ("What trust level should I choose?", "README.md"),
-        ("Why is my job waiting?", "operations/troubleshooting.md"),
+        ("Why is my job waiting?", "jobs.md"),
         ("How do I use multiprocessing Pool?", "python-client.md"),
         ("Who can see my data?", "threat-model.md"),
         ("How do I back up the server?", "operations/backup.md"),

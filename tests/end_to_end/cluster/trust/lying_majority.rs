@@ -81,7 +81,7 @@ fn a_finished_job_is_in_doubt_and_not_reused_once_its_liars_are_caught_and_is_th
     assert_eq!(error(&refused)["cause"], "caught_liars");
     assert_eq!(error(&refused)["tasks"], json!([0, 1, 2]));
     assert!(refused.contains("--accept-doubt"), "{refused}");
-    let anyway = results(&cluster, &first, &["--accept-doubt"]).ended(0);
+    let anyway = results(&cluster, &first, &["--accept-doubt", "--verbose"]).ended(0);
     assert_eq!(anyway.json()["verified"], false);
     assert_eq!(anyway.json()["in_doubt"], 3);
     assert!(!anyway.stderr.contains("Verified"), "{}", anyway.stderr);
