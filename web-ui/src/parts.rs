@@ -17,6 +17,7 @@ pub(crate) use preload::Preload;
 
 use crate::browser;
 use crate::components::compute::record::Record;
+use crate::components::home::projects::WorkingProjects;
 use crate::pages::downloads::DownloadsPage;
 use crate::pages::{
     admin::AdminPage, certificate::CertificatePage, data::DataPage, help::HelpPage, job::JobPage,
@@ -55,6 +56,8 @@ pub(crate) enum Part {
     People,
     /// What the home page adds once this browser has computed.
     Record,
+    /// The home page's cards of projects, which wait for the server's answer anyway.
+    Cards,
     /// The programs, help, and downloads.
     Guide,
     /// Running the server.
@@ -109,7 +112,7 @@ impl Part {
             Some(Self::Job | Self::Entry) => Self::Ledger,
             Some(Self::Ledger | Self::Studies) => Self::Entry,
             Some(Self::Data) => Self::Source,
-            None | Some(Self::Source | Self::Record) => Self::Jobs,
+            None | Some(Self::Source | Self::Record | Self::Cards) => Self::Jobs,
         }
     }
 
@@ -126,6 +129,7 @@ impl Part {
             Self::Status => status().await,
             Self::People => people().await,
             Self::Record => record().await,
+            Self::Cards => cards().await,
             Self::Guide => guide().await,
             Self::Admin => admin().await,
             Self::Studies => studies().await,
@@ -247,6 +251,15 @@ fn record() -> Result<Draw, SplitLoaderError> {
 
 fn record_sections(_: &Route) -> Html {
     html! { <Record /> }
+}
+
+#[wasm_split(cards, fallible)]
+fn cards() -> Result<Draw, SplitLoaderError> {
+    Ok(project_cards)
+}
+
+fn project_cards(_: &Route) -> Html {
+    html! { <WorkingProjects /> }
 }
 
 #[wasm_split(guide, fallible)]

@@ -7,7 +7,6 @@ use page_protocol::volunteer::Snapshot;
 use shared::ids::JobId;
 use shared::program::picture::{Area, PictureShape};
 use shared::volunteer::protocol::Settlement;
-use std::collections::BTreeSet;
 use yew::prelude::*;
 
 /// Tasks above which they have no marks, because nobody could tell them apart.
@@ -62,14 +61,19 @@ pub(crate) fn OwnParts(OwnPartsProps { job }: &OwnPartsProps) -> Html {
 }
 
 /// Tasks of a job that this browser computes or has computed lately.
-pub(crate) fn own_tasks(snapshot: &Snapshot, job: JobId) -> BTreeSet<u32> {
+pub(crate) fn own_tasks(snapshot: &Snapshot, job: JobId) -> Vec<u32> {
     let running = snapshot.running.iter();
     let running = running.map(|task| (task.job_id, task.task));
     let accepted = snapshot.receipts.iter();
     let accepted = accepted.filter(|vote| matches!(vote.verdict, Settlement::Accepted { .. }));
     let accepted = accepted.map(|vote| (vote.job_id, vote.task));
-    let own = running.chain(accepted).filter(|(of, _)| *of == job);
-    own.map(|(_, task)| task).collect()
+    let mut own = Vec::new();
+    for (of, task) in running.chain(accepted) {
+        if of == job && !own.contains(&task) {
+            own.push(task);
+        }
+    }
+    own
 }
 
 /// State of a part that is not drawn yet.

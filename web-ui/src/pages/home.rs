@@ -10,7 +10,6 @@ use crate::components::home::cards::JobCards;
 use crate::components::home::hero::Hero;
 use crate::components::home::how::{How, Invitation};
 use crate::components::home::numbers::ServerNumbers;
-use crate::components::home::projects::WorkingProjects;
 use crate::compute::{NodeLocation, use_compute};
 use crate::parts::{PageOfPart, Part};
 use crate::public_jobs::use_public_feed;
@@ -65,7 +64,7 @@ pub(crate) fn HomePage() -> Html {
             if let Some(status) = feed.status.filter(|_| !has_begun) {
                 <ServerNumbers {status} />
             }
-            <WorkingProjects />
+            <PageOfPart part={Part::Cards} route={Route::Volunteer} is_optional=true />
             if let Some(jobs) = cards {
                 <JobCards {title} {jobs} except={shown} />
             }

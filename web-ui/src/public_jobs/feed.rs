@@ -14,7 +14,6 @@ use shared::api::public::{JobProgress, PublicJob};
 use shared::api::status::Status;
 use shared::ids::JobId;
 use std::cell::RefCell;
-use std::cmp::Reverse;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -201,10 +200,14 @@ fn most_interesting(
 }
 
 /// Jobs that have a result, in the order of their ends, the last one first.
-fn last_first(mut complete: Vec<PublicJob>) -> Vec<PublicJob> {
-    complete.retain(|job| job.tasks.stored > 0);
-    complete.sort_by_key(|job| Reverse(job.ended_at_ms));
-    complete
+fn last_first(complete: Vec<PublicJob>) -> Vec<PublicJob> {
+    // There are only a few, and `sort` would add kilobytes to the first download.
+    let mut sorted: Vec<PublicJob> = Vec::new();
+    for job in complete.into_iter().filter(|job| job.tasks.stored > 0) {
+        let place = sorted.partition_point(|other| other.ended_at_ms >= job.ended_at_ms);
+        sorted.insert(place, job);
+    }
+    sorted
 }
 
 /// Of the finished jobs the first one with a picture, else the first one.

@@ -1,7 +1,6 @@
 //! Languages of the pages, and which of them this browser wants.
 
 use crate::browser;
-use unic_langid::LanguageIdentifier;
 
 /// Key in localStorage.
 const SAVED_AS: &str = "manyhands.language";
@@ -66,10 +65,7 @@ impl Language {
 
     fn locale_among(self, wanted: impl Iterator<Item = String>) -> String {
         let found = wanted.enumerate().find(|(place, tag)| {
-            // Some systems report tags that `Intl` refuses, such as en-US@posix and de_DE.
-            Self::of_tag(tag).map_or(*place == 0, |language| language == self)
-                && tag.bytes().all(|byte| byte != b'_')
-                && tag.parse::<LanguageIdentifier>().is_ok()
+            Self::of_tag(tag).map_or(*place == 0, |language| language == self) && is_plain_tag(tag)
         });
         found.map_or_else(|| self.tag().to_owned(), |(_, tag)| tag) + LATIN_DIGITS
     }
@@ -147,6 +143,22 @@ pub(crate) fn lang_of_words(words: &str) -> Option<&'static str> {
         .then_some(Language::English.tag())
 }
 
+/// Whether a tag is a language with an optional script and region (RFC 5646, section 2.1). Some
+/// systems report tags that `Intl` refuses, such as `en-US@posix` and `de_DE`.
+fn is_plain_tag(tag: &str) -> bool {
+    let has_letters = |part: &str, count: usize| {
+        part.len() == count && part.bytes().all(|byte| byte.is_ascii_alphabetic())
+    };
+    let is_region = |part: &str| {
+        has_letters(part, 2) || (part.len() == 3 && part.bytes().all(|byte| byte.is_ascii_digit()))
+    };
+    let mut parts = tag.split('-').peekable();
+    let language = parts.next_if(|part| has_letters(part, 2) || has_letters(part, 3));
+    let _script = parts.next_if(|part| has_letters(part, 4));
+    let _region = parts.next_if(|part| is_region(part));
+    language.is_some() && parts.next().is_none()
+}
+
 #[cfg(test)]
 mod tests {
     use super::{Language, lang_of_words};
@@ -173,6 +185,9 @@ mod tests {
             (Language::Chinese, &["en-GB"], "zh-CN"),
             (Language::English, &["en-US@posix"], "en"),
             (Language::English, &["de_DE"], "en"),
+            (Language::English, &["es-419"], "es-419"),
+            (Language::Chinese, &["zh-Hans-SG"], "zh-Hans-SG"),
+            (Language::English, &["en-", "en-GB"], "en-GB"),
         ] {
             assert_eq!(locale(language, wanted), format!("{expected}-u-nu-latn"));
         }
