@@ -232,7 +232,7 @@ impl Follower<'_> {
 
     async fn fetch(&self, session: &Session, batch: &Batch<'_>) -> Result<Record> {
         let (id, draft) = (batch.job.job_id, self.folder.begin()?);
-        session.console.say(&format!("Fetching job {id}"));
+        session.console.status(&format!("Fetching job {id}"));
         let place = (draft.as_path(), self.args.result_name.as_str());
         let summary = Box::pin(batch::write(session, id, &self.args.checks, place)).await?;
         let path = draft.join(SUMMARY);
