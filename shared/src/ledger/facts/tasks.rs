@@ -2,8 +2,11 @@
 //! only 8 bytes.
 
 use crate::ids::JobId;
-use serde::{Deserialize, Serialize};
+use serde::de::{SeqAccess, Visitor};
+use serde::ser::SerializeSeq as _;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::BTreeMap;
+use std::fmt;
 
 /// Tasks in a row that share one allocation.
 const PAGE_TASKS: u32 = 256;
@@ -77,9 +80,11 @@ impl TaskFacts {
     }
 }
 
-/// The decided tasks of one job, in pages of slots. A saved state has them as a list.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(from = "Vec<Decided>", into = "Vec<Decided>")]
+/// The decided tasks of one job, in pages of slots.
+///
+/// A saved state has them as a list of [`Decided`]. That list is written and read one task at a
+/// time, because it would take twice as much memory as the pages.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(in crate::ledger) struct JobTasks {
     pages: BTreeMap<u32, Vec<u64>>,
 }
@@ -112,25 +117,43 @@ impl JobTasks {
     }
 }
 
-impl From<Vec<Decided>> for JobTasks {
-    fn from(list: Vec<Decided>) -> Self {
-        let mut tasks = Self::default();
-        for decided in list {
-            tasks.insert(decided);
+impl Serialize for JobTasks {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut list = serializer.serialize_seq(Some(self.iter().count()))?;
+        for decided in self.iter() {
+            list.serialize_element(&decided)?;
         }
-        tasks
+        list.end()
     }
 }
 
-impl From<JobTasks> for Vec<Decided> {
-    fn from(tasks: JobTasks) -> Self {
-        tasks.iter().collect()
+impl<'de> Deserialize<'de> for JobTasks {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_seq(JobTasksVisitor)
+    }
+}
+
+struct JobTasksVisitor;
+
+impl<'de> Visitor<'de> for JobTasksVisitor {
+    type Value = JobTasks;
+
+    fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("a list of decided tasks")
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<JobTasks, A::Error> {
+        let mut tasks = JobTasks::default();
+        while let Some(decided) = list.next_element()? {
+            tasks.insert(decided);
+        }
+        Ok(tasks)
     }
 }
 
 /// One decided task of a job.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
-pub(in crate::ledger) struct Decided {
+struct Decided {
     task: u32,
     index: u64,
     accepted: bool,
@@ -183,7 +206,11 @@ mod tests {
                 prop_assert_eq!(facts.get(&at), map.get(&at).copied());
             }
             for job in facts.jobs.values() {
-                prop_assert_eq!(&JobTasks::from(Vec::from(job.clone())), job);
+                // Releases have saved the tasks as a vector.
+                let list: Vec<Decided> = job.iter().collect();
+                let saved = postcard::to_extend(&list, Vec::new()).unwrap();
+                prop_assert_eq!(&postcard::to_extend(job, Vec::new()).unwrap(), &saved);
+                prop_assert_eq!(&postcard::from_bytes::<JobTasks>(&saved).unwrap(), job);
             }
         }
     }
