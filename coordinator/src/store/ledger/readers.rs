@@ -7,8 +7,9 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// How long after its last request a reader is assumed to be there.
-const READER_STAYS: Duration = Duration::from_secs(15);
+/// How long after its last request a reader is assumed to be there. Clients that wait ask more
+/// often. A script that looks at a job now and then should not keep its blocks small.
+const READER_STAYS: Duration = Duration::from_secs(3);
 
 /// When each job was read last, by its number.
 #[derive(Debug, Default)]
