@@ -15,7 +15,7 @@ mod snapshot;
 mod writing;
 
 pub use restoring::{ALSO_REVERTED, Next, NotEmpty, Restored, restore};
-pub use rotation::{Rotated, write_rotating};
+pub use rotation::{Rotated, Rotation};
 use std::path::{Path, PathBuf};
 pub use writing::{Written, write};
 

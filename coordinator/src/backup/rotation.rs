@@ -28,34 +28,51 @@ pub struct Rotated {
     pub deleted: Vec<PathBuf>,
 }
 
-/// Writes a new backup into `folder`, and then deletes the oldest ones until `keep` are left. If
-/// the disk is short of space, it deletes old ones first, but never the newest.
-pub fn write_rotating(
-    data: &Path,
-    database: Option<&Path>,
-    folder: &Path,
+/// A folder, and how many backups it keeps.
+#[derive(Debug)]
+pub struct Rotation<'a> {
+    folder: &'a Path,
     keep: usize,
-    now: UnixMs,
-    stop: &CancellationToken,
-    progress: Progress<'_>,
-) -> Result<Rotated> {
-    let _lock = lock(folder)?;
-    let mut backups = Backups::tidy(folder)?;
-    let file = folder.join(name_at(now));
-    let make_room = |bytes| match Space::of(folder) {
-        Some(space) => backups.make_room(bytes, space),
-        // Writing fails once such a disk is full.
-        None => Ok(()),
-    };
-    let written = write_after(make_room, data, database, &file, now, stop, progress)?;
-    // The new one is not among them, so it stays even if the clock was set back.
-    let surplus = (backups.kept.len() + 1).saturating_sub(keep.max(1));
-    backups.delete_oldest(surplus)?;
-    Ok(Rotated {
-        file,
-        written,
-        deleted: backups.deleted,
-    })
+    space_of: fn(&Path) -> Option<Space>,
+}
+
+impl<'a> Rotation<'a> {
+    pub fn new(folder: &'a Path, keep: usize) -> Self {
+        Self {
+            folder,
+            keep,
+            space_of: Space::of,
+        }
+    }
+
+    /// Writes a new backup, and then deletes the oldest ones until `keep` are left. If the disk is
+    /// short of space, it deletes old ones first, but never the newest.
+    pub fn write(
+        &self,
+        data: &Path,
+        database: Option<&Path>,
+        now: UnixMs,
+        stop: &CancellationToken,
+        progress: Progress<'_>,
+    ) -> Result<Rotated> {
+        let _lock = lock(self.folder)?;
+        let mut backups = Backups::tidy(self.folder)?;
+        let file = self.folder.join(name_at(now));
+        let make_room = |bytes| match (self.space_of)(self.folder) {
+            Some(space) => backups.make_room(bytes, space),
+            // Writing fails once such a disk is full.
+            None => Ok(()),
+        };
+        let written = write_after(make_room, data, database, &file, now, stop, progress)?;
+        // The new one is not among them, so it stays even if the clock was set back.
+        let surplus = (backups.kept.len() + 1).saturating_sub(self.keep.max(1));
+        backups.delete_oldest(surplus)?;
+        Ok(Rotated {
+            file,
+            written,
+            deleted: backups.deleted,
+        })
+    }
 }
 
 /// Creates the folder if it is missing. No other backup uses it until the file is dropped.
@@ -186,9 +203,14 @@ mod tests {
         let scratch = tempfile::tempdir().unwrap();
         let (data, folder) = (scratch.path().join("data"), scratch.path().join("backups"));
         private_file::replace(&data.join("keys/leader.key"), b"key").unwrap();
+        let rotation = Rotation {
+            // The disk that runs this test may be nearly full.
+            space_of: |_| None,
+            ..Rotation::new(&folder, 2)
+        };
         let back_up = |data: &Path, day: u64| {
             let (now, stop) = (FIRST.plus(day * DAY_MS), CancellationToken::new());
-            write_rotating(data, None, &folder, 2, now, &stop, &|_, _| {})
+            rotation.write(data, None, now, &stop, &|_, _| {})
         };
         let first = back_up(&data, 0).unwrap().file;
         assert_eq!(names(&folder), ["manyhands-2026-11-21T054026Z.tar"]);

@@ -9,7 +9,7 @@ use crate::print::{Printer, size};
 use crate::signals::stop_on_signal;
 use anyhow::Result;
 use clap::Args;
-use coordinator::backup::{Rotated, last, write, write_rotating};
+use coordinator::backup::{Rotated, Rotation, last, write};
 use coordinator::store::StoreTarget;
 use platform::clock::Clock;
 use serde_json::json;
@@ -68,7 +68,7 @@ impl BackupArgs {
             let (bar, database) = (Bar::new("saving"), database.as_deref());
             let progress = |done: u64, all: u64| bar.set(done, all);
             if let Some(keep) = keep {
-                return write_rotating(&from, database, &to, keep, now, &told, &progress);
+                return Rotation::new(&to, keep).write(&from, database, now, &told, &progress);
             }
             let written = write(&from, database, &to, now, &told, &progress)?;
             Ok(Rotated {
