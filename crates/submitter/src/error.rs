@@ -197,7 +197,12 @@ impl From<ClientError> for PageError {
 }
 
 fn answer_of_proxy(status: StatusCode) -> String {
-    format!("a server in between answers {status}")
+    let answer = format!("a server in between answers {}", status.as_u16());
+    // A proxy's own codes, such as Cloudflare's 521, have no standard reason.
+    match status.canonical_reason() {
+        Some(reason) => format!("{answer} {reason}"),
+        None => answer,
+    }
 }
 
 fn in_words(problem: &Problem) -> String {

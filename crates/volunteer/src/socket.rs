@@ -158,7 +158,7 @@ async fn upgrade(route: &Route, line: Line) -> Result<Stream> {
         WsError::Http(response) => {
             anyhow::anyhow!(
                 "it answers {} instead of opening a socket",
-                response.status()
+                response.status().as_u16()
             )
         }
         other => anyhow::Error::new(other),
