@@ -246,6 +246,11 @@ fn hand_over(cluster: &Cluster) -> String {
     let job = post(cluster, "60..62 --key heir.key");
     let _ = as_heir(&format!("job results {job} --wait")).ended(0);
     assert_eq!(follow(cluster, "--key heir.key"), [&*job]);
+    let quiet = as_heir("project follow owls --into quiet --once --quiet").ended(0);
+    assert!(
+        quiet.text().contains(&job) && !quiet.stderr.contains("Fetching"),
+        "{quiet:?}"
+    );
     job
 }
 
