@@ -56,7 +56,7 @@ pub(crate) enum Part {
     People,
     /// What the home page adds once this browser has computed.
     Record,
-    /// The home page's cards of projects, which wait for the server's answer anyway.
+    /// The home page's cards of projects, once the server says that it has open jobs.
     Cards,
     /// The programs, help, and downloads.
     Guide,

@@ -47,6 +47,9 @@ pub(crate) fn HomePage() -> Html {
     } else {
         (feed.running.clone(), texts.say("home-other-jobs"))
     };
+    // Otherwise no project has work, and the code of their cards need not be downloaded.
+    let status = feed.status.as_ref();
+    let has_open_jobs = status.is_some_and(|status| status.jobs_open > 0);
     html! {
         <>
             <Hero feed={feed.clone()} name={html! { <>{ news }{ name_above.unwrap_or_default() }</> }} />
@@ -64,7 +67,9 @@ pub(crate) fn HomePage() -> Html {
             if let Some(status) = feed.status.filter(|_| !has_begun) {
                 <ServerNumbers {status} />
             }
-            <PageOfPart part={Part::Cards} route={Route::Volunteer} is_optional=true />
+            if has_open_jobs {
+                <PageOfPart part={Part::Cards} route={Route::Volunteer} is_optional=true />
+            }
             if let Some(jobs) = cards {
                 <JobCards {title} {jobs} except={shown} />
             }
