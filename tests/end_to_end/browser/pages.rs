@@ -183,6 +183,12 @@ fn the_keyboard_reaches_every_control_of_every_page() {
             // The walk begins at the top of a page on which nothing was clicked.
             open(&browser, &cluster, &path);
         }
+        // Content that arrives during the walk can push the focused control out of the window.
+        browser.until(&format!("{path} has its content"), |browser| {
+            let text = browser.text("main")?;
+            let placeholders = ["Loading ", "Looking for a job"];
+            (!placeholders.iter().any(|words| text.contains(words))).then_some(())
+        });
         for width in [375, 1280] {
             browser.set_width(width);
             browser.assert_keyboard_reaches_every_control();

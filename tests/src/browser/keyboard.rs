@@ -107,7 +107,8 @@ impl Browser {
                 assert_eq!(
                     focus.get(what),
                     Some(&json!(true)),
-                    "the focus is not {what} on {control:?}"
+                    "the focus is not {what} on {control:?} of {}",
+                    self.path()
                 );
             }
             if let Some(reached) = reached.get_mut(at) {
