@@ -47,7 +47,7 @@ pub(crate) fn HomePage() -> Html {
     } else {
         (feed.running.clone(), texts.say("home-other-jobs"))
     };
-    // Otherwise no project has work, and the code of their cards need not be downloaded.
+    // Without open jobs no project has work, so the code for their cards is not downloaded.
     let status = feed.status.as_ref();
     let has_open_jobs = status.is_some_and(|status| status.jobs_open > 0);
     html! {
