@@ -183,21 +183,6 @@ pub(super) fn empty_folder(name: &str) -> Result<PathBuf> {
     Ok(folder)
 }
 
-/// Bytes of all files in a folder and below it.
-pub(super) fn bytes_in(folder: &Path) -> Result<u64> {
-    let mut bytes: u64 = 0;
-    for entry in std::fs::read_dir(folder)? {
-        let entry = entry?;
-        let found = entry.metadata()?;
-        bytes = bytes.saturating_add(if found.is_dir() {
-            bytes_in(&entry.path())?
-        } else {
-            found.len()
-        });
-    }
-    Ok(bytes)
-}
-
 /// User and system time of a process.
 pub(super) fn cpu_of(process: u32) -> Result<Duration> {
     Ok(Duration::from_secs_f64(Process::read(process)?.cpu_s))

@@ -4,7 +4,7 @@
 use super::each_us;
 use crate::job::{self, Load};
 use crate::node::Volunteers;
-use crate::process::{Server, bytes_in};
+use crate::process::Server;
 use crate::table::{Row, row};
 use anyhow::{Context as _, Result};
 use serde::Serialize;
@@ -30,7 +30,7 @@ pub(crate) struct Embedded {
     pub(crate) to_quorum_p50_ms: f64,
     /// 99th percentile of the same, ms.
     pub(crate) to_quorum_p99_ms: f64,
-    /// Bytes of one storage node's files for each certificate, with its output.
+    /// Bytes of one storage node's database for each certificate, with its output.
     pub(crate) storage_node_bytes: f64,
     /// Bytes of the coordinator's own database for each certificate.
     pub(crate) coordinator_bytes: f64,
@@ -84,16 +84,20 @@ pub(super) async fn run(load: Load, folder: &Path) -> Result<Embedded> {
     server.stop().await?;
 
     let certificates = f64::from(load.tasks.saturating_add(CALM_TASKS));
-    let bytes = |bytes: u64| Ok::<_, anyhow::Error>(f64::from(u32::try_from(bytes)?));
-    let of_node = bytes_in(&data.join("storage/s1")).context("the folder of a storage node")?;
-    let of_all = bytes_in(&data)?;
-    let of_storage = bytes_in(&data.join("storage"))?;
     Ok(Embedded {
         certificates_per_second: f64::from(load.tasks) / seconds,
         all_us: each_us(cpu, load.tasks),
         to_quorum_p50_ms: stored.percentile_ms(50),
         to_quorum_p99_ms: stored.percentile_ms(99),
-        storage_node_bytes: bytes(of_node)? / certificates,
-        coordinator_bytes: bytes(of_all.saturating_sub(of_storage))? / certificates,
+        storage_node_bytes: database_bytes(&data.join("storage/s1/storage.sqlite"))? / certificates,
+        coordinator_bytes: database_bytes(&data.join("manyhands.sqlite"))? / certificates,
     })
+}
+
+/// Size of a stopped server's database. The other files, such as programs and the reserve for a full
+/// disk, do not grow with the number of certificates.
+fn database_bytes(file: &Path) -> Result<f64> {
+    let found = std::fs::metadata(file).with_context(|| format!("reading {}", file.display()))?;
+    // Counted in KiB, so that a large database fits. Every page is a whole number of them.
+    Ok(f64::from(u32::try_from(found.len() / 1024)?) * 1024.0)
 }

@@ -5,7 +5,7 @@
 use crate::process::Server;
 use crate::table::{Row, row};
 use ::tests::browser::Browser;
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result, bail, ensure};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use browser_worker::verifier::batch;
@@ -49,22 +49,22 @@ const BARE: &str = "const [order, orders, done] = arguments;
         done({ms, count: counts[0] + counts[1]});
     }).catch(error => done({error: String(error)}))";
 
-/// Starts the verification of the whole ledger. Returns how many entries were verified, and at
-/// which ms, when the page first showed each of two numbers. The page itself records this, because
-/// each request from outside would take processor time.
-const WHOLE: &str = "const [from, to, done] = arguments;
+/// Verifies the whole ledger, and returns every count of verified entries that the page showed, with
+/// its time. The page itself records them, because each request from outside would take processor
+/// time.
+const WHOLE: &str = "const [done] = arguments;
     const moments = [];
     const watching = new MutationObserver(() => {
-        const said = document.querySelector('#whole-running')?.textContent ?? '';
-        const count = parseInt(said.replaceAll(',', ''));
-        if (!(count >= (moments.length === 0 ? from : to))) return;
-        moments.push({count, ms: performance.now()});
-        if (moments.length === 2) {
+        const progress = document.querySelector('#whole-ledger progress');
+        if (progress) {
+            moments.push({count: progress.value, ms: performance.now()});
+        } else {
             watching.disconnect();
             done(moments);
         }
     });
-    watching.observe(document.body, {subtree: true, childList: true, characterData: true});
+    const changes = {subtree: true, childList: true, characterData: true};
+    watching.observe(document.querySelector('#whole-ledger'), changes);
     document.querySelector('#verify-whole').click();";
 
 /// What was measured.
@@ -132,18 +132,18 @@ fn measure(url: &str, content: &Content) -> Result<InBrowser> {
     browser.open(&format!("{url}/ledger"));
     browser.until_text("#head-checked", "✓");
     let before = bare(&browser, content)?;
-    // The beginning does not count, because workers are started then and work ahead. Nor does the
-    // end.
     let size = browser.number("#head-size");
-    let moments = browser.script_async(WHOLE, &json!([size / 10, size / 10 * 9]));
-    let moments: [Moment; 2] = serde_json::from_value(moments)?;
+    let moments = browser.script_async(WHOLE, &json!([]));
+    let mut moments: Vec<Moment> = serde_json::from_value(moments)?;
     browser.until_has("#whole-verified");
     let after = bare(&browser, content)?;
-    let [from, to] = moments;
-    ensure!(
-        from.count < to.count,
-        "the ledger is too short to be measured"
-    );
+    // The first and the last tenth do not count, because the workers are started in one and run out
+    // of work in the other.
+    moments.retain(|moment| (size / 10..=size / 10 * 9).contains(&moment.count));
+    moments.dedup_by_key(|moment| moment.count);
+    let [from, .., to] = moments.as_slice() else {
+        bail!("the ledger is too short to be measured: use more --tasks");
+    };
     let part = f64::from(to.count - from.count) / f64::from(size);
     let seconds = (to.ms - from.ms) / 1_000.0;
     let signatures_per_second = f64::from(content.signatures) * part / seconds;
