@@ -36,8 +36,13 @@ const AXE: &str = "const done = arguments[0];
 impl Browser {
     /// Sets the width of the window, as on a phone of that width.
     pub fn set_width(&self, width: u32) {
+        self.set_size(width, HEIGHT);
+    }
+
+    /// Sets the width and the height of the window.
+    pub fn set_size(&self, width: u32, height: u32) {
         let size =
-            json!({"width": width, "height": HEIGHT, "deviceScaleFactor": 1, "mobile": false});
+            json!({"width": width, "height": height, "deviceScaleFactor": 1, "mobile": false});
         self.devtools("Emulation.setDeviceMetricsOverride", &size);
     }
 

@@ -73,6 +73,7 @@ fn a_class_sees_its_picture_grow_and_joins_by_the_code_on_the_big_screen() {
     for browser in [&pupil, &teacher] {
         browser.until("the picture is whole", is_drawn);
     }
+    assert_address_fits_a_small_projector(&teacher);
     teacher.assert_state_is_in_order("job-screen-en");
     teacher.press("Back to the job");
     let result = teacher.result_as(&job, "png");
@@ -103,6 +104,15 @@ fn a_class_sees_its_picture_grow_and_joins_by_the_code_on_the_big_screen() {
     let job = cluster.submit(&[&program[..], &size, &tiles, &place, &PUBLIC].concat());
     teacher.open(&format!("{}/jobs/{job}", cluster.url()));
     shows_growing_picture(&teacher);
+}
+
+fn assert_address_fits_a_small_projector(teacher: &Browser) {
+    teacher.set_size(1024, 600);
+    teacher.until("the QR code and the address are in view", |teacher| {
+        let script = "const box = id => document.getElementById(id).getBoundingClientRect();
+            return innerHeight === 600 && box('qr').top >= 0 && box('screen-address').bottom <= 600";
+        (teacher.script(script, &json!([])) == true).then_some(())
+    });
 }
 
 /// Checks the page and the big screen of a picture of which only some parts are verified.
