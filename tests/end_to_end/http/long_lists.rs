@@ -25,6 +25,7 @@ const LONG: u32 = 10_000;
 /// How much more CPU time a page of a long list may take. The cheapest of several requests counts,
 /// so the background work of the server does not.
 const MAX_RATIO: f64 = 2.5;
+const MIN_ROUNDS: u32 = 5;
 const MAX_ROUNDS: u32 = 60;
 
 /// A table, the row of it that is copied, and the columns in which copy number `n` differs. `NAME`
@@ -281,23 +282,33 @@ async fn copy_rows(server: &TestServer, rows: u32) -> AnyConnection {
     db
 }
 
+/// The lowest time so far for a page of one list, when it is short and when it is long.
+#[derive(Debug)]
+struct FastestPages {
+    path: &'static str,
+    filter: &'static str,
+    of_short: Duration,
+    of_long: Duration,
+}
+
 async fn compare(builder: fn() -> TestServerBuilder, clock: ClockId) {
     let mut short = Filled::with(builder(), SHORT).await;
     let mut long = Filled::with(builder(), LONG).await;
-    let mut growing = Vec::new();
-    for (path, filter) in LISTS {
-        let (mut of_short, mut of_long) = (Duration::MAX, Duration::MAX);
-        for round in 1..=MAX_ROUNDS {
-            of_short = of_short.min(short.time(clock, path, filter).await);
-            of_long = of_long.min(long.time(clock, path, filter).await);
-            if round >= 5 && of_long.div_duration_f64(of_short) < MAX_RATIO {
-                break;
-            }
+    let mut growing = Vec::from(LISTS.map(|(path, filter)| FastestPages {
+        path,
+        filter,
+        of_short: Duration::MAX,
+        of_long: Duration::MAX,
+    }));
+    // The lists take turns, so that a busy moment of the server cannot spoil all times of one.
+    for round in 1..=MAX_ROUNDS {
+        for list in &mut growing {
+            let (path, filter) = (list.path, list.filter);
+            list.of_short = list.of_short.min(short.time(clock, path, filter).await);
+            list.of_long = list.of_long.min(long.time(clock, path, filter).await);
         }
-        let times = format!("{path}{filter}: {of_short:.1?} and {of_long:.1?}");
-        println!("{times}");
-        if of_long.div_duration_f64(of_short) >= MAX_RATIO {
-            growing.push(times);
+        if round >= MIN_ROUNDS {
+            growing.retain(|list| list.of_long.div_duration_f64(list.of_short) >= MAX_RATIO);
         }
     }
     assert!(growing.is_empty(), "{growing:#?}");
