@@ -24,6 +24,8 @@ fn short_tasks_bring_advice_from_the_second_job_on() {
         .expect("a job id")
         .to_owned();
     let _ = cluster.result(&job);
+    // The estimate uses the server's status, which can be a second old.
+    cluster.until_connected(2);
     let second = cluster.run(&submit).ended(0);
     let advice = "next time use larger tasks, such as --split lines:2KiB";
     assert!(second.stderr.contains(advice), "{}", second.stderr);

@@ -215,6 +215,8 @@ fn a_standing_job_runs_under_its_policy_and_keeps_it_when_renewed() {
 #[test]
 fn a_policy_that_admits_enough_raises_no_doubt_and_a_withdrawn_one_gives_its_reason() {
     let cluster = cluster_with(&["ann", "bob"]);
+    // The estimate uses the server's status, which can be a second old.
+    cluster.until_connected(3);
     let _ = run(
         &cluster,
         "program add --policy roomy.js --name roomy --version 1.0.0 --summary Roomy",

@@ -33,9 +33,11 @@ fn after_a_full_disk_everything_goes_on_by_itself() {
         let words = std::fs::read_to_string(&words).expect("a log");
         words.contains("the disk is full").then_some(())
     });
-    let (code, body) = cluster.get("/readyz").expect("it answers");
+    // The result of its test write can be a second old.
+    let (_, body) = cluster.until("the coordinator is not ready", |cluster| {
+        cluster.get("/readyz").filter(|(code, _)| *code == 503)
+    });
     let body = String::from_utf8_lossy(&body).into_owned();
-    assert_eq!(code, 503, "{body}");
     assert!(body.contains("store: the disk is full"), "{body}");
     cluster.until("the storage nodes are seen to be full", |cluster| {
         let (_, metrics) = cluster.get("/metrics")?;

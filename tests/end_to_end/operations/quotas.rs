@@ -187,7 +187,11 @@ fn an_owner_is_told_what_stays_shared_and_cannot_share_a_deleted_job() {
         let refused = run(line).ended(3);
         assert!(refused.stderr.contains("was deleted"), "{refused:?}");
     }
-    assert_eq!(run("share --take-back").ended(0).stderr, "");
+    // The command reads the job's progress, which can be a second old.
+    cluster.until("nothing is said to stay shared", |_| {
+        let said = run("share --take-back").ended(0).stderr;
+        said.is_empty().then_some(())
+    });
 }
 
 #[test]
