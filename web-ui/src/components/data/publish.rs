@@ -18,7 +18,6 @@ use page_protocol::call::{Attachment, ByteProgress};
 use page_protocol::requests::data::{PublishVersion, Published};
 use page_protocol::submit::{FileFacts, VersionDraft};
 use publication::{Progress, use_publication};
-use shared::job::input::has_secret_name;
 use shared::program::is_program_name;
 use shared::source::split::DEFAULT_SPLIT_TEXT;
 use shared::source::{KEEP_ALL, MAX_TITLE_BYTES};
@@ -113,31 +112,18 @@ pub(crate) fn Publish(props: &PublishProps) -> Html {
     }
 }
 
-/// Names the files that may hold secrets, and those that will be left out.
+/// Names the empty files, which will be left out.
 fn file_notes(texts: &Texts, files: &[FileFacts]) -> Html {
-    let names = |is_meant: fn(&FileFacts) -> bool| {
-        let files = files.iter().filter(|file| is_meant(file));
-        let names: Vec<&str> = files.map(|file| &*file.name).collect();
-        (!names.is_empty()).then(|| joined(texts, &names))
-    };
-    let secret = names(|file| has_secret_name(&file.name)).map(|files| {
-        let warning = texts.say_with("submit-input-secret", [("files", files.into())]);
-        texts.say_with("submit-input-warning", [("warning", warning.into())])
-    });
-    let empty = names(|file| file.bytes == 0).map(|files| {
-        let changes = texts.say_with("submit-input-empty", [("files", files.into())]);
-        texts.say_with("submit-input-changes", [("changes", changes.into())])
-    });
-    html! {
-        <>
-            if let Some(words) = secret {
-                <p class="notice input-note" role="status">{ words }</p>
-            }
-            if let Some(words) = empty {
-                <p class="note input-note">{ words }</p>
-            }
-        </>
+    let empty = files.iter().filter(|file| file.bytes == 0);
+    let names: Vec<&str> = empty.map(|file| &*file.name).collect();
+    if names.is_empty() {
+        return Html::default();
     }
+
+    let files = joined(texts, &names);
+    let changes = texts.say_with("submit-input-empty", [("files", files.into())]);
+    let words = texts.say_with("submit-input-changes", [("changes", changes.into())]);
+    html! { <p class="note input-note">{ words }</p> }
 }
 
 fn fields(texts: &Texts, draft: &UseStateHandle<VersionDraft>, asks_name: bool) -> Html {
