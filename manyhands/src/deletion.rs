@@ -57,6 +57,7 @@ fn report(deletion: &Deletion) -> String {
             PlaceState::Deleting | PlaceState::Waiting => "still there",
             PlaceState::Deleted => "deleted",
             PlaceState::Erased => "erased",
+            PlaceState::Unknown => "unknown",
         };
         let detail = plain(place.detail.as_deref().unwrap_or_default());
         vec![name(place), state.to_owned(), detail]

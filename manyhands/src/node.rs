@@ -208,6 +208,7 @@ const fn state(node: &NodeView) -> &'static str {
         (_, Some(_)) => "paused",
         (NodeState::Idle, None) => "idle",
         (NodeState::Computing, None) => "computing",
+        (NodeState::Unknown, None) => "unknown",
     }
 }
 

@@ -34,6 +34,7 @@ pub mod storage;
 pub mod sums;
 pub mod teams;
 pub mod tokens;
+pub(crate) mod unknown;
 pub mod verdict;
 mod whole_number;
 

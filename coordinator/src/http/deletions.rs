@@ -139,7 +139,7 @@ async fn view(api: &Api, caller: &Caller, record: DeletionRecord) -> Result<Dele
         still_used_by: api.store.deletion_holders(&record, is_admin).await?,
         results_of: api.store.deletion_results(&record.target).await?,
         asked_at_ms: record.asked_at_ms,
-        target: record.target,
+        target: Some(record.target),
     })
 }
 

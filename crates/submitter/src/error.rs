@@ -143,6 +143,7 @@ impl ClientError {
         match self {
             Self::Unreachable { .. } => true,
             Self::Browser(error) => error.is_temporary(),
+            Self::Refused(problem) if problem.code == ProblemCode::Unknown => self.is_unavailable(),
             Self::Refused(problem) => matches!(
                 problem.code,
                 ProblemCode::RateLimited

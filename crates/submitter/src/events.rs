@@ -46,6 +46,9 @@ impl<'a, T: Transport> JobEvents<'a, T> {
             let data = self.stream.take(event);
             let event = serde_json::from_str(&data);
             let event = event.map_err(|error| self.stream.refuse(format!("an event: {error}")))?;
+            if event == JobEvent::Unknown {
+                continue;
+            }
             self.has_ended = is_end(&event);
             events.push(event);
             if self.has_ended {

@@ -243,6 +243,7 @@ fn words(event: &JobEvent) -> String {
                     "the referee contradicts its certificate, which is now void: it runs again"
                         .to_owned()
                 }
+                AttemptReason::Unknown => "its volunteers have changed".to_owned(),
             };
             format!("task {task}, attempt {attempt}: {why}")
         }
@@ -268,5 +269,6 @@ fn words(event: &JobEvent) -> String {
             format!("task {task}: outvoted {}", nodes.join(", "))
         }
         JobEvent::TaskFailed { task, reason } => format!("task {task}: failed, {}", plain(reason)),
+        JobEvent::Unknown => "an event that this version does not know".to_owned(),
     }
 }

@@ -194,6 +194,7 @@ fn proposal_words(proposal: &ProposalView, view: &StorageView) -> String {
             SeatChange::Stays => "stays",
             SeatChange::Added => "is added",
             SeatChange::Removed => "is removed",
+            SeatChange::Unknown => "unknown",
         };
         let approved = if one.approved { "yes" } else { "not yet" };
         vec![plain(&one.name), change.to_owned(), approved.to_owned()]

@@ -442,7 +442,10 @@ impl SourceMirror<'_> {
     fn tell(&self, event: &SourceEvent) {
         let name = &self.args.name;
         match event {
-            SourceEvent::Version { .. } | SourceEvent::Grant { .. } | SourceEvent::Run { .. } => {}
+            SourceEvent::Version { .. }
+            | SourceEvent::Grant { .. }
+            | SourceEvent::Run { .. }
+            | SourceEvent::Unknown => {}
             SourceEvent::Differs { copy } => self.say(&differs(name, copy)),
             SourceEvent::Agrees { copy } => {
                 let copy = format!("{}@{}", copy.name, copy.version);

@@ -365,5 +365,6 @@ const fn outcome(state: Option<ReportState>) -> &'static str {
         Some(ReportState::Refused | ReportState::Missing | ReportState::NotAdmitted) => {
             "Sent. The aggregators have refused your report, or the question has ended without it."
         }
+        Some(ReportState::Unknown) => "Sent. This version does not know the state of your report.",
     }
 }

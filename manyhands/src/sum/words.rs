@@ -140,6 +140,7 @@ pub(super) fn state(view: &QuestionView) -> String {
         QuestionState::Complete => "complete",
         QuestionState::TooFew => "closed with too few reports",
         QuestionState::Failed => "failed",
+        QuestionState::Unknown => "unknown",
     };
     view.reason.as_ref().map_or_else(
         || word.to_owned(),

@@ -24,7 +24,10 @@ pub struct Deletion {
     /// Its number.
     pub id: u64,
     /// What is deleted.
-    pub target: Target,
+    // `None` for a kind that this version does not know.
+    #[serde(deserialize_with = "crate::api::unknown::as_default")]
+    #[cfg_attr(feature = "openapi", schema(value_type = Target, required))]
+    pub target: Option<Target>,
     /// When it was asked for.
     pub asked_at_ms: UnixMs,
     /// The coordinator, then each storage node.
@@ -68,6 +71,9 @@ pub enum PlaceState {
     Deleted,
     /// It has deleted the data, and its files have no trace of it.
     Erased,
+    /// A state that this version does not know.
+    #[serde(other)]
+    Unknown,
 }
 
 impl PlaceState {

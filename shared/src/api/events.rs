@@ -42,6 +42,7 @@ pub enum JobEvent {
         /// The current attempt.
         attempt: u16,
         /// Why the seats changed.
+        #[serde(deserialize_with = "crate::api::unknown::attempt_reason")]
         reason: AttemptReason,
     },
     /// The certificate of a task is committed.
@@ -82,6 +83,9 @@ pub enum JobEvent {
         /// Why it failed, in words.
         reason: String,
     },
+    /// An event that this version does not know. Clients skip it.
+    #[serde(rename = "unknown", other)]
+    Unknown,
 }
 
 impl JobEvent {
@@ -96,6 +100,7 @@ impl JobEvent {
             Self::TaskStored { .. } => "task.stored",
             Self::TaskDissent { .. } => "task.dissent",
             Self::TaskFailed { .. } => "task.failed",
+            Self::Unknown => "unknown",
         }
     }
 }

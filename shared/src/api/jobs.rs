@@ -167,7 +167,7 @@ pub struct JobView {
     #[serde(default)]
     pub policy_program: Option<String>,
     /// Its priority among the jobs of its key.
-    #[serde(default)]
+    #[serde(default, deserialize_with = "crate::api::unknown::as_default")]
     pub priority: Priority,
     /// Limits of each task.
     pub limits: Limits,
@@ -255,6 +255,9 @@ pub enum TaskState {
     Stored,
     /// Failed: no outcome was accepted.
     Failed,
+    /// A state that this version does not know.
+    #[serde(other)]
+    Unknown,
 }
 
 /// One task of a job.
@@ -437,6 +440,9 @@ pub enum AttemptReason {
     Refused,
     /// The referee contradicted the certificate, which is now void. The task is decided again.
     Void,
+    /// A reason that this version does not know.
+    #[serde(other)]
+    Unknown,
 }
 
 /// Why a job begins no more tasks for now. Tasks that have begun go on.
@@ -454,6 +460,9 @@ pub enum Hold {
     StorageQuota,
     /// The coordinator's disk is nearly full.
     FullDisk,
+    /// A reason that this version does not know.
+    #[serde(other)]
+    Unknown,
 }
 
 impl fmt::Display for Hold {
@@ -468,6 +477,7 @@ impl fmt::Display for Hold {
                 "its key stores more than its quota (`manyhands key usage`); `manyhands job delete` frees space"
             }
             Self::FullDisk => "the coordinator's disk is nearly full; its operator must free disk space",
+            Self::Unknown => "held back for a reason that this version does not know",
         })
     }
 }

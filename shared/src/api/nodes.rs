@@ -51,6 +51,9 @@ pub enum NodeState {
     Idle,
     /// Has assignments.
     Computing,
+    /// A state that this version does not know.
+    #[serde(other)]
+    Unknown,
 }
 
 /// A volunteer node and its record. Counters never decrease.
@@ -65,7 +68,7 @@ pub struct NodeView {
     /// State of the node.
     pub state: NodeState,
     /// Why it takes no tasks, if it is connected and paused.
-    #[serde(default)]
+    #[serde(default, deserialize_with = "crate::api::unknown::pause")]
     pub pause: Option<Pause>,
     /// Number of assignments it holds.
     pub running: u32,

@@ -13,20 +13,23 @@ macro_rules! codes {
         #[serde(rename_all = "snake_case")]
         pub enum ProblemCode {
             $($(#[$doc])* $name,)*
+            /// A code that this version does not know. The problem's status says what kind it is.
+            #[serde(other)]
+            Unknown,
         }
 
         impl ProblemCode {
-            /// Every code, for documentation and tests.
+            /// Every code that a server sends, for documentation and tests.
             pub const ALL: &'static [Self] = &[$(Self::$name),*];
 
             /// HTTP status of this error.
             pub const fn status(self) -> u16 {
-                match self { $(Self::$name => $status),* }
+                match self { $(Self::$name => $status,)* Self::Unknown => 500 }
             }
 
             /// Short description, the same for every error with this code.
             pub const fn title(self) -> &'static str {
-                match self { $(Self::$name => $title),* }
+                match self { $(Self::$name => $title,)* Self::Unknown => "An unknown error" }
             }
         }
     };

@@ -32,6 +32,7 @@ pub struct PublicJob {
     /// The program as `name@version`.
     pub program: String,
     /// What everybody may see of it.
+    #[serde(deserialize_with = "crate::api::unknown::shown")]
     pub shown: Shown,
     /// State of the job.
     pub state: JobState,
@@ -225,6 +226,7 @@ pub struct ShareInputs {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct SharedInputs {
     /// Who may read them.
+    #[serde(deserialize_with = "crate::api::unknown::input_readers")]
     pub readers: InputReaders,
     /// The link that shows the job with its inputs. Absent unless `readers` is `link`.
     pub link: Option<String>,

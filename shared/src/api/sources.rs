@@ -57,6 +57,7 @@ pub struct VersionView {
     /// What the data is, or why it was taken down.
     pub about: String,
     /// Who may read the source, besides its owner.
+    #[serde(deserialize_with = "crate::api::unknown::reach")]
     pub reach: Reach,
     /// How the data was cut into chunks, as in `job submit --split`.
     pub split: String,
@@ -341,6 +342,9 @@ pub enum SourceEvent {
         #[serde(default)]
         until_ms: Option<UnixMs>,
     },
+    /// An event that this version does not know. Clients skip it.
+    #[serde(rename = "unknown", other)]
+    Unknown,
 }
 
 impl SourceEvent {
@@ -353,6 +357,7 @@ impl SourceEvent {
             Self::Agrees { .. } => "source.agrees",
             Self::AccessRequest { .. } => "source.wish",
             Self::Grant { .. } => "source.grant",
+            Self::Unknown => "unknown",
         }
     }
 }

@@ -66,6 +66,9 @@ pub enum StandingJobState {
     Blocked,
     /// No run follows.
     Ended,
+    /// A state that this version does not know.
+    #[serde(skip_deserializing)]
+    Unknown,
 }
 
 impl StandingJobState {
@@ -77,6 +80,7 @@ impl StandingJobState {
             Self::Running => "running",
             Self::Blocked => "blocked",
             Self::Ended => "ended",
+            Self::Unknown => "unknown",
         }
     }
 }
@@ -118,6 +122,9 @@ pub enum StandingJobProblem {
         /// The server's words.
         detail: String,
     },
+    /// A problem that this version does not know.
+    #[serde(other)]
+    Unknown,
 }
 
 impl std::fmt::Display for StandingJobProblem {
@@ -143,6 +150,7 @@ impl std::fmt::Display for StandingJobProblem {
                 f.write_str("all outputs of its newest run are empty, so nothing was published")
             }
             Self::NotPublished { detail } => write!(f, "its outputs were not published: {detail}"),
+            Self::Unknown => f.write_str("it has a problem that this version does not know"),
         }
     }
 }
@@ -160,6 +168,9 @@ pub enum StandingJobEnd {
     Cancelled,
     /// By the operator.
     Stopped,
+    /// A reason that this version does not know.
+    #[serde(other)]
+    Unknown,
 }
 
 impl StandingJobEnd {
@@ -170,6 +181,7 @@ impl StandingJobEnd {
             Self::Until => "its time is over",
             Self::Cancelled => "cancelled by its submitter",
             Self::Stopped => "ended by the operator",
+            Self::Unknown => "for a reason that this version does not know",
         }
     }
 }
@@ -217,6 +229,7 @@ pub struct StandingJobView {
     #[serde(default)]
     pub publishes: Option<String>,
     /// State of the standing job.
+    #[serde(deserialize_with = "crate::api::unknown::standing_state")]
     pub state: StandingJobState,
     /// Why it does not run, or did not publish.
     #[serde(with = "json_text", default)]
@@ -233,7 +246,7 @@ pub struct StandingJobView {
     /// When it was posted.
     pub created_at_ms: UnixMs,
     /// The priority with which its runs begin.
-    #[serde(default)]
+    #[serde(default, deserialize_with = "crate::api::unknown::as_default")]
     pub priority: Priority,
     /// Whether it waits while its input is known to be wrong.
     #[serde(default)]
@@ -274,6 +287,7 @@ pub struct StandingJobStatus {
     #[serde(rename = "order_id")]
     pub standing_id: StandingJobId,
     /// State of the standing job.
+    #[serde(deserialize_with = "crate::api::unknown::standing_state")]
     pub state: StandingJobState,
     /// Why it does not run, or did not publish.
     #[serde(with = "json_text", default)]

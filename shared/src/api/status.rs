@@ -26,6 +26,7 @@ pub struct Status {
     /// serve.
     pub leading: bool,
     /// Who may post jobs.
+    #[serde(deserialize_with = "crate::api::unknown::submitters")]
     pub submitters: Submitters,
     /// Connected volunteers.
     pub nodes: NodeCounts,

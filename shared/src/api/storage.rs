@@ -101,6 +101,9 @@ pub enum SeatChange {
     Added,
     /// The node is removed.
     Removed,
+    /// A change that this version does not know.
+    #[serde(other)]
+    Unknown,
 }
 
 /// `POST admin/storage`: request to propose one more storage node.

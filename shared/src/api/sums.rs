@@ -93,6 +93,9 @@ pub enum QuestionState {
     TooFew,
     /// There is no total, or its shares are gone.
     Failed,
+    /// A state that this version does not know.
+    #[serde(other)]
+    Unknown,
 }
 
 impl QuestionState {
@@ -147,6 +150,9 @@ pub enum ReportState {
     Counted,
     /// Its proof was wrong, or the question ended without a total first.
     Refused,
+    /// A state that this version does not know.
+    #[serde(other)]
+    Unknown,
 }
 
 /// The report of the key that has signed the request.

@@ -30,6 +30,9 @@ pub enum Scope {
     /// Everything, including tokens and keys.
     #[serde(rename = "admin")]
     Admin,
+    /// A scope that this version does not know.
+    #[serde(rename = "unknown", skip_deserializing)]
+    Unknown,
 }
 
 impl Scope {
@@ -51,6 +54,7 @@ impl Scope {
             Self::NodesWrite => "nodes:write",
             Self::MetricsRead => "metrics:read",
             Self::Admin => "admin",
+            Self::Unknown => "unknown",
         }
     }
 }
@@ -95,6 +99,7 @@ pub struct TokenView {
     /// Purpose of the token.
     pub name: String,
     /// Scopes of the token.
+    #[serde(deserialize_with = "crate::api::unknown::scopes")]
     pub scopes: Vec<Scope>,
     /// When it was created.
     pub created_at_ms: UnixMs,

@@ -44,7 +44,8 @@ pub enum Level {
     Agreed,
     /// It may be wrong. Readers deliver it with a warning.
     InDoubt,
-    /// Readers refuse it, unless the user accepts doubt.
+    /// Readers refuse it, unless the user accepts doubt. So they do at a level that they do not know.
+    #[serde(other)]
     Wrong,
 }
 
@@ -140,6 +141,9 @@ pub enum Check {
     Search,
     /// All tasks get another vote, because several volunteers were caught in the job.
     Round,
+    /// A check that this version does not know.
+    #[serde(other)]
+    Unknown,
 }
 
 /// What is known about the earlier results in a job's input, through any number of steps.
@@ -147,6 +151,7 @@ pub enum Check {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct InputEvidence {
     /// The state of the worst of them.
+    #[serde(deserialize_with = "crate::api::unknown::input_state")]
     pub state: InputState,
     /// Where that one was used. Absent if it is sound, or if the caller may not know.
     pub step: Option<InputStep>,
@@ -341,6 +346,7 @@ fn gravest_reason(evidence: &Evidence) -> Option<Reason> {
         (Reason::Searching, evidence.check == Some(Check::Search)),
         (Reason::Round, evidence.check == Some(Check::Round)),
         (Reason::InputInDoubt, input == InputState::InDoubt),
+        (Reason::Other, evidence.check == Some(Check::Unknown)),
     ];
     let mut applying = reasons.into_iter().filter(|(_, applies)| *applies);
     applying.next().map(|(reason, _)| reason)

@@ -104,6 +104,9 @@ pub enum NotReused {
     OutputDeleted,
     /// The result was there. It is computed again to check it.
     Audited,
+    /// A reason that this version does not know.
+    #[serde(other)]
+    Unknown,
 }
 
 impl NotReused {
@@ -126,6 +129,7 @@ impl NotReused {
             Self::Void => "the earlier result was wrong",
             Self::OutputDeleted => "the earlier output is deleted",
             Self::Audited => "checked again",
+            Self::Unknown => "a reason that this version does not know",
         }
     }
 }

@@ -62,6 +62,7 @@ impl Status {
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
 pub struct Outcome {
     /// How the run ended.
+    #[serde(deserialize_with = "crate::api::unknown::status")]
     pub status: Status,
     /// The exit code if the status is `exit`, otherwise 0.
     pub code: u32,

@@ -18,6 +18,7 @@ common-job-failed = Failed
 common-job-cancelled = Cancelled
 common-job-expired = Expired
 common-job-stopped = Stopped by the server
+common-unknown = Unknown
 
 ## The verdict on a result
 

@@ -29,6 +29,7 @@ waiting-recording = The latest results are being recorded.
 waiting-blob-store = Waiting for the blob store, where the server keeps large files. The job continues when it is back.
 waiting-quorum = Waiting for storage quorum: too few storage nodes have stored the latest results.
 waiting-draining = The server is shutting down. The job continues when it is back.
+waiting-unknown = Waiting for a reason that this page does not know. Reload the page to see it.
 waiting-lacking-version = Some volunteers need Manyhands 0.3.0 or newer to run it.
 waiting-lacking-memory = Some volunteers offer less than the { $amount } MiB of memory that it needs.
 waiting-lacking-module = Some volunteers do not accept a program of { $amount } MiB.

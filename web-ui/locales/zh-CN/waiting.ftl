@@ -21,6 +21,7 @@ waiting-recording = 正在记录最新的结果。
 waiting-blob-store = 等待服务器存放大文件的存储恢复。恢复后作业会自动继续。
 waiting-quorum = 等待存储节点达到法定数量：保存了最新结果的节点还不够。
 waiting-draining = 服务器正在关闭；恢复后作业会继续。
+waiting-unknown = 正在等待，但本页面无法识别原因。请重新加载页面查看。
 waiting-lacking-version = 部分志愿者需要升级到 Manyhands 0.3.0 或更新版本。
 waiting-lacking-memory = 部分志愿者提供的内存少于所需的 { $amount } MiB。
 waiting-lacking-module = 部分志愿者不接受 { $amount } MiB 的程序。

@@ -75,5 +75,6 @@ pub(crate) fn state_word(texts: &Texts, state: JobState) -> String {
         JobState::Cancelled => texts.say("common-job-cancelled"),
         JobState::Expired => texts.say("common-job-expired"),
         JobState::Stopped => texts.say("common-job-stopped"),
+        JobState::Unknown => texts.say("common-unknown"),
     }
 }

@@ -135,11 +135,13 @@ fn reason_sentence(texts: &Texts, reason: &WaitingReason) -> String {
             Hold::FuelQuota => texts.say("waiting-held-fuel"),
             Hold::StorageQuota => texts.say("waiting-held-storage"),
             Hold::FullDisk => texts.say("waiting-held-disk"),
+            Hold::Unknown => texts.say("waiting-unknown"),
         },
         WaitingReason::BLOB_STORE => texts.say("waiting-blob-store"),
         WaitingReason::StorageQuorum { late: false, .. } => texts.say("waiting-recording"),
         WaitingReason::StorageQuorum { late: true, .. } => texts.say("waiting-quorum"),
         WaitingReason::Draining => texts.say("waiting-draining"),
+        WaitingReason::Unknown => texts.say("waiting-unknown"),
     }
 }
 

@@ -123,7 +123,8 @@ fn state(standing: &StandingJobRecord, newest: Option<&JobRecord>) -> StandingJo
             | StandingJobProblem::ProgramWithdrawn
             | StandingJobProblem::NoVersion
             | StandingJobProblem::MayNotRead
-            | StandingJobProblem::Submitter { .. },
+            | StandingJobProblem::Submitter { .. }
+            | StandingJobProblem::Unknown,
         ) => StandingJobState::Blocked,
     }
 }

@@ -38,7 +38,7 @@ impl Headline {
     pub const fn of(state: JobState, failed: u32, task_count: u32) -> Self {
         match state {
             JobState::Uploading => Self::Uploading,
-            JobState::Running => Self::Running,
+            JobState::Running | JobState::Unknown => Self::Running,
             JobState::Complete if failed == 0 => Self::Done,
             JobState::Complete if failed < task_count => Self::SomeFailed { failed },
             JobState::Complete => Self::Failed,

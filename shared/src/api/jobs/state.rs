@@ -19,6 +19,9 @@ pub enum JobState {
     Expired,
     /// Ended by the operator.
     Stopped,
+    /// A state that this version does not know. The job counts as open.
+    #[serde(other)]
+    Unknown,
 }
 
 impl JobState {
@@ -32,7 +35,7 @@ impl JobState {
     ];
 
     pub const fn has_ended(self) -> bool {
-        !matches!(self, Self::Uploading | Self::Running)
+        !matches!(self, Self::Uploading | Self::Running | Self::Unknown)
     }
 
     /// Text form, as in JSON.
@@ -44,6 +47,7 @@ impl JobState {
             Self::Cancelled => "cancelled",
             Self::Expired => "expired",
             Self::Stopped => "stopped",
+            Self::Unknown => "unknown",
         }
     }
 }

@@ -30,6 +30,7 @@ pub enum WaitingReason {
         /// Set if the job's policy program keeps volunteers from taking it. Released clients could
         /// not read a reason of its own.
         #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[serde(deserialize_with = "crate::api::unknown::as_default")]
         policy: Option<PolicyWait>,
         /// Whether some tasks have votes that volunteers can confirm later, one at a time.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -107,6 +108,9 @@ pub enum WaitingReason {
     },
     /// The coordinator is stopping.
     Draining,
+    /// A reason that this version does not know.
+    #[serde(other)]
+    Unknown,
 }
 
 /// Coordinators that omit `late` do not tell the two cases apart.
@@ -236,7 +240,8 @@ impl WaitingReason {
             Self::OneMoreIfDisagree { .. }
             | Self::AllBusy { held: None, .. }
             | Self::Referee { .. }
-            | Self::StorageQuorum { late: false, .. } => false,
+            | Self::StorageQuorum { late: false, .. }
+            | Self::Unknown => false,
         }
     }
 }
@@ -304,6 +309,7 @@ impl std::fmt::Display for WaitingReason {
             Self::Draining => {
                 f.write_str("the coordinator is stopping; the job continues when it is back")
             }
+            Self::Unknown => f.write_str("waiting for a reason that this version does not know"),
         }?;
         if let Some(wait) = self.policy() {
             write!(f, "; {wait}")?;

@@ -53,5 +53,6 @@ const fn wants_volunteers(waiting: &WaitingReason) -> bool {
             | WaitingReason::Referee { .. }
             | WaitingReason::StorageQuorum { .. }
             | WaitingReason::Draining
+            | WaitingReason::Unknown
     )
 }

@@ -68,6 +68,7 @@ fn reason(texts: &Texts, why: NotReused) -> String {
         NotReused::Void => texts.say("job-reuse-void"),
         NotReused::OutputDeleted => texts.say("job-reuse-output-deleted"),
         NotReused::Audited => texts.say("job-reuse-audited"),
+        NotReused::Unknown => texts.say("common-unknown"),
     }
 }
 

@@ -269,6 +269,7 @@ fn state(texts: &Texts, view: &TaskView, success: &SuccessCodes) -> String {
         TaskState::Voted | TaskState::Accepted => texts.say("job-task-recording"),
         TaskState::Stored => texts.say("job-task-done"),
         TaskState::Failed => texts.say("job-task-failed"),
+        TaskState::Unknown => texts.say("common-unknown"),
     }
 }
 

@@ -32,7 +32,10 @@ pub(crate) fn standing_state(texts: &Texts, standing: &StandingJobStatus) -> Htm
         (StandingJobState::Ended, Some(StandingJobEnd::Stopped)) => {
             (IconName::Waiting, texts.say("standing-end-stopped"))
         }
-        (StandingJobState::Ended, None) => (IconName::Waiting, texts.say("standing-ended")),
+        (StandingJobState::Ended, None | Some(StandingJobEnd::Unknown)) => {
+            (IconName::Waiting, texts.say("standing-ended"))
+        }
+        (StandingJobState::Unknown, _) => (IconName::Waiting, texts.say("common-unknown")),
     };
     state_mark(icon, &words)
 }
@@ -62,6 +65,7 @@ pub(crate) fn standing_problem(texts: &Texts, problem: &StandingJobProblem) -> H
         StandingJobProblem::NotPublished { detail } => {
             (texts.say("standing-not-published"), detail.as_str())
         }
+        StandingJobProblem::Unknown => (texts.say("waiting-unknown"), ""),
     };
     html! {
         <div class="tight">

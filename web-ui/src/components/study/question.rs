@@ -65,6 +65,7 @@ fn state(texts: &Texts, state: QuestionState) -> Html {
         QuestionState::Complete => ("is-done", texts.say("study-state-complete")),
         QuestionState::TooFew => ("is-failed", texts.say("study-state-too-few")),
         QuestionState::Failed => ("is-failed", texts.say("study-state-failed")),
+        QuestionState::Unknown => ("is-waiting", texts.say("common-unknown")),
     };
     html! { <span class={classes!("state", class)} role="status">{ words }</span> }
 }
@@ -108,7 +109,7 @@ pub(crate) fn Question(QuestionProps { study, question }: &QuestionProps) -> Htm
         Some(ReportState::Counted) => Some(texts.say("study-report-counted")),
         Some(ReportState::Waiting) => Some(texts.say("study-report-waiting")),
         Some(ReportState::Refused) => Some(texts.say("study-report-refused")),
-        Some(ReportState::Missing | ReportState::NotAdmitted) | None => None,
+        Some(ReportState::Missing | ReportState::NotAdmitted | ReportState::Unknown) | None => None,
     };
     html! {
         <article class="panel question" id={format!("question-{}", view.id)}>

@@ -101,9 +101,12 @@ fn Report(ReportProps { number }: &ReportProps) -> Html {
     let read = use_read(routes::deletion(number), REPORT_MS);
     show(&texts, read, |deletion| {
         let what = match &deletion.target {
-            Target::Job(id) => format!("{} {}", texts.say("admin-job"), short_id(*id)),
-            Target::Source(name) => format!("{} {name}", texts.say("admin-data")),
-            Target::Key(key) => format!("{} {}", texts.say("admin-key"), short(&key.to_string())),
+            None => texts.say("common-unknown"),
+            Some(Target::Job(id)) => format!("{} {}", texts.say("admin-job"), short_id(*id)),
+            Some(Target::Source(name)) => format!("{} {name}", texts.say("admin-data")),
+            Some(Target::Key(key)) => {
+                format!("{} {}", texts.say("admin-key"), short(&key.to_string()))
+            }
         };
         let columns = [texts.say("admin-place"), texts.say("admin-state")];
         let holders: Vec<_> = deletion
@@ -137,6 +140,7 @@ fn place(texts: &Texts, place: &Place) -> super::list::Row {
         PlaceState::Waiting => (IconName::Waiting, texts.say("admin-deletion-waits")),
         PlaceState::Deleted => (IconName::Done, texts.say("admin-deleted-fragments")),
         PlaceState::Erased => (IconName::Done, texts.say("admin-erased")),
+        PlaceState::Unknown => (IconName::Waiting, texts.say("common-unknown")),
     };
     (
         place.storage_node.clone().unwrap_or_default(),

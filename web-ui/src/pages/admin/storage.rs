@@ -98,6 +98,7 @@ fn proposal(texts: &Texts, admin: &Admin, view: &StorageView, proposal: &Proposa
             SeatChange::Stays => texts.say("admin-stays"),
             SeatChange::Added => texts.say("admin-added"),
             SeatChange::Removed => texts.say("admin-removed"),
+            SeatChange::Unknown => texts.say("common-unknown"),
         };
         let answer = if node.approved {
             state_mark(IconName::Done, &texts.say("admin-approved"))

@@ -89,6 +89,7 @@ fn state(texts: &Texts, node: &NodeView) -> Html {
         (_, Some(_)) => texts.say("common-job-paused"),
         (NodeState::Idle, None) => texts.say("admin-idle"),
         (NodeState::Computing, None) => texts.say("admin-computing"),
+        (NodeState::Unknown, None) => texts.say("common-unknown"),
     };
     two_lines(
         words,
