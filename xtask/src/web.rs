@@ -10,7 +10,7 @@ mod starters;
 pub(crate) use assets::hex;
 
 use crate::cargo::{self, Metadata};
-use crate::json;
+use crate::{json, programs};
 use anyhow::{Context as _, Result, bail, ensure};
 use assets::Assets;
 use parts::SplitModule;
@@ -255,7 +255,14 @@ fn compile(profile: &str, with_workers: bool) -> Result<()> {
     if with_workers {
         args.extend(["--package", WORKERS]);
     }
-    cargo::finish(cargo::compiled_once(cargo::command(&args)))
+
+    // Panics name their source file, and every visitor can read these names in the modules.
+    let mut build = cargo::command(&args);
+    build.env(
+        "CARGO_ENCODED_RUSTFLAGS",
+        programs::flags(cargo::workspace())?,
+    );
+    cargo::finish(cargo::compiled_once(build))
 }
 
 /// A module and the script that wasm-bindgen makes for it.

@@ -339,6 +339,28 @@ mod tests {
 
         #[tokio::test]
         #[ignore = "needs the pages: cargo xtask test --suite browser"]
+        async fn no_file_names_a_folder_of_the_machine_that_built_it() {
+            let workspace = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2);
+            // Cargo's packages and the toolchain are below the home folder by default.
+            let home = std::env::home_dir().unwrap();
+            let folders = [workspace.unwrap().join(""), home.join(".")];
+
+            let mut has_source_paths = false;
+            for path in Web::iter().filter(|path| path.starts_with("assets/")) {
+                let response = ask(Method::GET, &format!("/{}", path.trim_end_matches(".br"))).await;
+                let body = to_bytes(response.into_body(), usize::MAX).await.unwrap();
+                let text = String::from_utf8_lossy(&body);
+                for folder in &folders {
+                    let folder = folder.to_str().unwrap();
+                    assert!(!text.contains(folder), "{path} names {folder}");
+                }
+                has_source_paths |= text.contains("/cargo/registry/");
+            }
+            assert!(has_source_paths, "panics in dependencies name their files");
+        }
+
+        #[tokio::test]
+        #[ignore = "needs the pages: cargo xtask test --suite browser"]
         async fn each_form_of_a_file_has_its_own_tag_and_is_sent_once() {
             let compressed = Web::iter().find_map(|path| {
                 let name = path.strip_prefix("assets/")?.strip_suffix(".br")?;
