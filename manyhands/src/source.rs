@@ -2,6 +2,7 @@
 
 mod allow;
 mod ask;
+pub(super) mod audience;
 pub(super) mod behind;
 mod check;
 pub(super) mod chunk_numbers;

@@ -5,6 +5,7 @@ pub mod assembly;
 pub mod difference;
 mod grant;
 pub mod next_version;
+pub mod readership;
 mod signed;
 pub mod split;
 #[cfg(test)]
@@ -41,6 +42,17 @@ pub enum Reach {
     Readers,
     /// Every key.
     Everybody,
+}
+
+impl Reach {
+    /// The one of both that lets fewer keys read.
+    #[must_use]
+    pub const fn narrower(self, other: Self) -> Self {
+        match self {
+            Self::Readers => Self::Readers,
+            Self::Everybody => other,
+        }
+    }
 }
 
 /// One version of a source. Reach, title and description of the newest version apply to all.
@@ -191,13 +203,7 @@ impl Source {
     /// First version that stays readable once this one is on the ledger. Versions that were dropped
     /// before do not come back.
     pub fn first_kept(&self) -> u64 {
-        match self.keep {
-            KEEP_ALL => 1,
-            keep => {
-                let end = self.version.saturating_add(1);
-                end.saturating_sub(u64::from(keep)).max(1)
-            }
-        }
+        first_kept(self.version, self.keep)
     }
 
     /// SHA-256 of the version without its signature.
@@ -235,6 +241,15 @@ impl Source {
         }
         Ok(leaves)
     }
+}
+
+/// First version that stays readable once `version` keeps the newest `keep` ones.
+fn first_kept(version: u64, keep: u16) -> u64 {
+    if keep == KEEP_ALL {
+        return 1;
+    }
+    let end = version.saturating_add(1);
+    end.saturating_sub(u64::from(keep)).max(1)
 }
 
 /// The only chunk of an empty version. A version without chunks would take its source down.

@@ -55,10 +55,7 @@ impl PublishedAs {
     #[must_use]
     pub fn within(&self, newest: &Source) -> Self {
         Self {
-            reach: match newest.reach {
-                Reach::Readers => Reach::Readers,
-                Reach::Everybody => self.reach,
-            },
+            reach: self.reach.narrower(newest.reach),
             keep: self.keep.max(newest.keep),
             ..self.clone()
         }

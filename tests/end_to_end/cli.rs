@@ -20,6 +20,7 @@ mod ledger;
 mod machine_code;
 mod messages;
 mod offline;
+pub(crate) mod opening;
 mod outputs;
 mod own_function;
 mod policies;

@@ -5,6 +5,7 @@
 
 mod events;
 mod publishing;
+mod readership;
 #[cfg(test)]
 mod tests;
 

@@ -6,6 +6,7 @@ use crate::coordinator_args::Session;
 use crate::print::excerpt;
 use shared::guest::files::TaskOutput;
 use shared::ids::JobId;
+use shared::text::plural::counted;
 
 /// Number of lines that are shown.
 const LINES: usize = 5;
@@ -18,11 +19,8 @@ pub(super) async fn say_what_readers_get(session: &Session, job: JobId, readers:
          For a function, that is every line that map returns, and the function itself."
     ));
     let client = &session.client;
-    if client
-        .job(job)
-        .await
-        .is_ok_and(|view| has_files(client, &view))
-    {
+    let view = client.job(job).await.ok();
+    if view.as_ref().is_some_and(|view| has_files(client, view)) {
         say(
             "They also get the names of its files and inputs. A link gives the content of --files too.",
         );
@@ -30,6 +28,15 @@ pub(super) async fn say_what_readers_get(session: &Session, job: JobId, readers:
     if let Some(output) = client.example_output(job).await {
         let stdout = TaskOutput::decode(&output).map_or(output.as_slice(), |output| output.stdout);
         say_first_lines(&session.console, "The outputs begin with:", stdout);
+    }
+    if let Some(view) = view.filter(|view| view.subsets.is_empty())
+        && view.tasks.stored < view.task_count
+    {
+        say(&format!(
+            "They see no whole result so far: the server has the results of {} of {}. What you compute with --compute-here stays on this machine.",
+            view.tasks.stored,
+            counted(view.task_count, "task")
+        ));
     }
     say(&format!("To end this: {undo}"));
 }

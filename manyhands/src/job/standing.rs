@@ -2,6 +2,7 @@
 
 use crate::coordinator_args::Session;
 use crate::failure::usage;
+use crate::source::audience::refuse_to_open;
 use crate::source::name;
 use crate::source::publish::keep;
 use crate::standing::bounds::BoundArgs;
@@ -10,6 +11,9 @@ use anyhow::Result;
 use clap::Args;
 use shared::source::Reach;
 use shared::source::next_version::Changes;
+use shared::source::readership::NextReaders;
+use shared::standing_job::PublishedAs;
+use submitter::connection::ApiClient;
 use submitter::submission::{Submission, SubmissionInput};
 use terminal::progress::byte_bar;
 
@@ -32,6 +36,10 @@ pub(super) struct StandingArgs {
     /// Let everybody read the published outputs [default: unchanged; only you for a new source]
     #[arg(long, requires = "publish")]
     everybody: bool,
+    /// Let everybody read the earlier versions of that source too. Without this, the command stops
+    /// if there are private ones
+    #[arg(long, requires = "everybody")]
+    open_all_versions: bool,
     /// Number of published versions to keep, or all [default: unchanged; all for a new source]
     #[arg(long, value_name = "N", requires = "publish", value_parser = keep)]
     keep: Option<u16>,
@@ -66,17 +74,8 @@ impl StandingArgs {
             ));
         }
         let client = &session.client;
-        let changes = Changes {
-            reach: self.everybody.then_some(Reach::Everybody),
-            keep: self.keep,
-            ..Changes::default()
-        };
         let publishes = match &self.publish {
-            Some(name) => Some(
-                client
-                    .published_as(name, changes, &submission.title)
-                    .await?,
-            ),
+            Some(name) => Some(self.published_as(client, name, &submission.title).await?),
             None => None,
         };
         let bounds = self.bounds.resolve(client.status(), source, None)?;
@@ -100,5 +99,26 @@ impl StandingArgs {
             ));
         }
         show_posted(session, &posted, &standing, (&source.name, program))
+    }
+
+    /// How the outputs are published as the source `name`.
+    async fn published_as(
+        &self,
+        client: &ApiClient,
+        name: &str,
+        title: &str,
+    ) -> Result<PublishedAs> {
+        let changes = Changes {
+            reach: self.everybody.then_some(Reach::Everybody),
+            keep: self.keep,
+            ..Changes::default()
+        };
+        let published = client.published_as(name, changes, title).await?;
+
+        if !self.open_all_versions {
+            let next = NextReaders::of_standing_job(&published);
+            refuse_to_open(&client.readership(name).await?, &next)?;
+        }
+        Ok(published)
     }
 }

@@ -1,5 +1,6 @@
 //! `source allow`: lets keys read a source, or takes that back.
 
+use super::audience::say_who_reads;
 use super::name;
 use super::reader_keys::{key, whole_keys};
 use crate::console::Console;
@@ -49,6 +50,10 @@ impl AllowArgs {
             }
         };
         let readers = session.client.let_in(&self.name, &keys, until).await?;
+        // The access is changed, so a failed request here does not fail the command.
+        if let Ok(present) = session.client.readership(&self.name).await {
+            say_who_reads(console, &present);
+        }
         session.print.show(&readers, || {
             let lines = keys.iter().map(|key| self.words(*key, until));
             lines.collect::<Vec<_>>().join("\n")

@@ -1,5 +1,6 @@
 //! `source publish`: publishes data, or its next version.
 
+use super::audience::{refuse_to_open, say_who_reads};
 use super::name;
 use super::publication::{ChunkOrigin, RETRY_TIME, publish, show};
 use super::reader_keys::{key, whole_keys};
@@ -11,13 +12,14 @@ use crate::job::progress::UploadBars;
 use crate::job::reading::CheckArgs;
 use crate::short_id::IdArg;
 use anyhow::Result;
-use clap::Args;
+use clap::{ArgGroup, Args};
 use shared::api::sources::SourceView;
 use shared::ids::{JobId, SourceId, SubmitterKey};
 use shared::job::leaf::Leaf;
 use shared::job::split::SplitSpec;
 use shared::source::assembly::Assembly;
 use shared::source::next_version::{Changes, Earlier, next_version};
+use shared::source::readership::NextReaders;
 use shared::source::split::{has_table_name, next_split, parse_split};
 use shared::source::{KEEP_ALL, Reach, Source, bytes_of, empty_chunk};
 use std::collections::BTreeSet;
@@ -41,6 +43,7 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
 const ALL: &str = "all";
 
 #[derive(Debug, Args)]
+#[command(group = ArgGroup::new("more_readers").args(["everybody", "readers"]))]
 pub(crate) struct PublishArgs {
     /// Name of the source: 2 to 40 characters from a-z, 0-9 and -. It belongs to the first key that
     /// uses it
@@ -82,12 +85,16 @@ pub(crate) struct PublishArgs {
     /// source]
     #[arg(long, value_name = "N", value_parser = keep)]
     keep: Option<u16>,
-    /// Let everybody read all versions [default: unchanged; only you for a new source]
+    /// Let everybody read the source [default: unchanged; only you for a new source]
     #[arg(long, conflicts_with = "readers")]
     everybody: bool,
     /// Restrict access to you, these keys, and the keys that already have access
     #[arg(long, value_name = "KEY,…", value_delimiter = ',', value_parser = key)]
     readers: Vec<IdArg<SubmitterKey>>,
+    /// Let the new readers read the earlier versions too. Without this, the command stops if they
+    /// could
+    #[arg(long, requires = "more_readers")]
+    open_all_versions: bool,
     /// Mark this source as a copy of another source, so that the two are compared from now on
     #[arg(long, value_name = "SOURCE")]
     copy_of: Option<String>,
@@ -134,6 +141,15 @@ impl PublishArgs {
         let before = client.own_source(&self.name).await?;
         console.set("Nothing was published.");
         let readers = self.whole_readers(client, before.is_some()).await?;
+        if !self.open_all_versions {
+            let next = NextReaders {
+                reach: self.reach(),
+                keep: self.keep,
+                keys: readers.clone(),
+            };
+            refuse_to_open(&client.readership(&self.name).await?, &next)?;
+        }
+
         let earlier = before.as_ref().map(|(_, earlier)| earlier);
         let original = match &self.copy_of {
             Some(original) => Some(client.find_version(original).await?),
@@ -187,6 +203,10 @@ impl PublishArgs {
             ));
         }
         self.let_in(client, own_key, readers).await?;
+        // The version is published, so a failed request here does not fail the command.
+        if let Ok(present) = client.readership(&self.name).await {
+            say_who_reads(console, &present);
+        }
         show(session.print, &view, added)
     }
 
@@ -260,15 +280,19 @@ impl PublishArgs {
         self.files(session, Some(&original.split)).await
     }
 
-    /// What the options say about the version.
-    fn changes(&self, original: Option<SourceId>) -> Changes {
-        let reach = match (self.everybody, self.readers.is_empty()) {
+    /// `None` if no option changes who may read.
+    const fn reach(&self) -> Option<Reach> {
+        match (self.everybody, self.readers.is_empty()) {
             (true, _) => Some(Reach::Everybody),
             (false, true) => None,
             (false, false) => Some(Reach::Readers),
-        };
+        }
+    }
+
+    /// What the options say about the version.
+    fn changes(&self, original: Option<SourceId>) -> Changes {
         Changes {
-            reach,
+            reach: self.reach(),
             copy_of: original,
             title: self.title.clone(),
             about: self.about.clone(),

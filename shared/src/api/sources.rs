@@ -7,6 +7,7 @@ use super::jobs::JobState;
 use super::verdict::{Evidence, InputEvidence, InputState, Verdict};
 use crate::ids::{Digest, JobId, SourceId, StandingJobId, SubmitterKey, UnixMs};
 use crate::source::Reach;
+use crate::source::readership::Versions;
 use serde::{Deserialize, Serialize};
 
 /// Maximum number of chunks that a difference names in one answer.
@@ -134,6 +135,11 @@ pub struct SourceView {
 }
 
 impl SourceView {
+    /// The versions that can be read. `None` if the source was taken down.
+    pub fn kept(&self) -> Option<Versions> {
+        Versions::between(self.first_kept, self.newest)
+    }
+
     /// `None` if no job has computed the data.
     pub fn verdict(&self) -> Option<Verdict> {
         let mut behind = self.behind.iter().flatten();

@@ -141,7 +141,7 @@ fn owners_and_readers_of_data_are_named_by_their_beginning_too() {
     let _ = publish(&[]).ended(0);
     let url = cluster.url();
     let _ = bob.run(&["source", "ask", "logs", "--url", &url]).ended(0);
-    let _ = publish(&readers).ended(0);
+    let _ = publish(&[&readers[..], &["--open-all-versions"]].concat()).ended(0);
     let shown = cluster.run(&["source", "show", "logs"]).ended(0).json();
     assert_eq!(shown["readers"]["readers"][0]["key"], key);
 
