@@ -76,3 +76,4 @@ mod subset;
 mod sums;
 mod table_lock;
 mod teams;
+pub(crate) mod unknown_values;

@@ -340,14 +340,17 @@ mod tests {
         #[tokio::test]
         #[ignore = "needs the pages: cargo xtask test --suite browser"]
         async fn no_file_names_a_folder_of_the_machine_that_built_it() {
-            let workspace = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2);
+            let workspace = std::path::Path::new(env!("CARGO_MANIFEST_DIR"))
+                .ancestors()
+                .nth(2);
             // Cargo's packages and the toolchain are below the home folder by default.
             let home = std::env::home_dir().unwrap();
             let folders = [workspace.unwrap().join(""), home.join(".")];
 
             let mut has_source_paths = false;
             for path in Web::iter().filter(|path| path.starts_with("assets/")) {
-                let response = ask(Method::GET, &format!("/{}", path.trim_end_matches(".br"))).await;
+                let response =
+                    ask(Method::GET, &format!("/{}", path.trim_end_matches(".br"))).await;
                 let body = to_bytes(response.into_body(), usize::MAX).await.unwrap();
                 let text = String::from_utf8_lossy(&body);
                 for folder in &folders {
