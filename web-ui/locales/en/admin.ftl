@@ -82,7 +82,7 @@ admin-not-approved = not approved
 admin-quota = Set quota
 admin-quota-effect = Enter a number such as 10GiB, 100000 or 5e14, “none” for no limit, or “default” for the server’s default. An empty field leaves that quota unchanged. Nothing is deleted if the key is already over its quota.
 admin-revoke = Revoke
-admin-revoke-key-effect = This key loses its approval and can no longer post, unless the server allows anyone to post from its own machine. Its running jobs continue, and its data is kept.
+admin-revoke-key-effect = This key loses its approval and can no longer post, unless the server allows anyone to post from its own machine. Its running jobs continue, and it can still read, share and delete its data. If it was stolen, choose “Revoke as stolen” instead.
 admin-stop-jobs = Stop jobs
 admin-stop-jobs-effect = This permanently stops all running jobs, standing jobs and open questions of this key. The jobs have { $count } waiting tasks. Their results so far are kept.
 admin-delete = Delete
@@ -223,3 +223,37 @@ admin-unlisted-programs = Programs and policies that came with a job are not lis
 admin-program-name = Name and version, such as careful@1.0.0
 admin-withdraw-named = Withdraw by name
 admin-withdraw-program-effect = New jobs can no longer use this version. Running jobs continue. This cannot be undone.
+
+## Stolen tokens
+
+admin-created-by = Created by
+admin-created-by-server = the server
+admin-token-has-created = It has created these valid tokens, directly or through others:
+admin-own-token-among = You are signed in with one of them.
+admin-revoke-recursive = Also revoke all tokens that it has created. Choose this if it was stolen.
+admin-revoke-created = Revoke its tokens
+admin-revoke-created-effect = This token is already revoked. The tokens that it has created stop working immediately.
+admin-token-revoked = The token is revoked. If it was stolen, check the audit log for what it has changed.
+admin-created-revoked = The tokens that it has created are revoked too:
+admin-created-working = The tokens that it has created still work. To revoke them too, choose “Revoke its tokens”.
+
+## Stolen keys
+
+admin-stolen = revoked as stolen
+admin-revoke-stolen = Revoke as stolen
+admin-revoke-stolen-key = Revoke as stolen by key
+admin-revoke-stolen-effect = All servers will refuse every request of this key. Its approval and links end, and its jobs, standing jobs and open questions are stopped permanently. Its data is kept. Its owner needs a new key, which cannot take over the names of its projects and data.
+admin-stolen-check = Check what is left
+admin-stolen-undo = Undo
+admin-stolen-undo-effect = Whoever has this key can read, share and delete its data again. Its approval, links and stopped jobs do not come back.
+admin-stolen-done = The key { $key } is revoked as stolen.
+admin-stolen-undone = The key { $key } no longer counts as stolen. To let it post, approve it again.
+admin-stolen-stopped = Jobs stopped just now: { $jobs }. Standing jobs: { $standing }. Questions: { $questions }.
+admin-stolen-pending = These storage nodes have not confirmed the change yet. The server keeps telling them.
+admin-stolen-published = These stay published. Ask the owner whether the thief has added or changed any.
+admin-stolen-name = Name or ID
+admin-stolen-removal = How to remove it
+admin-stolen-job = Hide this public job under Jobs.
+admin-stolen-project = Take this project down under Projects.
+admin-stolen-source = Delete this data under Deletion.
+admin-stolen-program = Withdraw this program under Programs.

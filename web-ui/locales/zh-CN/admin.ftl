@@ -74,7 +74,7 @@ admin-not-approved = 未批准
 admin-quota = 设置配额
 admin-quota-effect = 填写 10GiB、100000 或 5e14 这样的数字；“none”表示无限制，“default”表示使用服务器的设置。留空则保持不变。即使已经超出，也不会删除任何东西。
 admin-revoke = 撤销
-admin-revoke-key-effect = 这把密钥将失去批准。除非服务器本机开放发布，否则它不能再发布。正在运行的作业会继续，数据也会保留。
+admin-revoke-key-effect = 这把密钥将失去批准。除非服务器本机开放发布，否则它不能再发布。正在运行的作业会继续，它也仍然可以读取、分享和删除自己的数据。如果密钥被盗，请改用“按被盗撤销”。
 admin-stop-jobs = 终止作业
 admin-stop-jobs-effect = 这把密钥所有运行中的作业、常设作业和进行中的提问都会永久结束，其中有 { $count } 个等待中的任务。已有的结果会保留。
 admin-delete = 删除
@@ -203,3 +203,37 @@ admin-unlisted-programs = 随作业提交的程序和策略不在列表中。它
 admin-program-name = 名称和版本，例如 careful@1.0.0
 admin-withdraw-named = 按名称撤回
 admin-withdraw-program-effect = 新作业将不能再使用此版本，运行中的作业不受影响。此操作无法撤销。
+
+## Stolen tokens
+
+admin-created-by = 创建者
+admin-created-by-server = 服务器
+admin-token-has-created = 它直接或间接创建了以下仍然有效的令牌：
+admin-own-token-among = 您正在用其中一个令牌登录。
+admin-revoke-recursive = 同时撤销它创建的所有令牌。如果它被盗了，请选择此项。
+admin-revoke-created = 撤销它创建的令牌
+admin-revoke-created-effect = 这个令牌已被撤销。它创建的令牌将立即失效。
+admin-token-revoked = 令牌已撤销。如果它被盗了，请在审计日志中查看它做过哪些更改。
+admin-created-revoked = 它创建的令牌也已撤销：
+admin-created-working = 它创建的令牌仍然有效。要一并撤销，请选择“撤销它创建的令牌”。
+
+## Stolen keys
+
+admin-stolen = 已按被盗撤销
+admin-revoke-stolen = 按被盗撤销
+admin-revoke-stolen-key = 输入密钥并按被盗撤销
+admin-revoke-stolen-effect = 所有服务器都会拒绝这把密钥的一切请求。它的批准和链接会失效，它的作业、常设作业和进行中的提问会被永久终止。数据会保留。所有者需要一把新密钥，新密钥不能接管原有项目和数据的名称。
+admin-stolen-check = 查看遗留事项
+admin-stolen-undo = 取消撤销
+admin-stolen-undo-effect = 持有这把密钥的人将重新可以读取、分享和删除它的数据。它的批准、链接和已终止的作业不会恢复。
+admin-stolen-done = 密钥 { $key } 已按被盗撤销。
+admin-stolen-undone = 密钥 { $key } 不再被视为被盗。要让它发布作业，请重新批准。
+admin-stolen-stopped = 刚刚终止的作业：{ $jobs }。常设作业：{ $standing }。提问：{ $questions }。
+admin-stolen-pending = 以下存储节点尚未确认这项更改。服务器会继续通知它们。
+admin-stolen-published = 以下内容仍然公开。请向所有者确认盗用者是否添加或修改过其中的内容。
+admin-stolen-name = 名称或 ID
+admin-stolen-removal = 如何移除
+admin-stolen-job = 在“作业”中隐藏这个公开作业。
+admin-stolen-project = 在“项目”中下架这个项目。
+admin-stolen-source = 在“删除”中删除这份数据。
+admin-stolen-program = 在“程序”中撤回这个程序。

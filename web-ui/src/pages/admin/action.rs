@@ -27,6 +27,8 @@ pub(super) struct Action {
     request: Rc<Build>,
     /// What it is about, and what it does to that. Without this it is sent at once.
     question: Option<(String, String)>,
+    /// Shown in the dialog, between the question and the fields.
+    details: Html,
     fields: Vec<Field>,
     destroys: bool,
     report: Option<Rc<Report>>,
@@ -71,6 +73,7 @@ impl Action {
             verb,
             request: Rc::new(request),
             question: None,
+            details: Html::default(),
             fields,
             destroys: false,
             report: None,
@@ -109,6 +112,11 @@ impl Action {
             question: Some((subject, effect)),
             ..self
         }
+    }
+
+    /// Shows more in the dialog than a sentence can say.
+    pub(super) fn with_details(self, details: Html) -> Self {
+        Self { details, ..self }
     }
 
     /// Asks first, with a warning.
@@ -298,6 +306,7 @@ fn form(
         <form class="stack" {onsubmit}>
             <h2 id="admin-question">{ format!("{}: {subject}", action.verb) }</h2>
             <p id="admin-effect">{ effect }</p>
+            { action.details.clone() }
             { for action.fields.iter().enumerate().map(field) }
             { failure }
             // The harmless answer comes first, because a dialog gives it the focus.

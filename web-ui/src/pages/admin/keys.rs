@@ -1,5 +1,7 @@
 //! Submitters: their requests to post, what they use, and their quotas.
 
+mod stolen;
+
 use super::action::{Action, Field, use_admin};
 use super::deletion::delete;
 use super::list::{OFTEN_MS, section, show, table, two_lines, use_list, use_read};
@@ -90,6 +92,7 @@ fn approve_for_days(texts: &Texts, key: SubmitterKey, note: &str) -> Action {
 /// The note of a key, and until when it is approved.
 fn note_with_expiry(texts: &Texts, key: &ApprovedKey) -> String {
     let state = match (is_approved(key), key.expires_at_ms) {
+        _ if key.stolen => texts.say("admin-stolen"),
         (true, None) => return key.note.clone(),
         (false, None) => return texts.say("admin-not-approved"),
         (true, Some(at)) => {
@@ -137,7 +140,7 @@ pub(super) fn Keys() -> Html {
                 texts.number(as_number(count))
             }),
             cell(used.fuel_today, quota.fuel_per_day, instructions),
-            admin.buttons(actions(&texts, key, used)),
+            admin.buttons(actions(&texts, key, used).into_iter().map(Some)),
         ];
         (key.key.to_string(), cells)
     });
@@ -148,23 +151,27 @@ pub(super) fn Keys() -> Html {
     ];
     let verb = texts.say("admin-approve-key");
     let add = Action::with_fields("add-key", verb, fields, |[key, note, typed]| {
-        let key = key.parse().map_err(|_| "a key has 64 hex digits")?;
-        Ok(approval(key, note, days(typed)?))
+        Ok(approval(parse_key(key)?, note, days(typed)?))
     })
     .asks(texts.say("admin-key"), texts.say("admin-approve-effect"));
+    let buttons = admin.buttons([Some(add), Some(stolen::revoke_typed(&texts))]);
     html! {
         <>
             <Requests />
-            { section("keys-heading", texts.say("admin-use"), html! { <>{ table }{ admin.buttons([Some(add)]) }</> }) }
+            { section("keys-heading", texts.say("admin-use"), html! { <>{ table }{ buttons }</> }) }
         </>
     }
+}
+
+fn parse_key(text: &str) -> Result<SubmitterKey, &'static str> {
+    text.parse().map_err(|_| "a key has 64 hex digits")
 }
 
 const fn is_approved(key: &ApprovedKey) -> bool {
     key.approved_at_ms.0 > 0
 }
 
-fn actions(texts: &Texts, view: &ApprovedKey, used: Used) -> [Option<Action>; 5] {
+fn actions(texts: &Texts, view: &ApprovedKey, used: Used) -> Vec<Action> {
     let key = view.key;
     let subject = || format!("{} {}", short(&key.to_string()), view.note);
     let field = |label| Field::Text(label, String::new());
@@ -213,12 +220,18 @@ fn actions(texts: &Texts, view: &ApprovedKey, used: Used) -> [Option<Action>; 5]
             ("count", used.waiting_tasks.into()),
         ],
     );
-    [
+    let delete = delete(texts, &Target::Key(key), subject(), &effect);
+
+    if view.stolen {
+        let undo = stolen::undo(texts, key, subject());
+        return vec![stolen::check(texts, key), undo, delete];
+    }
+    vec![
         quota,
         right,
         approve_for_days(texts, key, &view.note),
         stop,
-        delete(texts, &Target::Key(key), subject(), &effect),
+        stolen::revoke(texts, key, subject()),
+        delete,
     ]
-    .map(Some)
 }

@@ -1,12 +1,12 @@
 //! Answers of the admin API that stay up to date, and its lists as tables with pages.
 
 use super::action::use_admin;
-use super::client::{Failure, parse};
+use super::client::{Client, Failure, parse};
 use crate::polling::use_polled_every;
 use crate::texts::{Texts, use_texts};
 use serde::de::DeserializeOwned;
-use shared::api::Page;
 use shared::api::routes::{Request, percent_encoded};
+use shared::api::{MAX_PAGE_SIZE, Page};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -30,6 +30,47 @@ where
         let answer = client.send(&request).await;
         Some(answer.and_then(|text| parse(&text)).map(Rc::new))
     })
+}
+
+/// Like [`use_read`], for all pages of a list.
+#[hook]
+pub(super) fn use_all<T>(request: Request<Page<T>>) -> Read<Vec<T>>
+where
+    T: DeserializeOwned + PartialEq + 'static,
+{
+    let admin = use_admin();
+    let question = (admin.client, request.untyped(), admin.changes);
+    use_polled_every(OFTEN_MS, question, async |(client, request, _)| {
+        Some(read_all(&client, &request).await.map(Rc::new))
+    })
+}
+
+async fn read_all<T: DeserializeOwned>(
+    client: &Client,
+    request: &Request<()>,
+) -> Result<Vec<T>, Failure> {
+    let mut items = Vec::new();
+    let mut token = None;
+    loop {
+        let request = for_page(request.clone(), MAX_PAGE_SIZE, token.as_deref());
+        let page: Page<T> = parse(&client.send(&request).await?)?;
+        items.extend(page.items);
+
+        if page.next_page_token.is_empty() {
+            return Ok(items);
+        }
+        token = Some(page.next_page_token);
+    }
+}
+
+/// The request for one page of a list. The first page has no token.
+fn for_page<T>(mut request: Request<T>, size: u32, token: Option<&str>) -> Request<T> {
+    let and = if request.path.contains('?') { '&' } else { '?' };
+    let token = token.map(|token| format!("&page_token={}", percent_encoded(&token)));
+    let token = token.unwrap_or_default();
+
+    request.path = format!("{}{and}page_size={size}{token}", request.path);
+    request
 }
 
 /// Shows an answer, or why there is none.
@@ -67,15 +108,7 @@ where
     } else {
         Vec::new()
     };
-    let token = tokens
-        .last()
-        .map(|token| format!("&page_token={}", percent_encoded(token)));
-    let (and, token) = (
-        if path.contains('?') { '&' } else { '?' },
-        token.unwrap_or_default(),
-    );
-    let mut request = request;
-    request.path = format!("{path}{and}page_size={ROWS}{token}");
+    let request = for_page(request, ROWS, tokens.last().map(String::as_str));
     let read = use_read(request, OFTEN_MS);
     let on_tokens = Callback::from(move |tokens| state.set((path.clone(), tokens)));
     List {

@@ -1,12 +1,15 @@
 //! Tokens of the API.
 
+mod revocation;
+
 use super::action::{Action, Field, use_admin};
-use super::list::{section, two_lines, use_list};
+use super::list::{section, show, two_lines, use_all, use_list};
 use super::volunteers::days;
 use crate::components::copy::CopyField;
 use crate::texts::{Texts, use_texts};
+use revocation::revocation;
 use shared::api::routes;
-use shared::api::tokens::{CreateToken, Scope};
+use shared::api::tokens::{CreateToken, Scope, TokenView};
 use shared::ids::UnixMs;
 use yew::prelude::*;
 
@@ -14,52 +17,63 @@ use yew::prelude::*;
 pub(super) fn Tokens() -> Html {
     let (texts, admin) = (use_texts(), use_admin());
     let list = use_list(routes::tokens());
+    // A token and those that it has created may be on different pages.
+    let all = use_all(routes::tokens());
     let columns = [
         texts.say("admin-token"),
         texts.say("admin-scopes"),
+        texts.say("admin-created-by"),
         texts.say("admin-last-used"),
         texts.say("admin-ends"),
         texts.say("admin-actions"),
     ];
-    let table = list.table("tokens", &columns, String::new(), |token| {
-        let time =
-            |at: Option<UnixMs>| at.map_or_else(|| texts.say("admin-never"), |at| texts.time(at));
-        let scopes: Vec<_> = token.scopes.iter().map(|scope| scope.as_str()).collect();
-        let mut effect = texts.say_with(
-            "admin-revoke-token-effect",
-            [
-                ("scopes", scopes.join(", ").into()),
-                ("used", time(token.last_used_at_ms).into()),
-            ],
-        );
-        if admin.client.has_token(&token.id) {
-            effect = format!("{effect} {}", texts.say("admin-own-token"));
-        }
-        let revoke = Action::new(
-            "revoke",
-            texts.say("admin-revoke"),
-            routes::revoke_token(&token.id),
-        )
-        .destroys(token.name.clone(), effect);
-        let action = if token.revoked_at_ms.is_some() {
-            texts.say("admin-revoked").into()
-        } else {
-            admin.buttons([Some(revoke)])
-        };
-        let cells = vec![
-            two_lines(token.name.clone(), token.id.clone()),
-            scopes.join(", ").into(),
-            time(token.last_used_at_ms).into(),
-            time(token.revoked_at_ms.or(token.expires_at_ms)).into(),
-            action,
-        ];
-        (token.id.clone(), cells)
+
+    let table = show(&texts, all, |all| {
+        list.table("tokens", &columns, String::new(), |token| {
+            let revoke = revocation(&texts, &admin.client, token, all);
+            let actions = html! {
+                <div class="tight">
+                    if token.revoked_at_ms.is_some() {
+                        <p>{ texts.say("admin-revoked") }</p>
+                    }
+                    { admin.buttons([revoke]) }
+                </div>
+            };
+            let cells = vec![
+                two_lines(token.name.clone(), token.id.clone()),
+                scope_list(token).into(),
+                creator(&texts, token, all),
+                time_or_never(&texts, token.last_used_at_ms).into(),
+                time_or_never(&texts, token.revoked_at_ms.or(token.expires_at_ms)).into(),
+                actions,
+            ];
+            (token.id.clone(), cells)
+        })
     });
     section(
         "tokens-heading",
         texts.say("admin-tokens"),
         html! { <>{ table }{ admin.buttons([Some(create(&texts))]) }</> },
     )
+}
+
+fn scope_list(token: &TokenView) -> String {
+    let scopes: Vec<_> = token.scopes.iter().map(|scope| scope.as_str()).collect();
+    scopes.join(", ")
+}
+
+fn time_or_never(texts: &Texts, at: Option<UnixMs>) -> String {
+    at.map_or_else(|| texts.say("admin-never"), |at| texts.time(at))
+}
+
+fn creator(texts: &Texts, token: &TokenView, all: &[TokenView]) -> Html {
+    let Some(id) = &token.created_by else {
+        return texts.say("admin-created-by-server").into();
+    };
+
+    let creator = all.iter().find(|other| other.id == *id);
+    let name = creator.map(|creator| creator.name.clone());
+    two_lines(name.unwrap_or_default(), id.clone())
 }
 
 fn create(texts: &Texts) -> Action {
@@ -99,5 +113,6 @@ fn allows(texts: &Texts, scope: Scope) -> String {
         Scope::NodesWrite => texts.say("admin-scope-nodes"),
         Scope::MetricsRead => texts.say("admin-scope-metrics"),
         Scope::Admin => texts.say("admin-scope-admin"),
+        Scope::Unknown => texts.say("common-unknown"),
     }
 }
