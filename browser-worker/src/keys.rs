@@ -99,8 +99,7 @@ pub async fn load_or_make(name: &str) -> Result<ProfileKey, KeyError> {
     {
         return Ok(key);
     }
-    let seed = random_bytes().ok_or(KeyError::Entropy)?;
-    let secret = SecretKey::from_seed(&seed);
+    let secret = new_secret()?;
     let Some(database) = database else {
         return Ok(in_memory(secret));
     };
@@ -114,6 +113,23 @@ pub async fn load_or_make(name: &str) -> Result<ProfileKey, KeyError> {
     // If another tab stored a key in the meantime, that one counts.
     let others = read(&database, name).await?;
     Ok(others.unwrap_or_else(|| in_memory(secret)))
+}
+
+/// Makes a new key and [replaces](replace) the stored one with it.
+pub async fn replace_with_new(name: &str) -> Result<ProfileKey, KeyError> {
+    let secret = new_secret()?;
+    let key = replace(name, secret.clone()).await;
+    if key.storage != KeyStorage::Memory
+        && let Ok(Some(database)) = open().await
+    {
+        unsaved::keep(&database, &secret).await;
+    }
+    Ok(key)
+}
+
+fn new_secret() -> Result<SecretKey, KeyError> {
+    let seed = random_bytes().ok_or(KeyError::Entropy)?;
+    Ok(SecretKey::from_seed(&seed))
 }
 
 /// Stores a key that was read from a file and archives the previous one. If storing fails, the
@@ -174,6 +190,21 @@ pub async fn earlier(name: &str) -> Vec<[u8; 32]> {
     found.into_iter().map(|(public, _)| public).collect()
 }
 
+/// Loads the key of this name and all its archived keys, each once.
+pub async fn load_all(name: &str) -> Result<Vec<ProfileKey>, KeyError> {
+    let Some(database) = open().await? else {
+        return Ok(Vec::new());
+    };
+
+    let mut all = Vec::from_iter(read(&database, name).await?);
+    for (public, record) in archived_records(&database, name).await {
+        if all.iter().all(|key| key.public != public) {
+            all.push(key_in(&database, &record).await?);
+        }
+    }
+    Ok(all)
+}
+
 /// Uses an archived key again. The current one is archived.
 pub async fn return_to(name: &str, public: [u8; 32]) -> Result<ProfileKey, KeyError> {
     let missing = || KeyError::Damaged("it is not there".into());
@@ -206,20 +237,24 @@ async fn read(database: &Database, name: &str) -> Result<Option<ProfileKey>, Key
     if !record.is_object() {
         return Ok(None);
     }
-    let public = bytes(&record, PUBLIC)?;
-    let (storage, signer): (_, Rc<dyn Signer>) = match WebCryptoKey::read(&record) {
+    key_in(database, &record).await.map(Some)
+}
+
+async fn key_in(database: &Database, record: &JsValue) -> Result<ProfileKey, KeyError> {
+    let public = bytes(record, PUBLIC)?;
+    let (storage, signer): (_, Rc<dyn Signer>) = match WebCryptoKey::read(record) {
         Some(key) => (KeyStorage::WebCrypto, Rc::new(key)),
         None => (
             KeyStorage::Wrapped,
-            Rc::new(Sealed::read(&record)?.open().await?),
+            Rc::new(Sealed::read(record)?.open().await?),
         ),
     };
-    Ok(Some(ProfileKey {
+    Ok(ProfileKey {
         public,
         storage,
         unsaved: unsaved::read(database, public).await,
         signer,
-    }))
+    })
 }
 
 /// A key that lasts until the window closes.

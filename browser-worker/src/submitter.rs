@@ -33,6 +33,7 @@ mod publish;
 mod published_result;
 mod reduce;
 mod result_error;
+mod secrets;
 mod session;
 mod sizing;
 mod source_content;
@@ -47,7 +48,12 @@ mod zip;
 
 pub(crate) use calls::Answer;
 
-/// Answers the calls of the page.
+/// Answers the calls of the page. Meanwhile, removes deleted jobs from the browser's storage.
 pub fn start() {
     session::router().serve();
+
+    wasm_bindgen_futures::spawn_local(async {
+        // After a failure, the worker of the next page tries again.
+        let _ = draft::purge::sweep().await;
+    });
 }

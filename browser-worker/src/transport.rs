@@ -25,6 +25,8 @@ use web_sys::{RequestCache, RequestInit};
 const TRIES: u32 = 6;
 /// Common part of the ledger's paths.
 const LEDGER: &str = "/api/v1/ledger/";
+/// Common part of the paths of users' data.
+const BLOBS: &str = "/api/v1/blobs/";
 /// Clock differences below this are ignored, ms.
 const SMALL_SKEW_MS: u64 = 10_000;
 
@@ -84,6 +86,8 @@ impl FetchTransport {
         init.set_cache(match call.caller {
             // The cache may have files of another ledger.
             Caller::Anyone if call.target.starts_with(LEDGER) => RequestCache::NoCache,
+            // A script cannot remove data from the cache after it was deleted or withdrawn.
+            Caller::Anyone if call.target.starts_with(BLOBS) => RequestCache::NoStore,
             Caller::Anyone => RequestCache::Default,
             _ => RequestCache::NoStore,
         });

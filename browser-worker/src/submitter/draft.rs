@@ -2,10 +2,11 @@
 //!
 //! `tab` holds the draft of this worker's tab, and `store` keeps the drafts of all tabs across
 //! reloads. `posted` remembers what a job was posted with, and `upload` an unfinished upload.
-//! `released` reads the draft of releases up to 0.5.0. In a browser that stores nothing, a draft
-//! lasts as long as its page.
+//! `released` reads the draft of releases up to 0.5.0, and `purge` removes deleted jobs from all of
+//! these. In a browser that stores nothing, a draft lasts as long as its page.
 
 pub(super) mod posted;
+pub(super) mod purge;
 mod records;
 mod released;
 mod store;
@@ -16,6 +17,8 @@ pub(super) use tab::TabDraft;
 
 use super::chunks;
 use page_protocol::submit::{Draft, FileFacts, InputDraft, ProgramChoice};
+use shared::api::jobs::EarlierResult;
+use shared::ids::JobId;
 use std::collections::BTreeMap;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Blob, File};
@@ -45,6 +48,34 @@ impl Snapshot {
             Kind::Module => matches!(draft.program, ProgramChoice::Upload { .. }),
         });
         used
+    }
+
+    /// The job whose result the input files are.
+    pub(super) async fn input_job(&self) -> Option<JobId> {
+        let origin = self.files.get(Kind::InputOrigin).first()?;
+        let json = chunks::whole(origin, chunks::len(origin)).await.ok()?;
+        let earlier: EarlierResult = serde_json::from_slice(&json).ok()?;
+        Some(earlier.job_id)
+    }
+
+    /// The jobs of which the draft has data.
+    async fn jobs(&self) -> Vec<JobId> {
+        let input_job = self.input_job().await;
+        self.draft.copy_of.into_iter().chain(input_job).collect()
+    }
+
+    /// What remains of the draft when one of its [`jobs`](Self::jobs) is deleted: nothing of a
+    /// copy, and otherwise all but the input.
+    fn without(&self, job: JobId) -> Option<Self> {
+        if self.draft.copy_of == Some(job) {
+            return None;
+        }
+
+        let mut rest = self.clone();
+        for kind in [Kind::Input, Kind::InputTable, Kind::InputOrigin] {
+            rest.files.set(kind, Vec::new());
+        }
+        Some(rest)
     }
 }
 

@@ -3,7 +3,9 @@
 //! The loop takes one step of the job's [`Reader`](submitter::reader::Reader), updates the page and
 //! pauses, until the page closes the job. After a temporary error the page keeps what it shows,
 //! marked as stale, and the pause doubles. Any other error ends the loop, and the page shows it.
+//! `ending` finds out whether the job was deleted or withdrawn, so that the page must drop it.
 
+mod ending;
 mod followed_job;
 mod logs;
 mod open_job;
@@ -14,6 +16,7 @@ mod task_list;
 mod this_browser;
 mod updates;
 
+pub(super) use ending::Loss;
 pub(super) use open_job::{OpenJob, OwnWork, PostedJob};
 
 use super::api::Api;
@@ -30,7 +33,7 @@ use page_protocol::call::{Attachment, ByteProgress};
 use page_protocol::requests::job::{JobEvent, Proof};
 use page_protocol::submit::{ErrorCode, JobReader, PageError, ResultState};
 use result_builder::ResultBuilder;
-use shared::api::jobs::{JobState, JobView};
+use shared::api::jobs::JobState;
 use shared::api::public::JobProgress;
 use shared::api::verdict::Level;
 use shared::ids::UnixMs;
@@ -39,7 +42,7 @@ use std::rc::Rc;
 use submitter::following::Polling;
 use submitter::reader::{Accept, Pace, ReadError, Server, Stage};
 use submitter::transport::Transport as _;
-use updates::{send_parts, tell, tell_end, tell_progress, tell_stale, with_own_results};
+use updates::{send_parts, tell, tell_progress, tell_stale, with_own_results};
 
 /// Pause while the ledger is too far behind for a proof bundle, ms.
 const LEDGER_PAUSE_MS: u32 = 500;
@@ -50,8 +53,8 @@ const LONGEST_SILENCE_MS: u32 = 15_000;
 /// How often a running job is read again to learn how many results were there already.
 const MAX_REUSE_READS: u32 = 8;
 
-/// Follows a job until the page closes it.
-pub(super) async fn follow(api: Rc<Api>, pinned: Rc<Pinned>, open: Rc<OpenJob>) {
+/// Follows a job until the page closes it, or until this browser loses it.
+pub(super) async fn follow(api: Rc<Api>, pinned: Rc<Pinned>, open: Rc<OpenJob>) -> Option<Loss> {
     let mut watcher = JobWatcher {
         // Storage nodes never lead.
         polling: Polling::new(open.id, api.status().leading),
@@ -76,23 +79,10 @@ pub(super) async fn follow(api: Rc<Api>, pinned: Rc<Pinned>, open: Rc<OpenJob>) 
                 open.notifier.wait(Some(silence_ms)).await;
                 silence_ms = silence_ms.saturating_mul(2).min(LONGEST_SILENCE_MS);
             }
-            Err(error) => {
-                let error = watcher.or_expired(error).await;
-                let still_holds = !matches!(error, ResultError::Broken(_));
-                tell_end(&open, watcher.known.as_ref(), error);
-                return answer_rechecks_until_closed(&open, still_holds).await;
-            }
+            Err(error) => return Box::pin(watcher.end(error)).await,
         }
     }
-}
-
-/// The server has no news of the job any more, for example because its outputs have expired. What
-/// the page has read of it can still be saved.
-async fn answer_rechecks_until_closed(open: &OpenJob, still_holds: bool) {
-    while !open.is_closed() {
-        answer_rechecks(open, open.rechecks.take(), still_holds);
-        open.notifier.wait(None).await;
-    }
+    None
 }
 
 fn answer_rechecks(open: &OpenJob, questions: Vec<Sender<bool>>, still_holds: bool) {
@@ -128,6 +118,11 @@ impl JobWatcher {
         }
         let before = self.shown();
         let polled = self.poll().await;
+        if matches!(&polled, Err(ResultError::Page(error)) if !error.is_temporary()) {
+            // The answer depends on the reason for the error, which `end` finds out.
+            self.open.rechecks.borrow_mut().extend(rechecks);
+            return polled;
+        }
         // Without an answer from the server, the last verdict stands.
         let still_holds = match (before, self.shown(), &polled) {
             (_, Some((ResultState::Withheld, _)), _) | (_, _, Err(ResultError::Broken(_))) => false,
@@ -197,27 +192,6 @@ impl JobWatcher {
             client: &self.api,
             ledger: &self.ledger,
             pace: Pace::Page(self.polling.progress()),
-        }
-    }
-
-    /// If something of the job was not found because its outputs have expired, returns that as the
-    /// reason.
-    async fn or_expired(&self, error: ResultError) -> ResultError {
-        match &error {
-            ResultError::Page(error) if error.code == ErrorCode::NotFound => {}
-            _ => return error,
-        }
-        match self.api.job(self.open.id).await {
-            Ok(JobView {
-                deleted_at_ms: Some(_),
-                ..
-            }) => PageError::new(ErrorCode::Deleted, "").into(),
-            Ok(JobView {
-                outputs_expired: true,
-                kept_until_ms,
-                ..
-            }) => PageError::new(ErrorCode::Expired { kept_until_ms }, "").into(),
-            _ => error,
         }
     }
 
@@ -377,6 +351,9 @@ impl JobWatcher {
         let has_rights = self.api.submitter_key().is_some() || self.api.transport().has_link();
         let view = self.polling.read(&self.api, has_rights).await?;
         let known = match (view, self.known.take()) {
+            (Some(view), _) if view.deleted_at_ms.is_some() => {
+                return Err(PageError::new(ErrorCode::Deleted, "").into());
+            }
             (Some(view), Some(mut known)) => {
                 known.reader.update(view);
                 known.at_ms = clock::now();
@@ -386,7 +363,13 @@ impl JobWatcher {
                 let loading = FollowedJob::load(&self.api, &self.open, &self.polling, view);
                 Some(Box::pin(loading).await?)
             }
-            (None, _) => None,
+            (None, Some(_)) => {
+                self.open.forget_result();
+                self.open.report(&JobEvent::Withdrawn);
+                self.tell_progress(true);
+                None
+            }
+            (None, None) => None,
         };
         self.polling.set_read();
         Ok(known)

@@ -3,8 +3,10 @@
 use crate::keys::{self, KeyError, ProfileKey, SUBMITTER};
 use page_protocol::submit::{Cause, ErrorCode, PageError};
 use page_protocol::volunteer::{CHANNEL, ChannelMessage};
+use shared::api::problem::ProblemCode;
 use shared::crypto::key_file::{self, KeyRole};
 use shared::ids::SubmitterKey;
+use submitter::error::ClientError;
 use web_sys::BroadcastChannel;
 
 pub(super) async fn load() -> Result<Option<ProfileKey>, PageError> {
@@ -17,6 +19,26 @@ pub(super) async fn load_or_make() -> Result<ProfileKey, PageError> {
     keys::load_or_make(SUBMITTER)
         .await
         .map_err(|error| page_error(&error))
+}
+
+/// The current key and all earlier ones.
+pub(super) async fn load_all() -> Result<Vec<ProfileKey>, PageError> {
+    keys::load_all(SUBMITTER)
+        .await
+        .map_err(|error| page_error(&error))
+}
+
+/// Uses a new key from now on.
+pub(super) async fn replace_with_new() -> Result<ProfileKey, PageError> {
+    keys::replace_with_new(SUBMITTER)
+        .await
+        .map_err(|error| page_error(&error))
+}
+
+/// Whether the refusal of `GET posting`, `GET jobs` or `GET jobs/{id}` means that the key was
+/// revoked as stolen. That has no problem code of its own, but these routes forbid no other key.
+pub(super) fn is_stolen(refusal: &ClientError) -> bool {
+    refusal.code() == Some(ProblemCode::Forbidden)
 }
 
 /// Uses the key from a key file from now on.

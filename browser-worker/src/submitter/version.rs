@@ -59,11 +59,6 @@ impl VersionCache {
             };
             return Err(PageError::new(ErrorCode::Split, detail).caused_by(cause));
         }
-        if let Some(last) = &*self.0.borrow()
-            && last.0.id == id
-        {
-            return Ok(last.clone());
-        }
         let chunks = api.source_chunks(&view.version).await;
         let chunks = chunks.map_err(|error| match error.code() {
             Some(ProblemCode::Unauthenticated) => {
@@ -71,6 +66,12 @@ impl VersionCache {
             }
             _ => error.into(),
         })?;
+        // Only now is it known that the data still exists, and that this key may still read it.
+        if let Some(last) = &*self.0.borrow()
+            && last.0.id == id
+        {
+            return Ok(last.clone());
+        }
         let lengths = chunks.iter().map(|leaf| match leaf {
             Leaf::Chunk { len, .. } => *len,
             Leaf::Range { .. } | Leaf::Subset { .. } => 0,

@@ -64,4 +64,6 @@ pub struct KeyFacts {
     pub is_saved: bool,
     /// Earlier keys that this browser still stores, newest first.
     pub earlier: Vec<SubmitterKey>,
+    /// Whether the server has said that an admin has revoked it as stolen.
+    pub is_stolen: bool,
 }

@@ -29,3 +29,21 @@ where
     }
     Callback::from(move |()| *was_pressed.borrow_mut() = true)
 }
+
+/// Moves the focus to the harmless answer when the question appears, and back afterwards.
+#[hook]
+pub(crate) fn use_question_focus(is_asking: bool, open: &NodeRef, no: &NodeRef) {
+    let was_asking = use_mut_ref(|| false);
+    let (open, no) = (open.clone(), no.clone());
+    use_effect_with(is_asking, move |is_asking| {
+        let before = was_asking.replace(*is_asking);
+        let target = if *is_asking { no } else { open };
+        // After a yes, the button that has asked may be gone.
+        if let Some(button) = target.cast::<HtmlElement>()
+            && before != *is_asking
+        {
+            // Cannot fail: both are buttons.
+            let _ = button.focus();
+        }
+    });
+}

@@ -35,6 +35,7 @@ use crate::components::job::{
 use crate::components::project_title::use_project_title;
 use crate::components::selection_policy::JobPolicy;
 use crate::components::submit::key::use_key;
+use crate::components::submit::new_key::StolenKey;
 use crate::route::{Route, use_query_value, use_route};
 use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
@@ -92,6 +93,9 @@ pub(crate) fn JobPage(JobPageProps { id }: &JobPageProps) -> Html {
         return html! { <Deleted {deletion} /> };
     }
     let title = title_of(&texts, &state.job);
+    if card.is_stolen() && state.has_error(&[ErrorCode::Refused]) {
+        return html! { <>{ head(&texts, &state, title, project) }<StolenKey /></> };
+    }
     if is_on_screen && has_view {
         let error = state.stale();
         return html! { <Screen id={*id} job={state.job.clone()} {title} {address} {error} /> };
@@ -173,6 +177,9 @@ fn error_boxes(texts: &Texts, state: &JobPageState) -> Html {
         <>
             if browser::is_at_storage_node() {
                 <p class="note" id="from-storage">{ texts.say("job-from-storage") }</p>
+            }
+            if state.is_withdrawn && !state.has_error(&[ErrorCode::Deleted]) {
+                <p class="notice" role="alert" id="withdrawn">{ texts.say("access-job-withdrawn") }</p>
             }
             if let Some(error) = error {
                 <ErrorBox {error} />
@@ -313,9 +320,6 @@ fn on_command_line(texts: &Texts, id: JobId, state: &JobPageState, link: Option<
     let Some(update) = &state.job.update else {
         return Html::default();
     };
-    if update.view.deleted_at_ms.is_some() {
-        return Html::default();
-    }
     // The result of a rerun is part of its parent's.
     let whole = update.view.parent.unwrap_or(id);
     let link = link.filter(|_| update.reader == JobReader::Link);

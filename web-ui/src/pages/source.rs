@@ -245,7 +245,8 @@ fn Shown(props: &ShownProps) -> Html {
                     <Content version={format!("{name}@{}", version.version)} size={version.bytes} />
                 }
                 <Chart version={version.clone()} />
-                <Combine source={records.source.clone()} />
+                // The result leaves the page with the right to read it.
+                <Combine key={may_read.to_string()} source={records.source.clone()} />
             }
             <Chain name={name.clone()} />
             <Versions page={records.versions.clone()} token={records.pages.versions.clone()}

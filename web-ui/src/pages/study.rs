@@ -83,8 +83,9 @@ pub(crate) fn StudyPage(StudyPageProps { name }: &StudyPageProps) -> Html {
                     if study.page.questions.is_empty() {
                         <p>{ texts.say("study-no-questions") }</p>
                     }
+                    // Another invitation is another contributor, who begins with empty forms.
                     for question in &study.page.questions {
-                        <Question key={question.view.id.to_string()} study={study.clone()} question={question.clone()} />
+                        <Question key={format!("{} {:?}", question.view.id, study.invitation)} study={study.clone()} question={question.clone()} />
                     }
                 </section>
                 if key == Some(study.page.rules.owner_key) && !study.page.rules.is_open {

@@ -11,6 +11,7 @@ use crate::components::submit::listing::in_project;
 use crate::components::submit::post::Post;
 use crate::components::submit::program::Program;
 use crate::components::submit::{PartProps, Step};
+use crate::polling::Changes;
 use crate::route::{Route, use_query_value};
 use crate::shell::page_title::PageTitle;
 use crate::submitter::form::{Change, Form};
@@ -20,30 +21,41 @@ use page_protocol::requests::form::DiscardDraft;
 use page_protocol::submit::InputDraft;
 use std::rc::Rc;
 use wasm_bindgen_futures::spawn_local;
-use worker::use_worker;
+use worker::{use_purging, use_worker};
 use yew::prelude::*;
 use yew_router::prelude::use_navigator;
 
 #[component]
 pub(crate) fn SubmitPage() -> Html {
     let submitter = use_submitter();
-    let discarded = use_state(|| 0_u32);
-    // Another key begins a new form.
-    let key = *discarded;
+    // Each change begins a new form, which loads the draft again.
+    let restarts = use_reducer(Changes::default);
+    let is_purged = use_state_eq(|| false);
+
+    let restart = restarts.dispatcher();
+    let set_purged = is_purged.setter();
+    use_purging(move || {
+        set_purged.set(true);
+        restart.dispatch(());
+    });
+
+    let restart = restarts.dispatcher();
     let on_discard = Callback::from(move |_| {
         submitter.send(&DiscardDraft);
-        discarded.set(key + 1);
+        restart.dispatch(());
     });
-    html! { <JobForm {key} {on_discard} /> }
+    html! { <JobForm key={restarts.0} is_purged={*is_purged} {on_discard} /> }
 }
 
 #[derive(Properties, PartialEq)]
 struct JobFormProps {
+    /// Whether the draft has just lost what it had of a deleted job.
+    is_purged: bool,
     on_discard: Callback<MouseEvent>,
 }
 
 #[component]
-fn JobForm(JobFormProps { on_discard }: &JobFormProps) -> Html {
+fn JobForm(props: &JobFormProps) -> Html {
     let texts = use_texts();
     let form = use_reducer(Form::new);
     let navigator = use_navigator().expect("every page is drawn inside the router");
@@ -66,7 +78,10 @@ fn JobForm(JobFormProps { on_discard }: &JobFormProps) -> Html {
             </div>
             <Approval form={form.clone()} />
             if let Some(notice) = form.notice.filter(|_| !is_posting) {
-                { draft_notice(&texts, notice, on_discard.clone()) }
+                { draft_notice(&texts, notice, props.on_discard.clone()) }
+            }
+            if props.is_purged && !is_posting {
+                <p id="draft-purged" class="notice" role="status">{ texts.say("access-draft-purged") }</p>
             }
             <fieldset disabled={!form.is_loaded() || !form.knows_programs() || is_posting}>
                 <div hidden={!needs_data}>

@@ -9,6 +9,7 @@ pub(crate) use trial::Trial;
 use super::function::{Example, FunctionLanguage, TypedFunctions};
 use page_protocol::call::ByteProgress;
 use page_protocol::requests::form::{Preparation, SavedDraft};
+use page_protocol::requests::secrets::{FoundSecret, RemainingFiles};
 use page_protocol::submit::{
     CheckedPolicy, Draft, DraftNotice, ErrorCode, FileFacts, InputDraft, KeyFacts, PageError,
     PolicySource, ProgramChoice, ProgramFacts, ProgramLine, SplitFacts, ToolCommand,
@@ -88,6 +89,8 @@ pub(crate) struct Form {
     pub(crate) preparing: Option<(u64, u64)>,
     /// The tasks, once the draft can be submitted.
     pub(crate) split: Option<Rc<SplitFacts>>,
+    /// The files about which the user must decide before there are tasks.
+    pub(crate) secrets: Vec<FoundSecret>,
     /// Why the draft cannot be submitted.
     pub(crate) error: Option<PageError>,
     pub(crate) trial: Trial,
@@ -161,6 +164,8 @@ pub(crate) enum Change {
         encoding: String,
         files: Vec<FileFacts>,
     },
+    /// The worker has applied the user's answer about likely secrets.
+    SecretsDecided(RemainingFiles),
     /// News of the tasks of this version of the draft.
     Preparation(u32, Preparation),
     /// The trial with this number has ended.
@@ -231,6 +236,7 @@ impl Reducible for Form {
                 form.files = files;
                 form.draft_changed();
             }
+            Change::SecretsDecided(files) => form.keep_only(files),
             Change::Preparation(version, news) if form.is_current(version) => form.prepared(news),
             Change::Key | Change::Converted { .. } | Change::Preparation(..) => {}
             Change::TrialEnded(number, end) => form.end_trial(number, end),
@@ -324,6 +330,20 @@ impl Form {
         self.folder = folder;
         self.input_from = None;
         self.draft.encoding.clear();
+        self.draft_changed();
+    }
+
+    fn keep_only(&mut self, remaining: RemainingFiles) {
+        self.files = remaining.input;
+        self.common = remaining.common;
+        self.draft.task_files.retain_mut(|file| {
+            let mut kept = remaining.task_files.iter();
+            let Some(kept) = kept.find(|kept| kept.name == file.name) else {
+                return false;
+            };
+            file.bytes = kept.bytes;
+            true
+        });
         self.draft_changed();
     }
 
@@ -469,6 +489,7 @@ impl Form {
         self.version = self.version.wrapping_add(1);
         self.stage = DraftStage::Begun;
         self.split = None;
+        self.secrets.clear();
         self.error = None;
         self.preparing = None;
         self.trial = Trial::Due;
@@ -536,6 +557,7 @@ impl Form {
                 self.preparing = Some((done, total));
             }
             Preparation::Ready(split) => self.split = Some(Rc::new(*split)),
+            Preparation::Secrets(found) => self.secrets = found,
             Preparation::Refused(error) => {
                 self.split = None;
                 self.is_held = false;
@@ -620,6 +642,11 @@ impl KeyCard {
     /// the worker has looked for one.
     pub(crate) fn needs_key(&self) -> bool {
         self.is_looked_up() && !self.has_saved_key()
+    }
+
+    /// Whether the server has refused the key as stolen.
+    pub(crate) fn is_stolen(&self) -> bool {
+        self.key.as_ref().is_some_and(|key| key.is_stolen)
     }
 
     /// Whether there is a key, and its file is saved or can no longer be saved.

@@ -3,13 +3,16 @@
 
 use super::records::{self, array, blobs, field, record};
 use super::{DraftFiles, Kind, Snapshot};
-use crate::database::Database;
+use crate::database::{Database, DatabaseError};
 use page_protocol::submit::Draft;
 use shared::ids::JobId;
 
 /// The record with the files. It names their job, so they cannot pass for those of another.
 const FILES: &str = "posted";
 const JOB: &str = "job";
+/// Beginning of the names of settings in the database of keys, where earlier releases stored them
+/// too.
+const SETTINGS: &str = "draft-";
 
 pub(in crate::submitter) async fn keep(job: JobId, posted: &Snapshot) {
     if let Ok(text) = serde_json::to_string(&posted.draft)
@@ -48,7 +51,31 @@ pub(in crate::submitter) async fn snapshot(job: JobId) -> Option<Snapshot> {
     Some(Snapshot { draft, files })
 }
 
-/// Its name in the database of keys, where earlier releases stored the settings too.
+/// The jobs whose settings or files are stored.
+pub(super) async fn jobs() -> Result<Vec<JobId>, DatabaseError> {
+    let names = Database::open().await?.names().await?;
+    let ids = names.iter().filter_map(|name| name.strip_prefix(SETTINGS));
+    let mut jobs: Vec<JobId> = ids.filter_map(|id| id.parse().ok()).collect();
+
+    jobs.extend(job_of_files(&records::open().await?).await?);
+    Ok(jobs)
+}
+
+/// Deletes the settings and files of a job.
+pub(super) async fn forget(job: JobId) -> Result<(), DatabaseError> {
+    let database = records::open().await?;
+    if job_of_files(&database).await? == Some(job) {
+        database.remove(FILES).await?;
+    }
+
+    Database::open().await?.remove(&settings_name(job)).await
+}
+
+async fn job_of_files(database: &Database) -> Result<Option<JobId>, DatabaseError> {
+    let job = field(&database.get(FILES).await?, JOB).as_string();
+    Ok(job.and_then(|job| job.parse().ok()))
+}
+
 fn settings_name(job: JobId) -> String {
-    format!("draft-{job}")
+    format!("{SETTINGS}{job}")
 }

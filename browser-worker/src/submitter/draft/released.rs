@@ -50,23 +50,35 @@ impl Taken {
     }
 }
 
-/// The files in the order of their kinds, then the settings.
 async fn read() -> Result<Vec<JsValue>, DatabaseError> {
-    let mut names = Kind::ALL.map(files_name).to_vec();
-    names.push(DRAFT.to_owned());
-    Database::open().await?.get_many(&names).await
+    Database::open().await?.get_many(&draft_names()).await
 }
 
 /// If this fails, the next new tab finds the records again.
 async fn delete_all() {
-    let mut removals = vec![(DRAFT.to_owned(), None), (POSTED.to_owned(), None)];
-    for name in Kind::ALL.map(files_name) {
-        removals.push((format!("{POSTED}-{name}"), None));
-        removals.push((name, None));
-    }
-    if let Ok(database) = Database::open().await {
-        let _ = database.change_many(&removals).await;
-    }
+    let _ = remove(draft_names().into_iter().chain(posted_names())).await;
+}
+
+/// Deletes the files of the job that was posted last.
+pub(super) async fn delete_posted() -> Result<(), DatabaseError> {
+    remove(posted_names()).await
+}
+
+async fn remove(names: impl IntoIterator<Item = String>) -> Result<(), DatabaseError> {
+    let removals: Vec<_> = names.into_iter().map(|name| (name, None)).collect();
+    Database::open().await?.change_many(&removals).await
+}
+
+/// The files in the order of their kinds, then the settings.
+fn draft_names() -> Vec<String> {
+    let mut names = Kind::ALL.map(files_name).to_vec();
+    names.push(DRAFT.to_owned());
+    names
+}
+
+fn posted_names() -> Vec<String> {
+    let files = Kind::ALL.map(|kind| format!("{POSTED}-{}", files_name(kind)));
+    files.into_iter().chain([POSTED.to_owned()]).collect()
 }
 
 fn files_name(kind: Kind) -> String {

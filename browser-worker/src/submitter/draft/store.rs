@@ -25,6 +25,12 @@ fn id_in(name: &str) -> Option<DraftId> {
     id.parse().ok().map(DraftId)
 }
 
+/// The ids of all drafts, and of ended ones that still have files.
+pub(super) async fn ids() -> Result<BTreeSet<DraftId>, DatabaseError> {
+    let names = records::open().await?.names().await?;
+    Ok(names.iter().filter_map(|name| id_in(name)).collect())
+}
+
 pub(super) async fn read(id: DraftId) -> Result<Option<Snapshot>, DatabaseError> {
     let mut names = Kind::ALL.map(|kind| files_name(id, kind)).to_vec();
     names.push(name(id));
@@ -86,9 +92,8 @@ pub(super) async fn remove(id: DraftId) -> Result<(), DatabaseError> {
 /// abandoned drafts, newest first. Without Web Locks, all drafts but `own` count as abandoned.
 pub(super) async fn prune(own: DraftId) -> Result<Vec<DraftId>, DatabaseError> {
     let database = records::open().await?;
-    let names = database.names().await?;
+    let mut ids = ids().await?;
     let held = locks::held().await.unwrap_or_default();
-    let mut ids: BTreeSet<DraftId> = names.iter().filter_map(|name| id_in(name)).collect();
     ids.retain(|id| *id != own && !held.contains(&name(*id)));
     let (mut abandoned, mut ended) = (Vec::new(), Vec::new());
     for id in ids {

@@ -11,6 +11,7 @@ use crate::{clock, entropy};
 use futures_util::lock::Mutex;
 use gloo_timers::future::TimeoutFuture;
 use page_protocol::submit::{DraftId, DraftNotice};
+use shared::ids::JobId;
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
@@ -29,11 +30,10 @@ pub(in crate::submitter) struct TabDraft {
     slot: Mutex<Option<Slot>>,
 }
 
-/// What a form begins with.
+/// What a form is told about its draft.
 #[derive(Debug)]
 pub(in crate::submitter) struct Opened {
     pub(in crate::submitter) id: DraftId,
-    pub(in crate::submitter) snapshot: Option<Rc<Snapshot>>,
     pub(in crate::submitter) notice: Option<DraftNotice>,
 }
 
@@ -62,16 +62,33 @@ impl TabDraft {
             slot
         };
         let id = guard.insert(slot).id;
-        let snapshot = self.current.borrow().clone();
         // If deleting fails, the next form that opens tries again.
-        if snapshot.is_none() {
+        if self.snapshot().is_none() {
             let _ = store::remove(id).await;
         }
         let _ = store::prune(id).await;
-        Opened {
-            id,
-            snapshot,
-            notice,
+        Opened { id, notice }
+    }
+
+    /// `None` if the form is empty.
+    pub(in crate::submitter) fn snapshot(&self) -> Option<Rc<Snapshot>> {
+        self.current.borrow().clone()
+    }
+
+    /// The jobs of which the draft has data.
+    pub(in crate::submitter) async fn jobs(&self) -> Vec<JobId> {
+        match self.snapshot() {
+            Some(snapshot) => snapshot.jobs().await,
+            None => Vec::new(),
+        }
+    }
+
+    /// Removes what the draft has of a deleted job.
+    pub(in crate::submitter) async fn forget_job(&self, job: JobId) {
+        if let Some(snapshot) = self.snapshot()
+            && snapshot.jobs().await.contains(&job)
+        {
+            self.save(snapshot.without(job)).await;
         }
     }
 

@@ -111,6 +111,17 @@ pub(in crate::submitter) async fn forget(job: JobId) {
     }
 }
 
+/// The jobs that have a stored upload.
+pub(super) async fn jobs() -> Result<Vec<JobId>, DatabaseError> {
+    let names = records::open().await?.names().await?;
+    let released = Database::open().await?.get(RELEASED).await?;
+    let released = field(&released, "job").as_string();
+
+    let ids = names.iter().filter_map(|name| name.strip_prefix(PREFIX));
+    let ids = ids.chain(released.as_deref());
+    Ok(ids.filter_map(|id| id.parse().ok()).collect())
+}
+
 /// The record of a job, with its database and its name there.
 async fn find(job: JobId) -> Option<(Database, String, JsValue)> {
     let database = records::open().await.ok()?;

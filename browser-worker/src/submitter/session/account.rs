@@ -7,13 +7,14 @@ use crate::submitter::key;
 use crate::transport::FetchTransport;
 use page_protocol::requests::account::{
     ApproveKey, AskToPost, ExportKey, ForgetSeed, GetPostingRight, ImportKey, LoadKey, MakeKey,
-    UseEarlierKey, WatchKey,
+    ReplaceKey, UseEarlierKey, WatchKey,
 };
 use page_protocol::submit::{ErrorCode, KeyFacts, PageError};
 use shared::crypto::key_file::{self, KeyRole};
 use shared::ids::SubmitterKey;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
+use submitter::error::ClientError;
 use wasm_bindgen_futures::spawn_local;
 
 /// The current key.
@@ -24,6 +25,8 @@ struct Key {
     is_saved: bool,
     /// Earlier keys that are still stored.
     earlier: Vec<SubmitterKey>,
+    /// Whether the server has refused it as stolen, when it was last asked.
+    is_stolen: bool,
 }
 
 #[derive(Debug, Default)]
@@ -78,6 +81,7 @@ impl Account {
             current,
             is_saved,
             earlier,
+            is_stolen: false,
         }));
         self.is_loaded.set(true);
     }
@@ -102,6 +106,31 @@ impl Account {
         self.report_key();
     }
 
+    /// Tells the pages whether the server refuses the key of `api` as stolen, if that is still the
+    /// current key.
+    pub(super) fn set_stolen(&self, api: &Api, is_stolen: bool) {
+        if api.submitter_key() != self.key() {
+            return;
+        }
+
+        let has_changed = self.key.borrow_mut().as_mut().is_some_and(|key| {
+            let was_stolen = std::mem::replace(&mut key.is_stolen, is_stolen);
+            was_stolen != is_stolen
+        });
+        if has_changed {
+            self.report_key();
+        }
+    }
+
+    /// Learns from an answer that [`key::is_stolen`] can judge whether the key counts as stolen.
+    pub(super) fn note_answer<T>(&self, api: &Api, answer: &Result<T, ClientError>) {
+        match answer {
+            Ok(_) => self.set_stolen(api, false),
+            Err(refusal) if key::is_stolen(refusal) => self.set_stolen(api, true),
+            Err(_) => {}
+        }
+    }
+
     fn report_key(&self) {
         let facts = self.key.borrow().as_ref().map(|key| KeyFacts {
             key: SubmitterKey(key.current.public),
@@ -109,6 +138,7 @@ impl Account {
             can_save: key.current.unsaved.is_some(),
             is_saved: key.is_saved,
             earlier: key.earlier.clone(),
+            is_stolen: key.is_stolen,
         });
         self.watchers.report(&facts);
     }
@@ -118,6 +148,7 @@ pub(super) fn add_handlers(router: &mut Router, account: &Rc<Account>) {
     router.on_call(account, watch_key);
     router.on(account, load_key);
     router.on(account, make_key);
+    router.on(account, replace_key);
     router.on(account, import_key);
     router.on(account, use_earlier_key);
     router.on(account, export_key);
@@ -140,6 +171,11 @@ async fn load_key(account: &Account, _: LoadKey) -> Answer<LoadKey> {
 async fn make_key(account: &Account, _: MakeKey) -> Answer<MakeKey> {
     account.make_key().await?;
     account.report_key();
+    Ok(())
+}
+
+async fn replace_key(account: &Account, _: ReplaceKey) -> Answer<ReplaceKey> {
+    account.use_key(key::replace_with_new().await?).await;
     Ok(())
 }
 
@@ -180,7 +216,10 @@ async fn forget_seed(account: &Account, _: ForgetSeed) -> Answer<ForgetSeed> {
 }
 
 async fn get_posting_right(account: &Account, _: GetPostingRight) -> Answer<GetPostingRight> {
-    Ok(account.api().await?.posting_right().await?)
+    let api = account.api().await?;
+    let answer = api.posting_right().await;
+    account.note_answer(&api, &answer);
+    Ok(answer?)
 }
 
 async fn approve_key(account: &Account, ApproveKey { code }: ApproveKey) -> Answer<ApproveKey> {

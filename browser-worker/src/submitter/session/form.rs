@@ -11,6 +11,7 @@ use crate::submitter::pinned::Pinned;
 use crate::submitter::post::Posting;
 use crate::submitter::prepare::{InputCaches, Material, Prepared};
 use crate::submitter::program::ChosenProgram;
+use crate::submitter::secrets::{self, ClearedFiles};
 use crate::submitter::sizing::{SizingCache, may_cut, with_units};
 use crate::submitter::task_files::ChosenFiles;
 use crate::submitter::trial::try_draft;
@@ -18,9 +19,10 @@ use gloo_timers::future::TimeoutFuture;
 use page_protocol::call::{Attachment, ByteProgress};
 use page_protocol::requests::form::{
     ConvertInput, DiscardDraft, ListPrograms, LoadDraft, LoadProgram, LoadedDraft, Preparation,
-    PrepareDraft, PreviewPicture, RunTrial, SavedDraft, SubmitJob, UseCommonFile, UseInputFiles,
-    UseModule, UseResult, UseSweepFile, UseTaskFiles,
+    PrepareDraft, PreviewPicture, PurgeDraft, RunTrial, SavedDraft, SubmitJob, UseCommonFile,
+    UseInputFiles, UseModule, UseResult, UseSweepFile, UseTaskFiles,
 };
+use page_protocol::requests::secrets::DecideSecrets;
 use page_protocol::submit::{Draft, ErrorCode, PageError, ProgramChoice, ProgramLine, TaskSizing};
 use shared::api::programs::ProgramView;
 use shared::guest::custom_sections::MAX_FILE_BYTES;
@@ -40,6 +42,7 @@ pub(super) fn add_handlers(router: &mut Router, form: &Rc<JobForm>) {
     router.on(form, JobForm::list_programs);
     router.on_call(form, JobForm::load_draft);
     router.on(form, JobForm::discard_draft);
+    router.on(form, JobForm::purge_draft);
     router.on_call(form, JobForm::load_program);
     router.on(form, JobForm::use_module);
     router.on(form, JobForm::use_input_files);
@@ -48,6 +51,7 @@ pub(super) fn add_handlers(router: &mut Router, form: &Rc<JobForm>) {
     router.on(form, JobForm::use_task_files);
     router.on(form, JobForm::use_sweep_file);
     router.on(form, JobForm::convert_input);
+    router.on(form, JobForm::decide_secrets);
     router.on_call(form, JobForm::prepare);
     router.on_call(form, JobForm::preview_picture);
     router.on_call(form, JobForm::run_trial);
@@ -64,6 +68,7 @@ pub(super) struct JobForm {
     tab: Rc<TabDraft>,
     job_page: Rc<JobPage>,
     material: RefCell<Material>,
+    cleared: ClearedFiles,
     caches: InputCaches,
     newest: RefCell<Option<Version>>,
     /// The tasks of the newest version, once they are made.
@@ -84,6 +89,7 @@ impl JobForm {
             tab,
             job_page,
             material: RefCell::default(),
+            cleared: ClearedFiles::default(),
             caches: InputCaches::default(),
             newest: RefCell::default(),
             prepared: RefCell::default(),
@@ -105,9 +111,10 @@ impl JobForm {
         self.prepared.take();
         self.material.take();
         let opened = self.tab.open(request.remembered).await;
+        self.purge_draft(PurgeDraft).await?;
         // The page may have opened another form meanwhile.
         call.stop().check()?;
-        let saved = opened.snapshot.map(|snapshot| {
+        let saved = self.tab.snapshot().map(|snapshot| {
             let material = Material::of(&snapshot.files);
             let saved = SavedDraft {
                 draft: snapshot.draft.clone(),
@@ -127,6 +134,20 @@ impl JobForm {
     async fn discard_draft(&self, _: DiscardDraft) -> Answer<DiscardDraft> {
         self.tab.save(None).await;
         Ok(())
+    }
+
+    /// Without an answer from the server, the draft stays as it is.
+    async fn purge_draft(&self, _: PurgeDraft) -> Answer<PurgeDraft> {
+        let mut is_purged = false;
+        for job in self.tab.jobs().await {
+            if let Ok(api) = self.account.api().await
+                && draft::purge::is_deleted(&api, job).await
+            {
+                self.job_page.forget_deleted(job).await;
+                is_purged = true;
+            }
+        }
+        Ok(is_purged)
     }
 
     /// Until the program is loaded, none is chosen.
@@ -215,6 +236,10 @@ impl JobForm {
         Ok(facts)
     }
 
+    async fn decide_secrets(&self, answer: DecideSecrets) -> Answer<DecideSecrets> {
+        Ok(self.cleared.decide(&answer, &mut self.material.borrow_mut()))
+    }
+
     /// The call stays open, because a later request may size its tasks.
     async fn prepare(
         &self,
@@ -226,7 +251,18 @@ impl JobForm {
         // Files that the user chooses from now on belong to a later version.
         let material = self.material.borrow().clone();
         self.tab.save(Some(material.snapshot(&draft))).await;
-        let made = self.cut_input(&version, &draft, &material).await;
+        let files = secrets::files_of(&draft, &material);
+        let found = self.cleared.examine(&files).await;
+        version.stop().check()?;
+        let made = match found {
+            Ok(found) if found.is_empty() => self.cut_input(&version, &draft, &material).await,
+            Ok(found) => {
+                self.sizing.stop();
+                version.report(&Preparation::Secrets(found));
+                return version.until_cancelled().await;
+            }
+            Err(error) => Err(error),
+        };
         version.stop().check()?;
         match made {
             Ok(prepared) => self.size_when_idle(&version, Rc::new(prepared)).await,

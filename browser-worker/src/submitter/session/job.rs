@@ -7,11 +7,11 @@ mod reuse;
 use super::account::Account;
 use crate::submitter::api::{Api, connect};
 use crate::submitter::calls::{Answer, Call, Router};
-use crate::submitter::draft::TabDraft;
-use crate::submitter::follow::{OpenJob, OwnWork, PostedJob, follow};
+use crate::submitter::draft::{TabDraft, purge};
+use crate::submitter::follow::{Loss, OpenJob, OwnWork, PostedJob, follow};
 use crate::submitter::pinned::Pinned;
 use crate::transport::FetchTransport;
-use futures_util::future::join;
+use futures_util::future::try_join;
 use page_protocol::requests::job::{
     AcceptDoubt, FoldPartial, FollowJob, GetTask, JobEvent, JobList, ListJobs, ListTasks, RetryNow,
     SetComputingHere, SetHidden, SkipSample, StopFolding,
@@ -81,8 +81,32 @@ impl JobPage {
         open.ok_or_else(|| PageError::new(ErrorCode::NotFound, "no job is open"))
     }
 
+    /// Removes a deleted job from this worker and from the browser's storage.
+    pub(super) async fn forget_deleted(&self, id: JobId) {
+        self.forget_work(id);
+        self.tab.forget_job(id).await;
+        // After a failure, the worker of the next page tries again.
+        let _ = purge::forget_job(id).await;
+    }
+
+    /// Drops the inputs and outputs that this worker keeps for the next visit of a job's page.
+    fn forget_work(&self, id: JobId) {
+        self.own_work.borrow_mut().remove(&id);
+        self.posted.borrow_mut().take_if(|posted| posted.id == id);
+    }
+
+    /// Leaves out deleted jobs.
     async fn list_jobs(&self, _: ListJobs) -> Answer<ListJobs> {
-        let (jobs, is_truncated) = self.account.api().await?.newest_jobs().await?;
+        let api = self.account.api().await?;
+        let listed = api.newest_jobs().await;
+        self.account.note_answer(&api, &listed);
+        let (mut jobs, is_truncated) = listed?;
+
+        // After a failure, the next listing tries again.
+        let _ = purge::forget_deleted(&jobs).await;
+        for deleted in jobs.extract_if(.., |job| job.deleted_at_ms.is_some()) {
+            self.forget_work(deleted.job_id);
+        }
         Ok(JobList { jobs, is_truncated })
     }
 
@@ -106,35 +130,68 @@ impl JobPage {
         if let Some(earlier) = self.open.replace(Some(Rc::clone(&open))) {
             earlier.close();
         }
-        let closing = async {
-            let end = call.until_cancelled().await;
+        let close = || {
             self.open
                 .borrow_mut()
                 .take_if(|newest| Rc::ptr_eq(newest, &open));
             open.close();
-            end
         };
-        let ((), end) = join(self.follow(Rc::clone(&open)), closing).await;
+        let closing = async {
+            let end = call.until_cancelled().await;
+            close();
+            Ok(end)
+        };
+
+        let ended = try_join(self.follow(Rc::clone(&open)), closing).await;
+        close();
+        let ((), end) = ended?;
         end
     }
 
-    async fn follow(&self, open: Rc<OpenJob>) {
+    /// Fails if this browser loses the job.
+    async fn follow(&self, open: Rc<OpenJob>) -> Result<(), PageError> {
         let mut wait_ms = FIRST_WAIT_MS;
         while !open.is_closed() {
             match self.reader(&open).await {
-                Ok(api) => return follow(api, Rc::clone(&self.pinned), open).await,
-                Err(_) if open.is_closed() => return,
+                Ok(api) => {
+                    let pinned = Rc::clone(&self.pinned);
+                    return match follow(Rc::clone(&api), pinned, Rc::clone(&open)).await {
+                        Some(loss) => Err(self.give_up(&api, &open, loss).await),
+                        None => Ok(()),
+                    };
+                }
+                Err(_) if open.is_closed() => break,
                 Err(error) => {
                     let is_temporary = error.is_temporary();
                     open.report(&JobEvent::Failed(error));
                     if !is_temporary {
-                        return;
+                        break;
                     }
                     open.notifier.wait(Some(wait_ms)).await;
                     wait_ms = wait_ms.saturating_mul(2).min(LONGEST_WAIT_MS);
                 }
             }
         }
+        Ok(())
+    }
+
+    /// Drops a job that this browser has lost. Returns the error for its page.
+    async fn give_up(&self, api: &Api, open: &OpenJob, loss: Loss) -> PageError {
+        self.forget_work(open.id);
+        let error = match loss {
+            Loss::Deleted => {
+                self.forget_deleted(open.id).await;
+                PageError::new(ErrorCode::Deleted, "")
+            }
+            Loss::Withdrawn => PageError::new(ErrorCode::NotFound, ""),
+            Loss::StolenKey(refusal) => {
+                self.account.set_stolen(api, true);
+                refusal
+            }
+        };
+
+        open.report(&JobEvent::Withdrawn);
+        error
     }
 
     /// The client with the best rights that this browser has on the job.

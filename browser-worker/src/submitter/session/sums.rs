@@ -20,7 +20,7 @@ use page_protocol::sum::{
 use private_sums::encryption::HpkeSecret;
 use private_sums::{FunctionRun, MAX_FILE_BYTES, Measurement, Plan, PrivateSum, Step, read_form};
 use shared::guest::argv::Stage;
-use shared::ids::{Digest, JobSeed, QuestionId};
+use shared::ids::{Digest, JobSeed, QuestionId, SubmitterKey};
 use shared::program::manifest::Manifest;
 use shared::program::{JAVASCRIPT, is_program_name};
 use shared::sum::form::Bins;
@@ -61,11 +61,33 @@ pub(super) struct SumPage {
     pinned: Rc<Pinned>,
     /// Number of previews so far.
     previews: Cell<u32>,
-    /// For each question, the newest numbers that the page was shown, with their preview's number.
-    measured: RefCell<BTreeMap<QuestionId, (u32, Measured)>>,
+    /// For each question, the newest numbers that the page was shown.
+    measured: RefCell<BTreeMap<QuestionId, Rc<Measured>>>,
 }
 
-type Measured = Rc<(PrivateSum, Measurement)>;
+/// The numbers of a preview, and the contributor who was shown them.
+#[derive(Debug)]
+struct Measured {
+    /// Number of the preview.
+    number: u32,
+    /// With the contributor's invitation, if there is one.
+    study: StudyAddress,
+    /// The browser's key at that time.
+    key: Option<SubmitterKey>,
+    sum: PrivateSum,
+    measurement: Measurement,
+}
+
+impl Measured {
+    /// Whether `request` is for this preview and from its contributor. `key` is the browser's
+    /// present key. A browser that had none makes one to send the report.
+    fn is_meant_by(&self, request: &SendReport, key: Option<SubmitterKey>) -> bool {
+        let is_same_key = self.key.is_none() || self.key == key;
+        self.number == request.preview
+            && self.study == request.study
+            && (invitation(&self.study).is_some() || is_same_key)
+    }
+}
 
 impl SumPage {
     pub(super) fn new(account: Rc<Account>, pinned: Rc<Pinned>) -> Self {
@@ -194,12 +216,18 @@ impl SumPage {
                 rows: measurement.rows,
                 notes: measurement.notes.clone(),
             };
-            let mut measured = self.measured.borrow_mut();
-            if measured
-                .get(&request.question)
-                .is_none_or(|(newest, _)| *newest < number)
-            {
-                measured.insert(request.question, (number, Rc::new((sum, measurement))));
+            let measured = Measured {
+                number,
+                study: request.study,
+                key: api.submitter_key(),
+                sum,
+                measurement,
+            };
+
+            let mut all = self.measured.borrow_mut();
+            let newest = all.get(&request.question);
+            if newest.is_none_or(|newest| newest.number < number) {
+                all.insert(request.question, Rc::new(measured));
             }
             preview
         }))
@@ -211,13 +239,12 @@ impl SumPage {
             self.account.make_key().await?;
         }
         let (api, _) = self.open(&request.study).await?;
-        let measured = match self.measured.borrow().get(&request.question) {
-            Some((shown, measured)) if *shown == request.preview => Rc::clone(measured),
-            _ => return Err(PageError::new(ErrorCode::InputChanged, "")),
-        };
-        let (sum, measurement) = &*measured;
+        let measured = self.measured.borrow().get(&request.question).cloned();
+        let measured = measured
+            .filter(|measured| measured.is_meant_by(&request, api.submitter_key()))
+            .ok_or_else(|| PageError::new(ErrorCode::InputChanged, ""))?;
         let contributor = api.as_contributor(invitation.as_ref());
-        let report = contributor.make_report(sum, measurement)?;
+        let report = contributor.make_report(&measured.sum, &measured.measurement)?;
         Ok(contributor.send_report(request.question, &report).await?)
     }
 

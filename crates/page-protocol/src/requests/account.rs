@@ -21,6 +21,11 @@ request!(LoadKey -> ());
 pub struct MakeKey;
 request!(MakeKey -> ());
 
+/// Creates a new key and switches to it. The browser keeps the present one as an earlier key.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReplaceKey;
+request!(ReplaceKey -> ());
+
 /// Switches to the key in a key file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ImportKey {

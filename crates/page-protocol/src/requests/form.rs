@@ -1,5 +1,6 @@
 //! Requests of the form that posts a job. The worker holds the form's files and its program.
 
+use super::secrets::FoundSecret;
 use crate::call::{Attachment, ByteProgress, Never, request};
 use crate::submit::{
     Draft, DraftId, DraftNotice, FileFacts, PageError, ProgramChoice, ProgramFacts, ProgramLine,
@@ -42,6 +43,12 @@ pub struct SavedDraft {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DiscardDraft;
 request!(DiscardDraft -> ());
+
+/// Removes from the draft of this tab what it has of jobs that were deleted. The answer is whether
+/// there was anything. The form must then load the draft again.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PurgeDraft;
+request!(PurgeDraft -> bool);
 
 /// Checks a program, and uses it from now on. An upload consists of the files of [`UseModule`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -106,6 +113,8 @@ pub enum Preparation {
     Reading(ByteProgress),
     /// The draft can be submitted. This is reported again once its tasks are sized.
     Ready(Box<SplitFacts>),
+    /// The user must first decide about these files.
+    Secrets(Vec<FoundSecret>),
     /// The draft cannot be submitted.
     Refused(PageError),
 }

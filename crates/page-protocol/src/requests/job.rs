@@ -24,6 +24,7 @@ pub struct JobList {
 }
 
 /// Opens a job: follows it, verifies its results and reduces them, until the call is cancelled.
+/// The call fails when the job is deleted, or when this browser may no longer see any of it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FollowJob {
     pub id: JobId,
@@ -43,6 +44,9 @@ pub enum JobEvent {
     Progress(Box<JobProgress>),
     /// The job belongs to another key, and only its progress may be seen.
     OnlyProgress,
+    /// The page must drop all that it has of the job, which was deleted or is no longer shared.
+    /// Later events say what may still be seen.
+    Withdrawn,
     /// The verified output of a task. Only pictures are sent in parts.
     Part(Attachment),
     /// An upload was interrupted, and goes on now.

@@ -87,7 +87,7 @@ pub struct Measure {
 }
 request!(Measure -> Result<Preview, FileProblem>);
 
-/// Sends the numbers of a [`Preview`].
+/// Sends the numbers of a [`Preview`]. Fails if that was made for another invitation or key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SendReport {
     pub study: StudyAddress,

@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 use shared::api::jobs::Priority;
 use shared::api::programs::ProgramSpeed;
 use shared::guest::rewrite::Changes;
-use shared::ids::Digest;
-use shared::job::input::{InputNote, ValueReport};
+use shared::ids::{Digest, JobId};
+use shared::job::input::{HiddenCells, InputNote, ValueReport};
 use shared::job::{Limits, Policy, PolicyProgram, Shown};
 use shared::program::caveat::Caveat;
 use shared::program::notes::{PythonSet, Translation, whole_range_end};
@@ -62,6 +62,9 @@ pub struct Draft {
     /// The sheet that was read from that file; empty unless it was a workbook.
     #[serde(default)]
     pub sweep_sheet: String,
+    /// What was done with the hidden cells of the last workbook that had some.
+    #[serde(default)]
+    pub hidden_cells: Option<HiddenCells>,
     /// Files and folders that every task can read.
     #[serde(default)]
     pub task_files: Vec<FileFacts>,
@@ -108,6 +111,9 @@ pub struct Draft {
     pub limits: LimitsDraft,
     /// Seed of the program's random numbers; empty means 0.
     pub seed: String,
+    /// The user's own job of which this is a copy. Deleting that job deletes the draft.
+    #[serde(default)]
+    pub copy_of: Option<JobId>,
 }
 
 impl Draft {

@@ -1,22 +1,20 @@
 //! Button that reduces what a job has published, and the result.
 
+use super::content::reading_error;
 use super::facts::SourceProps;
-use crate::api;
 use crate::browser;
 use crate::components::bytes::bytes;
-use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
 use crate::components::job::preview::ResultPreview;
 use crate::components::job::result::ending;
 use crate::components::selection_policy::JobPolicy;
 use crate::polling::use_task;
-use crate::submitter::use_submitter;
+use crate::submitter::{Submitter, use_submitter};
 use crate::texts::{Texts, use_texts};
 use futures_util::StreamExt as _;
 use page_protocol::call::ByteProgress;
-use page_protocol::requests::data::ReduceVersion;
+use page_protocol::requests::data::{PreviewVersion, ReduceVersion};
 use page_protocol::submit::{ErrorCode, PageError};
-use shared::api::sources::SourceView;
 use shared::ids::Digest;
 use shared::job::read_job;
 use shared::program::notes::ChartNotes;
@@ -43,6 +41,7 @@ enum Combining {
 #[component]
 pub(crate) fn Combine(SourceProps { source }: &SourceProps) -> Html {
     let texts = use_texts();
+    let submitter = use_submitter();
     let (combining, on_act) = use_combining();
     let Some(made_with) = &source.made_with else {
         return Html::default();
@@ -74,8 +73,8 @@ pub(crate) fn Combine(SourceProps { source }: &SourceProps) -> Html {
             }
             { match &*combining {
                 Combining::Idle | Combining::Running(..) => Html::default(),
-                Combining::Failed(error) => html! { <ErrorBox error={error.clone()} is_final=true /> },
-                Combining::Ready { version, media_type, file } => result(&texts, version, media_type, file, combining.setter()),
+                Combining::Failed(error) => reading_error(&texts, error.clone()),
+                Combining::Ready { version, media_type, file } => result(&texts, &submitter, version, media_type, file, combining.setter()),
             } }
         </section>
     }
@@ -94,6 +93,7 @@ fn progress(texts: &Texts, done: u64, total: u64) -> String {
 
 fn result(
     texts: &Texts,
+    submitter: &Submitter,
     version: &str,
     media_type: &str,
     file: &Blob,
@@ -101,15 +101,22 @@ fn result(
 ) -> Html {
     let name = format!("{}.{}", version.replace('@', "-"), ending(media_type));
     let save = {
-        let (version, file) = (version.to_owned(), file.clone());
+        let submitter = submitter.clone();
+        let file = file.clone();
+        // A preview fails if the version has turned out to be wrong, or may no longer be read.
+        let check = PreviewVersion {
+            version: version.to_owned(),
+        };
         Callback::from(move |_: MouseEvent| {
-            let (version, name, file) = (version.clone(), name.clone(), file.clone());
+            let checked = submitter.call(&check);
+            let name = name.clone();
+            let file = file.clone();
             let state = state.clone();
             spawn_local(async move {
-                if is_wrong_by_now(&version).await {
-                    state.set(Combining::Failed(PageError::new(ErrorCode::WrongData, "")));
-                } else {
-                    browser::download_blob(&name, &file);
+                match checked.await {
+                    Err(error) if !error.is_temporary() => state.set(Combining::Failed(error)),
+                    // Without an answer from the server, the last one stands.
+                    _ => browser::download_blob(&name, &file),
                 }
             });
         })
@@ -135,13 +142,6 @@ fn result(
             }
         </>
     }
-}
-
-/// Without an answer from the server, the last verdict stands.
-async fn is_wrong_by_now(version: &str) -> bool {
-    let source = api::json::<SourceView>(&format!("sources/{version}")).await;
-    let verdict = source.ok().and_then(|source| source.verdict());
-    verdict.is_some_and(|verdict| verdict.is_wrong())
 }
 
 /// State of the reduction, and a callback that begins one for a version. `None` stops it, and so

@@ -2,7 +2,7 @@
 
 use crate::browser;
 use crate::components::bytes::bytes;
-use crate::components::error::ErrorBox;
+use crate::components::error::{ErrorBox, english_details};
 use crate::components::icon::{Icon, IconName};
 use crate::polling::{spawn_effect, use_task};
 use crate::submitter::use_submitter;
@@ -10,7 +10,7 @@ use crate::texts::{Texts, use_texts};
 use futures_util::StreamExt as _;
 use page_protocol::call::ByteProgress;
 use page_protocol::requests::data::{Download, DownloadVersion, PreviewVersion};
-use page_protocol::submit::{Beginning, PageError};
+use page_protocol::submit::{Beginning, ErrorCode, PageError};
 use web_sys::Blob;
 use yew::prelude::*;
 
@@ -49,15 +49,33 @@ pub(crate) fn Content(ContentProps { version, size }: &ContentProps) -> Html {
                 <progress aria-labelledby="content-heading" max={total.max(1).to_string()} value={done.to_string()} />
             }
             if let DownloadState::Failed(error) = state {
-                <ErrorBox {error} is_final=true />
+                { reading_error(&texts, error) }
             } else if let Some(Err(error)) = beginning {
-                <ErrorBox {error} is_final=true />
+                { reading_error(&texts, error) }
             } else if let Some(Ok(beginning)) = &beginning {
                 { first_rows(&texts, beginning) }
             } else {
                 <p class="note" role="status">{ texts.say("data-loading") }</p>
             }
         </section>
+    }
+}
+
+/// Why data that the page has offered cannot be read.
+pub(super) fn reading_error(texts: &Texts, error: PageError) -> Html {
+    let is_withheld = matches!(
+        error.code,
+        ErrorCode::NotFound | ErrorCode::NotApproved | ErrorCode::Refused
+    );
+    html! {
+        if is_withheld {
+            <div class="problem withheld" role="alert">
+                <p>{ texts.say("access-data-withheld") }</p>
+                { english_details(texts, &error.detail) }
+            </div>
+        } else {
+            <ErrorBox {error} is_final=true />
+        }
     }
 }
 

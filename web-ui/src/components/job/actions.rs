@@ -36,7 +36,7 @@ pub(crate) fn Actions(props: &ActionsProps) -> Html {
     ];
     let view = &props.update.view;
     // A rerun is used and deleted with its parent.
-    let is_whole = view.parent.is_none() && view.deleted_at_ms.is_none();
+    let is_whole = view.parent.is_none();
     let from = (
         AttrValue::from("from"),
         AttrValue::from(view.job_id.to_string()),

@@ -1,7 +1,7 @@
 //! Button to cancel a job. It asks for confirmation.
 
+use crate::components::focus::use_question_focus;
 use crate::texts::use_texts;
-use web_sys::HtmlElement;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -14,7 +14,7 @@ pub(super) fn Cancel(CancelProps { on_confirm }: &CancelProps) -> Html {
     let texts = use_texts();
     let is_asking = use_state(|| false);
     let [open, no] = [use_node_ref(), use_node_ref()];
-    use_focus(*is_asking, &open, &no);
+    use_question_focus(*is_asking, &open, &no);
     let ask = |yes: bool| {
         let is_asking = is_asking.clone();
         Callback::from(move |_: MouseEvent| is_asking.set(yes))
@@ -42,22 +42,4 @@ pub(super) fn Cancel(CancelProps { on_confirm }: &CancelProps) -> Html {
             }
         </div>
     }
-}
-
-/// Moves the focus to the harmless answer when the question appears, and back afterwards.
-#[hook]
-pub(super) fn use_focus(is_asking: bool, open: &NodeRef, no: &NodeRef) {
-    let was_asking = use_mut_ref(|| false);
-    let (open, no) = (open.clone(), no.clone());
-    use_effect_with(is_asking, move |is_asking| {
-        let before = was_asking.replace(*is_asking);
-        let target = if *is_asking { no } else { open };
-        // Once the job is cancelled, this button is gone.
-        if let Some(button) = target.cast::<HtmlElement>()
-            && before != *is_asking
-        {
-            // Cannot fail: both are buttons.
-            let _ = button.focus();
-        }
-    });
 }

@@ -39,10 +39,6 @@ pub(crate) fn CheckedHere(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     let (checked, ledger) = (&update.checked, &update.ledger);
     let decided = checked.good + checked.not_good + checked.failed;
     let is_verified = decided > 0 && (ledger.good > 0 || ledger.open == 0);
-    // No result of a deleted job will arrive.
-    if !is_verified && update.view.deleted_at_ms.is_some() {
-        return Html::default();
-    }
     let verdict = &update.verdict;
     let is_doubted = verdict.is_doubted();
     let icon = if is_doubted {

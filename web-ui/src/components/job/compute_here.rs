@@ -38,7 +38,6 @@ pub(super) fn ComputeHere(ComputeHereProps { update, is_needed }: &ComputeHerePr
 
 fn is_possible(update: &JobUpdate) -> bool {
     let lacks_inputs = update.view.outputs_expired
-        || update.view.deleted_at_ms.is_some()
         || matches!(
             update.verdict.evidence.obstacle,
             Some(Obstacle::InputsDeleted | Obstacle::GrantRevoked)

@@ -1,7 +1,7 @@
 //! Button to delete a job, which asks for confirmation, and how far the deletion is.
 
-use super::cancel::use_focus;
 use crate::components::error::ErrorBox;
+use crate::components::focus::use_question_focus;
 use crate::polling::use_task;
 use crate::route::Route;
 use crate::shell::link::PageLink;
@@ -24,7 +24,7 @@ pub(super) fn DeleteButton(DeleteButtonProps { deletion }: &DeleteButtonProps) -
     let texts = use_texts();
     let is_asking = use_state(|| false);
     let [open, no] = [use_node_ref(), use_node_ref()];
-    use_focus(*is_asking, &open, &no);
+    use_question_focus(*is_asking, &open, &no);
     let ask = |yes: bool| {
         let is_asking = is_asking.setter();
         Callback::from(move |_: MouseEvent| is_asking.set(yes))
@@ -40,7 +40,7 @@ pub(super) fn DeleteButton(DeleteButtonProps { deletion }: &DeleteButtonProps) -
             if *is_asking {
                 <div class="stack" role="alertdialog" aria-labelledby="delete-job-question" aria-describedby="delete-job-what">
                     <p id="delete-job-question"><strong>{ texts.say("job-delete-question") }</strong></p>
-                    <p id="delete-job-what">{ texts.say("job-delete-what") }{ " " }{ texts.say("job-delete-kept") }</p>
+                    <p id="delete-job-what">{ texts.say("job-delete-what") }{ " " }{ texts.say("access-delete-in-browser") }{ " " }{ texts.say("job-delete-kept") }</p>
                     <div class="row">
                         <button type="button" id="delete-job-yes" class="danger" onclick={delete}>{ texts.say("job-delete-yes") }</button>
                         <button type="button" id="delete-job-no" ref={no} onclick={ask(false)}>{ texts.say("job-delete-no") }</button>

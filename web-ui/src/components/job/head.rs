@@ -38,7 +38,7 @@ pub(crate) fn Head(HeadProps { job, address }: &HeadProps) -> Html {
     let shared = job
         .update
         .clone()
-        .filter(|update| update.view.parent.is_none() && update.view.deleted_at_ms.is_none());
+        .filter(|update| update.view.parent.is_none());
     let is_worth_watching = !job.has_ended() || job.picture.is_some();
     html! {
         <div class="row job-head">

@@ -23,9 +23,8 @@ pub(crate) fn Reuse(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     let texts = use_texts();
     let selected: Option<u32> = use_query_value("task").and_then(|task| task.parse().ok());
     let view = &update.view;
-    let is_kept = !view.outputs_expired && view.deleted_at_ms.is_none();
     // The tasks of a rerun are those of its parent.
-    let is_offered = update.may_read_inputs && is_kept && view.parent.is_none();
+    let is_offered = update.may_read_inputs && !view.outputs_expired && view.parent.is_none();
     if !is_offered || browser::is_at_storage_node() {
         return Html::default();
     }

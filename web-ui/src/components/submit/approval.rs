@@ -1,6 +1,7 @@
 //! Says before the form is filled in that this browser may not post jobs here yet, and what to do.
 
 use super::key::use_key;
+use super::new_key::StolenKey;
 use super::{PartProps, store_input};
 use crate::browser;
 use crate::components::command::Command;
@@ -49,6 +50,9 @@ pub(crate) fn Approval(PartProps { form }: &PartProps) -> Html {
     // The answer about the link comes first.
     let can_ask = card.is_looked_up() && (form.may_post.is_some() || !has_waited.get());
     use_checks(&checker, can_ask, key, is_refused);
+    if card.is_stolen() {
+        return html! { <StolenKey /> };
+    }
     if !is_refused {
         if form.may_post == Some(true) && has_waited.get() {
             return html! { <p class="notice" id="approved" role="status">{ texts.say("submit-approval-done") }</p> };
@@ -106,7 +110,11 @@ struct Checker {
 
 impl Checker {
     async fn check(self) {
-        self.show(self.submitter.call(&GetPostingRight).await);
+        match self.submitter.call(&GetPostingRight).await {
+            // The key is stolen, which the page learns with the key. The error must not outlast it.
+            Err(error) if error.code == ErrorCode::Refused => {}
+            answer => self.show(answer),
+        }
     }
 
     async fn ask(self, note: String) {

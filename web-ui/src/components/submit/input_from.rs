@@ -159,7 +159,7 @@ fn use_own_jobs() -> Vec<JobView> {
 /// The result of a rerun is part of its parent's.
 fn may_have_result(job: &JobView) -> bool {
     let is_cut_short = job.state.has_ended() && job.state != JobState::Complete;
-    !is_cut_short && !job.outputs_expired && job.deleted_at_ms.is_none() && job.parent.is_none()
+    !is_cut_short && !job.outputs_expired && job.parent.is_none()
 }
 
 /// Has the worker follow a job, as its own page does. `on_result` gets the result once it is whole,
@@ -209,6 +209,10 @@ async fn follow(
                         Err(error) => report.set(Some(Err(error))),
                     }
                 });
+            }
+            JobEvent::Withdrawn => {
+                bytes = None;
+                taking.cancel();
             }
             JobEvent::OnlyProgress => {
                 report.set(Some(Err(PageError::new(ErrorCode::NotFound, ""))));

@@ -1,5 +1,6 @@
 //! The submitter's key: made, saved and loaded here. Also shown on the list of jobs.
 
+use super::new_key::NewKey;
 use crate::browser;
 use crate::components::error::ErrorBox;
 use crate::components::key_file::key_file_button;
@@ -114,6 +115,10 @@ pub(crate) fn Key(KeyProps { card, can_make }: &KeyProps) -> Html {
                 },
             } }
             { load }
+            // A new key is not saved yet, so the question ends with the answer.
+            if *can_make && card.has_saved_key() {
+                <NewKey />
+            }
             if let Some(key) = card.key.as_ref().filter(|key| !key.earlier.is_empty()) {
                 <details id="earlier-keys">
                     <summary>{ texts.say("submit-key-earlier") }</summary>

@@ -29,6 +29,8 @@ pub(super) struct JobPageState {
     pub(super) uploading: Option<ByteProgress>,
     /// Whether the last download did not begin, because the result or its verdict had changed.
     pub(super) is_download_refused: bool,
+    /// Whether the page had more than the progress of the job, and has had to drop that.
+    pub(super) is_withdrawn: bool,
 }
 
 impl JobPageState {
@@ -43,6 +45,9 @@ impl JobPageState {
                 }
                 self.error = None;
                 self.uploading = None;
+                if std::mem::take(&mut self.is_withdrawn) {
+                    self.is_download_refused = false;
+                }
             }
             JobEvent::Progress(progress) => {
                 self.job.progress = Some(Rc::new(*progress));
@@ -52,6 +57,12 @@ impl JobPageState {
             JobEvent::OnlyProgress => {
                 let was_visit = std::mem::replace(&mut self.job.is_visit, true);
                 return self.clear_silence() || !was_visit;
+            }
+            JobEvent::Withdrawn => {
+                *self = Self {
+                    is_withdrawn: self.is_withdrawn || self.job.update.is_some(),
+                    ..Self::default()
+                };
             }
             // It is drawn first.
             JobEvent::Part(_) => return false,
@@ -142,11 +153,13 @@ pub(super) fn use_job(id: JobId, card: &KeyCard, link: Option<String>) -> JobPag
 async fn follow(mut events: Call<FollowJob>, setter: UseStateSetter<JobPageState>) {
     let latest = Rc::new(RefCell::new(JobPageState::default()));
     let drawing = {
-        // Parts that are decoded after the page has left the job must not be shown.
+        // Parts that are decoded after the page has left or lost the job must not be shown.
         let latest = Rc::downgrade(&latest);
         let setter = setter.clone();
         Drawing::new(move |pixels| {
-            if let Some(latest) = latest.upgrade() {
+            if let Some(latest) = latest.upgrade()
+                && latest.borrow().job.update.is_some()
+            {
                 latest.borrow_mut().job.picture = Some(Rc::new(pixels));
                 setter.set(latest.borrow().clone());
             }

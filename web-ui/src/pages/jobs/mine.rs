@@ -5,6 +5,7 @@ use super::programs::program_notice;
 use super::table::{JobTable, Row};
 use crate::components::error::ErrorBox;
 use crate::components::submit::key::Key;
+use crate::components::submit::new_key::StolenKey;
 use crate::submitter::form::KeyCard;
 use crate::submitter::{use_answer, use_polled_answer};
 use crate::texts::{Texts, use_texts};
@@ -39,11 +40,14 @@ pub(super) fn MyJobs(MyJobsProps { card, filter }: &MyJobsProps) -> Html {
     let needs_attention = card.error.is_some() || (card.key.is_some() && card.needs_key());
     html! {
         <>
-            if let Some(error) = state.error.clone() {
+            if card.is_stolen() {
+                <StolenKey />
+            } else if let Some(error) = state.error.clone() {
                 <ErrorBox {error} />
             }
             { match &state.answer {
                 _ if has_no_key => no_jobs(&texts),
+                _ if card.is_stolen() => Html::default(),
                 None if state.error.is_some() || is_key_unreadable => Html::default(),
                 None => html! { <p role="status" class="note">{ texts.say("jobs-loading") }</p> },
                 Some(listed) if listed.jobs.is_empty() => no_jobs(&texts),

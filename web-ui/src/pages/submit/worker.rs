@@ -1,16 +1,17 @@
 //! Has the submitter worker do what the state of the form calls for, and reports back to the form.
 //! Each effect cancels its call when the form no longer needs the answer.
 
+use crate::browser;
 use crate::components::submit::key::use_key;
-use crate::polling::{Task, spawn_effect};
+use crate::polling::{Task, pause, spawn_effect};
 use crate::submitter::form::{Change, Form, Trial};
 use crate::submitter::output_preview::preview_output;
 use crate::submitter::{Call, draft_id, use_submitter};
 use futures_util::StreamExt as _;
 use gloo_timers::future::TimeoutFuture;
 use page_protocol::requests::form::{
-    ListPrograms, LoadDraft, LoadProgram, Preparation, PrepareDraft, RunTrial, SubmitJob,
-    TrialOutput,
+    ListPrograms, LoadDraft, LoadProgram, Preparation, PrepareDraft, PurgeDraft, RunTrial,
+    SubmitJob, TrialOutput,
 };
 use page_protocol::submit::ProgramChoice;
 use std::cell::RefCell;
@@ -19,6 +20,8 @@ use yew::prelude::*;
 
 /// Time without typing before a draft is checked, ms.
 const SETTLE_MS: u32 = 400;
+/// Time between two checks whether the draft has data of a deleted job, ms.
+const PURGE_MS: u32 = 30_000;
 
 #[hook]
 pub(super) fn use_worker(form: &UseReducerHandle<Form>) {
@@ -34,6 +37,26 @@ pub(super) fn use_worker(form: &UseReducerHandle<Form>) {
         if key.is_some() {
             dispatcher.dispatch(Change::Key);
         }
+    });
+}
+
+/// Has the data of deleted jobs removed from the draft: now and then, and whenever the user returns
+/// to the page. Calls `on_purged` if there was any.
+#[hook]
+pub(super) fn use_purging<F>(on_purged: F)
+where
+    F: Fn() + 'static,
+{
+    let submitter = use_submitter();
+    use_effect_with((), move |()| {
+        spawn_effect(Box::pin(async move {
+            loop {
+                pause(PURGE_MS).await;
+                if !browser::document().hidden() && submitter.call(&PurgeDraft).await == Ok(true) {
+                    on_purged();
+                }
+            }
+        }))
     });
 }
 

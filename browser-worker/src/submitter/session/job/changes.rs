@@ -58,9 +58,13 @@ impl JobPage {
 
     /// Asks for the deletion, and reports on it until it is done.
     async fn delete(&self, _: DeleteJob, call: Call<DeleteJob>) -> Answer<DeleteJob> {
-        let job_id = self.open_job()?.id;
+        let open = self.open_job()?;
+        let job_id = open.id;
         let api = self.account.api().await?;
         let mut deletion = api.delete(&Target::Job(job_id)).await?;
+        open.close();
+        self.forget_deleted(job_id).await;
+
         let mut wait_ms = DELETION_WAIT_MS;
         loop {
             call.report(&JobDeletion {

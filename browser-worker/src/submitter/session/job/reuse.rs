@@ -3,6 +3,7 @@
 use super::JobPage;
 use crate::submitter::api::Api;
 use crate::submitter::calls::{Answer, Call, Router};
+use crate::submitter::draft::{Kind, purge};
 use crate::submitter::duplicate::copy_of;
 use crate::submitter::follow::OpenJob;
 use crate::submitter::guest::Runner;
@@ -49,7 +50,27 @@ impl JobPage {
     async fn duplicate(&self, _: DuplicateJob, call: Call<DuplicateJob>) -> Answer<DuplicateJob> {
         let open = self.open_job()?;
         let api = self.reader(&open).await?;
-        let copy = copy_of(&api, open.id, call.stop()).await?;
+        let view = api.job(open.id).await;
+        // The page then finds out why, and drops the job.
+        if !view.as_ref().is_ok_and(|view| view.deleted_at_ms.is_none()) {
+            open.changed(None);
+        }
+        let view = view?;
+        if view.deleted_at_ms.is_some() {
+            return Err(PageError::new(ErrorCode::Deleted, ""));
+        }
+
+        let mut copy = copy_of(&api, open.id, call.stop()).await?;
+        // Only the owner is told of a deletion. Other readers keep their copies.
+        let is_own = api.submitter_key() == Some(view.submitter_key);
+        copy.draft.copy_of = is_own.then_some(view.parent.unwrap_or(open.id));
+        // A later stage keeps its input when the earlier job is deleted, and so does its copy.
+        if let Some(earlier) = copy.input_job().await
+            && purge::is_deleted(&api, earlier).await
+        {
+            copy.files.set(Kind::InputOrigin, Vec::new());
+        }
+
         // If the user has left, the copy would replace what they type in the form meanwhile.
         call.stop().check()?;
         self.tab.begin_copy(copy).await;
