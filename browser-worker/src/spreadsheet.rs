@@ -5,9 +5,9 @@ use js_sys::{Array, Uint8Array};
 use page_protocol::submit::{ErrorCode, PageError, SheetAnswer};
 use page_protocol::wire;
 use serde::{Deserialize, Serialize};
-use shared::job::input::SheetReport;
+use shared::job::input::{HiddenCells, SheetReport};
 use shared::submitter::rows::Layout;
-use submitter::input::workbook::read_sheet;
+use submitter::input::workbook::{self as reader, read_sheet};
 use submitter::spreadsheet::workbook;
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::Blob;
@@ -20,7 +20,10 @@ enum ToSpreadsheet {
     Read {
         file: Vec<u8>,
         sheet: Option<String>,
+        hidden_cells: Option<HiddenCells>,
     },
+    /// The answer is a boolean.
+    FindHiddenCells { file: Vec<u8> },
 }
 
 /// Handles messages.
@@ -33,17 +36,24 @@ pub fn start() {
                 Ok(bytes) => Uint8Array::from(bytes.as_slice()).into(),
                 Err(error) => error.to_string().into(),
             },
-            Some(ToSpreadsheet::Read { file, sheet }) => {
-                answer_with_sheet(&file, sheet.as_deref()).unwrap_or(JsValue::NULL)
-            }
+            Some(ToSpreadsheet::Read {
+                file,
+                sheet,
+                hidden_cells,
+            }) => answer_with_sheet(&file, sheet.as_deref(), hidden_cells).unwrap_or(JsValue::NULL),
+            Some(ToSpreadsheet::FindHiddenCells { file }) => reader::has_hidden_cells(&file).into(),
             None => JsValue::NULL,
         }
     });
 }
 
-fn answer_with_sheet(file: &[u8], sheet: Option<&str>) -> Result<JsValue, JsValue> {
+fn answer_with_sheet(
+    file: &[u8],
+    sheet: Option<&str>,
+    hidden_cells: Option<HiddenCells>,
+) -> Result<JsValue, JsValue> {
     let mut report = SheetReport::default();
-    let (answer, csv) = match read_sheet(file, sheet, &mut report) {
+    let (answer, csv) = match read_sheet(file, sheet, hidden_cells, &mut report) {
         Ok(csv) => (SheetAnswer::Read(report), csv),
         Err(problem) => (SheetAnswer::Refused(report, problem), Vec::new()),
     };
@@ -62,14 +72,29 @@ pub async fn make(layout: &Layout, result: &[u8]) -> Result<Uint8Array, PageErro
 }
 
 /// Reads a sheet in a new worker. Also returns the CSV.
-pub async fn read(file: Vec<u8>, sheet: Option<String>) -> Result<(SheetAnswer, Blob), PageError> {
-    let parts = ask(ToSpreadsheet::Read { file, sheet }).await?;
+pub async fn read(
+    file: Vec<u8>,
+    sheet: Option<String>,
+    hidden_cells: Option<HiddenCells>,
+) -> Result<(SheetAnswer, Blob), PageError> {
+    let parts = ask(ToSpreadsheet::Read {
+        file,
+        sheet,
+        hidden_cells,
+    })
+    .await?;
     let parts: Array = parts.dyn_into().map_err(|_| out_of_memory())?;
     let answer = wire::from_bytes(&Uint8Array::new(&parts.get(0)).to_vec());
     Ok((
         answer.ok_or_else(out_of_memory)?,
         parts.get(1).unchecked_into(),
     ))
+}
+
+/// Examines all sheets of a workbook in a new worker.
+pub async fn has_hidden_cells(file: Vec<u8>) -> Result<bool, PageError> {
+    let answer = ask(ToSpreadsheet::FindHiddenCells { file }).await?;
+    answer.as_bool().ok_or_else(out_of_memory)
 }
 
 async fn ask(request: ToSpreadsheet) -> Result<JsValue, PageError> {

@@ -29,6 +29,7 @@ pub(super) mod result;
 mod results;
 mod resume;
 mod reuse;
+mod screen;
 mod share;
 mod shared_outputs;
 mod show;
@@ -106,6 +107,9 @@ pub(super) enum JobCommand {
     /// Print the ID of the job that runs lines of your job with files as a task each
     #[command(hide = true, before_help = singles::EXAMPLES)]
     Singles(singles::SinglesArgs),
+    /// Check the files of a job for likely secrets, without a server
+    #[command(hide = true, before_help = screen::EXAMPLES)]
+    Screen(screen::ScreenArgs),
 }
 
 impl JobCommand {
@@ -127,6 +131,7 @@ impl JobCommand {
             Self::Resume(args) => args.pause(false, console).await,
             Self::Priority(args) => args.run(console).await,
             Self::Delete(args) => args.delete(console).await,
+            Self::Screen(args) => args.run(console),
             Self::Singles(args) => Box::pin(args.run(console)).await,
         }
     }

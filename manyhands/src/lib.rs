@@ -43,6 +43,7 @@ mod python_args;
 mod read_files;
 mod reduce_warnings;
 mod result_format;
+mod screening_args;
 mod selection_policy;
 #[cfg(feature = "server")]
 mod servers;

@@ -1,6 +1,7 @@
 //! Input and arguments of a program, for `job submit` and `program run`.
 
 mod files;
+mod secrets;
 mod values;
 
 pub(super) use files::FilesPlan;
@@ -9,6 +10,7 @@ use super::console::Console;
 use super::failure::{Exit, unreadable, usage, with_exit};
 use super::print::plain;
 use super::read_files::ReadFiles;
+use super::screening_args::ScreeningArgs;
 use anyhow::Result;
 use clap::Args;
 use platform::files::STANDARD_OUTPUT;
@@ -77,6 +79,8 @@ pub(super) struct InputArgs {
     /// a function gets the values as its row
     #[arg(long, value_name = "NAME=VALUES | FILE.csv", conflicts_with = "range")]
     sweep: Vec<String>,
+    #[command(flatten)]
+    screening: ScreeningArgs,
 }
 
 /// An input that the program accepts.
@@ -120,6 +124,7 @@ impl InputArgs {
             files: Vec::new(),
             sweep: Vec::new(),
             keep_files: false,
+            screening: ScreeningArgs::default(),
         }
     }
 
@@ -253,7 +258,7 @@ impl InputArgs {
             DefaultSplit::Data(split) => split.clone(),
             DefaultSplit::Range { .. } => SplitSpec::Files,
         };
-        let files = InputFiles::open(&self.input, split, u64::MAX)?;
+        let files = self.open_files(split, u64::MAX)?;
         self.converted(files, needs)
     }
 
@@ -271,7 +276,7 @@ impl InputArgs {
             )));
         };
         let split = split.clone().with_size(chunk_bytes);
-        let files = InputFiles::open(&self.input, split, chunk_bytes)?;
+        let files = self.open_files(split, chunk_bytes)?;
         self.converted(files, needs)
     }
 
@@ -296,7 +301,7 @@ impl InputArgs {
             return Ok(ProgramInput::Files(nothing));
         }
         let split = choose_split(&manifest.splits, self.split.clone()).map_err(refused)?;
-        let mut files = InputFiles::open(&self.input, split, chunk_bytes)?;
+        let mut files = self.open_files(split, chunk_bytes)?;
         for (path, title) in &self.titles {
             files.set_title(path, title);
         }

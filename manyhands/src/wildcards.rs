@@ -2,6 +2,7 @@
 
 use glob::{MatchOptions, glob_with};
 use std::ffi::OsString;
+use std::path::PathBuf;
 
 /// The options that are repeated for each match.
 const OPTIONS: [&str; 2] = ["--input", "--files"];
@@ -40,6 +41,21 @@ pub(super) fn expand(args: Vec<OsString>) -> Vec<OsString> {
     }
     expanded.extend(args);
     expanded
+}
+
+/// The paths that the patterns among this process's arguments stand for. Only Windows has any.
+pub(super) fn matched_paths() -> Vec<PathBuf> {
+    if !cfg!(windows) {
+        return Vec::new();
+    }
+    let matches = std::env::args_os().flat_map(|arg| {
+        let text = arg.to_str().unwrap_or_default();
+        let attached = text
+            .strip_prefix("--")
+            .and_then(|text| text.split_once('='));
+        matches_of(attached.map_or(text, |(_, value)| value))
+    });
+    matches.map(PathBuf::from).collect()
 }
 
 /// The paths that match, sorted. None if `pattern` has no wildcard, or if a folder cannot be read.

@@ -13,6 +13,7 @@ mod reading_doubts;
 mod recompute;
 mod rerun;
 mod results;
+mod secrets;
 pub(crate) mod staged;
 mod streaming;
 mod values;

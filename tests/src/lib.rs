@@ -16,6 +16,7 @@ pub mod gates;
 pub mod guest_case;
 pub mod guests;
 pub mod ledger;
+pub mod markers;
 pub mod other_servers;
 pub mod peer;
 pub mod playing_sealer;

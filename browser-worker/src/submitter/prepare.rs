@@ -175,9 +175,7 @@ impl Prepared {
             let listed = material
                 .task_files
                 .list(draft, common.as_deref(), &limits)?;
-            let files = listed
-                .hash(labels.is_some(), &mut notes, &on_progress)
-                .await?;
+            let files = listed.hash(labels.is_some(), &on_progress).await?;
             request.common_sha256 = Digest::of(&files.list.encode());
             (None, Some(files))
         } else {

@@ -2,11 +2,10 @@
 //! only one chunk at a time is in memory.
 
 use super::chunks::{self, blob_of};
-use page_protocol::submit::{Cause, Draft, ErrorCode, PageError, top_name};
+use page_protocol::submit::{Cause, Draft, ErrorCode, FileFacts, PageError, top_name};
 use shared::api::status::ServerLimits;
 use shared::guest::files::{COMMON_PATH, FileChunk, FileEntry, FileList, chunk_lengths};
 use shared::ids::Digest;
-use shared::job::input::{InputNotes, Remark, has_secret_name, is_key};
 use shared::program::wheel::native_package;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,9 +21,8 @@ pub(super) struct TaskFiles {
     pub(super) chunks: Vec<Blob>,
 }
 
-/// Hashes of chunks and the notes on their files, by the path and offset at which they begin, and
-/// their length.
-type Hashes = RefCell<BTreeMap<(String, u64, u32), (Digest, InputNotes)>>;
+/// Hashes of chunks, by the path and offset at which they begin, and their length.
+type Hashes = RefCell<BTreeMap<(String, u64, u32), Digest>>;
 
 /// The files that the user has chosen. They are hashed once, however often the function changes.
 #[derive(Debug, Clone, Default)]
@@ -45,6 +43,19 @@ impl ChosenFiles {
 
     pub(super) fn all(&self) -> Vec<Blob> {
         self.by_path.values().cloned().collect()
+    }
+
+    /// The files and folders as a draft lists them.
+    pub(super) fn top_level(&self) -> Vec<FileFacts> {
+        let mut sizes = BTreeMap::<&str, u64>::new();
+        for (path, file) in self.by_path.iter() {
+            *sizes.entry(top_name(path)).or_default() += chunks::len(file);
+        }
+        let facts = |(name, bytes): (&str, u64)| FileFacts {
+            name: name.to_owned(),
+            bytes,
+        };
+        sizes.into_iter().map(facts).collect()
     }
 
     /// The files with these names, or in folders with these names.
@@ -115,12 +126,10 @@ pub(super) struct ListedFiles {
 }
 
 impl ListedFiles {
-    /// Adds warnings to `notes`. `on_progress` gets the bytes done and the total, and returns
-    /// whether to continue.
+    /// `on_progress` gets the bytes done and the total, and returns whether to continue.
     pub(super) async fn hash(
         self,
         labelled_inputs: bool,
-        notes: &mut InputNotes,
         on_progress: impl Fn(u64, u64) -> bool,
     ) -> Result<TaskFiles, PageError> {
         let mut files = BTreeMap::new();
@@ -136,20 +145,15 @@ impl ListedFiles {
             let first = files.range(..=start).next_back();
             let (at, first) = first.expect("the first file begins at 0");
             let key = (first.path.clone(), start - at, len);
-            let known = self.hashes.borrow().get(&key).cloned();
-            let (sha256, found) = match known {
+            let known = self.hashes.borrow().get(&key).copied();
+            let sha256 = match known {
                 Some(known) if first.path != COMMON_PATH => known,
                 _ if !on_progress(start, total) => {
                     return Err(PageError::new(ErrorCode::Stopped, "another draft came"));
                 }
-                _ => {
-                    let bytes = chunks::whole(&blob, len.into()).await?;
-                    let beginning = files.range(start..end).map(|(_, file)| *file);
-                    (Digest::of(&bytes), secrets(beginning, &bytes))
-                }
+                _ => Digest::of(&chunks::whole(&blob, len.into()).await?),
             };
-            notes.append(&found);
-            self.hashes.borrow_mut().insert(key, (sha256, found));
+            self.hashes.borrow_mut().insert(key, sha256);
             hashed.push(FileChunk {
                 sha256: sha256.0,
                 len,
@@ -163,20 +167,6 @@ impl ListedFiles {
             chunks: blobs,
         })
     }
-}
-
-/// Warnings about the files that begin in a chunk. The first of them begins the chunk.
-fn secrets<'a>(files: impl Iterator<Item = &'a FileEntry>, mut chunk: &[u8]) -> InputNotes {
-    let mut notes = InputNotes::default();
-    for file in files {
-        let len = usize::try_from(file.len).unwrap_or(usize::MAX);
-        let (head, rest) = chunk.split_at(len.min(chunk.len()));
-        if has_secret_name(&file.path) || is_key(head) {
-            notes.add(Remark::Secret, &file.path);
-        }
-        chunk = rest;
-    }
-    notes
 }
 
 pub(super) fn refused(why: impl Display) -> PageError {

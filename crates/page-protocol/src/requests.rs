@@ -11,5 +11,6 @@ pub mod job;
 pub mod ledger;
 pub mod policies;
 pub mod projects;
+pub mod secrets;
 pub mod sums;
 pub mod tools;

@@ -35,7 +35,7 @@ impl Stage {
 
     /// Gives it a file system, with these files.
     pub(super) fn with_files(mut self, files: &[(String, Bytes)]) -> Result<Self> {
-        let mut local = LocalFiles::find(&[], &[])?;
+        let mut local = LocalFiles::default();
         for (name, bytes) in files {
             local.add_bytes(name.clone(), bytes.clone());
         }

@@ -7,6 +7,7 @@
 mod choice;
 mod labels;
 mod reader;
+pub mod secrets;
 mod survey;
 #[cfg(test)]
 pub(crate) mod tests;

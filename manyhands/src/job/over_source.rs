@@ -21,7 +21,7 @@ pub(super) struct SourceArgs {
     #[arg(
         long,
         value_name = "SOURCE",
-        conflicts_with_all = ["input", "encoding", "sheet", "header_row", "split", "range", "chunk", "sweep"]
+        conflicts_with_all = ["input", "encoding", "sheet", "hidden_cells", "header_row", "split", "range", "chunk", "sweep"]
     )]
     source: Option<String>,
     /// Accept only data that N different keys have signed. The job uses the newest such version,

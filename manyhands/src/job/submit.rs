@@ -268,6 +268,8 @@ impl SubmitArgs {
         console: &Console,
     ) -> Result<()> {
         let read = self.check_read_files(function)?;
+        let common = self.common.as_deref();
+        self.input.check_secrets(common, function, console)?;
         let (output, folder) = (
             self.output.output.as_deref(),
             self.output.output_dir.as_deref(),

@@ -143,13 +143,14 @@ impl From<LocalProgram> for Runnable {
 }
 
 impl RunArgs {
-    pub(super) async fn run(self, console: &Console) -> Result<()> {
+    pub(super) async fn run(mut self, console: &Console) -> Result<()> {
         self.input.check()?;
         check_writable(self.output.as_deref())?;
         self.output_dir
             .as_deref()
             .map_or(Ok(()), check_output_dir)?;
         check_common_file(self.common.as_deref())?;
+        self.input.stay_on_this_machine();
         console.set("Nothing was written.");
         let console = console.clone();
         let running = tokio::task::spawn_blocking(move || self.run_here(&console));
@@ -160,6 +161,9 @@ impl RunArgs {
         let function = self.function.read(console)?;
         let name = program_name(function.as_ref(), self.program.as_deref())?;
         let read = self.check_read_files(name, function.as_ref())?;
+        let common = self.common.as_deref();
+        self.input
+            .check_secrets(common, function.as_ref(), console)?;
         let native_tool = self.compare.find_tool(name)?;
         let (output, folder) = (self.output.as_deref(), self.output_dir.as_deref());
         let mut plan = self

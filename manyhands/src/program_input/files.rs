@@ -65,9 +65,12 @@ impl InputArgs {
         // The shell may have redirected stdout to a file.
         let results = [output, proof, output_dir, Some(Path::new(STANDARD_OUTPUT))];
         let results: Vec<_> = results.into_iter().flatten().collect();
-        let mut local = LocalFiles::find(&self.files, &results)?;
+        let screening = self.screening.screening()?;
+        let mut local = LocalFiles::find(&self.files, &results, &screening)?;
         for (name, path) in imported.iter().flat_map(|files| &files.modules) {
-            local.add_file(name.clone(), path.clone())?;
+            if !screening.excludes(path) {
+                local.add_file(name.clone(), path.clone())?;
+            }
         }
         if function.is_some_and(|function| function.python.is_some())
             && let Some(package) = local.names().find_map(native_package)
@@ -202,6 +205,7 @@ pub(super) fn names_file(text: &str) -> bool {
 fn read_axis(text: &str, args: &InputArgs, console: &Console) -> Result<Axis> {
     let (path, decoders) = (Path::new(text), args.encoding.map(InputEncoding::decoders));
     let axis = if let Some(workbook) = WorkbookFile::at(path) {
+        let workbook = workbook.screened(&args.screening.screening()?);
         let workbook = workbook.with_sheet(args.sheet.as_deref());
         let csv = workbook.read()?;
         console.say(&workbook.notes().join("\n"));

@@ -8,6 +8,7 @@ use crate::coordinator_args::CoordinatorArgs;
 use crate::failure::{Exit, unreadable, usage, with_exit};
 use crate::job::progress::UploadBars;
 use crate::print::size;
+use crate::screening_args::ScreeningArgs;
 use anyhow::Result;
 use clap::Args;
 use serde_json::json;
@@ -55,6 +56,8 @@ pub(crate) struct CheckArgs {
     /// [default: found automatically]
     #[arg(long, value_name = "N", conflicts_with = "repair")]
     header_row: Option<NonZeroU32>,
+    #[command(flatten)]
+    screening: ScreeningArgs,
     /// Replace the parts of the file that differ from the published data; only those parts are
     /// downloaded
     #[arg(long)]
@@ -92,7 +95,9 @@ impl CheckArgs {
         // The limit may have been higher when the data was published.
         let most = client.status().limits.chunk_bytes;
         let most = most.max(split.size().unwrap_or_default());
-        let files = InputFiles::open(&self.input, split, most)?.in_encoding(self.encoding)?;
+        let screening = self.screening.on_this_machine().screening()?;
+        let files = InputFiles::open_screened(&self.input, split, most, &screening)?;
+        let files = files.in_encoding(self.encoding)?;
         let files = files.with_header_row(self.header_row)?;
         let files = Arc::new(files.with_sheet(self.sheet.as_deref())?);
         if self.repair && files.has_workbook() {

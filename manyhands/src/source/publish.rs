@@ -10,6 +10,7 @@ use crate::failure::usage;
 use crate::job::outputs::outputs_to_publish;
 use crate::job::progress::UploadBars;
 use crate::job::reading::CheckArgs;
+use crate::screening_args::ScreeningArgs;
 use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::{ArgGroup, Args};
@@ -67,8 +68,10 @@ pub(crate) struct PublishArgs {
     /// [default: found automatically]
     #[arg(long, value_name = "N", conflicts_with = "outputs_of")]
     header_row: Option<NonZeroU32>,
+    #[command(flatten)]
+    screening: ScreeningArgs,
     /// Publish the outputs of one of your jobs, each as a file
-    #[arg(long, value_name = "JOB", conflicts_with = "split")]
+    #[arg(long, value_name = "JOB", conflicts_with_all = ["split", "exclude", "include_secret", "hidden_cells"])]
     outputs_of: Option<IdArg<JobId>>,
     /// How to split the data into chunks, each of which becomes one task of a job: lines:SIZE,
     /// bytes:SIZE, records:SEP:SIZE, csv:SIZE, fasta:SIZE[:overlap=N] or files [default: unchanged;
@@ -222,7 +225,11 @@ impl PublishArgs {
                  table with --split csv:1MiB.",
             );
         }
-        let files = InputFiles::open(&self.input, split.clone(), limits.chunk_bytes)?;
+        let screening = self
+            .screening
+            .check_input(&self.input, &split, &session.console)?;
+        let files =
+            InputFiles::open_screened(&self.input, split.clone(), limits.chunk_bytes, &screening)?;
         let files = files.in_encoding(self.encoding)?;
         let files = files.with_header_row(self.header_row)?;
         let files = Arc::new(files.with_sheet(self.sheet.as_deref())?);
@@ -258,8 +265,10 @@ impl PublishArgs {
         let original = &version.source;
         let split = original.split.parse::<SplitSpec>().ok();
         let assembly = split.as_ref().and_then(Assembly::new);
-        let is_converted =
-            self.encoding.is_some() || self.sheet.is_some() || self.header_row.is_some();
+        let is_converted = self.encoding.is_some()
+            || self.sheet.is_some()
+            || self.header_row.is_some()
+            || self.screening.leaves_out();
         let path = match self.input.as_slice() {
             [path] if path.is_file() && self.split.is_none() && !is_converted => Some(path),
             _ => None,
@@ -267,6 +276,8 @@ impl PublishArgs {
         if let (Some(path), Some(split), Some(assembly)) = (path, split, assembly) {
             let chunks = session.client.source_chunks(&view.version).await?;
             if let Some(file) = JoinedFile::find(path, &chunks, assembly).await? {
+                self.screening
+                    .check_input(&self.input, &split, &session.console)?;
                 let bars = UploadBars::new(&session.console, original.bytes);
                 return Ok(Data {
                     chunks,

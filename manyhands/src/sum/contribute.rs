@@ -21,6 +21,7 @@ use private_sums::{Measurement, Plan, PrivateSum, Step};
 use serde_json::{Value, json};
 use shared::api::sums::{QuestionState, QuestionView, ReportState};
 use shared::ids::QuestionId;
+use shared::job::input::HiddenCells;
 use shared::sum::form::Bins;
 use shared::sum::{FileNote, FileProblem};
 use standing::StandingRule;
@@ -29,7 +30,7 @@ use std::io::{Cursor, IsTerminal as _, Read, stdin};
 use std::path::PathBuf;
 use submitter::client::Client;
 use submitter::connection::HttpTransport;
-use submitter::input_files::WorkbookFile;
+use submitter::input_files::{Destination, Screening, WorkbookFile};
 use submitter::sums::{AsContributor, VerifiedStudy};
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
@@ -53,6 +54,10 @@ pub(crate) struct ContributeArgs {
     /// Sheet to read from an .xlsx file [default: the first visible sheet]
     #[arg(long, value_name = "NAME")]
     sheet: Option<String>,
+    /// Whether the hidden and filtered rows and columns of the sheet count: include or exclude
+    /// [default: include]
+    #[arg(long, value_name = "CHOICE")]
+    hidden_cells: Option<HiddenCells>,
     #[command(flatten)]
     link: LinkArgs,
     /// Question to answer [default: the only open one that you have not answered]
@@ -293,6 +298,9 @@ impl Contribution<'_> {
             let file = File::open(path).map_err(|error| unreadable(path, &error))?;
             return Ok(Box::new(file));
         };
+        // The table stays here, and only its sums leave.
+        let screening = Screening::new(&[], &[], self.args.hidden_cells, Destination::ThisMachine)?;
+        let workbook = workbook.screened(&screening);
         let workbook = workbook.with_sheet(self.args.sheet.as_deref());
         let csv = workbook.read()?;
         self.session.console.say(&workbook.notes().join("\n"));

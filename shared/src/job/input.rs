@@ -14,7 +14,7 @@ mod notes;
 mod open_file;
 mod packing;
 mod place;
-mod secret_files;
+mod secret;
 mod sheet;
 mod survey;
 mod system_files;
@@ -29,10 +29,10 @@ pub use notes::{InputNote, InputNotes, PASTED_TEXT, Remark, RemarkedFiles, SHARE
 pub use open_file::note_unchanged;
 pub use packing::Packing;
 pub use place::{ChunkPlace, QUOTED_LINE};
-pub use secret_files::{has_secret_name, is_key};
+pub use secret::Secret;
 pub use sheet::{
-    CellDoubt, MAX_SHEET_CSV_MIB, MAX_UNPACKED_WORKBOOK_MIB, MAX_WORKBOOK_MIB, SheetProblem,
-    SheetReport, has_workbook_name,
+    CellDoubt, HiddenCells, HiddenParts, MAX_SHEET_CSV_MIB, MAX_UNPACKED_WORKBOOK_MIB,
+    MAX_WORKBOOK_MIB, SheetProblem, SheetReport, has_workbook_name,
 };
 pub use survey::{
     Ambiguity, ColumnReport, Example, InputSurvey, TypeChoice, TypeError, ValueInput, ValueReport,

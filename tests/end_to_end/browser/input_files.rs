@@ -57,18 +57,10 @@ fn a_file_in_a_legacy_encoding_gets_a_warning_in_the_language_of_the_page() {
 }
 
 #[test]
-fn a_file_with_secrets_is_named_before_it_is_posted_or_published() {
+fn the_form_for_data_says_that_an_empty_file_is_left_out() {
     let cluster = Cluster::start(&[]);
-    let input = cluster.user.file(".env", "PASSWORD=1\n");
-    let warning = "passwords or keys, and is part of the input: .env";
-    let browser = Browser::start();
-    browser.drafts_word_count(&cluster.url(), &input, "lines:16KiB");
-    browser.until_text(".notice.input-note", warning);
-    browser.open(&format!("{}/data", cluster.url()));
+    let browser = Browser::start_at(&format!("{}/data", cluster.url()));
     browser.click("#open-publish");
-    browser.upload("#data-files", &input);
-    browser.until_text(".notice.input-note", warning);
-    browser.assert_is_in_order_in_both_languages("publish-secret");
     browser.upload("#data-files", &cluster.user.file("none.txt", ""));
     browser.until_text(".note.input-note", "none.txt");
 }

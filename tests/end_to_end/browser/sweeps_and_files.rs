@@ -106,7 +106,8 @@ fn tasks_and_reduce_read_the_files_of_the_form_and_the_page_gives_a_zip() {
     browser.upload("#task-files", &at("comma.txt"));
     browser.click("#output-files");
     browser.upload("#task-folder", &at("data"));
-    browser.until_text(".notice.input-note", "data/.env");
+    browser.until_text("#more-files .chosen-file + .chosen-file", "data");
+    browser.until_text("#tried", "It works");
     browser.reload();
     browser.until_text("#task-count", "2 tasks");
     browser.until_text("#tried-files", "ü.txt");

@@ -156,7 +156,7 @@ fn an_output_folder_may_lie_in_a_folder_that_is_read_but_replaces_nothing_else_t
 }
 
 #[test]
-fn all_commands_leave_out_empty_files_and_name_those_with_secrets() {
+fn all_commands_leave_out_empty_files() {
     let cluster = Cluster::start(&[]);
     folder(
         &cluster.user,
@@ -174,7 +174,6 @@ fn all_commands_leave_out_empty_files_and_name_those_with_secrets() {
         let command = format!("{command} --input in --split files --json");
         let ran = cluster.user.run(&words(&command)).ended(0);
         assert_says(&ran, "empty files left out: in/b");
-        assert_says(&ran, "keys, and is part of the input: in/.env");
         assert_eq!(ran.json()[count], 2, "{command}");
     }
 }

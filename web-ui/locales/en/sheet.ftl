@@ -34,3 +34,38 @@ sheet-text-among-numbers = the cell is text, but is read as a number, because it
 sheet-one-column = the table is read as one column, because its header has no comma, semicolon or tab: { $files }; if the names are in another row, enter its number under “Header row”
 sheet-values-as-text = the function gets the numbers and booleans of { $files } as text, where "9" is more than "25" and "false" counts as true; to get them as they are, name it mapValue or map_value
 sheet-doubt-quotes = a quoted cell spans lines that look like rows, and counts as one cell
+
+## Hidden rows and columns
+
+sheet-hidden = { $count ->
+    [one] The sheet has hidden or filtered cells ({ $parts }). Choose what to do with them.
+   *[other] A sheet has hidden or filtered cells ({ $parts }). Your choice applies to all workbooks.
+}
+sheet-hidden-columns = columns: { $columns }
+sheet-hidden-rows = rows: { $rows }
+sheet-hidden-both = columns: { $columns }; rows: { $rows }
+sheet-hidden-exclude = Leave them out
+sheet-hidden-include = Include them like all other cells
+sheet-hidden-excluded = Its hidden cells are left out ({ $parts }).
+sheet-hidden-included = Its hidden cells are included ({ $parts }).
+
+## Files that probably hold secrets
+
+secrets-looking = Checking the files for passwords and keys…
+secrets-lacks = First decide about the files above that may hold secrets.
+secrets-found = { $count ->
+    [one] This file may hold a secret, and other people could read it. Nothing has been sent. To send it anyway, tick it.
+   *[other] These files may hold secrets, and other people could read them. Nothing has been sent. Tick those that you want to send anyway.
+}
+secrets-private-key = has a private key
+secrets-password = has a password or token
+secrets-hidden-cells = has hidden sheets, rows or columns
+secrets-leave-out = { $count ->
+    [one] Leave it out
+   *[other] Leave them out
+}
+secrets-include = { $count ->
+    [one] Include it
+   *[other] Include them
+}
+secrets-include-ticked = Include only the ticked files

@@ -208,7 +208,6 @@ submit-input-row-names = first column read as row names, as the header is one ce
 submit-input-comments = comment lines (;) left out: { $files }
 submit-input-system = system files left out: { $files }
 submit-input-empty = empty files left out: { $files }
-submit-input-secret = may hold passwords or keys, and is part of the input: { $files }; other people can read what you post or publish
 submit-input-links = links left out: { $files }
 submit-input-stays-packed = compressed ({ $packing }), and passed to programs unchanged: { $files }; unpack it first if the program reads text
 submit-input-stays-encoded = { $encoding }, and passed to programs unchanged: { $files }; save it as UTF-8 if the program reads text

@@ -34,3 +34,29 @@ sheet-text-among-numbers = 该单元格是文本，但因所在列含有数字�
 sheet-one-column = 表头中没有逗号、分号或制表符，因此表格被读作一列：{ $files }。如果列名在其他行，请在“表头行”中填写行号
 sheet-values-as-text = 函数得到的 { $files } 中的数字和布尔值都是文本，此时“9”大于“25”，“false”算作真。如需得到原值，请把函数命名为 mapValue 或 map_value
 sheet-doubt-quotes = 一个带引号的单元格跨越了多行，这些行看起来像数据行，但只算作一个单元格
+
+## Hidden rows and columns
+
+sheet-hidden = { $count ->
+    [1] 工作表中有隐藏或被筛选掉的单元格（{ $parts }）。请选择如何处理。
+   *[other] 有工作表含有隐藏或被筛选掉的单元格（{ $parts }）。您的选择适用于所有工作簿。
+}
+sheet-hidden-columns = 列：{ $columns }
+sheet-hidden-rows = 行：{ $rows }
+sheet-hidden-both = 列：{ $columns }；行：{ $rows }
+sheet-hidden-exclude = 排除这些单元格
+sheet-hidden-include = 与其他单元格一样包含在内
+sheet-hidden-excluded = 已排除其中隐藏的单元格（{ $parts }）。
+sheet-hidden-included = 已包含其中隐藏的单元格（{ $parts }）。
+
+## Files that probably hold secrets
+
+secrets-looking = 正在检查文件中是否有密码和密钥…
+secrets-lacks = 请先决定如何处理上方可能含有机密的文件。
+secrets-found = 以下 { $count } 个文件可能含有机密，其他人将能读到。目前尚未发送任何内容。如仍要发送某个文件，请勾选它。
+secrets-private-key = 含有私钥
+secrets-password = 含有密码或令牌
+secrets-hidden-cells = 含有隐藏的工作表、行或列
+secrets-leave-out = 排除这 { $count } 个文件
+secrets-include = 包含这 { $count } 个文件
+secrets-include-ticked = 只包含勾选的文件

@@ -184,7 +184,6 @@ submit-input-row-names = 表头少一个单元格，第一列按行名读取：{
 submit-input-comments = 已略去注释行（;）：{ $files }
 submit-input-system = 已略去系统文件：{ $files }
 submit-input-empty = 已略去空文件：{ $files }
-submit-input-secret = 输入中的这些文件可能含有密码或密钥：{ $files }。其他人可以读到您提交或发布的内容
 submit-input-links = 已略去链接：{ $files }
 submit-input-stays-packed = 已压缩（{ $packing }），程序读到的仍是压缩内容：{ $files }。若程序读取文本，请先解压
 submit-input-stays-encoded = 编码为 { $encoding }，程序读到的仍是该编码：{ $files }。若程序读取文本，请另存为 UTF-8

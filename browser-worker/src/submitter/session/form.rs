@@ -237,7 +237,9 @@ impl JobForm {
     }
 
     async fn decide_secrets(&self, answer: DecideSecrets) -> Answer<DecideSecrets> {
-        Ok(self.cleared.decide(&answer, &mut self.material.borrow_mut()))
+        Ok(self
+            .cleared
+            .decide(&answer, &mut self.material.borrow_mut()))
     }
 
     /// The call stays open, because a later request may size its tasks.

@@ -2,8 +2,10 @@
 
 use crate::spreadsheet;
 use crate::submitter::calls::{Answer, Router};
+use crate::submitter::secrets::ClearedFiles;
 use crate::submitter::{chunks, device};
 use page_protocol::call::Attachment;
+use page_protocol::requests::secrets::FindSecrets;
 use page_protocol::requests::tools::{DrawQrCode, LinkDevice, QrCode, ReadSheet};
 use page_protocol::submit::{ErrorCode, PageError, SheetAnswer};
 use shared::job::input::{SheetProblem, SheetReport};
@@ -12,12 +14,13 @@ use submitter::input::workbook::{HEAD_BYTES, MAX_FILE_BYTES, begins_like_workboo
 
 pub(super) fn add_handlers(router: &mut Router) {
     router.on_stateless(read_sheet);
+    router.on_stateless(find_secrets);
     router.on_stateless(draw_qr_code);
     router.on_stateless(link_device);
 }
 
-async fn read_sheet(ReadSheet { workbook, sheet }: ReadSheet) -> Answer<ReadSheet> {
-    let file = workbook.0;
+async fn read_sheet(request: ReadSheet) -> Answer<ReadSheet> {
+    let file = request.workbook.0;
     if !begins_like_workbook(&chunks::slice(&file, 0, HEAD_BYTES).await?) {
         return Ok((SheetAnswer::NoWorkbook, None));
     }
@@ -26,8 +29,13 @@ async fn read_sheet(ReadSheet { workbook, sheet }: ReadSheet) -> Answer<ReadShee
         return Ok((refused, None));
     }
     let bytes = chunks::slice(&file, 0, MAX_FILE_BYTES).await?;
-    let (answer, csv) = spreadsheet::read(bytes, sheet).await?;
+    let (answer, csv) = spreadsheet::read(bytes, request.sheet, request.hidden_cells).await?;
     Ok((answer, Some(Attachment(csv))))
+}
+
+async fn find_secrets(FindSecrets(files): FindSecrets) -> Answer<FindSecrets> {
+    let files = Attachment::blobs(files);
+    ClearedFiles::default().examine(&files).await
 }
 
 async fn draw_qr_code(DrawQrCode { text }: DrawQrCode) -> Answer<DrawQrCode> {

@@ -43,6 +43,8 @@ pub fn command_line(draft: &Draft, url: &str, files: &[String], common: Option<&
         &draft.sweep_sheet
     };
     words.extend((!sheet.is_empty()).then(|| option("sheet", sheet)));
+    let hidden_cells = draft.hidden_cells.filter(|_| !sheet.is_empty());
+    words.extend(hidden_cells.map(|choice| option("hidden-cells", choice.as_str())));
     words.extend(given("header-row", &draft.header_row));
     words.extend(
         draft

@@ -5,13 +5,17 @@ mod cell;
 mod copies;
 mod formula;
 mod grid;
+mod hidden;
+mod parts;
 #[cfg(test)]
 mod tests;
 
 use calamine::{Reader as _, SheetType, SheetVisible, Xlsx};
 use grid::Grid;
+use hidden::Hidden;
+use parts::SheetPaths;
 use shared::job::input::{
-    CellDoubt, MAX_UNPACKED_WORKBOOK_MIB, MAX_WORKBOOK_MIB, SheetProblem, SheetReport,
+    CellDoubt, HiddenCells, MAX_UNPACKED_WORKBOOK_MIB, MAX_WORKBOOK_MIB, SheetProblem, SheetReport,
 };
 use std::io::Cursor;
 use zip::ZipArchive;
@@ -39,16 +43,19 @@ pub fn begins_like_workbook(head: &[u8]) -> bool {
 }
 
 /// The sheet with the name `wanted`, or else the first visible one. `report` is also filled in if
-/// the sheet is refused, so that the user can choose another.
+/// the sheet is refused, so that the user can choose another. Without a `choice`, a sheet with
+/// hidden cells is refused.
 pub fn read_sheet(
     file: &[u8],
     wanted: Option<&str>,
+    choice: Option<HiddenCells>,
     report: &mut SheetReport,
 ) -> Result<Vec<u8>, SheetProblem> {
     if file.starts_with(COMPOUND_FILE) {
         return Err(SheetProblem::Locked);
     }
-    let is_stale = formula::asks_for_recalculation(&mut checked_archive(file)?)?;
+    let mut archive = checked_archive(file)?;
+    let is_stale = formula::asks_for_recalculation(&mut archive)?;
     let mut workbook: Workbook<'_> = Xlsx::new(Cursor::new(file)).map_err(damaged)?;
     let sheets = workbook.sheets_metadata().iter();
     let mut sheets = sheets.filter(|sheet| sheet.typ == SheetType::WorkSheet);
@@ -60,7 +67,17 @@ pub fn read_sheet(
     if !report.sheets.contains(&report.sheet) {
         return Err(SheetProblem::NoSheet(report.sheet.clone()));
     }
-    let csv = read_cells(&mut workbook, is_stale, report)?.into_csv();
+
+    let path = SheetPaths::of(&mut archive)?.get(&report.sheet)?;
+    let mut hidden = Hidden::of(&mut archive, &path)?;
+    let csv = read_cells(&mut workbook, is_stale, &mut hidden, choice, report)?.into_csv();
+    if let Some(parts) = hidden.parts() {
+        let Some(choice) = choice else {
+            return Err(SheetProblem::Hidden(parts));
+        };
+        report.hidden = Some((parts, choice));
+    }
+
     if csv.is_empty() {
         return Err(SheetProblem::Empty(report.sheet.clone()));
     }
@@ -71,6 +88,36 @@ pub fn read_sheet(
         add_doubt(report, CellDoubt::Merged, area.start);
     }
     Ok(csv)
+}
+
+/// Whether a workbook has content in a hidden sheet, row or column. False if it cannot be read.
+pub fn has_hidden_cells(file: &[u8]) -> bool {
+    find_hidden_cell(file).unwrap_or(false)
+}
+
+fn find_hidden_cell(file: &[u8]) -> Result<bool, SheetProblem> {
+    let mut archive = checked_archive(file)?;
+    let mut workbook: Workbook<'_> = Xlsx::new(Cursor::new(file)).map_err(damaged)?;
+    let paths = SheetPaths::of(&mut archive)?;
+    let mut sheets = workbook.sheets_metadata().to_vec();
+    sheets.retain(|sheet| sheet.typ == SheetType::WorkSheet);
+
+    for sheet in sheets {
+        let hidden = Hidden::of(&mut archive, &paths.get(&sheet.name)?)?;
+        let is_visible = sheet.visible == SheetVisible::Visible;
+        if is_visible && hidden.is_empty() {
+            continue;
+        }
+        let cells = workbook.worksheet_cells_reader(&sheet.name);
+        let mut cells = cells.map_err(damaged)?;
+        while let Some(found) = cells.next_cell().map_err(damaged)? {
+            let is_hidden = !is_visible || hidden.hides(found.get_position());
+            if is_hidden && !cell::text(found.get_value(), false).0.is_empty() {
+                return Ok(true);
+            }
+        }
+    }
+    Ok(false)
 }
 
 /// The sizes that an archive declares are enough for its parts, because `zip` fails as soon as a
@@ -103,6 +150,8 @@ fn checked_archive(file: &[u8]) -> Result<copies::Archive<'_>, SheetProblem> {
 fn read_cells(
     workbook: &mut Workbook<'_>,
     is_stale: bool,
+    hidden: &mut Hidden,
+    choice: Option<HiddenCells>,
     report: &mut SheetReport,
 ) -> Result<Grid, SheetProblem> {
     let is_1904 = workbook.has_1904_epoch();
@@ -112,12 +161,21 @@ fn read_cells(
     let mut grid = Grid::default();
     while let Some(found) = cells.next_cell_with_formula_metadata().map_err(damaged)? {
         let (text, doubt) = cell::text(&found.value, is_1904);
+        if !text.is_empty() {
+            hidden.note_content(found.pos);
+        }
+        let column = match choice {
+            Some(HiddenCells::Exclude) if hidden.hides(found.pos) => continue,
+            Some(HiddenCells::Exclude) => hidden.visible_column(found.pos.1),
+            Some(HiddenCells::Include) | None => found.pos.1 as usize,
+        };
+
         let doubt = doubt.filter(|doubt| !shows_ms || *doubt != CellDoubt::HiddenMilliseconds);
         for doubt in doubt.into_iter().chain(formula::doubt(&found, is_stale)) {
             add_doubt(report, doubt, found.pos);
         }
         if !text.is_empty() {
-            grid.push(found.pos, &text)?;
+            grid.push(found.pos, column, &text)?;
         }
     }
     Ok(grid)

@@ -4,6 +4,7 @@ mod collecting;
 mod encoding;
 mod local_files;
 mod pipe;
+mod screening;
 mod survey;
 mod task_paths;
 #[cfg(test)]
@@ -12,7 +13,8 @@ mod workbook_file;
 
 pub use encoding::InputEncoding;
 pub use local_files::LocalFiles;
-pub use workbook_file::WorkbookFile;
+pub use screening::{Destination, Screening};
+pub use workbook_file::{WorkbookFile, reads_sheets};
 
 use crate::input::{InputFile, Labels, ReadError, TaskReader};
 use crate::trial::TrialInput;
@@ -105,16 +107,26 @@ impl InputFiles {
     /// Opens files, sorted by the bytes of their paths. A directory stands for all files below it,
     /// without system files. Pipes are read when the first chunk is needed.
     pub fn open(paths: &[PathBuf], split: SplitSpec, chunk_limit: u64) -> Result<Self, InputError> {
+        Self::open_screened(paths, split, chunk_limit, &Screening::default())
+    }
+
+    /// Like [`Self::open`], without the files and cells that the user has excluded.
+    pub fn open_screened(
+        paths: &[PathBuf],
+        split: SplitSpec,
+        chunk_limit: u64,
+        screening: &Screening,
+    ) -> Result<Self, InputError> {
         let chunk_limit = usize::try_from(chunk_limit).unwrap_or(usize::MAX);
         Splitter::new(&split, chunk_limit).map_err(|error| unfit("--split", error))?;
         let FoundFiles {
             mut files,
             left_out,
-        } = FoundFiles::below(paths)?;
+        } = FoundFiles::below(paths, screening)?;
         files.sort_by_cached_key(|file| sort_key(&file.path));
-        if matches!(split, SplitSpec::Lines { .. } | SplitSpec::Csv { .. }) {
+        if reads_sheets(&split) {
             for file in &mut files {
-                file.workbook = WorkbookFile::at(&file.path);
+                file.workbook = WorkbookFile::at(&file.path).map(|book| book.screened(screening));
             }
         }
         let mut input = Self {

@@ -10,8 +10,6 @@ use std::collections::BTreeMap;
 
 /// Number of files that a note names. The others are only counted.
 const MOST_NAMES: usize = 3;
-/// The same for files with secrets, of which the user must check each.
-const MOST_SECRET_NAMES: usize = 50;
 
 /// Names in notes for what is no file. Pages translate them.
 pub const PASTED_TEXT: &str = "the text";
@@ -54,8 +52,6 @@ pub enum Remark {
     OddResidues,
     /// It would have been a task without input, and was left out.
     EmptyFile,
-    /// It probably holds passwords or keys.
-    Secret,
     /// It was converted from the legacy encoding that the user has named.
     Converted,
     /// The user has named a legacy encoding, but this file is in Unicode.
@@ -164,9 +160,6 @@ impl Remark {
             Self::RichText => format!(
                 "rich text (RTF), whose formatting codes are read as text too: {files}; save it as plain text"
             ),
-            Self::Secret => format!(
-                "may hold passwords or keys, and is part of the input: {files}; other people can read what you post or publish"
-            ),
             _ => format!("sequences have characters other than letters, *, - and .: {files}{line}"),
         }
     }
@@ -229,12 +222,7 @@ impl InputNotes {
         if files.names.is_empty() {
             files.line = line;
         }
-        let most = if remark == Remark::Secret {
-            MOST_SECRET_NAMES
-        } else {
-            MOST_NAMES
-        };
-        if files.names.len() < most {
+        if files.names.len() < MOST_NAMES {
             files.names.push(name.to_owned());
         } else {
             files.more += 1;

@@ -7,7 +7,6 @@ use super::line_ends::LineEnds;
 use super::notes::{InputNotes, Remark};
 use super::packing::Packing;
 use super::place::ChunkPlace;
-use super::secret_files::{has_secret_name, is_key};
 use super::utf8::Utf8Check;
 use super::{InputProblem, PIECE_BYTES, Rules, TextKind};
 use super::{header, json, non_text};
@@ -54,9 +53,6 @@ impl<'a> OpenFile<'a> {
     ) -> Result<Self, InputProblem> {
         let mut head = Vec::new();
         fill(&mut source, &mut head).map_err(InputProblem::Unreadable)?;
-        if has_secret_name(name) || is_key(&head) {
-            notes.add(Remark::Secret, name);
-        }
         let mut file = Self {
             name: name.to_owned(),
             place: ChunkPlace::start_of(name),

@@ -2,6 +2,8 @@
 //! `submitter`, because servers and volunteers need none.
 
 use serde::{Deserialize, Serialize};
+use std::fmt;
+use std::str::FromStr;
 
 /// Largest workbook, and the most that its parts and its sheet as CSV may take, MiB.
 pub const MAX_WORKBOOK_MIB: u32 = 64;
@@ -22,6 +24,23 @@ pub struct SheetReport {
     pub sheets: Vec<String>,
     /// Each doubt, and the first cell that causes it, such as `B7`.
     pub doubts: Vec<(CellDoubt, String)>,
+    /// The sheet's hidden rows and columns, and what was done with them.
+    pub hidden: Option<(HiddenParts, HiddenCells)>,
+}
+
+/// What to do with the cells in hidden rows and columns.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum HiddenCells {
+    Include,
+    Exclude,
+}
+
+/// The hidden rows and columns that are not empty. Each is a list such as `C, E:G`, or empty.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HiddenParts {
+    pub columns: String,
+    pub rows: String,
 }
 
 /// Why a cell may not be read as its author expects.
@@ -64,6 +83,43 @@ pub enum SheetProblem {
     NoSheet(String),
     #[error("its sheet {0:?} is empty")]
     Empty(String),
+    /// The user has not said what to do with hidden cells.
+    #[error(
+        "nothing was sent, because its sheet has hidden cells in {0}. To leave them out, add --hidden-cells exclude. To send them, add --hidden-cells include"
+    )]
+    Hidden(HiddenParts),
+}
+
+impl HiddenCells {
+    /// The value of `--hidden-cells`.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Include => "include",
+            Self::Exclude => "exclude",
+        }
+    }
+}
+
+impl FromStr for HiddenCells {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let mut choices = [Self::Include, Self::Exclude].into_iter();
+        let choice = choices.find(|choice| choice.as_str() == text);
+        choice.ok_or("it is include or exclude")
+    }
+}
+
+impl fmt::Display for HiddenParts {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let lists = [("column", &self.columns), ("row", &self.rows)];
+        let lists = lists.into_iter().filter(|(_, list)| !list.is_empty());
+        let words = lists.map(|(kind, list)| {
+            let plural = if list.contains([',', ':']) { "s" } else { "" };
+            format!("{kind}{plural} {list}")
+        });
+        f.write_str(&words.collect::<Vec<_>>().join(" and "))
+    }
 }
 
 impl CellDoubt {
@@ -107,7 +163,12 @@ impl SheetReport {
                 doubt.warning()
             )
         });
-        std::iter::once(read).chain(warnings).collect()
+        let hidden = self.hidden.iter().map(|(parts, choice)| match choice {
+            HiddenCells::Include => format!("Input: hidden cells in {parts} are read too: {file}"),
+            HiddenCells::Exclude => format!("Input: hidden cells in {parts} left out: {file}"),
+        });
+        let notes = std::iter::once(read).chain(hidden);
+        notes.chain(warnings).collect()
     }
 
     /// The end of a message on the command line. Empty unless there is another sheet to choose.

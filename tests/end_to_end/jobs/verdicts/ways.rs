@@ -96,7 +96,7 @@ const OTHER_COMMANDS: &str = "
     audit, backup, call, completions, confine, demo, doctor replay, guest, man, referee, restore,
     serve, storage, toolchain,
     job cancel, job delete, job failures, job hide, job log, job pause, job priority, job publish,
-    job resume, job share, job singles,
+    job resume, job screen, job share, job singles,
     key approve, key ask, key decline, key delete, key export, key import, key list, key quota,
     key requests, key revoke, key show, key usage,
     ledger check, ledger export, ledger policy add, ledger policy remove, ledger policy replace-key,

@@ -97,10 +97,13 @@ fn use_tables(props: &PartProps) -> (Callback<Chosen>, Option<Html>) {
     let folder = use_mut_ref(|| None::<String>);
     let on_ready = {
         let (folder, known) = (folder.clone(), props.form.draft.sheet.clone());
-        let set_sheet = props.edit(|draft, sheet: String| draft.sheet = sheet);
+        let set_sheet = props.edit(|draft, tables: Tables| {
+            draft.sheet = tables.sheet;
+            draft.hidden_cells = tables.hidden_cells;
+        });
         Callback::from(move |tables: Tables| {
             if tables.sheet != known {
-                set_sheet.emit(tables.sheet);
+                set_sheet.emit(tables.clone());
             }
             let folder = folder.borrow().clone();
             take.emit((tables.files, folder));

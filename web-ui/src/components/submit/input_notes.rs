@@ -63,7 +63,6 @@ fn remark_words(texts: &Texts, remark: Remark, about: &RemarkedFiles) -> String 
         }
         Remark::SystemFile => texts.say_with("submit-input-system", [("files", files.into())]),
         Remark::EmptyFile => texts.say_with("submit-input-empty", [("files", files.into())]),
-        Remark::Secret => texts.say_with("submit-input-secret", [("files", files.into())]),
         Remark::NoFile => texts.say_with("submit-input-links", [("files", files.into())]),
         Remark::StaysPacked(packing) => texts.say_with(
             "submit-input-stays-packed",

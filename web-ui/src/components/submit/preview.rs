@@ -3,6 +3,7 @@
 use super::PartProps;
 use super::convert::Convert;
 use super::input_notes::{note_class, note_words};
+use super::secrets::DraftSecrets;
 use super::time::sizing_note;
 use crate::components::bytes::bytes;
 use crate::components::error::{ErrorBox, error_sentence};
@@ -23,6 +24,8 @@ pub(super) fn Preview(props: &PartProps) -> Html {
     let form = &props.form;
     let body = if let Some(split) = &form.split {
         tasks(&texts, form, split)
+    } else if !form.secrets.is_empty() {
+        html! { <DraftSecrets form={form.clone()} /> }
     } else if let Some((done, total)) = form.preparing {
         let said = texts.say_with(
             "submit-preview-progress",
@@ -59,6 +62,9 @@ pub(super) fn Preview(props: &PartProps) -> Html {
 
 /// Why there are no tasks yet.
 pub(super) fn missing_input(texts: &Texts, form: &Form) -> String {
+    if !form.secrets.is_empty() {
+        return texts.say("secrets-lacks");
+    }
     let Some(error) = &form.error else {
         return if form.is_being_checked() {
             texts.say("submit-preview-working")

@@ -20,9 +20,13 @@ pub(super) fn Sweep(props: &PartProps) -> Html {
     let submitter = use_submitter();
     let draft = &props.form.draft;
     let oninput = props.edit(|draft, event: InputEvent| draft.sweep = input_value(&event));
-    let on_ready = props.edit(move |draft, Tables { mut files, sheet }: Tables| {
-        let file = files.pop();
-        (draft.sweep_file, draft.sweep_sheet) = (file.as_ref().map(File::name), sheet);
+    let on_ready = props.edit(move |draft, mut tables: Tables| {
+        let file = tables.files.pop();
+        draft.sweep_file = file.as_ref().map(File::name);
+        draft.sweep_sheet = tables.sheet;
+        if draft.sheet.is_empty() || tables.hidden_cells.is_some() {
+            draft.hidden_cells = tables.hidden_cells;
+        }
         if let Some(file) = file {
             submitter.send(&UseSweepFile(Attachment::new(file)));
         }

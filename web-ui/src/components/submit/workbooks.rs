@@ -9,7 +9,7 @@ use super::select::Select;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use reading::Reading;
-use shared::job::input::has_workbook_name;
+use shared::job::input::{HiddenCells, HiddenParts, has_workbook_name};
 use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen_futures::spawn_local;
@@ -22,6 +22,8 @@ pub(crate) struct Tables {
     pub(crate) files: Vec<File>,
     /// The sheet that was read from all workbooks. Empty if there are none, or if it differs.
     pub(crate) sheet: String,
+    /// What was done with hidden cells, if there were any.
+    pub(crate) hidden_cells: Option<HiddenCells>,
 }
 
 pub(crate) struct Workbooks {
@@ -33,11 +35,13 @@ pub(crate) struct Workbooks {
     pub(crate) offers_sheets: bool,
 }
 
-/// Files among which is a workbook, or none, and the sheet that the user has chosen.
+/// Files among which is a workbook, or none, and how the user wants them read.
 #[derive(Clone, Default, PartialEq)]
 struct Choice {
     files: Vec<File>,
     sheet: Option<String>,
+    /// The answer about hidden cells, with the parts that the question has named.
+    hidden: Option<(HiddenParts, HiddenCells)>,
 }
 
 /// Whether a split, as it is typed, passes files on unchanged.
@@ -60,14 +64,19 @@ pub(crate) fn use_workbooks(id: String, is_table: bool, on_ready: Callback<Table
             (on_ready.clone(), reading.setter(), sheets.setter());
         use_effect_with(((*choice).clone(), is_table), move |(choice, is_table)| {
             let is_wanted = Rc::new(Cell::new(true));
-            let Choice { files, sheet } = choice.clone();
+            let Choice {
+                files,
+                sheet,
+                hidden,
+            } = choice.clone();
+            let hidden_cells = hidden.map(|(_, answer)| answer);
             if !files.is_empty() {
                 set_reading.set(None);
                 if *is_table {
                     on_ready.emit(Tables::default());
                     let is_wanted = Rc::clone(&is_wanted);
                     spawn_local(async move {
-                        let read = Reading::of(&submitter, files, sheet).await;
+                        let read = Reading::of(&submitter, files, sheet, hidden_cells).await;
                         if is_wanted.get() {
                             set_sheets.set(read.sheets());
                             set_reading.set(Some(read));
@@ -95,7 +104,10 @@ pub(crate) fn use_workbooks(id: String, is_table: bool, on_ready: Callback<Table
         if !files.iter().any(|file| has_workbook_name(&file.name())) {
             on_ready.emit(unchanged(std::mem::take(&mut files)));
         }
-        set_choice.set(Choice { files, sheet: None });
+        set_choice.set(Choice {
+            files,
+            ..Choice::default()
+        });
         set_reading.set(None);
         set_sheets.set(Vec::new());
     });
@@ -109,8 +121,10 @@ pub(crate) fn use_workbooks(id: String, is_table: bool, on_ready: Callback<Table
 }
 
 fn unchanged(files: Vec<File>) -> Tables {
-    let sheet = String::new();
-    Tables { files, sheet }
+    Tables {
+        files,
+        ..Tables::default()
+    }
 }
 
 fn draw(
@@ -125,11 +139,13 @@ fn draw(
     let value = value.unwrap_or_default();
     let options = sheets.iter().cloned().map(AttrValue::from);
     let options: Vec<_> = options.map(|name| (name.clone(), name)).collect();
+    let hidden = hidden_cells_field(texts, &id, choice, reading);
     let choice = choice.clone();
     let on_choose = Callback::from(move |sheet: String| {
         choice.set(Choice {
             files: choice.files.clone(),
             sheet: Some(sheet),
+            hidden: None,
         });
     });
     let notes = reading.map_or_else(
@@ -144,8 +160,45 @@ fn draw(
                     <Select {id} {value} {options} {on_choose} />
                 </div>
             }
+            <div>{ hidden }</div>
             <div class="stack" role="status">{ notes }</div>
             { reading.map(|reading| words::failure(texts, reading)).unwrap_or_default() }
+        </div>
+    }
+}
+
+/// Asks what to do with hidden rows and columns. It stays after the answer, which can be changed.
+fn hidden_cells_field(
+    texts: &Texts,
+    id: &str,
+    choice: &UseStateHandle<Choice>,
+    reading: Option<&Reading>,
+) -> Html {
+    let (answered, answer) = choice.hidden.clone().unzip();
+    let Some(parts) = answered.or_else(|| reading?.undecided_parts()) else {
+        return Html::default();
+    };
+
+    let option = |value: HiddenCells, words: String| {
+        let next = Choice {
+            hidden: Some((parts.clone(), value)),
+            ..(**choice).clone()
+        };
+        let setter = choice.setter();
+        let onchange = Callback::from(move |_: Event| setter.set(next.clone()));
+        html! {
+            <label class="choice">
+                <input type="radio" name={format!("{id}-hidden")} value={value.as_str()} checked={answer == Some(value)} {onchange} />
+                <span>{ words }</span>
+            </label>
+        }
+    };
+    let question = words::hidden_question(texts, &parts, choice.files.len());
+    html! {
+        <div class="notice hidden-cells" role="radiogroup" aria-labelledby={format!("{id}-question")}>
+            <p id={format!("{id}-question")} role="alert">{ question }</p>
+            { option(HiddenCells::Exclude, texts.say("sheet-hidden-exclude")) }
+            { option(HiddenCells::Include, texts.say("sheet-hidden-include")) }
         </div>
     }
 }

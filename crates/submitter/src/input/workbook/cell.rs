@@ -63,7 +63,12 @@ pub(super) fn shows_milliseconds(style: &Style) -> bool {
 
 /// The name of a cell, such as `B7`. Rows and columns count from 0.
 pub(super) fn address((row, column): (u32, u32)) -> String {
-    let mut name = (u64::from(row) + 1).to_string();
+    format!("{}{}", column_name(column), u64::from(row) + 1)
+}
+
+/// The letters of a column, which counts from 0.
+pub(super) fn column_name(column: u32) -> String {
+    let mut name = String::new();
     let mut rest = Some(column as usize);
     while let Some(column) = rest {
         name.insert(0, ('A'..='Z').nth(column % 26).unwrap_or('A'));

@@ -30,14 +30,16 @@ struct Row {
 }
 
 impl Grid {
-    /// Adds a cell that follows all earlier ones, row by row.
+    /// Adds a cell that follows all earlier ones, row by row. `position` is its place in the sheet,
+    /// and `column` its column in the table.
     pub(super) fn push(
         &mut self,
-        position @ (row, column): (u32, u32),
+        position @ (row, _): (u32, u32),
+        column: usize,
         cell: &str,
     ) -> Result<(), SheetProblem> {
         let misplaced = || damaged("its cells are out of order");
-        let (count, column) = (row.min(MAX_ROWS) as usize + 1, column as usize);
+        let count = row.min(MAX_ROWS) as usize + 1;
         if row >= MAX_ROWS || count < self.rows.len() {
             return Err(misplaced());
         }

@@ -1,8 +1,8 @@
 //! Tests of workbooks. They are written as XML, because libraries write neither the 1904 date
 //! system nor faults.
 
-use super::{damaged, read_sheet};
-use shared::job::input::{CellDoubt, SheetProblem, SheetReport};
+use super::{damaged, has_hidden_cells, read_sheet};
+use shared::job::input::{CellDoubt, HiddenCells, SheetProblem, SheetReport};
 use std::io::{Cursor, Write as _};
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipWriter};
@@ -48,7 +48,7 @@ fn pack(parts: &[(&str, &str)]) -> Vec<u8> {
 
 fn read(file: &[u8], wanted: Option<&str>) -> (Result<String, SheetProblem>, SheetReport) {
     let mut report = SheetReport::default();
-    let csv = read_sheet(file, wanted, &mut report);
+    let csv = read_sheet(file, wanted, None, &mut report);
     (csv.map(|csv| String::from_utf8(csv).unwrap()), report)
 }
 
@@ -254,4 +254,77 @@ fn a_formula_from_a_library_causes_a_doubt_and_shown_milliseconds_do_not() {
     let (csv, report) = read(&book.save_to_buffer().unwrap(), None);
     assert_eq!(csv.unwrap(), "00:00:00.864,0,0\n");
     assert_eq!(report.doubts, [(CellDoubt::SavedZero, "C1".to_owned())]);
+}
+
+/// Three rows of the columns A to D. Each cell has its own address.
+fn addresses(hide: impl FnOnce(&mut rust_xlsxwriter::Worksheet)) -> rust_xlsxwriter::Workbook {
+    let mut book = rust_xlsxwriter::Workbook::new();
+    let sheet = book.add_worksheet().set_name("R&D").unwrap();
+    for row in 0..3 {
+        let cells = ["A", "B", "C", "D"].map(|column| format!("{column}{}", row + 1));
+        sheet.write_row(row, 0, cells).unwrap();
+    }
+    hide(sheet);
+    book
+}
+
+fn read_hidden(file: &[u8], choice: HiddenCells) -> String {
+    let csv = read_sheet(file, None, Some(choice), &mut SheetReport::default());
+    String::from_utf8(csv.unwrap()).unwrap()
+}
+
+#[test]
+fn hidden_cells_are_refused_until_the_user_includes_or_excludes_them() {
+    let mut book = addresses(|sheet| {
+        sheet.set_column_range_hidden(1, 2).unwrap();
+        sheet.set_row_hidden(1).unwrap();
+    });
+    let file = book.save_to_buffer().unwrap();
+
+    let refusal = read(&file, None).0.unwrap_err().to_string();
+    assert!(refusal.contains("in columns B:C and row 2."), "{refusal}");
+    assert!(has_hidden_cells(&file));
+    let all = "A1,B1,C1,D1\nA2,B2,C2,D2\nA3,B3,C3,D3\n";
+    assert_eq!(read_hidden(&file, HiddenCells::Include), all);
+    assert_eq!(
+        read_hidden(&file, HiddenCells::Exclude),
+        "A1,D1\n,\nA3,D3\n"
+    );
+}
+
+#[test]
+fn a_row_is_hidden_by_a_filter_or_by_its_height_and_needs_no_number() {
+    let mut book = addresses(|sheet| {
+        let filter = rust_xlsxwriter::FilterCondition::new().add_list_filter("A3");
+        sheet.autofilter(0, 0, 2, 3).unwrap();
+        sheet.filter_column(0, &filter).unwrap();
+    });
+    let rows = r#"<row><c><v>1</v></c></row><row ht="0"><c><v>2</v></c></row>
+        <row hidden="false"><c><v>3</v></c></row>"#;
+    for file in [book.save_to_buffer().unwrap(), workbook(false, rows, "")] {
+        let refusal = read(&file, None).0.unwrap_err().to_string();
+        assert!(refusal.contains("in row 2."), "{refusal}");
+    }
+}
+
+#[test]
+fn hidden_rows_and_columns_without_content_do_not_count() {
+    let mut book = addresses(|sheet| {
+        sheet.set_column_range_hidden(4, 16_383).unwrap();
+        sheet.set_row_hidden(7).unwrap();
+    });
+    book.add_worksheet().set_hidden(true);
+    let file = book.save_to_buffer().unwrap();
+    assert!(read(&file, None).0.is_ok());
+    assert!(!has_hidden_cells(&file));
+}
+
+#[test]
+fn a_hidden_sheet_counts_only_if_the_workbook_is_sent_whole() {
+    let mut book = addresses(|_| {});
+    let salaries = book.add_worksheet().set_very_hidden(true);
+    salaries.write(0, 0, "salary").unwrap();
+    let file = book.save_to_buffer().unwrap();
+    assert!(!read(&file, None).0.unwrap().contains("salary"));
+    assert!(has_hidden_cells(&file));
 }

@@ -1,7 +1,7 @@
 //! Lists the files of an input: those that are named, and those in named directories.
 
 use super::pipe::Pipe;
-use super::{FoundFile, InputError, STANDARD_INPUT, unreadable};
+use super::{FoundFile, InputError, STANDARD_INPUT, Screening, unreadable};
 use shared::job::input::{InputNotes, Remark, is_system_file};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -14,13 +14,14 @@ pub(super) struct FoundFiles {
 }
 
 impl FoundFiles {
-    /// Lists the files at these paths. A system file is taken only if it is named itself.
-    pub(super) fn below(paths: &[PathBuf]) -> Result<Self, InputError> {
+    /// Lists the files at these paths, without the excluded ones. A system file is taken only if
+    /// it is named itself.
+    pub(super) fn below(paths: &[PathBuf], screening: &Screening) -> Result<Self, InputError> {
         let mut found = Self::default();
         let mut has_standard_input = false;
         for path in paths {
             if path.as_os_str() != STANDARD_INPUT {
-                found.add(path, 0)?;
+                found.add(path, 0, screening)?;
             } else if std::mem::replace(&mut has_standard_input, true) {
                 return Err(InputError::File {
                     path: path.clone(),
@@ -42,10 +43,13 @@ impl FoundFiles {
         Ok(found)
     }
 
-    fn add(&mut self, path: &Path, depth: usize) -> Result<(), InputError> {
+    fn add(&mut self, path: &Path, depth: usize, screening: &Screening) -> Result<(), InputError> {
+        if screening.excludes(path) {
+            return Ok(());
+        }
         let about = std::fs::metadata(path).map_err(|error| unreadable(path, &error))?;
         if about.is_dir() {
-            return self.add_folder(path, depth);
+            return self.add_folder(path, depth, screening);
         }
         let pipe = (!about.is_file()).then(|| Arc::new(Pipe::at(path)));
         self.files.push(FoundFile {
@@ -60,7 +64,12 @@ impl FoundFiles {
         Ok(())
     }
 
-    fn add_folder(&mut self, path: &Path, depth: usize) -> Result<(), InputError> {
+    fn add_folder(
+        &mut self,
+        path: &Path,
+        depth: usize,
+        screening: &Screening,
+    ) -> Result<(), InputError> {
         let failed = |error| unreadable(path, &error);
         for entry in std::fs::read_dir(path).map_err(failed)? {
             let entry = entry.map_err(failed)?;
@@ -68,7 +77,7 @@ impl FoundFiles {
             let remark = if is_system_file(&entry.file_name().to_string_lossy()) {
                 Remark::SystemFile
             } else if kind.is_dir() || kind.is_file() {
-                self.add(&entry.path(), depth + 1)?;
+                self.add(&entry.path(), depth + 1, screening)?;
                 continue;
             } else {
                 // Links are left out: one that leads to a parent directory would never end.

@@ -2,7 +2,7 @@
 //! from them when it is needed.
 
 use super::collecting::FoundFiles;
-use super::{InputError, check_same, path_for_tasks, unreadable};
+use super::{InputError, Screening, check_same, path_for_tasks, unreadable};
 use bytes::Bytes;
 use platform::files::FileExt as _;
 use shared::guest::files::{
@@ -10,15 +10,12 @@ use shared::guest::files::{
     chunk_lengths,
 };
 use shared::ids::Digest;
-use shared::job::input::{InputNotes, Remark, has_secret_name, is_key};
+use shared::job::input::InputNotes;
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-
-/// Number of bytes of each file that are searched for a private key.
-const HEAD_BYTES: u64 = 1024;
 
 /// Files that are found, and not hashed yet.
 #[derive(Debug, Default)]
@@ -40,19 +37,23 @@ enum Content {
 
 impl LocalFiles {
     /// Lists the files at `paths`. A folder stands for all files below it, without links, system
-    /// files, and the files and folders that `results` go to.
-    pub fn find(paths: &[PathBuf], results: &[&Path]) -> Result<Self, InputError> {
+    /// files, excluded files, and the files and folders that `results` go to.
+    pub fn find(
+        paths: &[PathBuf],
+        results: &[&Path],
+        screening: &Screening,
+    ) -> Result<Self, InputError> {
         let mut local = Self::default();
-        for given in paths {
+        for given in paths.iter().filter(|path| !screening.excludes(path)) {
             let FoundFiles {
                 mut files,
                 left_out,
-            } = FoundFiles::below(std::slice::from_ref(given))?;
+            } = FoundFiles::below(std::slice::from_ref(given), screening)?;
             local.notes.append(&left_out);
             files.retain(|file| !results.iter().any(|path| file.is_found_through(path)));
             if files.is_empty() || files.iter().any(|file| file.pipe.is_some()) {
                 return Err(InputError::Refused(format!(
-                    "--files {}: this is neither a file nor a folder with files (links in a folder are left out)",
+                    "--files {}: this is neither a file nor a folder with files (links in a folder and excluded files are left out)",
                     given.display()
                 )));
             }
@@ -64,16 +65,6 @@ impl LocalFiles {
         Ok(local)
     }
 
-    fn note_secret(&mut self, name: &str, path: &Path) -> Result<(), InputError> {
-        let mut head = Vec::new();
-        let read = File::open(path).and_then(|file| file.take(HEAD_BYTES).read_to_end(&mut head));
-        read.map_err(|error| unreadable(path, &error))?;
-        if has_secret_name(name) || is_key(&head) {
-            self.notes.add(Remark::Secret, &path.display().to_string());
-        }
-        Ok(())
-    }
-
     /// Adds a file that tasks see as `name`, unless one has this name already.
     pub fn add_file(&mut self, name: String, path: PathBuf) -> Result<(), InputError> {
         if let Some(other) = self.source_of(&name) {
@@ -83,7 +74,6 @@ impl LocalFiles {
             .metadata()
             .map_err(|error| unreadable(&path, &error))?
             .len();
-        self.note_secret(&name, &path)?;
         self.files.insert(name, Content::File { path, len });
         Ok(())
     }
@@ -258,8 +248,8 @@ mod tests {
         for (name, content) in contents {
             fs::write(at(name), content).unwrap();
         }
-        let local = LocalFiles::find(&[at(""), at("b")], &[&at("results")]).unwrap();
-        assert!(local.notes().concat().contains("passwords or keys"));
+        let local =
+            LocalFiles::find(&[at(""), at("b")], &[&at("results")], &Screening::default()).unwrap();
         let files = local.hash(false, |_| {}).unwrap();
         assert_eq!(
             (files.list.files().len(), files.list.chunks().len()),

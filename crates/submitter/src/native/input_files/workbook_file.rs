@@ -1,9 +1,12 @@
 //! A workbook on this machine. Like a compressed file it is converted for each read, so a folder of
 //! workbooks is never in memory as a whole.
 
-use super::{InputError, unreadable};
-use crate::input::workbook::{HEAD_BYTES, MAX_FILE_BYTES, begins_like_workbook, read_sheet};
-use shared::job::input::{SheetReport, has_workbook_name};
+use super::{InputError, Screening, unreadable};
+use crate::input::workbook::{
+    HEAD_BYTES, MAX_FILE_BYTES, begins_like_workbook, has_hidden_cells, read_sheet,
+};
+use shared::job::input::{HiddenCells, SheetReport, has_workbook_name};
+use shared::job::split::SplitSpec;
 use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
@@ -14,6 +17,8 @@ use std::sync::{Arc, OnceLock};
 pub struct WorkbookFile {
     path: PathBuf,
     sheet: Option<String>,
+    /// `None` refuses a sheet that has some.
+    hidden_cells: Option<HiddenCells>,
     /// Set by the first read.
     notes: Arc<OnceLock<Vec<String>>>,
 }
@@ -28,6 +33,7 @@ impl WorkbookFile {
         is_workbook.then(|| Self {
             path: path.to_owned(),
             sheet: None,
+            hidden_cells: None,
             notes: Arc::default(),
         })
     }
@@ -39,13 +45,32 @@ impl WorkbookFile {
         Self { sheet, ..self }
     }
 
-    /// The sheet as CSV.
-    pub fn read(&self) -> Result<Vec<u8>, InputError> {
+    /// Treats hidden cells as the user has chosen.
+    #[must_use]
+    pub fn screened(self, screening: &Screening) -> Self {
+        let hidden_cells = screening.hidden_cells();
+        Self {
+            hidden_cells,
+            ..self
+        }
+    }
+
+    /// Whether any of its sheets has some.
+    pub(super) fn has_hidden_cells(&self) -> Result<bool, InputError> {
+        Ok(has_hidden_cells(&self.bytes()?))
+    }
+
+    fn bytes(&self) -> Result<Vec<u8>, InputError> {
         // One more byte shows that the file is too large.
         let file = read_start(&self.path, MAX_FILE_BYTES + 1);
-        let file = file.map_err(|error| unreadable(&self.path, &error))?;
+        file.map_err(|error| unreadable(&self.path, &error))
+    }
+
+    /// The sheet as CSV.
+    pub fn read(&self) -> Result<Vec<u8>, InputError> {
+        let file = self.bytes()?;
         let (name, mut report) = (self.path.display().to_string(), SheetReport::default());
-        let csv = read_sheet(&file, self.sheet.as_deref(), &mut report);
+        let csv = read_sheet(&file, self.sheet.as_deref(), self.hidden_cells, &mut report);
         let refused = |problem| format!("{name}: {problem}{}", report.choice());
         let csv = csv.map_err(refused).map_err(InputError::Refused)?;
         self.notes.get_or_init(|| report.lines(&name));
@@ -58,7 +83,12 @@ impl WorkbookFile {
     }
 }
 
-fn read_start(path: &Path, most: u64) -> io::Result<Vec<u8>> {
+/// Whether this split reads a sheet of each workbook. The others take workbooks as they are.
+pub const fn reads_sheets(split: &SplitSpec) -> bool {
+    matches!(split, SplitSpec::Lines { .. } | SplitSpec::Csv { .. })
+}
+
+pub(super) fn read_start(path: &Path, most: u64) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     File::open(path)?.take(most).read_to_end(&mut bytes)?;
     Ok(bytes)

@@ -42,19 +42,6 @@ fn xz_with_any_check_or_filter_and_padded_gzip_are_read() {
 }
 
 #[test]
-fn files_with_secrets_are_known_by_name_or_content_and_all_are_named() {
-    for name in ["in/.env", ".env.local", "prod.env", "a/id_rsa", "Site.KEY"] {
-        assert!(has_secret_name(name), "{name}");
-    }
-    for name in [".env/notes.txt", "id_rsa.pub", "monkey", "keys.csv"] {
-        assert!(!has_secret_name(name), "{name}");
-    }
-    let (pem, own) = (b"-----BEGIN EC PRIVATE KEY-----", b"{\"manyhands_key\": 1");
-    let (_, notes) = cut("files", &[pem, b"text", own, pem, own]).unwrap();
-    assert!(notes[0].contains("the input: a, c, d, e;"), "{notes:?}");
-}
-
-#[test]
 fn every_line_of_a_task_is_found_in_its_file() {
     let file = "sep=;\r\n\r\nn;\"a\r\nb\"\r\n1;x\r\n2;\"y\r\nz\"\r\n3;x\r\n4;x\r\n5;x";
     for split in ["lines:9", "csv:1", "csv:25", "csv:25:steady", "files"] {

@@ -6,7 +6,7 @@ use js_sys::Array;
 use page_protocol::call::Attachment;
 use page_protocol::requests::tools::ReadSheet;
 use page_protocol::submit::SheetAnswer;
-use shared::job::input::{SheetReport, has_workbook_name};
+use shared::job::input::{HiddenCells, HiddenParts, SheetProblem, SheetReport, has_workbook_name};
 use web_sys::File;
 
 #[derive(Default)]
@@ -22,6 +22,7 @@ impl Reading {
         submitter: &Submitter,
         mut files: Vec<File>,
         sheet: Option<String>,
+        hidden_cells: Option<HiddenCells>,
     ) -> Self {
         let mut reading = Self::default();
         for file in &mut files {
@@ -32,6 +33,7 @@ impl Reading {
             let request = ReadSheet {
                 workbook: Attachment::new(file.clone()),
                 sheet: sheet.clone(),
+                hidden_cells,
             };
             let read = submitter.call(&request).await;
             let (answer, csv) = read.unwrap_or_else(|error| (SheetAnswer::Failed(error), None));
@@ -56,7 +58,18 @@ impl Reading {
         Some(Tables {
             files: self.files.clone()?,
             sheet: self.first_sheet().filter(is_common).unwrap_or_default(),
+            hidden_cells: self
+                .reports()
+                .find_map(|report| Some(report.hidden.as_ref()?.1)),
         })
+    }
+
+    /// The hidden rows and columns for which a workbook was refused.
+    pub(super) fn undecided_parts(&self) -> Option<HiddenParts> {
+        match self.answers.last()? {
+            (_, SheetAnswer::Refused(_, SheetProblem::Hidden(parts))) => Some(parts.clone()),
+            _ => None,
+        }
     }
 
     /// The sheet that was read from the first workbook.

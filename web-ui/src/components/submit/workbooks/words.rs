@@ -5,8 +5,8 @@ use crate::components::error::{ErrorBox, english_details};
 use crate::texts::Texts;
 use page_protocol::submit::SheetAnswer;
 use shared::job::input::{
-    CellDoubt, MAX_SHEET_CSV_MIB, MAX_UNPACKED_WORKBOOK_MIB, MAX_WORKBOOK_MIB, SheetProblem,
-    SheetReport,
+    CellDoubt, HiddenCells, HiddenParts, MAX_SHEET_CSV_MIB, MAX_UNPACKED_WORKBOOK_MIB,
+    MAX_WORKBOOK_MIB, SheetProblem, SheetReport,
 };
 use yew::prelude::*;
 
@@ -38,6 +38,18 @@ fn report_notes(texts: &Texts, file: &str, report: &SheetReport) -> Html {
         );
         html! { <p class="notice input-note">{ warning }</p> }
     });
+    let hidden = report.hidden.iter().map(|(parts, choice)| {
+        let places = hidden_parts(texts, parts);
+        let words = match choice {
+            HiddenCells::Include => {
+                texts.say_with("sheet-hidden-included", [("parts", places.into())])
+            }
+            HiddenCells::Exclude => {
+                texts.say_with("sheet-hidden-excluded", [("parts", places.into())])
+            }
+        };
+        html! { <p class="note input-note">{ words }</p> }
+    });
     let read = texts.say_with(
         "sheet-read",
         [
@@ -48,8 +60,31 @@ fn report_notes(texts: &Texts, file: &str, report: &SheetReport) -> Html {
     html! {
         <>
             <p class="note input-note">{ read }</p>
+            { for hidden }
             { for warnings }
         </>
+    }
+}
+
+pub(super) fn hidden_question(texts: &Texts, parts: &HiddenParts, file_count: usize) -> String {
+    let parts = hidden_parts(texts, parts);
+    texts.say_with(
+        "sheet-hidden",
+        [("parts", parts.into()), ("count", file_count.into())],
+    )
+}
+
+fn hidden_parts(texts: &Texts, HiddenParts { columns, rows }: &HiddenParts) -> String {
+    let (columns, rows) = (columns.as_str(), rows.as_str());
+    if rows.is_empty() {
+        texts.say_with("sheet-hidden-columns", [("columns", columns.into())])
+    } else if columns.is_empty() {
+        texts.say_with("sheet-hidden-rows", [("rows", rows.into())])
+    } else {
+        texts.say_with(
+            "sheet-hidden-both",
+            [("columns", columns.into()), ("rows", rows.into())],
+        )
     }
 }
 
@@ -65,6 +100,8 @@ pub(super) fn failure(texts: &Texts, reading: &Reading) -> Html {
 
 fn refusal(texts: &Texts, file: &str, problem: &SheetProblem) -> Html {
     let words = match problem {
+        // The question about them stands in its place.
+        SheetProblem::Hidden(_) => return Html::default(),
         SheetProblem::Locked => texts.say("sheet-locked"),
         SheetProblem::Damaged(_) => texts.say("sheet-damaged"),
         SheetProblem::TooLarge => texts.say_with(

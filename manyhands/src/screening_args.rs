@@ -1,0 +1,110 @@
+//! The options that say what happens to likely secrets, for all commands that read the user's files.
+
+use crate::console::Console;
+use crate::wildcards;
+use anyhow::Result;
+use clap::{ArgMatches, Args, Command, FromArgMatches};
+use shared::job::input::HiddenCells;
+use shared::job::split::SplitSpec;
+use std::path::PathBuf;
+use submitter::input_files::{Destination, Screening, reads_sheets};
+
+#[derive(Debug, Clone, Default, Args)]
+pub(crate) struct ScreeningArgs {
+    /// Leave out this file or folder; can be repeated
+    #[arg(long, value_name = "PATH")]
+    exclude: Vec<PathBuf>,
+    /// Send this file, or the files in this folder, even if they seem to hold passwords or keys;
+    /// can be repeated
+    #[arg(long, value_name = "PATH")]
+    include_secret: Vec<PathBuf>,
+    /// Whether to read the hidden and filtered rows and columns of an .xlsx file's sheet: include
+    /// or exclude. A sheet that has some is not sent without this option
+    #[arg(long, value_name = "CHOICE")]
+    hidden_cells: Option<HiddenCells>,
+    #[command(flatten)]
+    matched: MatchedPaths,
+    #[arg(skip)]
+    destination: Destination,
+}
+
+/// The paths that a pattern such as `project/*` may have produced.
+#[derive(Debug, Clone, Default)]
+struct MatchedPaths(Vec<PathBuf>);
+
+impl ScreeningArgs {
+    /// For a command that sends no file: findings cause warnings, and do not stop it.
+    pub(crate) fn on_this_machine(&self) -> Self {
+        Self {
+            destination: Destination::ThisMachine,
+            ..self.clone()
+        }
+    }
+
+    /// Whether the data may differ from the files as they are.
+    pub(crate) fn leaves_out(&self) -> bool {
+        !self.exclude.is_empty() || self.hidden_cells == Some(HiddenCells::Exclude)
+    }
+
+    pub(crate) fn screening(&self) -> Result<Screening> {
+        let mut screening = Screening::new(
+            &self.include_secret,
+            &self.exclude,
+            self.hidden_cells,
+            self.destination,
+        )?;
+        screening.add_unnamed(self.matched.0.iter().cloned());
+        Ok(screening)
+    }
+
+    /// Checks an input whose split is known.
+    pub(crate) fn check_input(
+        &self,
+        input: &[PathBuf],
+        split: &SplitSpec,
+        console: &Console,
+    ) -> Result<Screening> {
+        let screening = self.screening()?;
+        say_all(&screening.check_credentials(input)?, console);
+        if !reads_sheets(split) {
+            say_all(&screening.check_workbooks(input)?, console);
+        }
+        Ok(screening)
+    }
+}
+
+pub(crate) fn say_all(warnings: &[String], console: &Console) {
+    for warning in warnings {
+        console.say(warning);
+    }
+}
+
+impl FromArgMatches for MatchedPaths {
+    /// A Unix shell expands a pattern to several values of one `--input`.
+    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
+        let mut paths = wildcards::matched_paths();
+        let given = matches.try_get_occurrences::<PathBuf>("input");
+        for values in given.into_iter().flatten().flatten() {
+            if values.len() > 1 {
+                paths.extend(values.cloned());
+            }
+        }
+        Ok(Self(paths))
+    }
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
+        *self = Self::from_arg_matches(matches)?;
+        Ok(())
+    }
+}
+
+/// It has no option of its own.
+impl Args for MatchedPaths {
+    fn augment_args(command: Command) -> Command {
+        command
+    }
+
+    fn augment_args_for_update(command: Command) -> Command {
+        command
+    }
+}
