@@ -1,6 +1,7 @@
 //! Components draw what pages have fetched.
 
 pub(crate) mod address;
+pub(crate) mod audience;
 pub(crate) mod bytes;
 pub(crate) mod canvas;
 pub(crate) mod chart;

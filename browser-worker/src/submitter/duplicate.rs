@@ -1,5 +1,5 @@
 //! Duplicates a job as a new draft. Uses the stored draft if the job was submitted in this browser,
-//! otherwise the signed job.
+//! otherwise the signed job. Settings that can change after posting always come from the server.
 
 mod files;
 
@@ -31,18 +31,30 @@ pub(super) async fn copy_of(api: &Rc<Api>, id: JobId, stop: &Stop) -> Result<Sna
         copy.draft.limits = limits_of(api, &view, signed.job()).await;
         return Ok(copy);
     }
-    if let Some(copy) = posted::snapshot(id).await {
-        return Ok(copy);
-    }
-    let mut draft = match posted::draft(id).await {
+    let mut copy = match posted::snapshot(id).await {
+        Some(copy) => copy,
+        None => recover(api, &view, signed.job(), stop).await?,
+    };
+    take_present_settings(api, &view, signed.job(), &mut copy.draft).await;
+    Ok(copy)
+}
+
+/// The settings and files of a job whose files this browser does not have.
+async fn recover(
+    api: &Rc<Api>,
+    view: &JobView,
+    job: &Job,
+    stop: &Stop,
+) -> Result<Snapshot, PageError> {
+    let mut draft = match posted::draft(view.job_id).await {
         Some(draft) => draft,
-        None => draft_of(api, &view, signed.job()).await?,
+        None => draft_of(api, view, job).await?,
     };
     // Posting has published the module, so its file is not needed.
     if matches!(draft.program, ProgramChoice::Upload { .. }) {
         draft.program = ProgramChoice::Published(view.program.clone());
     }
-    let files = recover_files(api, &view, &mut draft, stop).await?;
+    let files = recover_files(api, view, &mut draft, stop).await?;
     Ok(Snapshot { draft, files })
 }
 
@@ -77,11 +89,9 @@ async fn draft_of(api: &Api, view: &JobView, job: &Job) -> Result<Draft, PageErr
         args,
         plain_args,
         title: view.title.clone(),
-        listing: listing_of(api, id, job).await,
         trust: job.trust,
         policy: job.policy.to_string(),
         referee: job.referee_allowed,
-        priority: view.priority,
         deadline_hours: (lasts_ms > 0).then_some(((lasts_ms + HOUR_MS / 2) / HOUR_MS).max(1)),
         fresh: job.reuse == ReuseMode::Fresh,
         limits: limits_of(api, view, job).await,
@@ -100,24 +110,30 @@ async fn draft_of(api: &Api, view: &JobView, job: &Job) -> Result<Draft, PageErr
     Ok(draft)
 }
 
-/// What everybody may see of the job. Nothing, if that was never said or cannot be read.
-async fn listing_of(api: &Api, id: JobId, job: &Job) -> ListingDraft {
+/// Replaces the settings that the owner may have changed since posting. The copy is not public
+/// unless the job is known to be public now.
+async fn take_present_settings(api: &Api, view: &JobView, job: &Job, draft: &mut Draft) {
+    draft.priority = view.priority;
+    draft.listing = ListingDraft::default();
+
     // The copy of somebody else's job is private, and not under their name.
     if api.submitter_key() != Some(job.submitter_key) {
-        return ListingDraft::default();
+        return;
     }
-    let progress = api.progress(id).await.ok();
-    let (signed, project) = progress.map_or((None, None), |progress| {
-        (progress.listing, progress.project)
-    });
-    let listing = signed
-        .and_then(|signed| listing::read(api.chain(), job.submitter_key, &[id], &signed).ok());
-    listing.map_or_else(ListingDraft::default, |listing| ListingDraft {
-        purpose: listing.purpose,
-        by: listing.by,
-        project: project.unwrap_or_default(),
-        shown: listing.shown,
-    })
+    let Ok(progress) = api.progress(view.job_id).await else {
+        return;
+    };
+    let read =
+        |signed: &[u8]| listing::read(api.chain(), job.submitter_key, &[view.job_id], signed);
+    if let Some(Ok(listing)) = progress.listing.as_deref().map(read) {
+        draft.title = listing.title;
+        draft.listing = ListingDraft {
+            purpose: listing.purpose,
+            by: listing.by,
+            project: progress.project.unwrap_or_default(),
+            shown: listing.shown,
+        };
+    }
 }
 
 /// The user's own function. If it is one of the `args`, it is removed there, because the form does

@@ -5,12 +5,13 @@ use super::chunks::{self, name, sort_by_name};
 use super::files::{CutFiles, Progress, read_chunks};
 use super::split_cache::{FilesOrText, SplitCache};
 use page_protocol::requests::data::Published;
-use page_protocol::submit::{Cause, ErrorCode, PageError, VersionDraft};
+use page_protocol::submit::{Cause, Consent, ErrorCode, PageError, VersionDraft};
 use shared::api::status::ServerLimits;
 use shared::job::input::begins_with_header;
 use shared::job::split::SplitSpec;
 use shared::program::function::TABLE_SPLIT;
 use shared::source::next_version::{Changes, Earlier, next_version};
+use shared::source::readership::NextReaders;
 use shared::source::split::{has_table_name, next_split, parse_split};
 use shared::source::{Reach, Source, empty_chunk};
 use submitter::sources::SourceUpload;
@@ -38,6 +39,13 @@ pub(super) async fn publish(
     let next = next_version(&draft.name, key, earlier, changes(draft), &split);
     // A text that is too long is refused before the files are read.
     next.check().map_err(SubmitError::Source)?;
+    let readers = NextReaders {
+        reach: Some(next.reach),
+        keep: Some(next.keep),
+        ..NextReaders::default()
+    };
+    check_consent(api, &draft.name, &readers, draft.consent).await?;
+
     sort_by_name(&mut files);
     let limits = api.status().limits;
     let limits = ServerLimits {
@@ -83,6 +91,29 @@ pub(super) async fn publish(
     Ok(newly_published(next, earlier))
 }
 
+/// Fails if the next version of the source `name` would do more than its owner has agreed to.
+pub(super) async fn check_consent(
+    api: &Api,
+    name: &str,
+    next: &NextReaders,
+    consent: Consent,
+) -> Result<(), PageError> {
+    let present = api.readership(name).await?;
+    if present.owner_key.is_some() && !consent.uses_own_name {
+        let detail = format!("you have published other data as {name} in the meantime");
+        return Err(PageError::new(ErrorCode::Refused, detail));
+    }
+    match present.opened_by(next) {
+        Some(versions) if consent.opens != Some(versions) => {
+            let detail = format!(
+                "{name} has changed in the meantime: this would give its {versions} more readers"
+            );
+            Err(PageError::new(ErrorCode::Refused, detail))
+        }
+        _ => Ok(()),
+    }
+}
+
 /// `earlier` is what was there before.
 fn newly_published(version: Source, earlier: Option<&Earlier>) -> Published {
     let lost_original = earlier.and_then(Earlier::lost_original);
@@ -120,10 +151,11 @@ fn changes(draft: &VersionDraft) -> Changes {
     } else {
         Reach::Readers
     };
+    let trimmed = |text: &str| text.trim().to_owned();
     Changes {
         reach: Some(reach),
-        title: Some(draft.title.trim().to_owned()),
-        about: Some(draft.about.trim().to_owned()),
+        title: draft.title.as_deref().map(trimmed),
+        about: draft.about.as_deref().map(trimmed),
         keep: draft.keep,
         ..Changes::default()
     }
@@ -166,8 +198,8 @@ mod tests {
     #[test]
     fn what_is_typed_is_read_without_the_spaces_around_it() {
         let draft = VersionDraft {
-            title: " Logs ".to_owned(),
-            about: "\n".to_owned(),
+            title: Some(" Logs ".to_owned()),
+            about: Some("\n".to_owned()),
             keep: Some(5),
             ..VersionDraft::default()
         };

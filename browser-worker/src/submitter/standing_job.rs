@@ -2,6 +2,7 @@
 
 use super::api::Api;
 use super::prepare::{of_arg, of_function};
+use super::publish::check_consent;
 use bytes::Bytes;
 use page_protocol::submit::{
     Cause, ErrorCode, OutputsDraft, PageError, StandingJobBounds, StandingJobDraft,
@@ -10,6 +11,7 @@ use shared::api::jobs::JobView;
 use shared::ids::StandingJobId;
 use shared::job::{Job, ReuseMode, SignedJob};
 use shared::source::next_version::Changes;
+use shared::source::readership::NextReaders;
 use shared::source::{Reach, Source};
 use shared::standing_job::PublishedAs;
 use shared::submitter::job_request::JobRequest;
@@ -119,10 +121,15 @@ async fn published_as(api: &Api, outputs: &OutputsDraft) -> Result<PublishedAs, 
     };
     let changes = Changes {
         reach: Some(reach),
+        keep: outputs.keep,
         ..Changes::default()
     };
     // The title of a source is public, and the form does not say that the job's would become so.
-    Ok(api.published_as(&outputs.name, changes, "").await?)
+    let published = api.published_as(&outputs.name, changes, "").await?;
+
+    let next = NextReaders::of_standing_job(&published);
+    check_consent(api, &outputs.name, &next, outputs.consent).await?;
+    Ok(published)
 }
 
 /// The bounds for a standing job that begins with the `newest` version.

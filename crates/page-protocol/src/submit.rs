@@ -38,7 +38,7 @@ pub use shared::submitter::reports::{
     Checked, DissentLine, FileFacts, FunctionReport, InputList, LikelyFault,
 };
 pub use sheet::SheetAnswer;
-pub use source::{Beginning, Permission, SourceRights, VersionDraft};
+pub use source::{Beginning, Consent, Permission, SourceRights, VersionDraft};
 pub use standing_job::{OutputsDraft, StandingJobBounds, StandingJobDraft};
 pub use table::{ColumnKind, ResultTable, RowsPage, RowsQuery, TableExport};
 pub use tool_command::{ShellError, ToolCommand, tool_name};

@@ -31,10 +31,10 @@ fn a_job_is_posted_cancelled_in_thought_and_downloaded_by_keyboard_alone() {
     at(&browser, "#open-share", Key::Enter);
     browser.until_has("#close-share:focus");
     at(&browser, "#share", Key::Enter);
-    browser.until_has("#link-sees");
+    browser.until_has("#audience [data-who=link]");
     browser.until_has("#share-dialog :focus");
     at(&browser, "#unshare", Key::Enter);
-    browser.until_gone("#link-sees");
+    browser.until_gone("#audience [data-who=link]");
     browser.key(Key::Escape);
     browser.until_has("#open-share:focus");
 

@@ -40,6 +40,7 @@ fn the_page_of_a_job_runs_its_failed_tasks_again_and_shows_one_whole_result() {
     browser.set_width(1280);
 
     browser.fill("#again-output", "much");
+    browser.until_text("#again-audience [data-who=everybody]", "no public page");
     browser.click("#again-post");
     browser.until_text("[aria-labelledby=again] [role=alert]", "is not a size");
     assert_eq!(cluster.job(&job).subsets, []);

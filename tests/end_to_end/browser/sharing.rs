@@ -78,7 +78,7 @@ fn share_says_that_the_data_has_expired_and_its_link_shows_no_result() {
     owner.click("#open-share");
     owner.until_text("#share-expired", "only while a copy remains");
     owner.click("#share");
-    owner.until_has("#link-sees");
+    owner.until_has("#audience [data-who=link]");
     owner.assert_state_is_in_order("share-expired-en");
     let colleague = Browser::start_at(&owner.value("#job-link"));
     colleague.expect_on_console("Failed to load resource");

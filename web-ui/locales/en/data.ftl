@@ -46,7 +46,6 @@ data-key = Your key
 data-lacks-files = Choose the files to publish.
 data-lacks-key = Create a key first.
 data-lacks-key-file = Save your key file first.
-data-public = The title, description and size are public and stay on the ledger permanently. Volunteers can see the data that they work on.
 data-reading = Reading the files…
 data-uploading = Uploading: { $done } of { $total }
 data-recording = Upload complete. Recording it in the ledger…

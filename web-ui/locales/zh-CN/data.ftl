@@ -42,7 +42,6 @@ data-key = 您的密钥
 data-lacks-files = 请选择要发布的文件。
 data-lacks-key = 请先生成密钥。
 data-lacks-key-file = 请先保存密钥文件。
-data-public = 标题、说明和大小是公开的，并永久保存在账本中。志愿者能看到他们所计算的数据。
 data-reading = 正在读取文件…
 data-uploading = 正在上传：{ $done } / { $total }
 data-recording = 已全部上传，正在记入账本…

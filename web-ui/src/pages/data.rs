@@ -19,7 +19,6 @@ use crate::shell::page_title::PageTitle;
 use crate::texts::use_texts;
 use followed::use_followed_sources;
 use page_protocol::requests::data::Published;
-use page_protocol::submit::VersionDraft;
 use shared::api::Page;
 use shared::api::sources::SourceView;
 use yew::prelude::*;
@@ -77,7 +76,7 @@ pub(crate) fn DataPage() -> Html {
                 <section class="panel" aria-labelledby="publish-heading">
                     <h2 id="publish-heading">{ texts.say("data-publish") }</h2>
                     <p>{ texts.say("data-publish-what") }</p>
-                    <Publish draft={VersionDraft::default()} {on_published} />
+                    <Publish {on_published} />
                 </section>
             }
             if !own.is_empty() {

@@ -15,7 +15,7 @@ use crate::components::data::{
     combine::Combine,
     content::Content,
     copies::Copies,
-    facts::{SourceFacts, is_for_everybody},
+    facts::SourceFacts,
     publish::Publish,
     readers::{AccessRequests, Readers},
     sources::title,
@@ -29,7 +29,6 @@ use crate::components::icon::{IconName, state_mark};
 use crate::components::job::verdict::{explanation, message, renewal};
 use crate::components::standing_job::begin::BeginStanding;
 use crate::components::submit::key::use_key;
-use crate::components::submit::workbooks::keeps_bytes;
 use crate::followed::use_followed;
 use crate::polling::Changes;
 use crate::route::Route;
@@ -37,8 +36,7 @@ use crate::shell::page_title::PageTitle;
 use crate::submitter::form::KeyCard;
 use crate::texts::{Texts, use_texts};
 use answers::{Answers, use_answers};
-use page_protocol::requests::data::SourceAction;
-use page_protocol::submit::VersionDraft;
+use page_protocol::requests::data::{Published, SourceAction};
 use records::{ListPages, Records, use_records};
 use shared::api::verdict::{Remedy, Verdict};
 use yew::prelude::*;
@@ -201,17 +199,18 @@ fn Shown(props: &ShownProps) -> Html {
         .source
         .verdict()
         .is_some_and(|verdict| verdict.is_wrong());
-    let draft = VersionDraft {
-        name: name.clone(),
-        title: version.title.clone(),
-        about: if records.is_taken_down() {
-            String::new()
-        } else {
-            version.about.clone()
-        },
-        everybody: is_for_everybody(version),
-        ..VersionDraft::default()
+    let navigator = use_navigator().expect("every page is drawn inside the router");
+    let on_published = {
+        let name = name.clone();
+        on_change.reform(move |published: Published| {
+            if published.name != name {
+                navigator.push(&Route::Source {
+                    name: published.name,
+                });
+            }
+        })
     };
+    let kept = records.source.kept();
     let turn = |change: fn(&mut ListPages, String)| {
         let pages = pages.clone();
         Callback::from(move |token: String| {
@@ -237,7 +236,7 @@ fn Shown(props: &ShownProps) -> Html {
                 <ErrorBox {error} is_final=true />
             }
             if needs_permission && is_own {
-                <AccessRequests name={name.clone()} requests={rights.map(|rights| rights.requests.clone()).unwrap_or_default()} on_decide={on_act.clone()} />
+                <AccessRequests name={name.clone()} {kept} requests={rights.map(|rights| rights.requests.clone()).unwrap_or_default()} on_decide={on_act.clone()} />
             }
             { behind_warning(&texts, &records.source) }
             if !is_wrong {
@@ -254,7 +253,7 @@ fn Shown(props: &ShownProps) -> Html {
             <Uses page={records.jobs.clone()} token={records.pages.jobs.clone()} {own_key}
                 on_turn={turn(|pages, token| pages.jobs = token)} />
             <Copies source={records.source.clone()} />
-            <Readers name={name.clone()} readers={records.readers.readers.clone()} {is_own} {needs_permission}
+            <Readers name={name.clone()} {kept} readers={records.readers.readers.clone()} {is_own} {needs_permission}
                 granted={rights.map(|rights| rights.granted.clone()).unwrap_or_default()} on_decide={on_act.clone()} />
             if is_own {
                 <section class="panel" aria-labelledby="publish-heading">
@@ -262,7 +261,7 @@ fn Shown(props: &ShownProps) -> Html {
                     if records.source.written_by.is_some() {
                         <p class="notice" id="written-by">{ texts.say("data-written-by") }</p>
                     }
-                    <Publish {draft} kept_bytes={keeps_bytes(&version.split)} on_published={on_change.reform(drop)} />
+                    <Publish newest={version.clone()} {on_published} />
                 </section>
             }
             <div>

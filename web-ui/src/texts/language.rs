@@ -38,7 +38,7 @@ macro_rules! later_files {
         files!(
             $folder, "submit", "job", "again", "jobs", "data", "standing", "entry", "status",
             "storage", "me", "help", "admin", "study", "editor", "sheet", "policy", "waiting",
-            "ledger", "project", "types", "access"
+            "ledger", "project", "types", "audience", "access"
         )
     };
 }

@@ -7,7 +7,7 @@ use fluent_syntax::parser::parse;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Source files whose code is only in later parts of the module, by how their names begin.
-const LATER: [&str; 26] = [
+const LATER: [&str; 27] = [
     "pages/project",
     "pages/stud",
     "components/study",
@@ -18,6 +18,7 @@ const LATER: [&str; 26] = [
     "pages/me",
     "pages/programs",
     "pages/team",
+    "components/audience",
     "components/data",
     "components/facts",
     "components/job",

@@ -10,8 +10,9 @@ use crate::submitter::split_cache::SplitCache;
 use crate::submitter::standing_job::{begin, renew};
 use page_protocol::call::Attachment;
 use page_protocol::requests::data::{
-    CountAccessRequests, Download, DownloadVersion, GetChain, GetRights, ListStandingJobs,
-    PreviewVersion, PublishVersion, ReduceVersion, Reduced, SourceAction, StandingJobAction,
+    CountAccessRequests, Download, DownloadVersion, GetChain, GetReadership, GetRights,
+    ListStandingJobs, PreviewVersion, PublishVersion, ReduceVersion, Reduced, SourceAction,
+    StandingJobAction,
 };
 use page_protocol::submit::SourceRights;
 use std::collections::BTreeSet;
@@ -19,6 +20,7 @@ use std::rc::Rc;
 
 pub(super) fn add_handlers(router: &mut Router, page: &Rc<DataPage>) {
     router.on(page, DataPage::get_rights);
+    router.on(page, DataPage::get_readership);
     router.on(page, DataPage::act_on_source);
     router.on(page, DataPage::count_access_requests);
     router.on(page, DataPage::get_chain);
@@ -57,6 +59,10 @@ impl DataPage {
             rights.access = Some(api.source_access(&name).await?);
         }
         Ok(rights)
+    }
+
+    async fn get_readership(&self, GetReadership { name }: GetReadership) -> Answer<GetReadership> {
+        Ok(self.account.api().await?.readership(&name).await?)
     }
 
     async fn act_on_source(&self, action: SourceAction) -> Answer<SourceAction> {

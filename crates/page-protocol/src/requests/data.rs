@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use shared::api::chain::ChainView;
 use shared::api::standing_jobs::StandingJobView;
 use shared::ids::{SourceId, StandingJobId, SubmitterKey};
+use shared::source::readership::Readership;
 
 /// Asks what the key may do with a source.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -18,6 +19,13 @@ pub struct GetRights {
     pub is_own: bool,
 }
 request!(GetRights -> SourceRights);
+
+/// Asks who can read the source with this name now. The name may be free.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GetReadership {
+    pub name: String,
+}
+request!(GetReadership -> Readership);
 
 /// Something that the key signs about a source.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

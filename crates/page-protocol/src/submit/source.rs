@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 use shared::api::sources::{AccessRequestView, SourceAccess};
 use shared::ids::{DAY_MS, UnixMs};
 use shared::source::Grant;
+use shared::source::readership::Versions;
 use tables::{Record, Table};
 
 /// How long a key may read a source.
@@ -33,9 +34,10 @@ impl Permission {
 pub struct VersionDraft {
     /// Name of the source.
     pub name: String,
-    pub title: String,
-    /// What the data is.
-    pub about: String,
+    /// `None` leaves the title as it was.
+    pub title: Option<String>,
+    /// What the data is. `None` leaves that as it was.
+    pub about: Option<String>,
     /// Whether everybody may read the source, and not only the keys that its owner lets in.
     pub everybody: bool,
     /// How the files are cut. If it is empty,
@@ -43,6 +45,17 @@ pub struct VersionDraft {
     pub split: String,
     /// How many versions stay readable, this one included. `None` leaves that as it was.
     pub keep: Option<u16>,
+    pub consent: Consent,
+}
+
+/// What an owner has agreed to in a form. The worker compares it with the server's present state,
+/// which may have changed since the form has shown it.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Consent {
+    /// Whether the name may be that of a source which the key has published before.
+    pub uses_own_name: bool,
+    /// The earlier versions that may get more readers.
+    pub opens: Option<Versions>,
 }
 
 /// What a key may do with a source.

@@ -1,5 +1,6 @@
 //! Standing jobs, as the user describes them in a form.
 
+use super::Consent;
 use serde::{Deserialize, Serialize};
 use shared::ids::{DAY_MS, JobId, UnixMs};
 
@@ -34,6 +35,9 @@ pub struct OutputsDraft {
     pub name: String,
     /// Whether everybody may read it, and not only the keys that its owner lets in.
     pub everybody: bool,
+    /// How many versions stay readable. `None` leaves that as it was.
+    pub keep: Option<u16>,
+    pub consent: Consent,
 }
 
 impl StandingJobBounds {

@@ -83,6 +83,11 @@ fn what_a_page_asks_is_read_back() {
         publishes: Some(OutputsDraft {
             name: "counts".into(),
             everybody: true,
+            keep: Some(2),
+            consent: crate::submit::Consent {
+                uses_own_name: true,
+                opens: shared::source::readership::Versions::between(1, 2),
+            },
         }),
     })));
     assert_read_back(&SetListing {

@@ -147,11 +147,11 @@ fn a_visitor_with_the_link_sees_the_result_until_it_is_taken_back() {
     let owner = owner_of(&cluster, &job);
     let result = owner.result_of(&job);
     owner.click("#open-share");
-    owner.until_text("#public-sees", "no public page");
-    assert!(!owner.has("#link-sees"));
+    owner.until_text("#audience [data-who=everybody]", "no public page");
+    assert!(!owner.has("#audience [data-who=link]"));
     owner.fill("#link-days", "7");
     owner.click("#share");
-    owner.until_text("#link-sees", "Until ");
+    owner.until_text("#audience [data-who=link]", "Until ");
     let link = owner.until("there is a link", |owner| {
         let value = "return document.querySelector('#job-link')?.value ?? null";
         let link = owner.script(value, &json!([]));
@@ -163,7 +163,7 @@ fn a_visitor_with_the_link_sees_the_result_until_it_is_taken_back() {
         owner.click("#close-share");
         owner.press(language);
         owner.click("#open-share");
-        owner.until_has("#link-sees");
+        owner.until_has("#audience [data-who=link]");
         owner.assert_state_is_in_order(name);
     }
 
@@ -235,14 +235,14 @@ fn everybody_sees_the_progress_and_once_the_submitter_wants_it_the_result() {
     let owner = owner_of(&cluster, &job);
     owner.until_has("#result-ready");
     owner.click("#open-share");
-    owner.until_text("#public-sees", "purpose and progress.");
+    owner.until_text("#audience [data-who=everybody]", "purpose and progress.");
     owner.opens_all_details();
     owner.fill("#face-title", "");
     owner.until_has("#publish-face:disabled");
     owner.fill("#face-title", "Words of a novel");
     owner.click("#shown-result");
     owner.click("#publish-face");
-    owner.until_text("#public-sees", "progress, result");
+    owner.until_text("#audience [data-who=everybody]", "progress, result");
     owner.until_text("h1", "Words of a novel");
     // Nothing more is asked about a job that has ended.
     visitor.reload();

@@ -204,6 +204,7 @@ fn creates_a_project_with_a_job(owner: &Browser, cluster: &Cluster) -> String {
     owner.fill("#project-purpose", &PURPOSE.repeat(3));
     owner.fill("#project-by", "Forest Lab");
     owner.fill("#project-name", "owls");
+    owner.until_text("#project-audience", "on the project’s page");
     owner.click("#save-project");
     owner.until_text("#risk", "Nobody takes this project");
     owner.press("Add a job");
@@ -224,11 +225,15 @@ fn creates_a_project_with_a_job(owner: &Browser, cluster: &Cluster) -> String {
         owner.until_count("#of-project", links);
         owner.until_text("#face-state", "Saved");
     }
-    owner.until_text("#public-sees", "listed in the project owls");
+    owner.until_text(
+        "#audience [data-who=everybody]",
+        "listed in the project owls",
+    );
     owner.click("#close-share");
     owner.click("#of-project a");
 
     owner.fill("#update", "<i>Ready</i>: https://example.org/owls.");
+    owner.until_text("#update-audience", "Everybody");
     owner.click("#post-update");
     owner.until_text("#updates", "<i>Ready</i>");
     owner.click("#edit-project summary");

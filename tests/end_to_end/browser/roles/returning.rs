@@ -35,7 +35,7 @@ fn a_returning_submitter_checks_a_job_and_goes_on_with_it() {
     owner.click("#inputs-link");
     owner.click("#apply-readers");
     let link = super::value(&owner, "#inputs-address");
-    owner.until_text("#inputs-link-sees", "All inputs");
+    owner.until_text("#audience [data-who=inputs]", "All inputs");
     owner.assert_state_is_in_order("job-inputs-shared-en");
     let colleague = Browser::start_at(&link);
     runs_task(&colleague, 0, "10 km");

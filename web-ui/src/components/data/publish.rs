@@ -1,7 +1,10 @@
 //! Publishes files as the next version of a source.
 
+mod fields;
 mod publication;
 
+use super::destination::{Plan, use_destination};
+use crate::components::audience::{Audience, Subject};
 use crate::components::bytes::bytes;
 use crate::components::error::ErrorBox;
 use crate::components::file_button::FileButton;
@@ -9,28 +12,28 @@ use crate::components::ledger::joined;
 use crate::components::short::short;
 use crate::components::submit::files::files_summary;
 use crate::components::submit::key::{Key, use_key};
+use crate::components::submit::secrets::use_secret_check;
 use crate::components::submit::workbooks::{Tables, keeps_bytes, use_workbooks};
-use crate::components::submit::{chosen_files, file_facts, input_value};
+use crate::components::submit::{chosen_files, file_facts};
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
+use fields::{Entered, editor, fields};
 use page_protocol::call::{Attachment, ByteProgress};
 use page_protocol::requests::data::{PublishVersion, Published};
 use page_protocol::submit::{FileFacts, VersionDraft};
 use publication::{Progress, use_publication};
+use shared::api::sources::VersionView;
 use shared::program::is_program_name;
-use shared::source::split::DEFAULT_SPLIT_TEXT;
-use shared::source::{KEEP_ALL, MAX_TITLE_BYTES};
+use shared::source::Reach;
 use web_sys::File;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct PublishProps {
-    /// What the form begins with. Without a name, the form asks for one.
-    pub(crate) draft: VersionDraft,
-    /// Whether the version before has its files unchanged. So has the next, unless a split is typed.
+    /// The version that the form continues. Without one, the form is for new data.
     #[prop_or_default]
-    pub(crate) kept_bytes: bool,
+    pub(crate) newest: Option<VersionView>,
     pub(crate) on_published: Callback<Published>,
 }
 
@@ -39,7 +42,7 @@ pub(crate) struct PublishProps {
 pub(crate) fn Publish(props: &PublishProps) -> Html {
     let texts = use_texts();
     let card = use_key();
-    let draft = use_state(|| props.draft.clone());
+    let entered = use_state(Entered::default);
     let files = use_state(Vec::<File>::new);
     let (progress, begin) = use_publication();
     let on_published = props.on_published.clone();
@@ -48,9 +51,39 @@ pub(crate) fn Publish(props: &PublishProps) -> Html {
             on_published.emit(published.clone());
         }
     });
+
+    // A name that the user has entered begins new data.
+    let continued = props.newest.as_ref().filter(|_| entered.name.is_none());
+    let mut shown = (*entered).clone();
+    if let Some(newest) = &props.newest {
+        shown = shown.or_texts_of(newest);
+    }
+    let name = match continued {
+        Some(newest) => newest.name.clone(),
+        None => entered.name.clone().unwrap_or_default(),
+    };
+    let destination = use_destination(Plan {
+        name: name.clone(),
+        reach: match continued {
+            Some(_) => entered.reach,
+            None => Some(entered.reach.unwrap_or(Reach::Readers)),
+        },
+        keep: entered.keep,
+        is_new_data: continued.is_none(),
+        is_running: progress.is_running(),
+        on_new_name: editor(&entered, |entered, ()| entered.name = Some(String::new())),
+    });
+    let next = destination.next.as_ref();
+    let present_reach = continued.map(|newest| newest.reach);
+    shown.reach = next
+        .map(|next| next.reach)
+        .or(shown.reach)
+        .or(present_reach);
+
     let set_files = files.setter();
-    let is_unchanged = match draft.split.trim() {
-        "" => props.kept_bytes,
+    let is_unchanged = match entered.split.trim() {
+        // If the version before has its files unchanged, so has the next one.
+        "" => continued.is_some_and(|newest| keeps_bytes(&newest.split)),
         typed => keeps_bytes(typed),
     };
     let on_ready = Callback::from(move |tables: Tables| set_files.set(tables.files));
@@ -64,20 +97,36 @@ pub(crate) fn Publish(props: &PublishProps) -> Html {
         multiple: true,
         ..FileButton::default()
     };
+    let secrets = use_secret_check((*files).clone());
+    let files = secrets.files;
     let chosen: Vec<_> = files.iter().map(file_facts).collect();
+    let draft = match (next, &destination.consent) {
+        (Some(next), Ok(consent)) => Some(VersionDraft {
+            name: name.clone(),
+            title: shown.title.clone(),
+            about: shown.about.clone(),
+            everybody: next.reach == Reach::Everybody,
+            split: shown.split.clone(),
+            keep: next.keep,
+            consent: *consent,
+        }),
+        _ => None,
+    };
     let publish = {
-        let draft = draft.clone();
         let files = files.clone();
-        begin.reform(move |event: SubmitEvent| {
+        Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            PublishVersion {
-                draft: (*draft).clone(),
-                files: Attachment::list(files.iter().cloned()),
+            if let Some(draft) = draft.clone() {
+                let files = Attachment::list(files.iter().cloned());
+                begin.emit(PublishVersion { draft, files });
             }
         })
     };
-    let lacks = if !is_program_name(&draft.name) {
+
+    let lacks = if !is_program_name(&name) {
         texts.say("data-name-rule")
+    } else if let Some(lacks) = secrets.lacks {
+        lacks
     } else if files.is_empty() {
         texts.say("data-lacks-files")
     } else if card.key.is_none() {
@@ -85,7 +134,7 @@ pub(crate) fn Publish(props: &PublishProps) -> Html {
     } else if !card.has_saved_key() {
         texts.say("data-lacks-key-file")
     } else {
-        String::new()
+        destination.consent.err().unwrap_or_default()
     };
     html! {
         <form class="stack" onsubmit={publish} id="publish">
@@ -96,12 +145,16 @@ pub(crate) fn Publish(props: &PublishProps) -> Html {
                 }
             </div>
             { workbooks.view.unwrap_or_default() }
+            { secrets.view }
             { file_notes(&texts, &chosen) }
-            { fields(&texts, &draft, props.draft.name.is_empty()) }
-            <p class="note">{ texts.say("data-public") }</p>
+            { fields(&texts, &shown, &entered, continued.is_none().then_some(destination.name_field)) }
+            { destination.questions }
             if card.needs_key() {
                 <h3>{ texts.say("data-key") }</h3>
                 <Key card={card.clone()} />
+            }
+            if let Some(next) = destination.next {
+                <Audience id="publish-audience" of={Subject::Version(next)} />
             }
             <button id="publish-now" class="primary" disabled={!lacks.is_empty() || progress.is_running()} aria-describedby="publish-lacks">
                 { texts.say("data-publish-now") }
@@ -124,76 +177,6 @@ fn file_notes(texts: &Texts, files: &[FileFacts]) -> Html {
     let changes = texts.say_with("submit-input-empty", [("files", files.into())]);
     let words = texts.say_with("submit-input-changes", [("changes", changes.into())]);
     html! { <p class="note input-note">{ words }</p> }
-}
-
-fn fields(texts: &Texts, draft: &UseStateHandle<VersionDraft>, asks_name: bool) -> Html {
-    let edit = |change: fn(&mut VersionDraft, String)| {
-        let state = draft.clone();
-        Callback::from(move |event: InputEvent| {
-            let mut edited = (*state).clone();
-            change(&mut edited, input_value(&event));
-            state.set(edited);
-        })
-    };
-    let reach = |everybody: bool, said: String| {
-        let state = draft.clone();
-        let choose = Callback::from(move |_: Event| {
-            let mut edited = (*state).clone();
-            edited.everybody = everybody;
-            state.set(edited);
-        });
-        html! {
-            <label class="choice">
-                <input type="radio" name="reach" checked={draft.everybody == everybody} onchange={choose} />
-                <span>{ said }</span>
-            </label>
-        }
-    };
-    let keep = {
-        let state = draft.clone();
-        Callback::from(move |keep: Option<u16>| {
-            let mut edited = (*state).clone();
-            edited.keep = keep;
-            state.set(edited);
-        })
-    };
-    html! {
-        <>
-            if asks_name {
-                <div class="field">
-                    <label for="data-name">{ texts.say("data-name") }</label>
-                    <input id="data-name" type="text" maxlength="40" value={draft.name.clone()}
-                        oninput={edit(|draft, name| draft.name = name)} spellcheck="false" autocomplete="off" />
-                </div>
-            }
-            <div class="field">
-                <label for="data-title">{ texts.say("entry-title") }</label>
-                <input id="data-title" type="text" maxlength={MAX_TITLE_BYTES.to_string()} value={draft.title.clone()}
-                    oninput={edit(|draft, title| draft.title = title)} />
-            </div>
-            <div class="field">
-                <label for="data-about">{ texts.say("entry-about") }</label>
-                <textarea id="data-about" rows="2" value={draft.about.clone()} oninput={edit(|draft, about| draft.about = about)} />
-            </div>
-            <fieldset>
-                <legend>{ texts.say("entry-reach") }</legend>
-                { reach(false, texts.say("data-reach-readers")) }
-                { reach(true, texts.say("data-reach-everybody")) }
-            </fieldset>
-            <details>
-                <summary>{ texts.say("data-more-settings") }</summary>
-                <div class="stack">
-                    <Keep keep={draft.keep} on_choose={keep} />
-                    <div class="field">
-                        <label for="data-split">{ texts.say("entry-split") }</label>
-                        <input id="data-split" type="text" value={draft.split.clone()} placeholder={DEFAULT_SPLIT_TEXT}
-                            oninput={edit(|draft, split| draft.split = split)} spellcheck="false" autocomplete="off" aria-describedby="data-split-note" />
-                        <span id="data-split-note" class="note">{ texts.say("data-split-what") }</span>
-                    </div>
-                </div>
-            </details>
-        </>
-    }
 }
 
 fn render(texts: &Texts, progress: &Progress) -> Html {
@@ -230,37 +213,5 @@ fn render(texts: &Texts, progress: &Progress) -> Html {
                 <PageLink to={Route::Source { name: id.clone() }}><code title={id.clone()}>{ short(&id) }</code></PageLink>
             }
         </p>
-    }
-}
-
-/// Numbers of versions that are offered. The command line takes any.
-const OFFERED: [u16; 6] = [1, 2, 5, 10, 30, 100];
-
-#[derive(Properties, PartialEq)]
-struct KeepProps {
-    /// `None` leaves it as it was.
-    keep: Option<u16>,
-    on_choose: Callback<Option<u16>>,
-}
-
-/// Chooses how many versions of a source stay readable.
-#[component]
-fn Keep(KeepProps { keep, on_choose }: &KeepProps) -> Html {
-    let texts = use_texts();
-    let choose = on_choose.reform(|event: InputEvent| input_value(&event).parse::<u16>().ok());
-    let option = |offered: u16| {
-        let words = texts.say_with("data-keep-newest", [("count", offered.into())]);
-        html! { <option value={offered.to_string()} selected={*keep == Some(offered)}>{ words }</option> }
-    };
-    html! {
-        <div class="field">
-            <label for="data-keep">{ texts.say("entry-keep") }</label>
-            <select id="data-keep" oninput={choose} aria-describedby="data-keep-note">
-                <option value="" selected={keep.is_none()}>{ texts.say("data-keep-before") }</option>
-                <option value={KEEP_ALL.to_string()} selected={*keep == Some(KEEP_ALL)}>{ texts.say("data-keep-all") }</option>
-                { for OFFERED.into_iter().map(option) }
-            </select>
-            <span id="data-keep-note" class="note">{ texts.say("data-keep-what") }</span>
-        </div>
     }
 }

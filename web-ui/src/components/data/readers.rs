@@ -1,6 +1,6 @@
 //! Keys that may read a source. Its owner can take a permission back, and let others in.
 
-use super::take_down::DecisionProps;
+use crate::components::audience::{Audience, Subject};
 use crate::components::short::short;
 use crate::components::submit::store_input;
 use crate::texts::use_texts;
@@ -8,12 +8,15 @@ use page_protocol::requests::data::SourceAction;
 use page_protocol::submit::Permission;
 use shared::api::sources::{AccessRequestView, ReaderView};
 use shared::ids::SubmitterKey;
+use shared::source::readership::Versions;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ReadersProps {
     /// Name of the source.
     pub(crate) name: String,
+    /// The versions that a reader gets.
+    pub(crate) kept: Option<Versions>,
     pub(crate) readers: Vec<ReaderView>,
     /// What readers wrote when they asked. Only the owner has this.
     pub(crate) granted: Vec<AccessRequestView>,
@@ -66,7 +69,7 @@ pub(crate) fn Readers(props: &ReadersProps) -> Html {
                 }
             }
             if lets_in {
-                <LetIn name={props.name.clone()} on_decide={props.on_decide.clone()} />
+                <LetIn name={props.name.clone()} kept={props.kept} on_decide={props.on_decide.clone()} />
             }
         </section>
     }
@@ -76,6 +79,8 @@ pub(crate) fn Readers(props: &ReadersProps) -> Html {
 pub(crate) struct AccessRequestsProps {
     /// Name of the source.
     pub(crate) name: String,
+    /// The versions that a reader gets.
+    pub(crate) kept: Option<Versions>,
     /// Newest first, as the server sends them.
     pub(crate) requests: Vec<AccessRequestView>,
     /// Gets the owner's decisions.
@@ -125,6 +130,9 @@ pub(crate) fn AccessRequests(props: &AccessRequestsProps) -> Html {
         <section class="stack" aria-labelledby="wishes-heading">
             <h2 id="wishes-heading">{ texts.say("data-wishes") }</h2>
             { days }
+            if let Some(kept) = props.kept {
+                <Audience id="wishes-audience" of={Subject::Access(kept)} />
+            }
             <ul class="tight" role="list" id="wishes">{ for cards }</ul>
         </section>
     }
@@ -142,9 +150,23 @@ fn allow(name: &str, on_decide: &Callback<SourceAction>) -> Callback<(SubmitterK
     )
 }
 
+#[derive(Properties, PartialEq)]
+struct LetInProps {
+    /// Name of the source.
+    name: String,
+    kept: Option<Versions>,
+    on_decide: Callback<SourceAction>,
+}
+
 /// Form for a key that somebody has sent to the owner.
 #[component]
-fn LetIn(DecisionProps { name, on_decide }: &DecisionProps) -> Html {
+fn LetIn(
+    LetInProps {
+        name,
+        kept,
+        on_decide,
+    }: &LetInProps,
+) -> Html {
     let texts = use_texts();
     let typed = use_state(String::new);
     let (permission, days) = use_days("reader-days");
@@ -173,6 +195,9 @@ fn LetIn(DecisionProps { name, on_decide }: &DecisionProps) -> Html {
                 <span id="reader-key-what" class="note">{ texts.say("data-reader-key-what") }</span>
             </div>
             { days }
+            if let Some(kept) = *kept {
+                <Audience id="let-in-audience" of={Subject::Access(kept)} />
+            }
             <button id="let-in-now" disabled={choice.is_none()}>{ texts.say("data-let-in") }</button>
         </form>
     }

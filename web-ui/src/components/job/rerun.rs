@@ -1,6 +1,7 @@
 //! Reruns: runs failed tasks of a job again with other limits. Links jobs with their reruns.
 
 use super::known::JobUpdateProps;
+use crate::components::audience::PostedJobAudience;
 use crate::components::bytes::bytes;
 use crate::components::error::ErrorBox;
 use crate::components::fuel::instructions;
@@ -37,8 +38,10 @@ pub(crate) fn Reruns(JobUpdateProps { update }: &JobUpdateProps) -> Html {
         .map_or(update.view.limits, |job| job.limits);
     let failed = update.without_output();
     let (lacking, offered) = (update.lacking, update.offered);
-    let form =
-        html! { <Form key={update.subsets.len()} {failed} {lacking} limits={last} {offered} /> };
+    let audience = html! { <PostedJobAudience id="again-audience" update={update.clone()} /> };
+    let form = html! {
+        <Form key={update.subsets.len()} {failed} {lacking} limits={last} {offered} {audience} />
+    };
     html! {
         <section class="stack" aria-labelledby="again">
             <h2 id="again">{ texts.say("again-heading") }</h2>
@@ -91,6 +94,8 @@ struct FormProps {
     limits: Limits,
     /// The coordinator's limits.
     offered: ServerLimits,
+    /// Who will read the new results.
+    audience: Html,
 }
 
 /// Form for the new limits. Those that were too low are raised, and the form says so.
@@ -177,6 +182,7 @@ fn Form(props: &FormProps) -> Html {
             if raised.memory_pages > last.memory_pages || raised.wall_ms > last.wall_ms {
                 <p id="again-excludes" class="note">{ texts.say("again-excludes") }</p>
             }
+            { props.audience.clone() }
             <div class="row">
                 <button type="submit" id="again-post" class="primary" disabled={is_posting}>{ texts.say("again-post") }</button>
                 if is_posting {

@@ -1,18 +1,18 @@
 //! The Share dialog: who can see what of a job, and the forms that change it.
 
-mod audience;
-mod expiry;
+pub(crate) mod expiry;
 mod inputs;
 mod link;
 mod visibility;
 
+use crate::components::audience::{Audience, JobSharing, Subject};
 use crate::components::error::ErrorBox;
 use crate::components::events::{call, on_toggle};
 use crate::components::shared_outputs::shared_outputs;
 use crate::route::Route;
 use crate::submitter::output_preview::preview_output;
 use crate::submitter::use_requests;
-use crate::texts::use_texts;
+use crate::texts::{Texts, use_texts};
 use inputs::InputSharing;
 use link::LinkForm;
 use page_protocol::requests::job::{InputAccess, Link};
@@ -72,36 +72,69 @@ fn Content(props: &ShareProps) -> Html {
     use_effect_with(has_link, move |_| get_inputs.emit(()));
     let (update, id) = (&props.update, props.update.view.job_id);
     let page = format!("{}{}", props.address, Route::Job { id }.to_path());
-    let shown = update
-        .listing
-        .as_ref()
-        .map_or(Shown::Nothing, |listing| listing.shown);
+
+    // A list that lacks a working link would mislead, so it needs both answers.
+    let sharing = match (&link.answer, inputs.answer.as_deref()) {
+        (Some(link), Some((_, inputs))) => Some(JobSharing {
+            project: props.project.clone(),
+            ..JobSharing::of(update, link, inputs)
+        }),
+        _ => None,
+    };
+    let listing = update.listing.as_ref();
+    let is_public = listing.is_some_and(|listing| listing.shown == Shown::Result);
+    // Outputs that were computed here are not on the server.
+    let first_output = match update.verdict.evidence.computed_here {
+        0 => preview_output(&update.first_output),
+        _ => String::new(),
+    };
     html! {
         <div class="stack">
-            <LinkForm page={page.clone()} link={link.answer.as_deref().cloned()} error={link.error.clone()} on_change={ask_link} />
-            { shared_outputs(&texts, &preview_output(&update.first_output)) }
-            <h3>{ texts.say("job-audience") }</h3>
+            if let Some(reason) = why_others_see_no_result(&texts, update) {
+                <p class="notice" id="share-no-result">{ reason }</p>
+            }
+            <LinkForm page={page.clone()} source={update.source.clone()} link={link.answer.as_deref().cloned()} error={link.error.clone()} on_change={ask_link} />
+            { shared_outputs(&texts, &first_output) }
             if update.view.outputs_expired {
                 <p class="notice" id="share-expired">{ texts.say("job-audience-expired") }</p>
             }
             if props.has_private_files {
                 <p class="notice" id="share-private-files">{ texts.say("job-audience-private-files") }</p>
             }
-            // A list that lacks a working link would mislead.
-            if let (Some(link), Some((_, inputs))) = (&link.answer, inputs.answer.as_deref()) {
-                { audience::list(&texts, shown, &props.project, link, inputs) }
+            if let Some(sharing) = sharing.clone() {
+                <Audience id="audience" of={Subject::Job(sharing)} />
             } else if link.error.is_none() && inputs.error.is_none() {
                 <p role="status">{ texts.say("job-loading") }</p>
             }
             <div>
-                <Visibility update={update.clone()} project={props.project.clone()} {on_recorded} />
+                <Visibility update={update.clone()} project={props.project.clone()} {sharing} {on_recorded} />
                 if let Some((list, shared)) = inputs.answer.as_deref().cloned() {
-                    <InputSharing {page} list={(!update.view.outputs_expired).then_some(list)} {shared} is_public={shown == Shown::Result} has_failed={inputs.error.is_some()} on_change={ask_inputs} />
+                    <InputSharing {page} list={(!update.view.outputs_expired).then_some(list)} {shared} {is_public} has_failed={inputs.error.is_some()} on_change={ask_inputs} />
                 }
                 if let Some(error) = inputs.error {
                     <ErrorBox {error} is_final=true />
                 }
             </div>
         </div>
+    }
+}
+
+/// `None` if those who may see the result get the same one as its owner.
+fn why_others_see_no_result(texts: &Texts, update: &JobUpdate) -> Option<String> {
+    let view = &update.view;
+    if update.verdict.evidence.computed_here > 0 {
+        Some(texts.say("job-share-computed-here"))
+    } else if update.verdict.is_wrong() {
+        Some(texts.say("job-share-wrong"))
+    } else if view.subsets.is_empty() && view.tasks.stored < view.task_count {
+        Some(texts.say_with(
+            "job-share-unfinished",
+            [
+                ("done", view.tasks.stored.into()),
+                ("count", view.task_count.into()),
+            ],
+        ))
+    } else {
+        None
     }
 }

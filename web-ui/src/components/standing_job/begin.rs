@@ -2,7 +2,10 @@
 
 use super::bounds::use_bounds;
 use crate::api::{self, Remote};
+use crate::components::audience::{Audience, Subject};
 use crate::components::compute::helped::program_name;
+use crate::components::data::destination::{Plan, use_destination};
+use crate::components::data::reach::reach_field;
 use crate::components::error::ErrorBox;
 use crate::components::events::on_toggle;
 use crate::components::submit::input_value;
@@ -18,6 +21,7 @@ use shared::api::Page;
 use shared::api::sources::SourceJob;
 use shared::ids::SubmitterKey;
 use shared::program::is_program_name;
+use shared::source::Reach;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -73,10 +77,8 @@ struct FormProps {
 fn Form(FormProps { name, jobs }: &FormProps) -> Html {
     let texts = use_texts();
     let chosen = use_state(|| None::<String>);
-    let outputs = use_state(|| OutputsDraft {
-        name: String::new(),
-        everybody: false,
-    });
+    let outputs_name = use_state(String::new);
+    let reach = use_state(|| Reach::Readers);
     let (bounds, fields) = use_bounds();
     let action = use_action();
     let state = action.state().clone();
@@ -84,14 +86,39 @@ fn Form(FormProps { name, jobs }: &FormProps) -> Html {
     let options: Vec<(AttrValue, AttrValue)> = options.collect();
     let first = options.first().map(|(id, _)| id.to_string());
     let value = (*chosen).clone().or(first).unwrap_or_default();
-    let publishes = Some((*outputs).clone()).filter(|outputs| !outputs.name.is_empty());
-    let wrong_name = match &publishes {
-        Some(outputs) if outputs.name == *name => Some(texts.say("standing-publishes-itself")),
-        Some(outputs) if !is_program_name(&outputs.name) => Some(texts.say("data-name-rule")),
+
+    let destination = use_destination(Plan {
+        name: (*outputs_name).clone(),
+        reach: Some(*reach),
+        keep: None,
+        is_new_data: false,
+        is_running: action.is_running(),
+        on_new_name: {
+            let setter = outputs_name.setter();
+            Callback::from(move |()| setter.set(String::new()))
+        },
+    });
+    let wrong_name = if *outputs_name == *name {
+        Some(texts.say("standing-publishes-itself"))
+    } else if !outputs_name.is_empty() && !is_program_name(&outputs_name) {
+        Some(texts.say("data-name-rule"))
+    } else {
+        None
+    };
+    let has_outputs = !outputs_name.is_empty() && wrong_name.is_none();
+    let next = destination.next.filter(|_| has_outputs);
+    let publishes = match (&next, &destination.consent) {
+        (Some(next), Ok(consent)) => Some(OutputsDraft {
+            name: (*outputs_name).clone(),
+            everybody: next.reach == Reach::Everybody,
+            keep: next.keep,
+            consent: *consent,
+        }),
         _ => None,
     };
+    let is_complete = outputs_name.is_empty() || publishes.is_some();
     let draft = match (value.parse(), bounds) {
-        (Ok(job), Some(bounds)) if wrong_name.is_none() => Some(StandingJobDraft {
+        (Ok(job), Some(bounds)) if is_complete => Some(StandingJobDraft {
             job,
             reads: name.clone(),
             bounds,
@@ -99,6 +126,7 @@ fn Form(FormProps { name, jobs }: &FormProps) -> Html {
         }),
         _ => None,
     };
+
     let is_ready = draft.is_some() && !action.is_running();
     let begin = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
@@ -110,6 +138,10 @@ fn Form(FormProps { name, jobs }: &FormProps) -> Html {
         let chosen = chosen.setter();
         Callback::from(move |id: String| chosen.set(Some(id)))
     };
+    let on_reach = {
+        let setter = reach.setter();
+        Callback::from(move |reach| setter.set(reach))
+    };
     html! {
         <form class="stack" id="standing-form" onsubmit={begin}>
             <div class="field">
@@ -117,60 +149,44 @@ fn Form(FormProps { name, jobs }: &FormProps) -> Html {
                 <Select id="standing-job" value={AttrValue::from(value)} {options} on_choose={choose} />
             </div>
             { fields }
-            { output_fields(&texts, &outputs, wrong_name) }
-            <button id="begin-now" class="primary" disabled={!is_ready}>{ texts.say("standing-begin-now") }</button>
+            { name_field(&texts, &outputs_name, wrong_name, destination.name_field) }
+            if has_outputs {
+                { reach_field(&texts, "outputs-reach", *reach, &on_reach) }
+                { destination.questions }
+            }
+            if outputs_name.is_empty() || next.is_some() {
+                <Audience id="standing-audience" of={Subject::StandingJob(next)} />
+            }
+            <button id="begin-now" class="primary" disabled={!is_ready} aria-describedby="standing-lacks">
+                { texts.say("standing-begin-now") }
+            </button>
+            <p id="standing-lacks" class="note" role="status">
+                if has_outputs { { destination.consent.err() } }
+            </p>
             { render(&texts, &state) }
         </form>
     }
 }
 
-/// Name of the source that gets the outputs, and who may read it. `wrong_name` says what is wrong
-/// with that name.
-fn output_fields(
+/// Name of the source that gets the outputs. `wrong_name` says what is wrong with it.
+fn name_field(
     texts: &Texts,
-    outputs: &UseStateHandle<OutputsDraft>,
+    name: &UseStateHandle<String>,
     wrong_name: Option<String>,
+    field: NodeRef,
 ) -> Html {
     let is_wrong = wrong_name.is_some();
     let what = wrong_name.unwrap_or_else(|| texts.say("standing-publishes-what"));
-    let rename = {
-        let state = outputs.clone();
-        Callback::from(move |event: InputEvent| {
-            let name = input_value(&event).trim().to_owned();
-            let everybody = state.everybody;
-            state.set(OutputsDraft { name, everybody });
-        })
-    };
-    let reach = |everybody: bool, said: String| {
-        let state = outputs.clone();
-        let choose = Callback::from(move |_: Event| {
-            let name = state.name.clone();
-            state.set(OutputsDraft { name, everybody });
-        });
-        html! {
-            <label class="choice">
-                <input type="radio" name="outputs-reach" checked={outputs.everybody == everybody} onchange={choose} />
-                <span>{ said }</span>
-            </label>
-        }
-    };
+    let setter = name.setter();
+    let rename = move |event: InputEvent| setter.set(input_value(&event).trim().to_owned());
     html! {
-        <>
-            <div class="field">
-                <label for="standing-publishes">{ texts.say("standing-publishes") }</label>
-                <input id="standing-publishes" type="text" maxlength="40" value={outputs.name.clone()} oninput={rename}
-                    spellcheck="false" autocomplete="off" aria-invalid={is_wrong.then_some("true")}
-                    aria-describedby="standing-publishes-what" />
-                <span id="standing-publishes-what" class="note">{ what }</span>
-            </div>
-            if !outputs.name.is_empty() {
-                <fieldset>
-                    <legend>{ texts.say("entry-reach") }</legend>
-                    { reach(false, texts.say("data-reach-readers")) }
-                    { reach(true, texts.say("data-reach-everybody")) }
-                </fieldset>
-            }
-        </>
+        <div class="field">
+            <label for="standing-publishes">{ texts.say("standing-publishes") }</label>
+            <input id="standing-publishes" type="text" maxlength="40" value={(**name).clone()} oninput={rename} ref={field}
+                spellcheck="false" autocomplete="off" aria-invalid={is_wrong.then_some("true")}
+                aria-describedby="standing-publishes-what" />
+            <span id="standing-publishes-what" class="note">{ what }</span>
+        </div>
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::bounds::use_bounds;
 use super::words::{newest_run, standing_problem, standing_runs, standing_state};
+use crate::components::audience::{Audience, NextVersion, Subject, use_readership};
 use crate::components::compute::helped::program_name;
 use crate::components::error::ErrorBox;
 use crate::components::focus::use_focus_after_press;
@@ -12,6 +13,7 @@ use crate::texts::{Texts, use_texts};
 use page_protocol::requests::data::{ListStandingJobs, StandingJobAction};
 use shared::api::standing_jobs::{StandingJobProblem, StandingJobState, StandingJobView};
 use shared::ids::{StandingJobId, SubmitterKey};
+use shared::standing_job::SignedStandingJob;
 use yew::prelude::*;
 
 /// Time between two requests, ms.
@@ -213,6 +215,7 @@ fn Renew(RenewProps { standing, on_act }: &RenewProps) -> Html {
             }
         })
     };
+    let audience = use_renewed_audience(standing);
     html! {
         <form class="stack" id="renew" onsubmit={renew}>
             <p>{ texts.say("standing-renew-what") }</p>
@@ -221,7 +224,33 @@ fn Renew(RenewProps { standing, on_act }: &RenewProps) -> Html {
                 <input id="upgrade" type="checkbox" checked={*upgrade} onchange={toggle} />
                 <span>{ texts.say("standing-upgrade") }</span>
             </label>
+            if let Some(of) = audience {
+                <Audience id="renew-audience" {of} />
+            }
             <button id="renew-now" class="primary" disabled={bounds.is_none()}>{ texts.say("standing-renew-now") }</button>
         </form>
     }
+}
+
+/// Who will read the outputs once a standing job is renewed. `None` until that is known.
+#[hook]
+fn use_renewed_audience(standing: &StandingJobView) -> Option<Subject> {
+    let present = use_readership(standing.publishes.as_deref(), ()).answer;
+    let signed = SignedStandingJob::read(&standing.standing).ok()?;
+    let Some(published) = &signed.standing_job().publishes else {
+        return Some(Subject::StandingJob(None));
+    };
+
+    let present = present?;
+    // As in `PublishedAs::within`: a renewal never undoes a later choice of the owner.
+    let reach = match present.owner_key {
+        Some(_) => published.reach.narrower(present.reach),
+        None => published.reach,
+    };
+    let keep = Some(published.keep.max(present.keep));
+    Some(Subject::StandingJob(Some(NextVersion {
+        present,
+        reach,
+        keep,
+    })))
 }

@@ -5,6 +5,7 @@ use super::inputs::{Draft, Field, Kind, checkbox, on_submit, use_draft};
 use super::request::{ShownStudy, StudyProps, use_request};
 use super::total::{SEED, saved_seed};
 use crate::browser;
+use crate::components::audience::{Audience, Subject};
 use crate::components::submit::select::Select;
 use crate::submitter::Submitter;
 use crate::texts::{Texts, use_texts};
@@ -120,6 +121,7 @@ pub(crate) fn Ask(StudyProps { study }: &StudyProps) -> Html {
                         { estimate(&texts, page, found) }
                     }
                     <p class="note">{ if page.form.options.share_total { texts.say("study-ask-what-shared") } else { texts.say("study-ask-what") } }</p>
+                    <Audience id="ask-audience" of={Subject::Study { shares_total: page.form.options.share_total }} />
                     { asking.status(&texts) }
                     <p><button type="submit" id="ask" class="primary" disabled={asking.is_running() || estimating.answer().is_none()}>{ texts.say("study-ask-now") }</button></p>
                 </form>

@@ -7,6 +7,7 @@ use super::question::QuestionProps;
 use super::request::{ShownStudy, use_request};
 use super::{file_problem, rules};
 use crate::browser;
+use crate::components::audience::{Audience, Subject};
 use crate::components::submit::chosen_files;
 use crate::components::submit::select::Select;
 use crate::components::submit::workbooks::{Tables, use_workbooks};
@@ -182,10 +183,8 @@ fn consent(texts: &Texts, page: &StudyPage, preview: &Preview) -> Html {
                 <p class="is-doing">{ file_problem::note(texts, note) }</p>
             }
             <p>{ rules::aggregators(texts, rules) }</p>
-            if page.form.options.share_total {
-                <p>{ texts.say("study-shared") }</p>
-            }
             <p class={classes!(is_exposed.then_some("notice"))}>{ rules::noise(texts, rules) }</p>
+            <Audience of={Subject::Study { shares_total: page.form.options.share_total }} />
         </div>
     }
 }

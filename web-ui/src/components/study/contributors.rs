@@ -5,6 +5,7 @@ use super::labels::Labels;
 use super::request::{ShownStudy, StudyProps, use_request};
 use crate::browser;
 use crate::components::address::use_address;
+use crate::components::audience::{Audience, Subject};
 use crate::submitter::Submitter;
 use crate::texts::use_texts;
 use page_protocol::requests::sums::{ChangeContributors, Invite};
@@ -113,6 +114,7 @@ pub(crate) fn Contributors(StudyProps { study }: &StudyProps) -> Html {
                     { changing.status(&texts) }
                 </form>
             </div>
+            <Audience id="admit-audience" of={Subject::Study { shares_total: study.page.form.options.share_total }} />
             if !links.get().is_empty() {
                 <p role="status">{ texts.say("study-links-what") }</p>
                 <pre id="links" class="tall" tabindex="0"><code>{ shown }</code></pre>

@@ -4,6 +4,7 @@ mod draft;
 
 use super::inputs::{Draft, Field, Kind, checkbox, on_submit, use_draft};
 use super::request::use_request;
+use crate::components::audience::{Audience, Subject};
 use crate::components::submit::key::{Key, use_key};
 use crate::components::submit::select::Select;
 use crate::texts::{Texts, use_texts};
@@ -88,6 +89,7 @@ pub(crate) fn Create(
                 { more(&texts, &draft) }
             </details>
             <p>{ texts.say("study-create-what") }</p>
+            <Audience id="study-audience" of={Subject::Study { shares_total: now.shares_total }} />
             if let Some(problem) = &*problem {
                 <p class="problem" role="alert">{ problem }</p>
             }

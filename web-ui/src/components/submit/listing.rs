@@ -68,9 +68,6 @@ pub(crate) fn ListingFields(props: &ListingFieldsProps) -> Html {
                 if listing.shown == Shown::Picture {
                     <p class="note" role="status">{ texts.say("submit-face-draws") }</p>
                 }
-                if listing.shown == Shown::Result {
-                    <p class="note" role="status">{ texts.say("submit-face-common") }</p>
-                }
             </fieldset>
             if listing.shown == Shown::Result {
                 { props.outputs.clone() }

@@ -10,13 +10,14 @@ use super::try_here::trial_beside_post;
 use super::volunteers::Volunteers;
 use super::{PartProps, input_value};
 use crate::browser;
+use crate::components::audience::{Audience, JobSharing, Subject};
 use crate::components::bytes::bytes;
 use crate::components::error::ErrorBox;
 use crate::components::shared_outputs::shared_outputs;
 use crate::components::time_range::time_range;
 use crate::submitter::form::{Change, Form, PolicyCheck, Trial};
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::ListingDraft;
+use page_protocol::submit::{InputDraft, ListingDraft};
 use shared::api::jobs::MAX_TITLE_CHARS;
 use shared::job::Shown;
 use yew::prelude::*;
@@ -52,6 +53,16 @@ pub(crate) fn Post(props: &PartProps) -> Html {
         shown: form.draft.listing.shown.of_job(draws),
         ..form.draft.listing.clone()
     };
+    let sharing = JobSharing {
+        shown: listing.shown,
+        project: listing.project.clone(),
+        source: match &form.draft.input {
+            InputDraft::Source { source } => Some(source.clone()),
+            _ => None,
+        },
+        policy: form.draft.policy.clone(),
+        ..JobSharing::default()
+    };
     // The outputs of a picture are its tiles, and say no more than the picture.
     let outputs = html! { if !draws { { shared_outputs(&texts, first_outputs(form)) } } };
     html! {
@@ -72,13 +83,13 @@ pub(crate) fn Post(props: &PartProps) -> Html {
                     }
                 </div>
                 <div id="post" class="notice stack">
-                    <div>
-                        <label class="choice">
-                            <input id="understood" type="checkbox" checked={*is_understood} onchange={understand} />
-                            <span>{ texts.say("submit-who-understood") }</span>
-                        </label>
-                        <p id="ledger-keeps" class="note">{ texts.say("submit-ledger-keeps") }</p>
-                    </div>
+                    if form.program.is_some() {
+                        <Audience id="post-audience" of={Subject::Job(sharing)} />
+                    }
+                    <label class="choice">
+                        <input id="understood" type="checkbox" checked={*is_understood} onchange={understand} />
+                        <span>{ texts.say("submit-who-understood") }</span>
+                    </label>
                     <button type="button" class="primary large" id="submit-job" disabled={!is_ready} onclick={submit} aria-describedby="submit-lacks">
                         { if form.trial.has_failed() { texts.say("submit-post-anyway") } else { texts.say("submit-post") } }
                     </button>

@@ -1,6 +1,7 @@
 //! The form that creates or edits a project, and the sending of an owner's changes.
 
 use crate::browser;
+use crate::components::audience::{Audience, Subject};
 use crate::components::error::ErrorBox;
 use crate::components::submit::store_input;
 use crate::route::Route;
@@ -66,6 +67,7 @@ pub(crate) fn ProjectForm(ProjectFormProps { project, on_saved }: &ProjectFormPr
                     <span id="project-name-note" class="note">{ texts.say("project-name-what") }</span>
                 </div>
             }
+            <Audience id="project-audience" of={Subject::Project} />
             <button id="save-project" class="primary">{ verb }</button>
             { outcome }
         </form>

@@ -2,6 +2,7 @@
 
 use super::form::{ProjectForm, on_submit, use_change};
 use super::handover::{Accept, Offer};
+use crate::components::audience::{Audience, Subject};
 use crate::components::job::key_notice::KeyNotice;
 use crate::components::submit::key::use_key;
 use crate::components::submit::store_input;
@@ -75,6 +76,7 @@ pub(super) fn Owner(OwnerProps { view, on_saved }: &OwnerProps) -> Html {
             <form class="field prose" onsubmit={on_submit(&post, ChangeProject::AddUpdate(text.trim().to_owned()))}>
                 <label for="update">{ texts.say("project-update") }</label>
                 <textarea id="update" required=true rows="2" maxlength={MAX_UPDATE_CHARS.to_string()} value={(*text).clone()} oninput={store_input(&text)} />
+                <Audience id="update-audience" of={Subject::Project} />
                 <p><button id="post-update">{ texts.say("project-update-post") }</button></p>
                 { posted }
             </form>

@@ -27,7 +27,7 @@ pub(super) fn use_days(id: &'static str) -> (Option<u32>, Html) {
 }
 
 /// Says when the access ends.
-pub(super) fn expiry_in_words(texts: &Texts, expires_at_ms: Option<UnixMs>) -> String {
+pub(crate) fn expiry_in_words(texts: &Texts, expires_at_ms: Option<UnixMs>) -> String {
     match expires_at_ms {
         Some(at) => texts.say_with("job-share-until", [("time", texts.time(at).into())]),
         None => texts.say("job-share-no-end"),

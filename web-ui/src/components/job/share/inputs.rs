@@ -1,6 +1,7 @@
 //! Shares the inputs of a job. The choice comes below the list of what readers get.
 
 use super::expiry::use_days;
+use crate::components::audience::{Audience, Subject};
 use crate::components::bytes::bytes;
 use crate::components::copy::CopyField;
 use crate::texts::{Texts, use_texts};
@@ -74,6 +75,7 @@ pub(super) fn InputSharing(props: &InputSharingProps) -> Html {
                 if readers != InputReaders::Nobody {
                     { days_field }
                 }
+                <Audience id="inputs-audience" of={Subject::Inputs(readers)} />
                 <div class="row">
                     <button type="submit" id="apply-readers">{ texts.say("job-shown-save") }</button>
                     <span role="status">if is_saved { { texts.say("job-saved") } }</span>

@@ -1,6 +1,7 @@
 //! Link with which others see a job and its result, but change nothing.
 
 use super::expiry::use_days;
+use crate::components::audience::{Audience, JobSharing, Subject};
 use crate::components::copy::CopyField;
 use crate::components::error::ErrorBox;
 use crate::components::focus::use_focus_after_press;
@@ -14,6 +15,8 @@ use yew::prelude::*;
 pub(super) struct LinkFormProps {
     /// Address of the job's page, as others open it.
     pub(super) page: AttrValue,
+    /// The shared data that the job reads.
+    pub(super) source: Option<String>,
     /// `None` until the server has answered.
     pub(super) link: Option<JobLink>,
     pub(super) error: Option<PageError>,
@@ -24,6 +27,7 @@ pub(super) struct LinkFormProps {
 pub(super) fn LinkForm(
     LinkFormProps {
         page,
+        source,
         link,
         error,
         on_change,
@@ -49,12 +53,16 @@ pub(super) fn LinkForm(
         pressed.emit(());
         Link::Revoke
     });
+    let sharing = JobSharing {
+        source: source.clone(),
+        ..JobSharing::default()
+    };
     html! {
         <form id="sharing" class="tight" tabindex="-1" ref={place} {onsubmit}>
             if let Some(secret) = secret {
                 <CopyField id="job-link" label={texts.say("job-share-link")} value={format!("{page}#{secret}")} />
             } else {
-                <p>{ texts.say("job-share-what") }</p>
+                <Audience id="link-audience" of={Subject::Link(sharing)} />
             }
             <div class="row">
                 { days_field }

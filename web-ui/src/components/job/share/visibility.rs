@@ -1,5 +1,6 @@
 //! What everybody may see of a job. Its submitter signs that.
 
+use crate::components::audience::{Audience, JobSharing, Subject};
 use crate::components::error::ErrorBox;
 use crate::components::submit::input_value;
 use crate::components::submit::listing::ListingFields;
@@ -35,6 +36,8 @@ fn shown_now(update: &JobUpdate, project: &str) -> Typed {
 pub(crate) struct VisibilityProps {
     pub(crate) update: Rc<JobUpdate>,
     pub(crate) project: String,
+    /// The present settings. `None` until the server has answered.
+    pub(crate) sharing: Option<JobSharing>,
     pub(crate) on_recorded: Callback<()>,
 }
 
@@ -44,6 +47,7 @@ pub(crate) fn Visibility(
     VisibilityProps {
         update,
         project,
+        sharing,
         on_recorded,
     }: &VisibilityProps,
 ) -> Html {
@@ -87,6 +91,11 @@ pub(crate) fn Visibility(
             }
         })
     };
+    let once_saved = sharing.clone().map(|sharing| JobSharing {
+        shown: listing.shown,
+        project: listing.project.clone(),
+        ..sharing
+    });
     html! {
         <details id="visibility">
             <summary>{ texts.say("job-shown") }</summary>
@@ -100,6 +109,9 @@ pub(crate) fn Visibility(
                     }
                 </div>
                 <ListingFields {listing} draws={update.picture.is_some()} {on_change} outputs={Html::default()} />
+                if let Some(sharing) = once_saved {
+                    <Audience id="face-audience" of={Subject::PublicPage(sharing)} />
+                }
                 <div class="row">
                     <button type="submit" id="publish-face" disabled={needs_title}>{ texts.say("job-shown-save") }</button>
                     <span role="status" id="face-state">
