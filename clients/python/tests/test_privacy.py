@@ -6,6 +6,7 @@ import collections
 import contextlib
 import dataclasses
 import functools
+import json
 import os
 import re
 import secrets
@@ -133,16 +134,16 @@ def found_in(folder, markers):
     return found
 
 
+def marked(texts, markers):
+    # A page of a database may end within one of the two.
+    insert = functools.partial(re.sub, "@(.+?)@", lambda at: markers[at[1]] * 2)
+    return {name: insert(text) for name, text in texts.items()}
+
+
 def run_study(folder):
     """Returns the markers by their names."""
     markers = collections.defaultdict(lambda: secrets.token_hex(16))
-
-    def marked(texts):
-        # A page of a database may end within one of the two.
-        insert = functools.partial(re.sub, "@(.+?)@", lambda at: markers[at[1]] * 2)
-        return {name: insert(text) for name, text in texts.items()}
-
-    said = run(folder, marked(STUDY), **marked(INHERITED)).stderr
+    said = run(folder, marked(STUDY, markers), **marked(INHERITED, markers)).stderr
     for reason in [
         "calls of optional run at home: they look for your module lab.optional,",
         "defaulted stays at home: volunteers do not see the environment variable SERVICE:",
@@ -309,6 +310,7 @@ def test_these_look_like_credentials(entry):
     sort_key=created_at cache_key=d41d8cd98f00b204e9800998ecf8427e KEY=experiment_2024_run_001
     EOS_TOKEN=<|endoftext|> pad_token=[PAD] max_tokens=100 secret=crane secret_word=elephant
     password= password_file=a.txt author=Darwin low_pass=butter pwd=/home passes=3
+    token=covid-19-related URL_TOKEN=<web-address> NAME_TOKEN=IDENTIFIER
     url=https://host/a:b@c keyword=x monkey=x""".split(),
 )
 def test_these_do_not(entry):
@@ -326,6 +328,7 @@ class Account:
 def test_a_credential_is_named_wherever_it_is_and_its_value_is_not_shown(monkeypatch):
     hidden = "mark" + "er"
     password = hidden
+    pem = "-----BEGIN PRIVATE KEY-----\n" + hidden * 11
 
     def connect(user, passwd): ...
 
@@ -347,12 +350,105 @@ def test_a_credential_is_named_wherever_it_is_and_its_value_is_not_shown(monkeyp
         ("password in an argument", id, argparse.Namespace(password=hidden), {}),
         ("password in an argument", id, Login("ann", hidden), {}),
         ("api_key in an argument", id, Account(hidden), {}),
-        ("STUDY_KEY in the environment", id, 0, dict(environment=["STUDY_KEY"])),
+        ("private_key in an argument", id, pem, {}),
     ]:
-        said = warnings_of(*call, **options)
-        assert f"{expected} looks like a credential" in said and hidden not in said
+        with pytest.raises(manyhands.CannotTravel) as refusal:
+            warnings_of(*call, **options)
+        said = str(refusal.value)
+        assert f"credential: {expected}" in said and hidden not in said
+        names = json.loads(re.search(r"include_secrets=(\[.*\])", said)[1])
+        assert "credential" not in warnings_of(*call, **options, include_secrets=names)
+    said = warnings_of(id, 0, environment=["STUDY_KEY"])
+    assert "STUDY_KEY in the environment looks like a credential" in said
     vocabulary = {"password": 1, "secret": 2, "token": 3}
     assert not warnings_of(id, [vocabulary, list(vocabulary), {"password": None}])
+
+
+def test_the_tokens_of_a_text_and_a_column_of_keys_are_no_credentials():
+    def count(token):
+        return len(token)
+
+    generated = [f"aB3dE6gH9jK2mN5pQ8sT{n}" for n in range(20)]
+    poster = manyhands.Executor()._poster
+    poster._batch_of(count, [[one] for one in generated], None)
+    poster._batch_of(len, [[{"key": one}] for one in generated], None)
+    with pytest.raises(manyhands.CannotTravel, match="key in an argument"):
+        poster._batch_of(
+            len, [[{"key": generated[0], "n": n}] for n in range(20)], None
+        )
+
+
+PLANTED = {
+    "proj/.env": "PASSWORD=@file@",
+    "proj/deploy/.npmrc": "_authToken=@sent-file@",
+    "proj/table.csv": "@sent-table@",
+    "vault.py": "PASSWORD = '@module@'\ndef opens(n): return n",
+    "main.py": """
+import os, pytest, manyhands, vault
+API_KEY, ACCESS_TOKEN = "@variable@", "@sent-variable@"
+def careless(n): return len(API_KEY)
+def allowed(n): return len(ACCESS_TOKEN) > n, os.path.exists("proj/.env")
+def imported(n): return vault.opens(n)
+def login(password): return len(password)
+options = dict(check=False, recompute=0)
+
+with manyhands.Pool(**options) as pool:
+    for use in (pool.map, lambda *args: list(pool.imap(*args))):
+        with pytest.raises(manyhands.CannotTravel, match="API_KEY in the variables"):
+            use(careless, [1])
+
+with manyhands.Executor(**options) as pool:
+    # These calls would all travel in one job.
+    first = pool.submit(abs, -1)
+    for call in [(careless, 1), (imported, 1), (login, "@argument@" * 9999)]:
+        with pytest.raises(manyhands.CannotTravel, match="looks like a credential"):
+            pool.submit(*call)
+    assert (first.result(), pool.submit(abs, -2).result()) == (1, 2)
+
+folder = os.path.abspath("proj")
+with manyhands.Executor(files=[folder], **options) as pool:
+    for use in (
+        lambda: list(pool.map(abs, [1])),
+        lambda: pool.run("wordcount", b"words"),
+        lambda: pool.publish("project", folder),
+    ):
+        with pytest.raises(manyhands.Error) as refusal:
+            use()
+        assert f'pass exclude=["{folder}/.env"] to the Pool' in str(refusal.value)
+
+named = dict(exclude=["proj/.env"], include_secrets=["ACCESS_TOKEN", "proj/deploy"])
+with manyhands.Executor(files=["proj"], **named, **options) as pool:
+    assert list(pool.map(allowed, [1])) == [(True, False)]
+    pool.publish("project", "proj")
+""",
+}
+
+
+@pytest.mark.server
+def test_disks_have_only_the_secrets_that_the_user_names(tmp_path):
+    markers = collections.defaultdict(lambda: secrets.token_hex(16))
+    said = run(tmp_path, marked(PLANTED, markers)).stderr
+    assert not [name for name, marker in markers.items() if marker in said]
+    sent = {name for name in markers if name.startswith("sent-")}
+    assert (len(sent), len(markers)) == (3, 7)
+    server = Path(os.environ["COORDINATOR_DATA"])
+    for machine in (server, server.with_name("ann"), server.with_name("bob")):
+        assert found_in(machine, markers) == sent
+
+
+@pytest.mark.usefixtures("no_server")
+def test_a_dry_run_says_which_secrets_would_stop_the_job(tmp_path):
+    script = """
+import manyhands
+API_KEY = "@variable@"
+with manyhands.Executor(files=["proj"], exclude=["proj/deploy"], dry_run=True) as pool:
+    assert list(pool.map(lambda n: bool(API_KEY), [1])) == [True]
+"""
+    said = run(tmp_path, PLANTED | {"main.py": script}).stderr
+    assert "errors that would stop this job: 2" in said
+    assert 'include_secrets=["API_KEY"]' in said
+    assert "proj/.env has a password or token" in said
+    assert ".npmrc" not in said and "@" not in said
 
 
 PLUGINS = {
@@ -450,7 +546,7 @@ WAYS = {
 }
 DRY_SCRIPT = """
 import multiprocessing
-import manyhands, manyhands._command
+import manyhands, manyhands._job
 from manyhands.multiprocessing import Pool
 from study import work
 OPTIONS = dict(files=["data"], outputs=["results"], environment=["FACTOR"], **{more})
@@ -458,7 +554,7 @@ def parallel(**options):
     import joblib
     return joblib.Parallel(**options)(joblib.delayed(work)(n) for n in [5, 6])
 if __name__ == "__main__":
-    del manyhands._command.binary  # Only the command contacts a server.
+    del manyhands._job.Server.command  # Only these commands contact a server.
     with {make} as pool:
         assert {use} == [15, 18]
         assert not pool.jobs

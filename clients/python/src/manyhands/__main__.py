@@ -59,6 +59,13 @@ def make_parser() -> argparse.ArgumentParser:
     )
     for flag, name, metavar, text in [
         ("--files", "files", "PATH", "file or folder that functions can read"),
+        ("--exclude", "exclude", "PATH", "file or folder to leave out"),
+        (
+            "--include-secret",
+            "include_secrets",
+            "NAME|PATH",
+            "variable, file or folder to send even if it looks like a secret",
+        ),
         ("--outputs", "outputs", "FOLDER", "folder whose new files come back"),
         ("--with", "packages", "PACKAGE", "package that functions need"),
         (

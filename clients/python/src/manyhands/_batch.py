@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TypeVar, cast
 
-from . import _job_files, _progress
+from . import _job_files, _progress, _secrets
 from ._capture import credentials, imports, package_plan, seeds
 from ._capture.changes import Changes
 from ._capture.pickling import PROTOCOL, Outdated, SentGenerator, Store
@@ -22,7 +22,7 @@ from ._capture.snapshot import Rules, Snapshot
 from ._check.comparison import Check
 from ._dry_run import running
 from ._dry_run.listing import Listing
-from ._errors import Error, VerificationFailed
+from ._errors import CannotTravel, Error, VerificationFailed
 from ._guest import wire
 from ._guest.loading import call_all
 from ._guest.values import text
@@ -48,8 +48,8 @@ LOST_WRITES = (
     "it read-only"
 )
 CREDENTIAL = (
-    "{} in {} looks like a credential, and the server and its volunteers will see it: keep it "
-    "out of the data and the modules that the function uses"
+    "{} in {} looks like a credential, and the server and its volunteers will see it, because "
+    "you have listed it among the environment variables"
 )
 
 
@@ -76,6 +76,7 @@ class Settings:
     check: bool | None = False
     # The names of the environment variables that all tasks get.
     environment: tuple[str, ...] = ()
+    secrets: _secrets.Choices = field(default_factory=_secrets.Choices)
     # False if calls that miss a module can run at home.
     sends_whole_packages: bool = True
     is_dry_run: bool = False
@@ -228,6 +229,20 @@ class Batch:
         return future
 
     def pickle(self, call: Call, snapshot: Snapshot) -> str:
+        if self.mapped is not None:
+            # `close` checks for credentials, once it can tell them from a column of data.
+            return self.pickle_unchecked(call, snapshot)
+        undo = snapshot.checkpoint()
+        pickled = self.pickle_unchecked(call, snapshot)
+        try:
+            self.check_credentials(snapshot)
+        except Error:
+            # The earlier calls are still posted, and must not take the credential with them.
+            undo()
+            raise
+        return pickled
+
+    def pickle_unchecked(self, call: Call, snapshot: Snapshot) -> str:
         settings, parts = self.settings, (call.function, call.args, call.kwargs)
         if self.mapped is None:
             snapshot.check(settings.initializer)
@@ -242,14 +257,31 @@ class Batch:
             snapshot.complete(settings.initializer, settings.initargs, None)
         return text(pickled)
 
+    def refusal_of(self, snapshot: Snapshot) -> str | None:
+        """Why it must not be posted, if it has credentials that the user has not named."""
+        settings = self.settings
+        found = {
+            name: place
+            for name, place in snapshot.pickles.likely_credentials().items()
+            if name not in settings.secrets.names and name not in settings.environment
+        }
+        has_flags = settings.outputs.has_flags
+        return _secrets.refusal_of_values(found, has_flags=has_flags) if found else None
+
+    def check_credentials(self, snapshot: Snapshot) -> None:
+        if not self.settings.is_dry_run and (refusal := self.refusal_of(snapshot)):
+            raise CannotTravel(refusal)
+
     def warn(self, snapshot: Snapshot) -> None:
         if snapshot.pickles.may_lose_writes:
             snapshot.warnings[LOST_WRITES] = None
-        found = snapshot.pickles.credentials.items()
-        for warning in [
-            *itertools.starmap(CREDENTIAL.format, found),
-            *snapshot.warnings,
-        ]:
+        listed = (
+            CREDENTIAL.format(name, place)
+            for name, place in snapshot.pickles.credentials.items()
+            if name in self.settings.environment
+            and name not in self.settings.secrets.names
+        )
+        for warning in [*listed, *snapshot.warnings]:
             if warning not in self.warned:
                 self.warned.add(warning)
                 warnings.warn(warning, stacklevel=4)
@@ -278,6 +310,8 @@ class Batch:
                 self.listing.add_variables(snapshot)
             for line, _, _ in self.calls[:2]:
                 self.count_uses(snapshot.pickles.generators, wire.key_of(line))
+        for snapshot in self.snapshots:
+            self.check_credentials(snapshot)
         snapshots = [snapshot.parts() for snapshot in self.snapshots]
         setup = snapshots, self.snapshot_of, self.shared_generators
         self.setup = pickle.dumps(setup, PROTOCOL)
@@ -505,8 +539,7 @@ class Batch:
                 if job_id := next(ids, None):
                     cancel_quietly(Job(server, job_id))
                 elif type(error) is Error and posting.process.returncode == REFUSED:
-                    places = _job_files.Code(self).used
-                    error.args = (package_plan.explain_refusal(str(error), places),)
+                    error.args = (self.explain_refusal(str(error)),)
                 raise
         with self.lock:
             self.job, job._finished = job, self.finished
@@ -514,6 +547,12 @@ class Batch:
                 return job
         cancel_quietly(job)
         return None
+
+    def explain_refusal(self, message: str) -> str:
+        code, has_flags = _job_files.Code(self), self.settings.outputs.has_flags
+        places = {**code.links(), **self.settings.files}
+        message = _secrets.respelled(message, places, has_flags=has_flags)
+        return package_plan.explain_refusal(message, code.used)
 
 
 def cancel_quietly(job: Job) -> None:

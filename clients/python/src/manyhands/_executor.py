@@ -9,12 +9,12 @@ import tempfile
 from collections.abc import Callable, Generator, Iterable, Iterator, Mapping
 from pathlib import Path
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
+from typing import TYPE_CHECKING, Any, Literal, ParamSpec, TypeVar
 
-from . import _dry_run, _hints, _progress, _windows
+from . import _dry_run, _hints, _progress, _secrets, _windows
 from ._auto.dispatcher import check_where
 from ._batch import Settings
-from ._errors import VerificationFailed
+from ._errors import Error, VerificationFailed
 from ._job import Job, Priority, Server
 from ._paths import Outputs
 from ._poster import Poster, check_count
@@ -27,6 +27,7 @@ if TYPE_CHECKING:
 P = ParamSpec("P")
 T = TypeVar("T")
 PathLike = str | os.PathLike[str]
+HiddenCells = Literal["include", "exclude"]
 
 
 def flags_of(**options: object) -> list[str]:
@@ -128,6 +129,10 @@ class Executor(concurrent.futures.Executor):
         wheels: A folder or a URL with the WebAssembly wheels of native packages. By
             default that of `MANYHANDS_WHEELS`.
         files: Files and folders that functions can read under the same paths.
+        exclude: Files and folders that are left out of `files`, and of the input of `run`
+            and `publish`.
+        include_secrets: Variables, files and folders that are sent even if they look like
+            credentials. Any other such finding stops the job before anything is sent.
         outputs: Folders. What functions write there appears on this machine.
         environment: Names of environment variables that functions can read. The server
             and the volunteers see their values.
@@ -172,6 +177,8 @@ class Executor(concurrent.futures.Executor):
         python: str | None = None,
         wheels: PathLike | None = None,
         files: Iterable[PathLike] = (),
+        exclude: Iterable[PathLike] = (),
+        include_secrets: Iterable[PathLike] = (),
         outputs: Iterable[PathLike] = (),
         environment: Iterable[str] = (),
         dry_run: bool = False,
@@ -231,6 +238,10 @@ class Executor(concurrent.futures.Executor):
             max_workers or 1,
             check=bool(check),
             environment=variable_names(environment),
+            secrets=_secrets.Choices.of(
+                map(os.fspath, several(include_secrets)),
+                map(os.fspath, several(exclude)),
+            ),
             is_dry_run=dry_run or _dry_run.is_demanded(),
         )
         self._poster = Poster(settings, max_workers)
@@ -318,11 +329,13 @@ class Executor(concurrent.futures.Executor):
         range: "range | None" = None,
         args: Mapping[str, object] | Iterable[str] = (),
         split: str | None = None,
+        hidden_cells: HiddenCells | None = None,
     ) -> Job:
         """Posts a job of a built-in or published program, such as `wordcount`.
 
         Its input is bytes, files, a source, a range, or the results of the jobs in
         `input_from`, which it waits for. `args` are named, or a tool's own.
+        `hidden_cells` is needed for a workbook with hidden rows or columns.
         """
         if self._settings.outputs.folders:
             raise ValueError("outputs= works only for functions, not for run()")
@@ -335,6 +348,7 @@ class Executor(concurrent.futures.Executor):
             source=source,
             range=None if range is None else f"{range.start}..{range.stop}",
             split=split,
+            hidden_cells=hidden_cells,
             arg=args if isinstance(args, Mapping) else None,
         )
         earlier = [input_from] if isinstance(input_from, Job) else input_from
@@ -360,11 +374,13 @@ class Executor(concurrent.futures.Executor):
         input: bytes | PathLike | Iterable[PathLike],
         *,
         split: str | None = None,
+        hidden_cells: HiddenCells | None = None,
         title: str | None = None,
         everybody: bool = False,
     ) -> dict[str, Any]:
         """Publishes data as a source, or as its next version."""
         flags = flags_of(split=split, title=title, everybody=everybody)
+        flags += flags_of(hidden_cells=hidden_cells)
         return self._with_input(["source", "publish", *flags], input, [name])
 
     def fetch(self, name: str, into: PathLike) -> Path:
@@ -463,6 +479,7 @@ class Executor(concurrent.futures.Executor):
                 file.flush()
             paths = [file.name] if isinstance(data, bytes) else several(data)
             args = [*args, *(f"--input={os.fspath(path)}" for path in paths)]
+            args += self._settings.secrets.flags()
             if plain:
                 args += ["--", *plain]
             answer: dict[str, Any] = self._answer(args)
@@ -475,4 +492,7 @@ class Executor(concurrent.futures.Executor):
             return self._server().command(args, has_flags=has_flags).answer()
         except VerificationFailed as error:
             error.args = (_hints.in_message(str(error), has_flags=has_flags),)
+            raise
+        except Error as error:
+            error.args = (_secrets.respelled(str(error), {}, has_flags=has_flags),)
             raise

@@ -10,14 +10,20 @@ COMPUTE_HERE = re.compile(
     r"(To finish the job on this machine): manyhands job results \w+ --compute-here"
 )
 # The flags that differ from the names of their arguments.
-FLAGS = {"packages": "with", "environment": "env"}
+FLAGS = {"packages": "with", "environment": "env", "include_secrets": "include-secret"}
 
 
-def option(name: str, item: str, *, has_flags: bool) -> str:
+def option(name: str, *items: str, has_flags: bool) -> str:
     """An option that takes a list."""
     if has_flags:
-        return f"--{FLAGS.get(name, name)} {shlex.quote(item)}"
-    return f"{name}=[{json.dumps(item, ensure_ascii=False)}]"
+        flag = FLAGS.get(name, name)
+        return " ".join(f"--{flag} {shlex.quote(item)}" for item in items)
+    return f"{name}={json.dumps(items, ensure_ascii=False)}"
+
+
+def receiver(*, has_flags: bool) -> str:
+    """What takes the options."""
+    return "python -m manyhands" if has_flags else "the Pool or Executor"
 
 
 def in_message(message: str, *, has_flags: bool) -> str:
@@ -38,8 +44,8 @@ def in_message(message: str, *, has_flags: bool) -> str:
 def in_remedy(message: str, *, has_flags: bool) -> str:
     """Respells the remedy for a standstill, because the command prints no values of calls."""
     option = "--compute-here" if has_flags else "compute_here=True"
-    receiver = "python -m manyhands" if has_flags else "the Pool or Executor"
-    return COMPUTE_HERE.sub(rf"\1, pass {option} to {receiver}.", message)
+    advice = f"pass {option} to {receiver(has_flags=has_flags)}."
+    return COMPUTE_HERE.sub(rf"\1, {advice}", message)
 
 
 def limits(values: dict[str, str], *, has_flags: bool) -> str:

@@ -198,6 +198,9 @@ def write(batch: "Batch", folder: Path) -> list[str]:
             f"--files={name}"
             for name in [wire.SETUP, *copied, *shared, *settings.files]
         ),
+        # Installed packages are not the user's secrets, and some have keys for their tests.
+        *(f"--include-secret={name}" for name in copied),
+        *settings.secrets.flags_in_job(links),
         *(f"--with={requirement}" for requirement in plan.requirements),
         *([f"--requirements={settings.requirements}"] if settings.requirements else []),
         *settings.python_flags,

@@ -24,7 +24,7 @@ from .shapes import Shape
 
 CREDENTIALS = (
     "it would send what looks like a credential: {}. Keep credentials out of the data and the "
-    "modules that it uses. If nothing of this is secret, rename it or pass {}."
+    "modules that it uses. To send it anyway, pass {}."
 )
 
 
@@ -101,13 +101,22 @@ class PieceBatch(Batch):
         # The workers at home have shown it.
         self.snapshots[0].pickles.has_shown_initializer = True
 
+    def check_credentials(self, snapshot: Any) -> None:
+        """Staying at home does no harm, so a guess is enough."""
+        found = {
+            name: place
+            for name, place in snapshot.pickles.credentials.items()
+            if name not in self.settings.secrets.names
+        }
+        if found:
+            names = ", ".join(f"{name} in {place}" for name, place in found.items())
+            has_flags = self.settings.outputs.has_flags
+            option = _hints.option("include_secrets", *found, has_flags=has_flags)
+            raise Unusable(CREDENTIALS.format(names, option))
+
     def warn(self, snapshot: Any) -> None:
         """Each warning names a variable that would differ on volunteers."""
-        if found := snapshot.pickles.credentials.items():
-            names = ", ".join(f"{name} in {place}" for name, place in found)
-            has_flags = self.settings.outputs.has_flags
-            option = "--where volunteers" if has_flags else 'where="volunteers"'
-            raise Unusable(CREDENTIALS.format(names, option))
+        self.check_credentials(snapshot)
         for warning in snapshot.warnings:
             raise Unusable(warning)
 

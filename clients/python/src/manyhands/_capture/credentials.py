@@ -42,13 +42,22 @@ SPECIAL_TOKEN = re.compile(
 )
 URL_WITH_PASSWORD = re.compile(r"://[^\s/:@]*:[^\s/@]+@")
 # Letters and digits without a space, as no language has them.
-GENERATED_TOKEN = re.compile(r"(?=.*\d)(?=.*[A-Za-z])[\w+/=.:~-]{12,}$", re.ASCII)
+GENERATED_TOKEN = re.compile(
+    r"(?=.*(\d[A-Za-z]|[A-Za-z]\d))[\w+/=.:~-]{12,}$", re.ASCII
+)
+# The `TOKEN` of a lexer is a pattern, a mark such as `<number>`, or a name in upper case.
+CONSTANT_TOKEN = re.compile(r"(?![A-Z_]+$)[\w+/=.:~-]{8,}$", re.ASCII)
 # Hashes, which are common keys of caches, have letters of only one case.
 GENERATED_KEY = re.compile(r"(?=.*\d)(?=.*[a-z])(?=.*[A-Z]).*[A-Za-z\d]{20}")
 # The `secret` of a guessing game is shorter.
 SHORTEST_SECRET = 8
 # A larger dictionary is data, such as a lexicon, and its keys are not names.
 MOST_KEYS = 1000
+# A `token` or `key` with more different values than this is a column of data.
+MOST_VALUES = 8
+# PEM (RFC 7468), with the beginning of the key, which code that only mentions the label lacks.
+KEY_LABEL = b"PRIVATE KEY-----"
+PRIVATE_KEY = re.compile(KEY_LABEL.decode() + r".{0,300}?[A-Za-z\d+/]{64}", re.DOTALL)
 
 
 @functools.lru_cache(maxsize=4096)
@@ -60,11 +69,27 @@ def test_for(name: str) -> Test | None:
         return None
     if CERTAIN.search(words):
         return bool
-    if last in ("auth", "secret", "secrets") or (last == "token" and name.isupper()):
+    if last == "token" and name.isupper():
+        return CONSTANT_TOKEN.match
+    if last in ("auth", "secret", "secrets"):
         return lambda text: len(text) >= SHORTEST_SECRET
     if last in ("dsn", "uri", "url"):
         return URL_WITH_PASSWORD.search
     return {"key": GENERATED_KEY.match, "token": GENERATED_TOKEN.match}.get(last)
+
+
+def may_be_column(name: str) -> bool:
+    """Whether data has this name too: the words of a text, or the keys of a table."""
+    return test_for(name) in (GENERATED_KEY.match, GENERATED_TOKEN.match)
+
+
+def private_keys(pickles: list[bytes], objects: list[Any]) -> Iterator[Entry]:
+    """These count under any name. `objects` are those of the pickles."""
+    if any(KEY_LABEL in one for one in pickles):
+        for one in of_kinds(objects, {str, bytes}):
+            text = one.decode("latin-1") if isinstance(one, bytes) else one
+            if PRIVATE_KEY.search(text):
+                yield "private_key", text
 
 
 def is_secret_variable(name: str, value: str) -> bool:
@@ -78,7 +103,7 @@ def among(entries: Iterable[Entry]) -> Iterator[tuple[str, str]]:
     for name, value in entries:
         if test := test_for(name):
             # A list that is named `token` or `key` has words or columns.
-            is_opened = test not in (GENERATED_KEY.match, GENERATED_TOKEN.match)
+            is_opened = not may_be_column(name)
             for one in items_of(value) if is_opened else [value]:
                 text = one.decode("latin-1") if isinstance(one, bytes) else one
                 if isinstance(text, str) and test(text):

@@ -17,7 +17,7 @@ import pickle
 import re
 import sys
 import types
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
@@ -138,6 +138,8 @@ class Pickles:
         # Where each name that looks like a credential was first found, and the values.
         self.credentials: dict[str, str] = {}
         self.secrets: set[str] = set()
+        # The first texts under each name such as `token` or `key`, with that name and its place.
+        self.samples: dict[tuple[str, str, str], None] = {}
         # The hashes of the pickles that have been searched for both.
         self.inspected: dict[int, None] = {}
         self.definitions: list[dict[str, Any]] = []
@@ -175,13 +177,8 @@ class Pickles:
         # By file, the warnings of calls that Python's filters have seen.
         self.warning_registries: dict[str, dict[Any, Any]] = {}
 
-    def dumps(
-        self, thing: object, name: str, *, is_call: bool = False, place: str = ""
-    ) -> bytes:
-        """An error leaves nothing behind.
-
-        `name` says in an error what the thing is, and `place` does so after the word "in".
-        """
+    def checkpoint(self) -> Callable[[], None]:
+        """Returns a function that takes back what is added from now on."""
         tables: list[Any] = [
             self.definitions,
             self.sources,
@@ -194,9 +191,26 @@ class Pickles:
             self.code,
             self.generators,
             self.credentials,
+            self.samples,
             self.inspected,
         ]
         lengths = [len(table) for table in tables]
+
+        def undo() -> None:
+            for table, length in zip(tables, lengths):
+                while len(table) > length:
+                    table.pop() if isinstance(table, list) else table.popitem()
+
+        return undo
+
+    def dumps(
+        self, thing: object, name: str, *, is_call: bool = False, place: str = ""
+    ) -> bytes:
+        """An error leaves nothing behind.
+
+        `name` says in an error what the thing is, and `place` does so after the word "in".
+        """
+        undo = self.checkpoint()
         try:
             generator_count = len(self.generators)
             objects: list[object] = []
@@ -212,9 +226,7 @@ class Pickles:
                 pickled = large_arguments.store_parts(pickles, self.arguments)
             self.inspect(pickles, objects, place or name)
         except Exception as error:
-            for table, length in zip(tables, lengths):
-                while len(table) > length:
-                    table.pop() if isinstance(table, list) else table.popitem()
+            undo()
             if isinstance(error, (CannotTravel, Outdated)):
                 # The pickler of Python 3.14 adds notes about the client's own tuples.
                 vars(error).pop("__notes__", None)
@@ -237,6 +249,7 @@ class Pickles:
                 )
             self.named_variables |= doubtful
         self.note_credentials(credentials.entries_in(objects), place)
+        self.note_credentials(credentials.private_keys(new, objects), place)
         if copied:
             self.note_variables({one: _FIRST_ENVIRONMENT[one] for one in copied}, place)
         for one in new:
@@ -245,9 +258,30 @@ class Pickles:
     def note_credentials(
         self, entries: Iterable[credentials.Entry], place: str
     ) -> None:
-        for name, secret in credentials.among(entries):
-            self.credentials.setdefault(name, place)
-            self.secrets.add(secret)
+        for entry in entries:
+            self.note_sample(*entry, place)
+            for name, secret in credentials.among([entry]):
+                self.credentials.setdefault(name, place)
+                self.secrets.add(secret)
+
+    def note_sample(self, name: str, value: object, place: str) -> None:
+        is_sample = isinstance(value, str) and credentials.may_be_column(name)
+        if is_sample and not self.is_column(name, place):
+            self.samples[name, place, str(value)] = None
+
+    def is_column(self, name: str, place: str) -> bool:
+        count = sum(one[:2] == (name, place) for one in self.samples)
+        return count > credentials.MOST_VALUES
+
+    def likely_credentials(self) -> dict[str, str]:
+        """`credentials`, without the tokens and keys that have too many values to be any."""
+        sampled = {one[:2] for one in self.samples}
+        found = dict(one for one in self.credentials.items() if one not in sampled)
+        for name, place, value in self.samples:
+            is_match = any(credentials.among([(name, value)]))
+            if is_match and not self.is_column(name, place):
+                found.setdefault(name, place)
+        return found
 
     def note_variables(self, variables: dict[str, str], place: str) -> None:
         """Like `note_credentials`, for environment variables."""

@@ -3,6 +3,7 @@
 import copy
 import sys
 import types
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
@@ -54,6 +55,16 @@ class Snapshot:
             setattr(twin.pickles, name, copy.copy(table))
         twin.is_copy = True
         return twin
+
+    def checkpoint(self) -> Callable[[], None]:
+        """Returns a function that takes back what is added from now on."""
+        own, undo_pickles = dict(vars(self)), self.pickles.checkpoint()
+
+        def undo() -> None:
+            vars(self).update(own)
+            undo_pickles()
+
+        return undo
 
     def check(self, initializer: object) -> None:
         """Raises `Outdated` after a change. The next pickles compare their variables."""

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from .. import _job_files, _windows
+from .. import _job_files, _secrets, _windows
 from .._capture import credentials
 from .._capture.environment import TASK_ENVIRONMENT
 from .._capture.snapshot import Snapshot
@@ -92,6 +92,7 @@ class Listing:
             "files": [
                 f"{name} ({file.stat().st_size:,} bytes)"
                 for name, file in sorted(files_of(code, settings.files).items())
+                if not settings.secrets.excludes(file)
             ],
             "packages": packages_of(code, settings.requirements),
             "paths": paths_of(code, batch),
@@ -103,8 +104,9 @@ class Listing:
             "possible credentials": {
                 f"{name} in {place}": None
                 for pickles in all_pickles
-                for name, place in pickles.credentials.items()
+                for name, place in pickles.likely_credentials().items()
             },
+            "errors that would stop this job": refusals_of(batch),
         }
         lines = [f"dry run: a job of {', '.join(self.functions)} would send"]
         for title, items in sections.items():
@@ -112,6 +114,17 @@ class Listing:
                 lines.append(f"  {title}: {len(items) or 'none'}")
                 lines += (f"    {item}" for item in items)
         say(printable("\n".join(lines)))
+
+
+def refusals_of(batch: "Batch") -> list[str]:
+    settings = batch.settings
+    paths = map(str, settings.files.values())
+    has_flags = settings.outputs.has_flags
+    refusals = [
+        *map(batch.refusal_of, batch.snapshots),
+        _secrets.refusal_of_files(paths, settings.secrets, has_flags=has_flags),
+    ]
+    return [one.replace("\n", "\n    ") for one in dict.fromkeys(refusals) if one]
 
 
 def own_variables(function: types.FunctionType) -> Iterator[tuple[str, object]]:
