@@ -32,6 +32,9 @@ use submitter::input_files::{InputEncoding, InputFiles, STANDARD_INPUT, Workbook
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Input")]
 pub(super) struct InputArgs {
+    // It comes first, because clap removes the values of `input` when it fills that field.
+    #[command(flatten)]
+    listed: secrets::ListedPaths,
     /// Input file, directory (read recursively) or - for standard input; can be repeated
     #[arg(long, value_name = "FILE", conflicts_with = "range")]
     input: Vec<PathBuf>,
@@ -112,6 +115,7 @@ impl InputArgs {
     /// Standard input.
     pub(super) fn standard_input() -> Self {
         Self {
+            listed: secrets::ListedPaths::default(),
             input: vec![STANDARD_INPUT.into()],
             titles: Vec::new(),
             split: None,

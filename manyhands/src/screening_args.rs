@@ -3,7 +3,7 @@
 use crate::console::Console;
 use crate::wildcards;
 use anyhow::Result;
-use clap::{ArgMatches, Args, Command, FromArgMatches};
+use clap::Args;
 use shared::job::input::HiddenCells;
 use shared::job::split::SplitSpec;
 use std::path::PathBuf;
@@ -22,15 +22,9 @@ pub(crate) struct ScreeningArgs {
     /// or exclude. A sheet that has some is not sent without this option
     #[arg(long, value_name = "CHOICE")]
     hidden_cells: Option<HiddenCells>,
-    #[command(flatten)]
-    matched: MatchedPaths,
     #[arg(skip)]
     destination: Destination,
 }
-
-/// The paths that a pattern such as `project/*` may have produced.
-#[derive(Debug, Clone, Default)]
-struct MatchedPaths(Vec<PathBuf>);
 
 impl ScreeningArgs {
     /// For a command that sends no file: findings cause warnings, and do not stop it.
@@ -53,7 +47,7 @@ impl ScreeningArgs {
             self.hidden_cells,
             self.destination,
         )?;
-        screening.add_unnamed(self.matched.0.iter().cloned());
+        screening.add_unnamed(wildcards::matched_paths());
         Ok(screening)
     }
 
@@ -76,35 +70,5 @@ impl ScreeningArgs {
 pub(crate) fn say_all(warnings: &[String], console: &Console) {
     for warning in warnings {
         console.say(warning);
-    }
-}
-
-impl FromArgMatches for MatchedPaths {
-    /// A Unix shell expands a pattern to several values of one `--input`.
-    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
-        let mut paths = wildcards::matched_paths();
-        let given = matches.try_get_occurrences::<PathBuf>("input");
-        for values in given.into_iter().flatten().flatten() {
-            if values.len() > 1 {
-                paths.extend(values.cloned());
-            }
-        }
-        Ok(Self(paths))
-    }
-
-    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
-        *self = Self::from_arg_matches(matches)?;
-        Ok(())
-    }
-}
-
-/// It has no option of its own.
-impl Args for MatchedPaths {
-    fn augment_args(command: Command) -> Command {
-        command
-    }
-
-    fn augment_args_for_update(command: Command) -> Command {
-        command
     }
 }

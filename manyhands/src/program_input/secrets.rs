@@ -6,9 +6,14 @@ use crate::failure::usage;
 use crate::own_function::OwnFunction;
 use crate::screening_args::say_all;
 use anyhow::Result;
+use clap::{ArgMatches, Args, Command, FromArgMatches};
 use shared::job::split::SplitSpec;
 use std::path::{Path, PathBuf};
 use submitter::input_files::{InputFiles, reads_sheets};
+
+/// The paths that share one `--input` with others, as when a shell has expanded `project/*`.
+#[derive(Debug, Clone, Default)]
+pub(super) struct ListedPaths(Vec<PathBuf>);
 
 impl InputArgs {
     /// For `program run`, which sends nothing.
@@ -29,6 +34,7 @@ impl InputArgs {
         let modules: Vec<PathBuf> = modules.map(|(_, path)| path.clone()).collect();
         let mut screening = self.screening.screening()?;
         screening.add_unnamed(modules.clone());
+        screening.add_unnamed(self.listed.0.clone());
 
         let mut whole = [self.files.clone(), modules].concat();
         whole.extend(common.map(Path::to_owned));
@@ -59,5 +65,29 @@ impl InputArgs {
             chunk_bytes,
             &screening,
         )?)
+    }
+}
+
+impl FromArgMatches for ListedPaths {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
+        let given = matches.get_occurrences::<PathBuf>("input");
+        let lists = given.into_iter().flatten().filter(|paths| paths.len() > 1);
+        Ok(Self(lists.flatten().cloned().collect()))
+    }
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
+        *self = Self::from_arg_matches(matches)?;
+        Ok(())
+    }
+}
+
+/// It has no option of its own.
+impl Args for ListedPaths {
+    fn augment_args(command: Command) -> Command {
+        command
+    }
+
+    fn augment_args_for_update(command: Command) -> Command {
+        command
     }
 }

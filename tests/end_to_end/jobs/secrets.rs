@@ -96,10 +96,13 @@ fn hidden_cells_reach_no_disk_until_the_user_includes_them() {
     let cluster = cluster();
     let job = "job submit --url URL --function sum.js --wait";
     let table = format!("{job} --input hidden.xlsx");
-    let sweep = format!("{job} --sweep hidden.xlsx");
+    cluster
+        .user
+        .file("row.js", "const mapValue = row => row.n;");
+    let sweep = "job submit --url URL --function row.js --wait --sweep hidden.xlsx";
     let publish = "source publish table --url URL --split csv:1MiB --input hidden.xlsx";
 
-    for command in [&table, &sweep, publish] {
+    for command in [&table, sweep, publish] {
         let ran = run(&cluster, command).ended(2);
         assert_says(&ran, "hidden cells in column B and row 3.");
         assert_says(&ran, "--hidden-cells exclude");
@@ -114,10 +117,10 @@ fn hidden_cells_reach_no_disk_until_the_user_includes_them() {
     }
     assert_on_disk(&cluster, "coordinator", &CELLS, &[]);
 
-    for command in [&table, &sweep] {
-        let ran = run(&cluster, &format!("{command} --hidden-cells exclude")).ended(0);
-        assert_eq!(ran.text().trim(), "3");
-    }
+    let ran = run(&cluster, &format!("{table} --hidden-cells exclude")).ended(0);
+    assert_eq!(ran.text().trim(), "3");
+    let ran = run(&cluster, &format!("{sweep} --hidden-cells exclude")).ended(0);
+    assert_eq!(ran.text().lines().count(), 3, "a header and two rows");
     let _ = run(&cluster, &format!("{publish} --hidden-cells exclude")).ended(0);
     assert_on_disk(&cluster, "coordinator", &CELLS, &["shown"]);
     for volunteer in ["ann", "bob"] {

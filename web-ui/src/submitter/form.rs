@@ -283,6 +283,11 @@ impl Form {
         self.has_draft() && has_program && self.program_error.is_none()
     }
 
+    /// Whether there will be no tasks until the user changes the draft or answers a question.
+    pub(crate) const fn is_blocked(&self) -> bool {
+        self.error.is_some() || !self.secrets.is_empty()
+    }
+
     /// The check of the draft's policy program. `None` until it has begun.
     pub(crate) fn policy_check(&self) -> Option<&PolicyCheck> {
         self.policy_check.as_ref().map(|(_, check)| check)

@@ -21,7 +21,7 @@ pub(super) fn ColumnTypes(props: &PartProps) -> Html {
     let form = &props.form;
     // The form has no split while an edit is checked, and a select must keep the focus meanwhile.
     let last = use_mut_ref(|| None::<ValueReport>);
-    if form.split.is_some() || form.error.is_some() {
+    if form.split.is_some() || form.is_blocked() {
         last.replace(form.split.as_ref().and_then(|facts| facts.values.clone()));
     }
     let report = last.borrow();

@@ -187,7 +187,7 @@ pub(super) fn PicturePreview(PartProps { form }: &PartProps) -> Html {
     let drawn = use_mut_ref(|| None);
     let setter = picture.setter();
     use_effect_with(
-        (shown, form.split.is_some(), form.error.is_some()),
+        (shown, form.split.is_some(), form.is_blocked()),
         move |(shown, is_prepared, is_wrong)| {
             if *is_wrong {
                 drawn.take();

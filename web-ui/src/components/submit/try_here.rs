@@ -71,7 +71,7 @@ pub(super) fn trial_beside_post(texts: &Texts, form: &UseReducerHandle<Form>) ->
 
 fn outcome(texts: &Texts, form: &Form) -> Html {
     let (icon, words) = match &form.trial {
-        Trial::Due if form.error.is_some() || !form.is_being_checked() => return Html::default(),
+        Trial::Due if form.is_blocked() || !form.is_being_checked() => return Html::default(),
         Trial::Due | Trial::Running { .. } => (IconName::Doing, texts.say("submit-try-runs")),
         Trial::Stopped | Trial::Broken(_) => (IconName::Waiting, texts.say("submit-try-stopped")),
         Trial::Ended(report, _) => verdict(texts, report),
