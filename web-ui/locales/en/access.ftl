@@ -9,8 +9,8 @@ access-data-withheld = You can’t read this data now. It may have been deleted,
 
 access-new-key = Create a new key
 access-new-key-question = Use a new key from now on?
-access-new-key-what = Your jobs, data and studies stay with the present key. The new key may need the approval of the operator{ $who }. If the present key was stolen, also ask them to revoke it as stolen.
-access-new-key-kept = This browser keeps the present key under “Earlier keys of this browser”. Your volunteer credit, your drafts and the key for your private-sum totals don’t change.
+access-new-key-what = Your jobs, data, studies and totals stay with the present key. The new key may need the approval of the operator{ $who }. If the present key was stolen, also ask them to revoke it as stolen.
+access-new-key-kept = This browser keeps the present key under “Earlier keys of this browser”. It also keeps everything else, such as your drafts and your volunteer credit.
 access-new-key-no = Keep the present key
 access-stolen = Your key was revoked as stolen
-access-stolen-what = This server refuses everything that is signed with it, so you need a new key. Ask the operator{ $who } for any results that you still need.
+access-stolen-what = This server refuses everything that is signed with it, so you need a new key. Ask the operator{ $who } for any job results that you still need. Its private-sum totals can be read only if the revocation is undone.

@@ -24,7 +24,7 @@ use crate::components::job::{
     key_notice::KeyNotice,
     known::KnownJob,
     notify::Notify,
-    other_key::{OtherKey, OwnKey},
+    other_key::{OtherKey, OwnKey, ledger_link},
     progress::ProgressSoFar,
     receipt::TaskReceipt,
     rerun::Reruns,
@@ -107,6 +107,9 @@ pub(crate) fn JobPage(JobPageProps { id }: &JobPageProps) -> Html {
                 <Help job={state.job.clone()} />
             }
             { error_boxes(&texts, &state) }
+            if state.has_error(&[ErrorCode::Deleted]) {
+                { ledger_link(&texts, *id) }
+            }
             if let Some(task) = selected {
                 <TaskReceipt id={*id} {task} />
             }

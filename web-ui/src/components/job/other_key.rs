@@ -4,7 +4,7 @@ use crate::components::submit::key::Key;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::form::KeyCard;
-use crate::texts::use_texts;
+use crate::texts::{Texts, use_texts};
 use shared::ids::JobId;
 use yew::prelude::*;
 
@@ -20,7 +20,6 @@ pub(crate) struct OtherKeyProps {
 #[component]
 pub(crate) fn OtherKey(OtherKeyProps { id, card, has_link }: &OtherKeyProps) -> Html {
     let texts = use_texts();
-    let find = (AttrValue::from("find"), AttrValue::from(id.to_string()));
     let (heading, what) = if *has_link {
         (
             texts.say("job-link-ended"),
@@ -33,10 +32,18 @@ pub(crate) fn OtherKey(OtherKeyProps { id, card, has_link }: &OtherKeyProps) -> 
         <section class="panel" id="not-yours" aria-labelledby="not-yours-heading">
             <h2 id="not-yours-heading">{ heading }</h2>
             <p>{ what }</p>
-            <p><PageLink to={Route::Ledger} query={Some(find)} class="button">{ texts.say("job-other-key-ledger") }</PageLink></p>
+            { ledger_link(&texts, *id) }
             <h3>{ texts.say("job-own-key") }</h3>
             <Key card={card.clone()} can_make=false />
         </section>
+    }
+}
+
+/// Leads to what the ledger has of a job.
+pub(crate) fn ledger_link(texts: &Texts, id: JobId) -> Html {
+    let find = (AttrValue::from("find"), AttrValue::from(id.to_string()));
+    html! {
+        <p><PageLink to={Route::Ledger} query={Some(find)} class="button">{ texts.say("job-other-key-ledger") }</PageLink></p>
     }
 }
 

@@ -9,7 +9,7 @@ use crate::components::copy::CopyField;
 use crate::texts::{Texts, use_texts};
 use revocation::revocation;
 use shared::api::routes;
-use shared::api::tokens::{CreateToken, Scope, TokenView};
+use shared::api::tokens::{ADMIN_TOKEN_NAME, CreateToken, Scope, TokenView};
 use shared::ids::UnixMs;
 use yew::prelude::*;
 
@@ -72,8 +72,17 @@ fn creator(texts: &Texts, token: &TokenView, all: &[TokenView]) -> Html {
     };
 
     let creator = all.iter().find(|other| other.id == *id);
-    let name = creator.map(|creator| creator.name.clone());
-    two_lines(name.unwrap_or_default(), id.clone())
+    let name = match creator {
+        // The rest of this name is a long path, which would be in most rows.
+        Some(creator)
+            if creator.created_by.is_none() && creator.name.starts_with(ADMIN_TOKEN_NAME) =>
+        {
+            ADMIN_TOKEN_NAME
+        }
+        Some(creator) => &creator.name,
+        None => "",
+    };
+    two_lines(name.to_owned(), id.clone())
 }
 
 fn create(texts: &Texts) -> Action {
