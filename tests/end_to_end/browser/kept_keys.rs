@@ -26,7 +26,7 @@ fn is_worker(path: &str) -> bool {
 }
 
 /// The submitter's key, as the page shows it.
-fn submitter_key(browser: &Browser) -> String {
+pub(super) fn submitter_key(browser: &Browser) -> String {
     browser.until("the key is shown", |browser| {
         browser.opens_all_details();
         browser.text("#submitter-key")

@@ -1,11 +1,12 @@
 //! Private sums on the pages: an owner's browser, a contributor's, and others on the command line.
 
 use crate::sums::{Party, create, sum, with_helper, with_silent_helper};
+use serde_json::json;
 use tests::between::{Asked, recording};
 use tests::browser::Browser;
 
 /// Opens the form for a study, and fills in its name and its first column.
-fn drafts(url: &str, name: &str, [column, min, max, decimals]: [&str; 4]) -> Browser {
+pub(super) fn drafts(url: &str, name: &str, [column, min, max, decimals]: [&str; 4]) -> Browser {
     let browser = Browser::start_at(&format!("{url}/studies"));
     browser.click("#open-create");
     browser.fill("#study-name", name);
@@ -118,7 +119,7 @@ fn a_study_goes_the_whole_way_and_no_request_carries_the_file() {
         const isCut = label.scrollWidth > label.clientWidth;
         label.firstChild.data = before;
         return isCut";
-    assert_eq!(owner.script(is_cut, &serde_json::json!([])), false);
+    assert_eq!(owner.script(is_cut, &json!([])), false);
     owner.assert_is_in_order_in_both_languages("study-total");
     owner.press("The total’s record on the ledger");
     owner.until_text("main", "Hash of the second server’s share");
@@ -216,4 +217,50 @@ fn an_owner_sees_a_waiting_answer_and_discards_it() {
     owner.assert_is_in_order_in_both_languages("study-waiting");
     owner.click(".question .close");
     owner.until_text(".question .state", "Too few answers");
+}
+
+/// Replaces one invitation by another, of the same length, in the page's requests to its worker.
+const SWAP_INVITATION: &str = "const [from, to] = [...arguments].map(text => new TextEncoder().encode(text));
+    const post = Worker.prototype.postMessage;
+    Worker.prototype.postMessage = function (frame) {
+        const body = frame[1];
+        const at = body.findIndex((_, start) => from.every((byte, offset) => body[start + offset] === byte));
+        if (at >= 0) body.set(to, at);
+        post.call(this, frame);
+    };
+    window.endSwap = () => Worker.prototype.postMessage = post";
+
+#[test]
+fn a_preview_is_never_sent_for_another_invitation() {
+    let (cluster, _nodes) = with_helper(&[]);
+    let rules = "share_total = true\nmin_contributors = 2\nmax_rows = 9\n\
+        column = [{ name = 'stay', min = 0, max = 365 }]";
+    cluster.user.file("rules.toml", rules);
+    let _ = sum(&cluster, "create wards --rules rules.toml").ended(0);
+    let links = sum(&cluster, "invite wards --count 2").ended(0).json();
+    let [north, south] = [0, 1].map(|at| links[at]["link"].as_str().unwrap());
+    let fragment = |link: &str| link.split_once('#').unwrap().1.to_owned();
+    let _ = sum(&cluster, "ask wards --sum stay").ended(0);
+    let browser = Browser::start_at(north);
+    let previews = |stay: &str| {
+        let table = cluster.user.file("own.csv", format!("stay\n{stay}\n"));
+        browser.upload(".contribute input[type=file]", &table);
+        browser.until_text(".preview", stay);
+    };
+
+    // The worker refuses, whatever the page asks for.
+    previews("111");
+    browser.script(SWAP_INVITATION, &json!([fragment(north), fragment(south)]));
+    browser.click(".agree");
+    browser.until_text(".contribute [role=alert]", "Choose it again");
+    browser.script("endSwap()", &json!([]));
+
+    // Opening the other link in the same tab changes only the fragment.
+    browser.act("location.hash = arguments[0]", &json!([fragment(south)]));
+    browser.until_gone(".preview");
+    previews("200");
+    browser.click(".agree");
+    browser.until_text(".own-report", "Your answer counts");
+    Party::new(&cluster, "wards", Some(north)).contributes("stay\n33\n");
+    browser.until_text(".total table", "233");
 }
