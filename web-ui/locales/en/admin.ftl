@@ -241,7 +241,7 @@ admin-created-working = The tokens that it has created still work. To revoke the
 
 admin-stolen = revoked as stolen
 admin-revoke-stolen = Revoke as stolen
-admin-revoke-stolen-key = Revoke as stolen by key
+admin-revoke-stolen-key = Revoke a stolen key
 admin-revoke-stolen-effect = All servers will refuse every request of this key. Its approval and links end, and its jobs, standing jobs and open questions are stopped permanently. Its data is kept. Its owner needs a new key, which cannot take over the names of its projects and data.
 admin-stolen-check = Check what is left
 admin-stolen-undo = Undo

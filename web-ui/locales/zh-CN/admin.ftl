@@ -221,14 +221,14 @@ admin-created-working = 它创建的令牌仍然有效。要一并撤销，请�
 
 admin-stolen = 已按被盗撤销
 admin-revoke-stolen = 按被盗撤销
-admin-revoke-stolen-key = 输入密钥并按被盗撤销
-admin-revoke-stolen-effect = 所有服务器都会拒绝这把密钥的一切请求。它的批准和链接会失效，它的作业、常设作业和进行中的提问会被永久终止。数据会保留。所有者需要一把新密钥，新密钥不能接管原有项目和数据的名称。
+admin-revoke-stolen-key = 撤销被盗的密钥
+admin-revoke-stolen-effect = 所有服务器都会拒绝这把密钥的一切请求。它的批准和链接会失效，它的作业、常驻作业和进行中的提问会被永久终止。数据会保留。所有者需要一把新密钥，新密钥不能接管原有项目和数据的名称。
 admin-stolen-check = 查看遗留事项
 admin-stolen-undo = 取消撤销
 admin-stolen-undo-effect = 持有这把密钥的人将重新可以读取、分享和删除它的数据。它的批准、链接和已终止的作业不会恢复。
 admin-stolen-done = 密钥 { $key } 已按被盗撤销。
 admin-stolen-undone = 密钥 { $key } 不再被视为被盗。要让它发布作业，请重新批准。
-admin-stolen-stopped = 刚刚终止的作业：{ $jobs }。常设作业：{ $standing }。提问：{ $questions }。
+admin-stolen-stopped = 刚刚终止的作业：{ $jobs }。常驻作业：{ $standing }。提问：{ $questions }。
 admin-stolen-pending = 以下存储节点尚未确认这项更改。服务器会继续通知它们。
 admin-stolen-published = 以下内容仍然公开。请向所有者确认盗用者是否添加或修改过其中的内容。
 admin-stolen-name = 名称或 ID

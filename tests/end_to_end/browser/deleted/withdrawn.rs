@@ -150,3 +150,35 @@ fn a_reader_who_is_no_longer_let_in_gets_neither_a_file_nor_a_preview() {
     reader.until_text("main [role=alert]", "Not allowed");
     assert!(!reader.has(".first-tasks"));
 }
+
+#[test]
+fn published_outputs_that_a_page_has_combined_are_not_saved_after_their_deletion() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_interpreting_volunteers(&["ann", "bob"]);
+    cluster.user.file("input.txt", MARKER);
+    let job = cluster.count_words("lines:1KiB", &[]);
+    let _ = cluster.result(&job);
+    let publish = [
+        "source",
+        "publish",
+        "words",
+        "--everybody",
+        "--outputs-of",
+        &job,
+    ];
+    let _ = cluster.run(&publish).ended(0);
+    let visitor = Browser::start();
+    visitor.expect_on_console("Failed to load resource");
+    visitor.open(&format!("{}/data/words", cluster.url()));
+    visitor.click("#combine");
+    visitor.until_text("#combined", MARKER);
+    let remember = "window.button = document.querySelector('#download-combined')";
+    visitor.script(remember, &json!([]));
+
+    let _ = cluster.run(&["source", "delete", "words"]).ended(0);
+    visitor.script("window.button.click()", &json!([]));
+
+    visitor.until_has("#combined .withheld, #taken-down");
+    assert!(!visitor.has("#download-combined"));
+    assert_nothing_is_downloaded(&visitor);
+}
