@@ -29,7 +29,7 @@ fn a_job_takes_only_the_secrets_that_its_user_ticks() {
     browser.until_text("#secrets", "proj/deploy/site has a private key");
     assert_eq!(browser.count("#secrets input"), 3);
     assert!(browser.has("#submit-job:disabled"));
-    assert!(!browser.text("#tried").unwrap().contains("Testing"));
+    assert!(!browser.text("main").unwrap().contains("Testing"));
     browser.assert_is_in_order_in_both_languages("submit-secrets");
     browser.press("Leave them out");
     browser.until_text("#files-note", "3 files");
