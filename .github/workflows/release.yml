@@ -1,4 +1,4 @@
-# Turns a tag such as v0.6.0 into a release with binaries, wheels, the image and their checksums.
+# Turns a tag such as v0.7.0 into a release with binaries, wheels, the image and their checksums.
 name: release
 
 on:

@@ -10,6 +10,7 @@ mod format_2;
 mod format_3;
 mod format_4;
 mod format_5;
+mod format_6;
 mod frames;
 mod json_fields;
 mod mixed;

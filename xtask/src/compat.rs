@@ -17,7 +17,7 @@ struct Release {
     other_tests: &'static [&'static str],
 }
 
-const RELEASES: [Release; 5] = [
+const RELEASES: [Release; 6] = [
     Release {
         format: 1,
         commit: "72f6ddcb4a40aafb95344a11dcb5aed105be6c39",
@@ -53,6 +53,18 @@ const RELEASES: [Release; 5] = [
             "policies::",
             "sources::",
             "standing::an_empty",
+        ],
+    },
+    Release {
+        format: 6,
+        commit: "b57f551e8db45c7b245ccf22e7c846337967d7d3",
+        other_tests: &[
+            "capacity::",
+            "files::",
+            "policies::",
+            "sources::",
+            "standing::an_empty",
+            "stolen::",
         ],
     },
 ];

@@ -23,7 +23,7 @@ from manyhands._results.finished import FinishedCall
 RELEASED = Path(__file__).parents[3] / "tests/released"
 LINES = [
     line
-    for name in ["python-3.txt", "python-4.txt", "python-5.txt"]
+    for name in ["python-3.txt", "python-4.txt", "python-5.txt", "python-6.txt"]
     for line in (RELEASED / name).read_text(encoding="utf-8").splitlines()
 ]
 # Users get these objects from methods, so the classes may move.

@@ -154,11 +154,14 @@ impl Examples<'_> {
                 let fields = fields.map(|(name, field)| (name.clone(), self.known(field)));
                 Value::Object(fields.collect())
             }
-            Some("array") => json!([self.known(&of["items"])]),
+            // Some lists are pairs.
+            Some("array") => json!([self.known(&of["items"]), self.known(&of["items"])]),
             // An id in hex, which is also valid as base64 and as text.
             Some("string") => {
-                let length = of["maxLength"].as_u64().unwrap_or(64);
-                json!("1".repeat(length.try_into().unwrap()))
+                let pattern = of["pattern"].as_str().unwrap_or_default();
+                let bytes = pattern.strip_prefix("^([0-9a-f]{2}){");
+                let bytes = bytes.and_then(|rest| rest.strip_suffix("}$")?.parse().ok());
+                json!("11".repeat(bytes.unwrap_or(32)))
             }
             Some("boolean") => json!(true),
             _ => json!(1),

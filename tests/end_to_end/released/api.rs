@@ -1,5 +1,7 @@
-//! Every path, parameter and field of the released HTTP API is there.
+//! Every path, parameter and field of the released HTTP API is there, and answers have no values
+//! that released clients would refuse.
 
+use crate::http::unknown_values::{enums_in_answers, present_document, values_of};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -9,6 +11,7 @@ const SECOND: &str = include_str!("../../released/openapi-2.json");
 const THIRD: &str = include_str!("../../released/openapi-3.json");
 const FOURTH: &str = include_str!("../../released/openapi-4.json");
 const FIFTH: &str = include_str!("../../released/openapi-5.json");
+const SIXTH: &str = include_str!("../../released/openapi-6.json");
 
 /// The side that sends a value. It decides which changes of required fields are compatible.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -183,6 +186,26 @@ fn nothing_of_the_released_api_is_gone() {
     assert_nothing_is_gone(THIRD, &[]);
     assert_nothing_is_gone(FOURTH, &[]);
     assert_nothing_is_gone(FIFTH, &[]);
+    assert_nothing_is_gone(SIXTH, &[]);
+}
+
+/// Clients up to version 0.6.0 refuse a whole answer that has a value which they do not know.
+#[test]
+fn no_enum_in_a_released_answer_has_a_new_value() {
+    /// Those clients read any value of these.
+    const TOLERANT: [&str; 4] = ["BehindCause", "Obstacle", "VerdictReason", "VerdictRemedy"];
+
+    let released: Value = serde_json::from_str(SIXTH).unwrap();
+    let present = present_document();
+    let mut names = enums_in_answers(&released);
+    names.retain(|name| !TOLERANT.contains(&name.as_str()));
+    assert!(names.len() > 30, "{names:?}");
+    for name in names {
+        let mut new = &values_of(&present, &name) - &values_of(&released, &name);
+        // What a client calls a value that it does not know. No server sends it.
+        new.remove("unknown");
+        assert!(new.is_empty(), "{name} has the new values {new:?}");
+    }
 }
 
 fn assert_nothing_is_gone(released: &str, wrong_then: &'static [&'static str]) {

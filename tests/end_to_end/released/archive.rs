@@ -1,4 +1,4 @@
-//! Checks of what the archives of formats 2 to 5 have in common.
+//! Checks of what the archives of formats 2 to 6 have in common.
 
 use super::data::{KEEP, jobs};
 use shared::api::jobs::{JobState, JobView};

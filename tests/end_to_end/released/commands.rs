@@ -2,12 +2,13 @@
 
 use clap::{Arg, ArgAction, Command};
 
-const RELEASED: [&str; 5] = [
+const RELEASED: [&str; 6] = [
     include_str!("../../released/cli.txt"),
     include_str!("../../released/cli-2.txt"),
     include_str!("../../released/cli-3.txt"),
     include_str!("../../released/cli-4.txt"),
     include_str!("../../released/cli-5.txt"),
+    include_str!("../../released/cli-6.txt"),
 ];
 
 fn find<'a>(command: &'a Command, words: &[&str]) -> Option<&'a Command> {

@@ -23,19 +23,19 @@ use tests::command_line::{CommandLine, words};
 /// their fourth storage node.
 static FOURTH_NODE: Mutex<()> = Mutex::new(());
 
-fn get(cluster: &Cluster, path: &str) -> Value {
+pub(super) fn get(cluster: &Cluster, path: &str) -> Value {
     let (status, body) = cluster.get(&format!("/api/v1/{path}")).unwrap();
     assert_eq!(status, 200, "{path}");
     serde_json::from_slice(&body).unwrap()
 }
 
-fn recorded(cluster: &Cluster, file: &str) -> Value {
+pub(super) fn recorded(cluster: &Cluster, file: &str) -> Value {
     serde_json::from_str(&read(cluster, file)).unwrap()
 }
 
 /// Checks that an answer has everything that the release has answered. It may have more fields.
 #[track_caller]
-fn assert_contains(found: &Value, released: &Value) {
+pub(super) fn assert_contains(found: &Value, released: &Value) {
     match (found, released) {
         (Value::Object(found), Value::Object(released)) => {
             for (name, value) in released {
@@ -53,13 +53,13 @@ fn assert_contains(found: &Value, released: &Value) {
 }
 
 /// The word that follows `before` in the archive's README.
-fn in_readme(cluster: &Cluster, before: &str) -> String {
+pub(super) fn in_readme(cluster: &Cluster, before: &str) -> String {
     let readme = read(cluster, "README.md");
     let (_, rest) = readme.split_once(before).expect(before);
     rest.split_whitespace().next().unwrap().to_owned()
 }
 
-fn has_projects_and_devices(cluster: &Cluster) {
+pub(super) fn has_projects_and_devices(cluster: &Cluster) {
     let owls = recorded(cluster, "project-owls.json");
     assert_contains(&get(cluster, "projects/owls"), &owls);
     assert_eq!(get(cluster, "projects/empty")["open_jobs"], 0);
@@ -78,7 +78,7 @@ fn has_projects_and_devices(cluster: &Cluster) {
     assert!(get(cluster, "preload").to_string().contains("primes"));
 }
 
-fn has_doubts(cluster: &Cluster) {
+pub(super) fn has_doubts(cluster: &Cluster) {
     let admin = read(cluster, "coordinator/admin.token");
     let admin = format!("Authorization: Bearer {}", admin.trim());
     let host = format!("Host: {}", cluster.address());
@@ -123,7 +123,7 @@ fn knows_who_has_created_its_tokens(cluster: &Cluster) {
 }
 
 /// Needs lab-pc-2, which confirms the lone votes and checks the results in doubt.
-fn settles_open_votes(cluster: &Cluster) {
+pub(super) fn settles_open_votes(cluster: &Cluster) {
     let open = job_titled(cluster, "an open job").job_id;
     assert_writes(cluster, &format!("job results {open} --wait"), "open.json");
     let key = cluster.node("volunteer-2").unwrap().node_key;
@@ -136,7 +136,7 @@ fn settles_open_votes(cluster: &Cluster) {
     });
 }
 
-fn repeats_a_rerun(cluster: &Cluster) {
+pub(super) fn repeats_a_rerun(cluster: &Cluster) {
     let submit = "job submit --function inputs/hungry.js --range 0..4 --chunk 1 --no-trial --wait";
     let more = ["--title", "an automatic rerun", "--output", "written"];
     let again = cluster.run(&[&words(submit)[..], &more].concat()).ended(0);

@@ -9,12 +9,13 @@ use tests::guests::Guest;
 use tests::storage_nodes::StorageNodes;
 
 /// What each format has added. A line for each field: the command, the field's path and its type.
-const RELEASED: [&str; 5] = [
+const RELEASED: [&str; 6] = [
     include_str!("../../released/json-fields.txt"),
     include_str!("../../released/json-fields-2.txt"),
     include_str!("../../released/json-fields-3.txt"),
     include_str!("../../released/json-fields-4.txt"),
     include_str!("../../released/json-fields-5.txt"),
+    include_str!("../../released/json-fields-6.txt"),
 ];
 
 /// A coordinator, and the fields that commands have printed so far.
@@ -313,6 +314,25 @@ fn projects(recorder: &mut Recorder) {
     recorder.run_as_admin("program preload primes", &[]);
 }
 
+/// Commands that format 6 has added.
+fn campaigns_and_thefts(recorder: &mut Recorder) {
+    recorder.run("project create moths", &["--title=Moths", "--purpose=Why"]);
+    let job = recorder
+        .cluster
+        .count_words("lines:1KiB", &["--project=moths"]);
+    let _ = recorder.cluster.result(&job);
+    recorder.run("project follow moths", &["--into=campaign", "--once"]);
+    let heir = text(&recorder.run("key show", &["--data=heir"]), "/public_key");
+    recorder.run("project hand-over moths", &["--to", &heir]);
+    recorder.run("project accept moths", &["--data=heir"]);
+    recorder.run("ledger check", &[]);
+
+    recorder.run_as_admin("key revoke --stolen", &[&heir]);
+    let token = ["--scope", "admin", "--name", "deputy", "--output", "deputy"];
+    let token = recorder.run_as_admin("token create --expires 9", &token);
+    recorder.run_as_admin("token revoke --recursive", &[&text(&token, "/id")]);
+}
+
 /// The fields of the commands that format 3 has added. They need a server of another kind.
 fn fields_of_format_3(user: CommandLine) -> BTreeSet<String> {
     let approved = ["--submitters", "approved"];
@@ -348,6 +368,9 @@ pub(super) fn missing_fields(user: fn() -> CommandLine, format: usize) -> Vec<&'
     }
     if format >= 5 {
         projects(&mut recorder);
+    }
+    if format >= 6 {
+        campaigns_and_thefts(&mut recorder);
     }
     for commands in [programs, ledger, storage, keys_and_tokens, volunteers] {
         commands(&mut recorder);
