@@ -2,8 +2,10 @@
 
 mod admin_keys;
 mod at_storage_node;
+mod audience;
 mod bad_ends;
 mod data;
+mod deleted;
 mod distributing;
 mod doubts;
 mod drafting;
@@ -40,6 +42,7 @@ mod quiet;
 mod rerun;
 mod results;
 mod roles;
+mod secrets;
 mod secure;
 mod sharing;
 mod shell;
@@ -53,6 +56,7 @@ mod sweeps_and_files;
 mod tab_drafts;
 mod tabs;
 mod tampering;
+mod theft;
 mod trusting;
 mod values;
 mod volunteers;

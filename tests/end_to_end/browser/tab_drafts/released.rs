@@ -37,6 +37,7 @@ fn the_draft_of_0_5_0_opens_whole_and_its_kept_job_is_copied_without_the_wrong_f
     let (url, browser) = (cluster.url(), Browser::start());
     let form = format!("{url}/jobs/new");
     drafts(&browser, &cluster, &url, "poem");
+    browser.fill("#job-title", "not the recorded title");
     let job = browser.agrees_and_submits();
     writes_as_released(&browser, &job);
 
@@ -44,9 +45,10 @@ fn the_draft_of_0_5_0_opens_whole_and_its_kept_job_is_copied_without_the_wrong_f
     browser.click("#duplicate");
     browser.until_has("#input-text");
     assert_eq!(browser.value("#input-text"), format!("{POEM}\n"));
+    assert_eq!(browser.value("#job-title"), "poem", "as it was recorded");
     assert!(
-        browser.has("#shown-result:checked"),
-        "the settings are the recorded ones"
+        browser.has("#shown-nothing:checked"),
+        "the recorded job was public, but this one is not"
     );
     browser.agrees_and_submits();
     assert!(has(&cluster, "coordinator", POEM) && !has(&cluster, "coordinator", SALARIES));
