@@ -25,7 +25,7 @@ pub struct Deletion {
     pub id: u64,
     /// What is deleted.
     // `None` for a kind that this version does not know.
-    #[serde(deserialize_with = "crate::api::unknown::as_default")]
+    #[serde(deserialize_with = "crate::api::unknown::target")]
     #[cfg_attr(feature = "openapi", schema(value_type = Target, required))]
     pub target: Option<Target>,
     /// When it was asked for.

@@ -167,7 +167,7 @@ pub struct JobView {
     #[serde(default)]
     pub policy_program: Option<String>,
     /// Its priority among the jobs of its key.
-    #[serde(default, deserialize_with = "crate::api::unknown::as_default")]
+    #[serde(default, deserialize_with = "crate::api::unknown::priority")]
     pub priority: Priority,
     /// Limits of each task.
     pub limits: Limits,

@@ -68,7 +68,7 @@ pub struct NodeView {
     /// State of the node.
     pub state: NodeState,
     /// Why it takes no tasks, if it is connected and paused.
-    #[serde(default, deserialize_with = "crate::api::unknown::pause")]
+    #[serde(default, deserialize_with = "crate::api::unknown::optional_pause")]
     pub pause: Option<Pause>,
     /// Number of assignments it holds.
     pub running: u32,

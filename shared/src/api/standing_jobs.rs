@@ -246,7 +246,7 @@ pub struct StandingJobView {
     /// When it was posted.
     pub created_at_ms: UnixMs,
     /// The priority with which its runs begin.
-    #[serde(default, deserialize_with = "crate::api::unknown::as_default")]
+    #[serde(default, deserialize_with = "crate::api::unknown::priority")]
     pub priority: Priority,
     /// Whether it waits while its input is known to be wrong.
     #[serde(default)]

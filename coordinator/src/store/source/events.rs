@@ -56,7 +56,9 @@ impl Store {
             let rows = query.fetch_all(&self.reader).await?;
             for row in &rows {
                 last = row.number("num")?;
-                if let Ok(event) = serde_json::from_str(&row.string("body")?) {
+                if let Ok(event) = serde_json::from_str(&row.string("body")?)
+                    && event != SourceEvent::Unknown
+                {
                     events.push(SourceEventRecord { num: last, event });
                 }
             }

@@ -32,6 +32,7 @@ impl<'a, T: Transport> SourceEvents<'a, T> {
         // Events that only a later version knows are skipped.
         Ok(data
             .filter_map(|data| serde_json::from_str(&data).ok())
+            .filter(|event| *event != SourceEvent::Unknown)
             .collect())
     }
 }

@@ -30,7 +30,7 @@ pub enum WaitingReason {
         /// Set if the job's policy program keeps volunteers from taking it. Released clients could
         /// not read a reason of its own.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        #[serde(deserialize_with = "crate::api::unknown::as_default")]
+        #[serde(deserialize_with = "crate::api::unknown::policy_wait")]
         policy: Option<PolicyWait>,
         /// Whether some tasks have votes that volunteers can confirm later, one at a time.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
