@@ -6,7 +6,8 @@
 mod entry_checklist;
 mod part;
 
-pub use entry_checklist::{EntryChecklist, Publication};
+pub use entry_checklist::EntryChecklist;
+pub(crate) use entry_checklist::{Place, Publication};
 
 use crate::client::Client;
 use crate::error::ClientError;
@@ -158,7 +159,7 @@ impl<H: Host> Collection<H> {
     }
 
     /// Sets the publication of a program whose notes say which exit codes are answers.
-    pub fn set_publication(&mut self, publication: Publication) {
+    pub(crate) fn set_publication(&mut self, publication: Publication) {
         self.used.set_publication(publication.clone());
         self.publication = Some(publication);
     }

@@ -5,7 +5,7 @@
 mod tests;
 
 use crate::client::Client;
-use crate::collection::{Collection, EntryChecklist, Host};
+use crate::collection::{Collection, EntryChecklist, Host, Place};
 use crate::following::section_len;
 use crate::log::error::LedgerError;
 use crate::log::reader::{self, LogReader};
@@ -149,7 +149,7 @@ impl JobProof {
             self.compared = Some(head);
         }
         let under = &verified.checkpoint.checkpoint;
-        if !find_alone(log.paths(), collection.used_mut(), under).await? {
+        if !find_alone(client, log.paths(), collection.used_mut(), under).await? {
             self.note_behind(now)?;
             return Ok(None);
         }
@@ -270,21 +270,21 @@ fn bundle_job<H: Host>(collection: &Collection<H>) -> JobId {
 /// Finds the entries that no bundle contains: answers of subset jobs with a non-zero exit code, and
 /// the publication of a program whose notes were used. Returns `false` if the checkpoint is older
 /// than one of them.
-async fn find_alone<S: LogPaths>(
+async fn find_alone<T: Transport, S: LogPaths>(
+    client: &Client<T>,
     paths: &S,
     used: &mut EntryChecklist,
     under: &Checkpoint,
 ) -> Result<bool, LedgerError> {
     let mut log = LogReader::new(paths, under.size);
     while let Some(next) = used.next_alone() {
-        let index = next.index.ok_or_else(|| {
-            let words =
-                "the publication of the program, whose notes were used, is not on the ledger";
-            LedgerError::broken("notes_publisher", words)
-        })?;
-        if index >= under.size {
+        let index = match &next.place {
+            Place::Index(index) => Some(*index),
+            Place::Pending { program } => client.program(program).await?.index,
+        };
+        let Some(index) = index.filter(|index| *index < under.size) else {
             return Ok(false);
-        }
+        };
         let leaf = leaf_hash(&next.entry);
         log.check_inclusion(leaf, index, under.root).await?;
         used.set_alone_found();

@@ -24,6 +24,7 @@ pub mod log;
 mod native;
 mod operations;
 pub mod policy;
+pub mod program_of;
 mod projects;
 pub mod public;
 pub mod publication;
@@ -46,6 +47,5 @@ pub mod upload;
 #[cfg(not(target_family = "wasm"))]
 pub use native::{
     connection, exported, guest_reducer, input_chunks, input_files, job_files, kept_sample,
-    key_store, ledger, local_trial, output_file, program_of, source_data, spool, submission,
-    this_machine,
+    key_store, ledger, local_trial, output_file, source_data, spool, submission, this_machine,
 };

@@ -12,7 +12,7 @@ pub mod key_store;
 pub mod ledger;
 pub mod local_trial;
 pub mod output_file;
-pub mod program_of;
+mod program_files;
 pub mod source_data;
 pub mod spool;
 pub mod submission;

@@ -11,6 +11,7 @@ mod collecting;
 mod computing;
 mod correcting;
 mod findings;
+mod opening;
 mod outputs;
 mod proving;
 mod reviewing;
@@ -21,6 +22,7 @@ mod version;
 
 pub use correcting::MergeError;
 pub use findings::{Findings, SavedFindings};
+pub use opening::{LoadedJob, Setup};
 pub use outputs::{Outputs, Refusal};
 pub use proving::Ledger;
 pub use reviewing::Appealed;
@@ -43,6 +45,7 @@ use sample::Sample;
 use shared::api::jobs::JobView;
 use shared::api::public::JobProgress;
 use shared::api::verdict::{Evidence, Verdict};
+use shared::guest::exit_codes::SuccessCodes;
 use shared::ledger::bundle::VOID_CERT_RULE;
 use shared::submitter::sample::Budget;
 use shared::submitter::verified_job::VerifiedJob;
@@ -62,6 +65,8 @@ const PAUSE: Duration = Duration::from_millis(500);
 pub struct Options {
     pub wait: Wait,
     pub accept: Accept,
+    /// Exit codes that count as success. If `None`, those in the program's notes.
+    pub success: Option<SuccessCodes>,
     /// The size of the sample, and the time for it.
     pub budget: Budget,
     /// The order of the sample, if the caller has kept its inputs. Otherwise one is drawn.
@@ -187,7 +192,7 @@ pub struct Reader<H: Host, M: Machine> {
 impl<H: Host, M: Machine> Reader<H, M> {
     /// Starts on the sample. `view` is `None` if the collection was read from an export. `runs` are
     /// those of an earlier reader of the job, or none.
-    pub fn new(
+    pub(crate) fn new(
         collection: Collection<H>,
         view: Option<JobView>,
         machine: M,

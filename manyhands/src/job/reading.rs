@@ -17,16 +17,16 @@ use anyhow::Result;
 use shared::api::jobs::JobView;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{ChainId, JobId};
-use shared::job::Job;
+use shared::job::{Input, Job, SignedJob};
 use shared::program::notes::Notes;
-use shared::submitter::verified_job::{VerifiedJob, VerifyError};
+use shared::submitter::verified_job::VerifiedJob;
 use std::path::Path;
 use std::sync::Arc;
-use submitter::collection::{Collection, Publication};
+use submitter::collection::Collection;
 use submitter::connection::ApiClient;
 use submitter::exported::Exported;
-use submitter::program_of::JobProgram;
-use submitter::reader::{Options, Outputs, OwnRuns, Reader, Refusal, Wait};
+use submitter::program_of::{JobProgram, ProgramError};
+use submitter::reader::{LoadedJob, Options, Outputs, OwnRuns, Reader, Refusal, Setup, Wait};
 use submitter::spool::Spool;
 use submitter::this_machine::{MachineSetup, Origin, ThisMachine};
 
@@ -74,38 +74,18 @@ impl<'a> Plan<'a> {
         }
     }
 
-    /// An empty collection with the exit codes that count as success, and whether the `notes` have
-    /// named them.
-    fn collection(
-        &self,
-        job: Arc<VerifiedJob>,
-        notes: &Notes,
-        scratch: &Path,
-    ) -> Result<(Collection<Spool>, bool)> {
-        let mut collection = Collection::on(Spool::new(scratch)?, job);
-        let listed = &notes.success_exit_codes;
-        let has_noted_codes = self.success.is_none() && !listed.is_empty();
-        collection.accept(if has_noted_codes {
-            SuccessCodes::Listed(listed.clone())
-        } else {
-            self.success.clone().unwrap_or_default()
-        });
-        Ok((collection, has_noted_codes))
-    }
-
-    fn reader(
+    fn setup(
         self,
-        collection: Collection<Spool>,
-        view: Option<JobView>,
-        program: &JobProgram,
+        loaded: &LoadedJob,
         origin: Origin,
         scratch: &Path,
-    ) -> Result<JobReader> {
-        let job = Arc::clone(collection.job());
+    ) -> Result<Setup<Spool, ThisMachine>> {
+        let job = Arc::clone(&loaded.job);
         let choice = self.checks.recompute.unwrap_or_default();
         let options = Options {
             wait: self.wait,
             accept: self.checks.accept(),
+            success: self.success,
             budget: self.sample.budget(choice, job.job().task_count),
             secret: self.sample.kept.as_ref().map(|kept| kept.secret),
             named_tasks: self.sample.client.recompute_task,
@@ -117,15 +97,19 @@ impl<'a> Plan<'a> {
         };
         let machine = ThisMachine::new(MachineSetup {
             job,
-            program: program.clone(),
+            program: loaded.program.clone(),
             origin,
             kept: self.sample.kept,
             engine: self.checks.engine.for_sample(),
             scratch: scratch.to_owned(),
             lock: self.sample.client.recompute_lock,
         });
-        let runs = OwnRuns::default();
-        Ok(Reader::new(collection, view, machine, runs, options)?)
+        Ok(Setup {
+            host: Spool::new(scratch)?,
+            machine,
+            runs: OwnRuns::default(),
+            options,
+        })
     }
 }
 
@@ -133,28 +117,19 @@ impl OpenJob {
     /// Starts to read the job that a server describes with `view`.
     pub(crate) async fn online(session: &Session, view: JobView, plan: Plan<'_>) -> Result<Self> {
         let client = &session.client;
-        let job = Arc::new(verified_job(client, &view).await?);
-        let program = if plan.needs_module {
-            let cache = plan.checks.engine.cache();
-            JobProgram::fetch(client, &view.program, job.id(), job.job(), cache).await?
-        } else {
-            JobProgram::fetch_notes(client, &view.program, job.job()).await?
+        refuse_rerun(client, &view)?;
+        let set_up = async |loaded: &mut LoadedJob, _: &JobView| {
+            if plan.needs_module {
+                let (job, cache) = (&loaded.job, plan.checks.engine.cache());
+                let fetching = loaded
+                    .program
+                    .fetch_files(client, job.id(), job.job(), cache);
+                fetching.await?;
+            }
+            plan.setup(loaded, Origin::Server(Arc::clone(client)), &session.scratch)
         };
-        let notes = read_notes(&program, (client.chain(), job.job()), &session.console);
-        let (mut collection, has_noted_codes) = plan.collection(job, &notes, &session.scratch)?;
-        if let Some(signed) = program.notes.as_ref().filter(|_| has_noted_codes) {
-            collection.set_publication(Publication {
-                prog: signed.prog.clone(),
-                index: signed.index,
-            });
-        }
-        let origin = Origin::Server(Arc::clone(client));
-        Ok(Self {
-            reader: plan.reader(collection, Some(view), &program, origin, &session.scratch)?,
-            program,
-            notes,
-            has_noted_codes,
-        })
+        let (reader, loaded) = Box::pin(Reader::open(client, view, set_up)).await?;
+        Ok(Self::new(reader, loaded, &session.console))
     }
 
     /// Reads and verifies all tasks of an export.
@@ -165,21 +140,23 @@ impl OpenJob {
         scratch: &Path,
         console: &Console,
     ) -> Result<Self> {
-        let program = exported.program(job.job())?;
-        let notes = read_notes(&program, (job.signed().chain(), job.job()), console);
-        let (mut collection, has_noted_codes) = plan.collection(job, &notes, scratch)?;
-        exported.read_into(&mut collection).await?;
+        let loaded = exported.load(job)?;
         let origin = Origin::Export(Box::new(exported.clone()));
-        let mut reader = plan.reader(collection, None, &program, origin, scratch)?;
-        if let Some(findings) = exported.findings()? {
-            reader.recall(findings);
+        let setup = plan.setup(&loaded, origin, scratch)?;
+        let reader = exported.reader(&loaded, setup).await?;
+        Ok(Self::new(reader, loaded, console))
+    }
+
+    fn new(reader: JobReader, loaded: LoadedJob, console: &Console) -> Self {
+        if let Some(error) = &loaded.notes_error {
+            tell_of_ignored_notes(error, console);
         }
-        Ok(Self {
+        Self {
+            has_noted_codes: loaded.has_noted_codes(reader.options()),
             reader,
-            program,
-            notes,
-            has_noted_codes,
-        })
+            program: loaded.program,
+            notes: loaded.notes,
+        }
     }
 
     pub(crate) const fn collection(&self) -> &Collection<Spool> {
@@ -218,27 +195,35 @@ impl OpenJob {
     }
 }
 
-/// The program's notes. Unreadable ones count as none.
-pub(crate) fn read_notes(program: &JobProgram, job: (ChainId, &Job), console: &Console) -> Notes {
-    program.read_notes(job.0, job.1).unwrap_or_else(|error| {
-        console.say(&format!("The program's notes are ignored: {error}"));
-        Notes::default()
-    })
+/// The program's notes. Invalid ones count as none.
+pub(crate) fn read_notes(
+    program: &JobProgram,
+    chain: ChainId,
+    job: &Job,
+    console: &Console,
+) -> Notes {
+    let notes = program.read_notes(chain, job);
+    let notes = notes.inspect_err(|error| tell_of_ignored_notes(error, console));
+    notes.unwrap_or_default()
 }
 
-/// Fetches a job's input list and checks that both are what the submitter signed. Others than the
-/// submitter may get no list ([`VerifiedJob::lacks_list`]).
+fn tell_of_ignored_notes(error: &ProgramError, console: &Console) {
+    console.say(&format!("The program's notes are ignored: {error}"));
+}
+
+/// [`ApiClient::verified_job`] for commands, which read a rerun only as a part of its job.
 pub(super) async fn verified_job(client: &ApiClient, view: &JobView) -> Result<VerifiedJob> {
-    let leaves = client.shown_leaves(view).await?;
-    let (chain, job_id, job) = (client.chain(), view.job_id, view.job.clone());
-    // Hashing the list of a million inputs takes a while, so it runs on another thread.
-    let checking = tokio::task::spawn_blocking(move || {
-        VerifiedJob::shown(chain, job_id, &job, leaves.as_deref())
-    });
-    match checking.await.expect("checking a job does not panic") {
-        Err(VerifyError::Subset { parent }) => Err(usage(format!(
-            "job {job_id} runs tasks of job {parent} again; its results are part of that job: manyhands job results {parent}"
-        ))),
-        checked => Ok(checked?),
+    refuse_rerun(client, view)?;
+    Ok(client.verified_job(view).await?)
+}
+
+fn refuse_rerun(client: &ApiClient, view: &JobView) -> Result<()> {
+    let signed = SignedJob::decode(client.chain(), &view.job);
+    if let Ok(Input::Subset { parent }) = signed.map(|signed| signed.job().input) {
+        return Err(usage(format!(
+            "job {} runs tasks of job {parent} again; its results are part of that job: manyhands job results {parent}",
+            view.job_id
+        )));
     }
+    Ok(())
 }

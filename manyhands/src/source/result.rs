@@ -87,7 +87,7 @@ impl ResultArgs {
             let words = format!("the program that made {label} was withdrawn");
             return Err(with_exit(Exit::NotFound, words));
         };
-        let notes = read_notes(&program, (client.chain(), &job), console);
+        let notes = read_notes(&program, client.chain(), &job, console);
         let layout = Layout::of(&notes, &job.args, false, "en");
         let success = success_codes(&session, &program, notes).await?;
         let reduction = program.reduction(&job, success, || self.checks.engine.for_reducing())?;

@@ -16,9 +16,7 @@ use crate::submitter::result_error::ResultError;
 use crate::submitter::version::name_of;
 use page_protocol::submit::{ErrorCode, JobReader, PageError, ResultState};
 use shared::api::jobs::{EarlierResult, JobView};
-use shared::api::programs::ProgramView;
 use shared::api::status::ServerLimits;
-use shared::guest::exit_codes::{ExitCodes, SuccessCodes};
 use shared::ids::{Digest, UnixMs};
 use shared::job::Input;
 use shared::program::function::runs_functions;
@@ -29,13 +27,13 @@ use shared::submitter::equal_runs::EqualRuns;
 use shared::submitter::folding::Piece as _;
 use shared::submitter::folding::joining::Joining;
 use shared::submitter::sample::{Recompute, order};
-use shared::submitter::verified_job::{VerifiedJob, VerifyError};
+use shared::submitter::verified_job::VerifiedJob;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
-use submitter::collection::{Collection, Publication};
+use submitter::collection::Collection;
 use submitter::following::{FollowedJobs, Polling};
-use submitter::reader::{Accept, Options, Reader, Wait};
+use submitter::reader::{Accept, LoadedJob, Options, Reader, Setup, Wait};
 use submitter::reduction::Reduction;
 use submitter::transport::Transport as _;
 
@@ -86,65 +84,43 @@ impl FollowedJob {
         polling: &Polling,
         view: JobView,
     ) -> Result<Self, ResultError> {
-        let (chain, leaves) = (api.chain(), api.shown_leaves(&view).await?);
-        let mut result = ResultState::Waiting;
-        let job = match VerifiedJob::shown(chain, view.job_id, &view.job, leaves.as_deref()) {
-            Err(VerifyError::Subset { parent }) => {
-                let of = api.job(parent).await?;
-                let of_leaves = api.shown_leaves(&of).await?;
-                let of = VerifiedJob::shown(chain, parent, &of.job, of_leaves.as_deref())?;
-                result = ResultState::PartOf { parent };
-                of.subset(view.job_id, &view.job, &leaves.unwrap_or_default())?
-            }
-            met => met?,
+        let set_up = async |loaded: &mut LoadedJob, view: &JobView| {
+            let rights = rights_of(api, polling, &loaded.job);
+            setup_of(api, open, &rights, &loaded.job, view).await
         };
-        let program = api.program(&view.program).await?;
-        if Digest::of(&program.manifest) != job.job().manifest_sha256 {
-            let detail = "rule manifest: the program's manifest is not the one that the job names";
-            return Err(PageError::new(ErrorCode::Tampered, detail).into());
-        }
-        let manifest = Manifest::parse(&program.manifest)
+        let (reader, loaded) = Reader::open(api, view, set_up).await?;
+
+        let job = &loaded.job;
+        let manifest = Manifest::parse(&loaded.program.manifest)
             .map_err(|error| PageError::new(ErrorCode::Program, error.to_string()))?;
-        // Without valid notes, only exit code 0 counts.
-        let notes = program.notes.as_ref().and_then(|notes| {
-            Notes::of_job(chain, job.job(), &manifest, &program.prog, notes).ok()
-        });
+        let result = match job.job().input {
+            Input::Subset { parent } => ResultState::PartOf { parent },
+            Input::Chunks | Input::Range(_) | Input::Source { .. } => ResultState::Waiting,
+        };
         let Notes {
-            success_exit_codes,
             columns,
             has_header,
             chart,
             picture,
             translations,
             ..
-        } = notes.unwrap_or_default();
+        } = loaded.notes;
         let titles = translations.into_iter();
         let titles = titles.filter_map(|(language, texts)| Some((language, texts.title?)));
-        let (success, publication) = success_codes(success_exit_codes, &program);
         let source = match job.job().input.source() {
             Some(id) => name_of(api, id).await,
             None => None,
         };
         let picture = picture.and_then(|notes| PictureShape::of(&notes, job.job()));
-        let mut rights = Rights::of(api, job.job().submitter_key);
-        if rights.check_listing(api, polling, &job).is_err() {
-            // The first step checks it again, and then shows the broken rule with the job.
-            rights = Rights::of(api, job.job().submitter_key);
-        }
         let function = if runs_functions(&manifest) {
-            function_of(api, &job).await
+            function_of(api, job).await
         } else {
             None
         };
         let joining = Joining::of_job(job.job(), &manifest);
-        let mut collection = Collection::on(Outputs::default(), Arc::new(job));
-        collection.accept(success);
-        if let Some(publication) = publication {
-            collection.set_publication(publication);
-        }
         Ok(Self {
-            reader: reader_of(api, open, &rights, collection, view).await?,
-            rights,
+            reader,
+            rights: rights_of(api, polling, job),
             first_output: Vec::new(),
             source,
             at_ms: clock::now(),
@@ -195,21 +171,30 @@ impl FollowedJob {
     }
 }
 
-/// Begins to read the job, with the sample that its poster has chosen.
-async fn reader_of(
+fn rights_of(api: &Api, polling: &Polling, job: &VerifiedJob) -> Rights {
+    let submitter = job.job().submitter_key;
+    let mut rights = Rights::of(api, submitter);
+    match rights.check_listing(api, polling, job) {
+        Ok(()) => rights,
+        // The first step checks it again, and then shows the broken rule with the job.
+        Err(_) => Rights::of(api, submitter),
+    }
+}
+
+/// How this browser reads the job, with the sample that its poster has chosen.
+async fn setup_of(
     api: &Rc<Api>,
     open: &OpenJob,
     rights: &Rights,
-    collection: Collection<Outputs>,
-    view: JobView,
-) -> Result<Reader<Outputs, ThisBrowser>, ResultError> {
-    let verified = Arc::clone(collection.job());
+    verified: &Arc<VerifiedJob>,
+    view: &JobView,
+) -> Result<Setup<Outputs, ThisBrowser>, ResultError> {
     let job = verified.job();
     // Visitors of a public page have not asked to compute. A rerun is sampled with its parent.
     let is_wanted = rights.reader != JobReader::Anyone && verified.parent_tasks().is_empty();
     // Storage nodes never lead, and keep no inputs.
     let has_inputs = api.status().leading || matches!(job.input, Input::Range(_));
-    let choice = if is_wanted && has_inputs && rights.may_read_inputs(&view, &verified) {
+    let choice = if is_wanted && has_inputs && rights.may_read_inputs(view, verified) {
         let draft = draft::posted::draft(open.id).await;
         draft.and_then(|draft| draft.sample()).unwrap_or_default()
     } else {
@@ -220,11 +205,12 @@ async fn reader_of(
     let sampled = order(secret, job.task_count).take(budget.tasks as usize);
     let sampled = sampled.collect();
     let files = open.posted.as_ref().and_then(|posted| posted.files.clone());
-    let machine = ThisBrowser::new(Rc::clone(api), verified, files, sampled);
+    let machine = ThisBrowser::new(Rc::clone(api), Arc::clone(verified), files, sampled);
     let options = Options {
         // The page goes on asking, so it shows a repair without waiting for it.
         wait: Wait::ForJob,
         accept: Accept::Nothing,
+        success: None,
         budget,
         secret: Some(secret),
         named_tasks: Vec::new(),
@@ -233,21 +219,12 @@ async fn reader_of(
         may_appeal: rights.reader == JobReader::Owner,
         keeps_proof: false,
     };
-    let runs = open.own.runs.clone();
-    Ok(Reader::new(collection, Some(view), machine, runs, options)?)
-}
-
-/// Exit codes that count as answers, and the publication that shows who may sign notes. It is
-/// needed if the notes list such codes.
-fn success_codes(listed: ExitCodes, program: &ProgramView) -> (SuccessCodes, Option<Publication>) {
-    if listed.is_empty() {
-        return (SuccessCodes::default(), None);
-    }
-    let publication = Publication {
-        prog: program.prog.clone(),
-        index: program.index,
-    };
-    (SuccessCodes::Listed(listed), Some(publication))
+    Ok(Setup {
+        host: Outputs::default(),
+        machine,
+        runs: open.own.runs.clone(),
+        options,
+    })
 }
 
 /// The beginning of the job's common file. Not every reader may have it.

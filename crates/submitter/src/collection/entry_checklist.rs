@@ -10,11 +10,13 @@ use std::ops::Range;
 /// The publication of a program. On the ledger a name belongs to its first publisher, so only that
 /// publisher can sign notes.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Publication {
+pub(crate) struct Publication {
+    /// `NAME@VERSION`, by which the server is asked for the index.
+    pub(crate) program: String,
     /// The signed Prog entry.
-    pub prog: Vec<u8>,
+    pub(crate) prog: Vec<u8>,
     /// Its claimed index in the log. `None` if it is not on the ledger yet.
-    pub index: Option<u64>,
+    pub(crate) index: Option<u64>,
 }
 
 /// Entries that a result depends on. `note` says for each where it is looked up: in the proof
@@ -38,10 +40,19 @@ pub struct EntryChecklist {
 #[derive(Debug)]
 pub(crate) struct SeparateEntry {
     pub(crate) entry: Vec<u8>,
-    /// Its claimed index in the log. `None` for a publication that is not on the ledger yet.
-    pub(crate) index: Option<u64>,
+    pub(crate) place: Place,
     /// The task that it decided. `None` for the program's publication.
     task: Option<u32>,
+}
+
+/// Where the server says that an entry is.
+#[derive(Debug)]
+pub(crate) enum Place {
+    Index(u64),
+    /// The publication of this program was not on the ledger when the server was last asked.
+    Pending {
+        program: String,
+    },
 }
 
 impl EntryChecklist {
@@ -81,7 +92,7 @@ impl EntryChecklist {
         } else if is_good {
             self.alone.push(SeparateEntry {
                 entry: entry.to_vec(),
-                index: Some(index),
+                place: Place::Index(index),
                 task: of_parent.copied(),
             });
         }
@@ -90,7 +101,12 @@ impl EntryChecklist {
             self.alone
                 .extend(publication.map(|publication| SeparateEntry {
                     entry: publication.prog,
-                    index: publication.index,
+                    place: match publication.index {
+                        Some(index) => Place::Index(index),
+                        None => Place::Pending {
+                            program: publication.program,
+                        },
+                    },
                     task: None,
                 }));
         }
@@ -132,7 +148,11 @@ impl EntryChecklist {
     /// Whether a log of `size` entries has all that were not found yet, as far as their claimed
     /// indexes say.
     pub(crate) fn is_covered(&self, size: u64) -> bool {
-        let alone = self.alone.iter().filter_map(|one| one.index).max();
+        let alone = self.alone.iter().filter_map(|one| match one.place {
+            Place::Index(index) => Some(index),
+            Place::Pending { .. } => None,
+        });
+        let alone = alone.max();
         let newest = [self.good.newest(), self.others.newest(), alone];
         newest.into_iter().flatten().all(|newest| newest < size)
     }

@@ -12,7 +12,7 @@ use crate::guest_reducer::SpooledCollection;
 use crate::job_files::FilesSource;
 use crate::policy::check_policy;
 use crate::program_of::{JobNotes, JobProgram};
-use crate::reader::{Machine, Outputs, Reader, SavedFindings};
+use crate::reader::{LoadedJob, Machine, Outputs, Reader, SavedFindings, Setup};
 use crate::spool::Spool;
 use bytes::Bytes;
 use futures_util::TryStreamExt as _;
@@ -299,6 +299,27 @@ impl Exported {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
             Err(error) => Err(ClientError::file(path, error)),
         }
+    }
+
+    /// Reads the program of the export's `job`.
+    pub fn load(&self, job: Arc<VerifiedJob>) -> Result<LoadedJob, ClientError> {
+        let program = self.program(job.job())?;
+        Ok(LoadedJob::new(job, program))
+    }
+
+    /// Reads and verifies all tasks, and recalls what was known against them.
+    pub async fn reader<M: Machine>(
+        &self,
+        loaded: &LoadedJob,
+        setup: Setup<Spool, M>,
+    ) -> Result<Reader<Spool, M>, CollectError> {
+        let mut collection = loaded.collection(setup.host, &setup.options);
+        self.read_into(&mut collection).await?;
+        let mut reader = Reader::new(collection, None, setup.machine, setup.runs, setup.options)?;
+        if let Some(findings) = self.findings()? {
+            reader.recall(findings);
+        }
+        Ok(reader)
     }
 
     /// What was known against the result when it was exported.
