@@ -8,6 +8,7 @@
 
 mod instance;
 mod lost;
+pub(super) mod needs;
 pub(super) mod objects;
 mod output;
 mod read;
@@ -15,6 +16,7 @@ pub(super) mod repair;
 pub(super) mod upload;
 
 use super::column::concat;
+use super::names::named;
 use super::{INLINE_BYTES, Result, Store, Tx};
 use bytes::Bytes;
 use server::query::{Batch, Columns as _, bind, sql};
@@ -32,14 +34,19 @@ static OWN: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
         "WITH sent (owner, sha256, len, at_ms) AS (",
         4,
-        ") INSERT INTO blob_owners (owner, sha256, len, uploaded_at_ms, referenced) SELECT u.owner, u.sha256, u.len, u.at_ms, \
-         CASE WHEN EXISTS (SELECT 1 FROM job_blobs b CROSS JOIN jobs j \
-         WHERE b.sha256 = u.sha256 AND j.num = b.job AND j.submitter_key = u.owner) THEN 1 WHEN EXISTS (SELECT 1 FROM order_blobs k \
-         JOIN orders o ON o.num = k.order_num WHERE k.sha256 = u.sha256 AND o.submitter_key = u.owner AND o.state <> 'ended') THEN 1 \
-         WHEN EXISTS (SELECT 1 FROM source_chunks c JOIN sources s ON s.num = c.source \
-         WHERE c.sha256 = u.sha256 AND c.len = u.len AND c.waiting = 1 AND s.owner_key = u.owner) \
-         THEN 2 ELSE 0 END FROM sent u WHERE 1 = 1 \
-         ON CONFLICT (owner, sha256) DO UPDATE SET uploaded_at_ms = excluded.uploaded_at_ms",
+        named!(
+            ") INSERT INTO blob_owners (owner, sha256, len, uploaded_at_ms, referenced) SELECT u.owner, u.sha256, \
+             u.len, u.at_ms, \
+             CASE WHEN EXISTS (SELECT 1 FROM job_blobs b CROSS JOIN jobs j \
+             WHERE b.sha256 = u.sha256 AND j.num = b.job AND j.submitter_key = u.owner) THEN {Reference::Job} \
+             WHEN EXISTS (SELECT 1 FROM order_blobs k \
+             JOIN orders o ON o.num = k.order_num \
+             WHERE k.sha256 = u.sha256 AND o.submitter_key = u.owner AND o.state <> 'ended') THEN {Reference::Job} \
+             WHEN EXISTS (SELECT 1 FROM source_chunks c JOIN sources s ON s.num = c.source \
+             WHERE c.sha256 = u.sha256 AND c.len = u.len AND c.waiting = 1 AND s.owner_key = u.owner) \
+             THEN {Reference::Source} ELSE {Reference::None} END FROM sent u WHERE 1 = 1 \
+             ON CONFLICT (owner, sha256) DO UPDATE SET uploaded_at_ms = excluded.uploaded_at_ms"
+        ),
     )
 });
 /// Jobs do not say how long their inputs are. The number is the largest BIGINT.
@@ -53,8 +60,10 @@ const OWNED: &str = "SELECT 1 AS yes FROM blob_owners WHERE owner = $1 AND sha25
 /// The constant lets both databases use the index of large uploads.
 const LARGER: &str =
     "SELECT sha256 FROM blob_owners WHERE owner = $1 AND len > 1048576 AND len > $2";
-const USAGE: &str = "SELECT COUNT(*) AS count, CAST(COALESCE(SUM(len), 0) AS BIGINT) AS bytes \
-     FROM blob_owners WHERE owner = $1 AND referenced = 0";
+const USAGE: &str = named!(
+    "SELECT COUNT(*) AS count, CAST(COALESCE(SUM(len), 0) AS BIGINT) AS bytes \
+     FROM blob_owners WHERE owner = $1 AND referenced = {Reference::None}"
+);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct BlobInfo {
@@ -74,11 +83,13 @@ static PUT: LazyLock<Batch> = LazyLock::new(|| {
     )
 });
 const RENEW: &str = "UPDATE blobs SET stored_at_ms = $2 WHERE sha256 = $1 AND lost = 0";
-const READABLE: &str = "SELECT 1 AS yes FROM blob_owners WHERE owner = $1 AND sha256 = $2 \
+const READABLE: &str = named!(
+    "SELECT 1 AS yes FROM blob_owners WHERE owner = $1 AND sha256 = $2 \
      UNION ALL SELECT 1 AS yes FROM job_blobs b JOIN jobs j ON j.num = b.job \
-     WHERE b.sha256 = $2 AND b.role IN (2, 3) AND j.submitter_key = $1 \
+     WHERE b.sha256 = $2 AND b.role IN ({BlobRole::Leaves}, {BlobRole::Output}) AND j.submitter_key = $1 \
      UNION ALL SELECT 1 AS yes FROM decisions d JOIN jobs j ON j.num = d.job \
-     WHERE d.output_sha256 = $2 AND d.output IS NOT NULL AND j.submitter_key = $1 LIMIT 1";
+     WHERE d.output_sha256 = $2 AND d.output IS NOT NULL AND j.submitter_key = $1 LIMIT 1"
+);
 
 impl Store {
     /// Stores a blob that is in memory. Use [`Store::blob_writer`] for one that still arrives. If

@@ -2,6 +2,7 @@
 //! computation and input. Each is kept until the referee has compared the two, so that a crash does
 //! not let a wrong result stand (docs/spec/TRUST.md section 6). Both are in doubt meanwhile.
 
+use super::names::named;
 use super::{Lease, Result, ReviewState, Store, Tx, doubt};
 use server::query::{Columns as _, sql};
 use shared::ids::JobId;
@@ -25,8 +26,11 @@ const FIRST: &str = "SELECT j.id AS job, c.task, e.id AS earlier_job, c.earlier_
 const NUM: &str = "SELECT num FROM jobs WHERE id = $1";
 const DELETE: &str =
     "DELETE FROM contradictions WHERE job = $1 AND task = $2 RETURNING earlier_job, earlier_task";
-const COMPARED: &str = "UPDATE reviews SET state = CASE WHEN missing > 0 THEN 5 WHEN is_disproved = 1 THEN 7 ELSE 0 END \
-     WHERE job = $1 AND task = $2 AND state = 1";
+const COMPARED: &str = named!(
+    "UPDATE reviews SET state = CASE WHEN missing > 0 THEN {ReviewState::LacksVotes} \
+     WHEN is_disproved = 1 THEN {ReviewState::Disproved} ELSE {ReviewState::Settled} END \
+     WHERE job = $1 AND task = $2 AND state = {ReviewState::Comparing}"
+);
 
 impl Store {
     /// Jobs whose new certificates contradict earlier ones, oldest first, with the number of these.

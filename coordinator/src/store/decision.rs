@@ -1,6 +1,7 @@
 //! Reads decided tasks, with their certificates, outputs and logs.
 
 use super::commit::TaskLogRecord;
+use super::names::named;
 use super::page::{Page, one_more};
 use super::{Result, Store, StoreError};
 use futures_util::TryStreamExt as _;
@@ -29,8 +30,11 @@ macro_rules! select_decisions {
 const AFTER: &str = "SELECT task, seq, kind, status, code, idx FROM decisions \
      WHERE job = $1 AND seq > $2 ORDER BY seq LIMIT $3";
 /// The first condition lets SQLite use the index on failed tasks.
-const EXIT_CODES: &str = "SELECT code, COUNT(*) AS tasks FROM decisions \
-     WHERE job = $1 AND (kind = 1 OR status <> 0) AND kind = 0 AND status = 1 GROUP BY code";
+const EXIT_CODES: &str = named!(
+    "SELECT code, COUNT(*) AS tasks FROM decisions \
+     WHERE job = $1 AND (kind = {DecisionKind::Fail} OR status <> {Status::Ok}) AND kind = {DecisionKind::Cert} \
+     AND status = {Status::Exit} GROUP BY code"
+);
 const HAS_OUTPUT: &str = "SELECT 1 AS yes FROM decisions WHERE job = (SELECT num FROM jobs WHERE id = $1) \
      AND output_sha256 = $2 AND output_len > 65536 LIMIT 1";
 
@@ -76,10 +80,10 @@ const PAGE_BYTES: usize = 4 << 20;
 const PAGE: &str = select_decisions!("NULL AS output", "AND task > $2 ORDER BY task LIMIT $3");
 const PAGE_WITH_OUTPUT: &str = select_decisions!("output", "AND task > $2 ORDER BY task LIMIT $3");
 const GET: &str = select_decisions!("output", "AND task = $2");
-const FAILED: &str = select_decisions!(
+const FAILED: &str = named!(select_decisions!(
     "NULL AS output",
-    "AND task > $2 AND (kind = 1 OR status <> 0) ORDER BY task LIMIT $3"
-);
+    "AND task > $2 AND (kind = {DecisionKind::Fail} OR status <> {Status::Ok}) ORDER BY task LIMIT $3"
+));
 const DECIDED: &str =
     "SELECT task FROM decisions WHERE job = (SELECT num FROM jobs WHERE id = $1) ORDER BY task";
 const LOGS: &str = "SELECT node_key, attempt, seat, outcome, stderr FROM task_logs \

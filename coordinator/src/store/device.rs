@@ -1,6 +1,7 @@
 //! Linked devices. An account has no row of its own: it exists while it has devices. Its name and
 //! team are copied to each device that has connected, so they are read like those of any node.
 
+use super::numbers::{Ranking, variant};
 use super::team::keep_contribution;
 use super::{Result, Store, Tx};
 use server::query::{Columns as _, sql};
@@ -151,8 +152,8 @@ impl Store {
             account.team = Some(TeamChoice {
                 id: row.id("team")?,
                 name: row.string("name")?,
-                is_ranked: row.signed("ranked")? > 0,
-                is_public: row.signed("ranked")? > 1,
+                is_ranked: variant::<Ranking>(&row, "ranked")? != Ranking::None,
+                is_public: variant::<Ranking>(&row, "ranked")? == Ranking::Public,
             });
         }
         Ok(account)

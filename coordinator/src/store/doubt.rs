@@ -23,7 +23,7 @@ macro_rules! is_doubtful {
     ($table:literal) => {
         concat!(
             "(EXISTS (SELECT 1 FROM reviews v WHERE v.job = ", $table, ".job AND v.task = ", $table,
-            ".task AND v.state BETWEEN 1 AND 5) OR EXISTS (SELECT 1 FROM vote_searches s WHERE s.job = ",
+            ".task AND v.state IN ({ReviewState::IN_DOUBT})) OR EXISTS (SELECT 1 FROM vote_searches s WHERE s.job = ",
             $table, ".job) OR EXISTS (SELECT 1 FROM reviews v WHERE v.job = ", $table, ".job AND v.is_disproved = 1))"
         )
     };
@@ -36,7 +36,9 @@ pub(super) mod reading;
 pub(super) mod refuted;
 pub(super) mod repair;
 
-use super::{Result, StoreError, Tx};
+use super::names::named;
+use super::numbers::variant_or_null;
+use super::{Result, Tx};
 use serde::Serialize;
 use server::query::{Batch, Columns as _, bind, sql};
 use shared::crypto::codec::Canonical as _;
@@ -109,10 +111,13 @@ static LOAD: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
         "WITH wanted (id, task) AS (",
         2,
-        ") SELECT j.id, j.num, w.task, d.kind, CASE WHEN d.kind = 0 AND d.of_job IS NULL THEN d.entry END AS entry, \
-         r.state, r.caught, r.checks, r.dissent, r.is_disproved FROM wanted w CROSS JOIN jobs j \
-         LEFT JOIN decisions d ON d.job = j.num AND d.task = w.task \
-         LEFT JOIN reviews r ON r.job = j.num AND r.task = w.task WHERE j.id = w.id",
+        named!(
+            ") SELECT j.id, j.num, w.task, d.kind, CASE \
+             WHEN d.kind = {DecisionKind::Cert} AND d.of_job IS NULL THEN d.entry END AS entry, \
+             r.state, r.caught, r.checks, r.dissent, r.is_disproved FROM wanted w CROSS JOIN jobs j \
+             LEFT JOIN decisions d ON d.job = j.num AND d.task = w.task \
+             LEFT JOIN reviews r ON r.job = j.num AND r.task = w.task WHERE j.id = w.id"
+        ),
     )
 });
 static SAVE: LazyLock<Batch> = LazyLock::new(|| {
@@ -133,27 +138,35 @@ static ADD_CHECKERS: LazyLock<Batch> = LazyLock::new(|| {
     )
 });
 /// A dispute stays open, because its votes may still convict somebody.
-const RESET: &str = "INSERT INTO reviews (job, task, state) VALUES ($1, $2, 0) ON CONFLICT (job, task) DO UPDATE \
-     SET state = CASE WHEN reviews.state = 4 THEN 4 ELSE 0 END, dissent = CASE WHEN reviews.state = 4 THEN reviews.dissent END, \
-     missing = 0, only_liars = 0, caught = NULL, checks = NULL, is_disproved = 0";
+const RESET: &str = named!(
+    "INSERT INTO reviews (job, task, state) VALUES ($1, $2, {ReviewState::Settled}) \
+     ON CONFLICT (job, task) DO UPDATE \
+     SET state = CASE WHEN reviews.state = {ReviewState::Disputed} THEN {ReviewState::Disputed} \
+     ELSE {ReviewState::Settled} END, dissent = CASE \
+     WHEN reviews.state = {ReviewState::Disputed} THEN reviews.dissent END, \
+     missing = 0, only_liars = 0, caught = NULL, checks = NULL, is_disproved = 0"
+);
 const SET_VOID: &str = "UPDATE reviews SET was_void = $3 WHERE job = $1 AND task = $2";
-const CONTRADICT: &str = "INSERT INTO reviews (job, task, state) VALUES ($1, $2, $3) ON CONFLICT (job, task) DO UPDATE \
-     SET state = excluded.state WHERE excluded.state <> 1 OR reviews.state NOT IN (2, 4)";
+const CONTRADICT: &str = named!(
+    "INSERT INTO reviews (job, task, state) VALUES ($1, $2, $3) ON CONFLICT (job, task) DO UPDATE \
+     SET state = excluded.state WHERE excluded.state <> {ReviewState::Comparing} \
+     OR reviews.state NOT IN ({ReviewState::BeyondReferee}, {ReviewState::Disputed})"
+);
 
 impl ReviewState {
+    /// The states of a result that is in doubt. A round alone puts none in doubt.
+    pub(super) const IN_DOUBT: [Self; 6] = [
+        Self::Comparing,
+        Self::BeyondReferee,
+        Self::BeyondVolunteers,
+        Self::Disputed,
+        Self::LacksVotes,
+        Self::Disproved,
+    ];
+
     /// A task without a review is settled.
     fn read(row: &AnyRow) -> Result<Self> {
-        Ok(match row.signed_or_null("state")? {
-            None | Some(0) => Self::Settled,
-            Some(1) => Self::Comparing,
-            Some(2) => Self::BeyondReferee,
-            Some(3) => Self::BeyondVolunteers,
-            Some(4) => Self::Disputed,
-            Some(5) => Self::LacksVotes,
-            Some(6) => Self::InRound,
-            Some(7) => Self::Disproved,
-            Some(_) => return Err(StoreError::Corrupt("reviews.state")),
-        })
+        Ok(variant_or_null(row, "state")?.unwrap_or(Self::Settled))
     }
 
     pub const fn is_contradicted(self) -> bool {

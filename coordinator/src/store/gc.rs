@@ -3,8 +3,10 @@
 //!
 //! Every DELETE repeats its whole condition, so a row that is referenced meanwhile stays.
 
+use super::blob::needs::is_unneeded;
 use super::blob::upload::RETIRE;
 use super::column::{concat, with_digests};
+use super::names::named;
 use super::{Result, Store, commit_answer};
 use server::query::{Columns as _, Dialect, big, sql};
 use shared::crypto::http_auth::NONCE_MEMORY_MS;
@@ -33,8 +35,10 @@ pub struct GcReport {
 
 const NONCES: &str = "DELETE FROM http_nonces WHERE (submitter_key, nonce) IN \
      (SELECT submitter_key, nonce FROM http_nonces WHERE used_at_ms < $1 LIMIT $2)";
-const UPLOADS: &str = "UPDATE uploads SET finished = 2 WHERE finished = 0 AND id IN \
-     (SELECT id FROM uploads WHERE finished = 0 AND started_at_ms < $1 LIMIT $2)";
+const UPLOADS: &str = named!(
+    "UPDATE uploads SET finished = {UploadState::Retired} WHERE finished = {UploadState::Unfinished} AND id IN \
+     (SELECT id FROM uploads WHERE finished = {UploadState::Unfinished} AND started_at_ms < $1 LIMIT $2)"
+);
 const UNRECEIVED_BLOBS: &str = "DELETE FROM job_blobs \
      WHERE job IN (SELECT num FROM jobs WHERE state = 'receiving' AND created_at_ms < $1) \
      AND (job, sha256) IN (SELECT b.job, b.sha256 FROM jobs j JOIN job_blobs b ON b.job = j.num \
@@ -58,47 +62,46 @@ const FORGET_LOGS: &str = "DELETE FROM task_logs WHERE job = $1 AND task IN \
 const JOB_BLOBS: &str =
     "SELECT sha256 FROM job_blobs WHERE job = $1 AND sha256 > $2 ORDER BY sha256 LIMIT $3";
 /// Blobs that another job of the same key uses stay referenced, and so do those of standing jobs.
-const UNREFER: &str = with_digests!(
-    "UPDATE blob_owners SET referenced = 0 \
+const UNREFER: &str = named!(with_digests!(
+    "UPDATE blob_owners SET referenced = {Reference::None} \
      WHERE owner = (SELECT submitter_key FROM jobs WHERE num = $3) AND sha256 IN (SELECT d.sha256 FROM digests d) \
      AND NOT EXISTS (SELECT 1 FROM job_blobs b JOIN jobs j ON j.num = b.job \
      WHERE b.sha256 = blob_owners.sha256 AND j.submitter_key = blob_owners.owner AND b.job <> $3) \
      AND NOT EXISTS (SELECT 1 FROM order_blobs k JOIN orders o ON o.num = k.order_num \
      WHERE k.sha256 = blob_owners.sha256 AND o.submitter_key = blob_owners.owner AND o.state <> 'ended')"
-);
+));
 const FORGET_JOB_BLOBS: &str = with_digests!(
     "DELETE FROM job_blobs WHERE job = $3 AND sha256 IN (SELECT d.sha256 FROM digests d)"
 );
 const BLOBS_DELETED: &str = "UPDATE jobs SET blobs_deleted = 1 WHERE num = $1";
 
 /// Uploads for a version of a source, which has them once it is published.
-const DISOWN_PUBLISHED: &str = "DELETE FROM blob_owners WHERE referenced = 2 AND uploaded_at_ms < $1 \
-     AND (owner, sha256) IN (SELECT o.owner, o.sha256 FROM blob_owners o WHERE o.referenced = 2 AND o.uploaded_at_ms < $1 \
-     AND NOT EXISTS (SELECT 1 FROM source_chunks c WHERE c.sha256 = o.sha256 AND c.waiting = 1) LIMIT $2)";
-const DISOWN: &str = "DELETE FROM blob_owners WHERE referenced = 0 AND uploaded_at_ms < $1 \
+const DISOWN_PUBLISHED: &str = named!(
+    "DELETE FROM blob_owners WHERE referenced = {Reference::Source} AND uploaded_at_ms < $1 \
+     AND (owner, sha256) IN (SELECT o.owner, o.sha256 FROM blob_owners o \
+     WHERE o.referenced = {Reference::Source} AND o.uploaded_at_ms < $1 \
+     AND NOT EXISTS (SELECT 1 FROM source_chunks c WHERE c.sha256 = o.sha256 AND c.waiting = 1) LIMIT $2)"
+);
+const DISOWN: &str = named!(
+    "DELETE FROM blob_owners WHERE referenced = {Reference::None} AND uploaded_at_ms < $1 \
      AND NOT EXISTS (SELECT 1 FROM job_blobs b JOIN jobs j ON j.num = b.job \
      WHERE b.sha256 = blob_owners.sha256 AND j.submitter_key = blob_owners.owner) \
-     AND (owner, sha256) IN (SELECT o.owner, o.sha256 FROM blob_owners o WHERE o.referenced = 0 AND o.uploaded_at_ms < $1 \
+     AND (owner, sha256) IN (SELECT o.owner, o.sha256 FROM blob_owners o \
+     WHERE o.referenced = {Reference::None} AND o.uploaded_at_ms < $1 \
      AND NOT EXISTS (SELECT 1 FROM job_blobs b JOIN jobs j ON j.num = b.job \
      WHERE b.sha256 = o.sha256 AND j.submitter_key = o.owner) \
-     AND NOT EXISTS (SELECT 1 FROM source_chunks c WHERE c.sha256 = o.sha256 AND c.waiting = 1) LIMIT $2)";
-const OLD_BLOBS: &str = "SELECT sha256 FROM blobs b WHERE sha256 > $1 AND stored_at_ms < $2 \
-     AND NOT EXISTS (SELECT 1 FROM blob_owners o WHERE o.sha256 = b.sha256) \
-     AND NOT EXISTS (SELECT 1 FROM job_blobs u WHERE u.sha256 = b.sha256) \
-     AND NOT EXISTS (SELECT 1 FROM source_chunks c WHERE c.sha256 = b.sha256) \
-     AND NOT EXISTS (SELECT 1 FROM source_versions v WHERE v.leaves_sha256 = b.sha256) \
-     AND NOT EXISTS (SELECT 1 FROM programs p WHERE p.original_sha256 = b.sha256) \
-     AND NOT EXISTS (SELECT 1 FROM programs p WHERE p.module_sha256 = b.sha256) \
-     AND NOT EXISTS (SELECT 1 FROM programs p WHERE p.manifest_sha256 = b.sha256) \
-     ORDER BY sha256 LIMIT $3";
-const DELETE_BLOB: &str = "DELETE FROM blobs WHERE sha256 = $1 AND stored_at_ms < $2 \
-     AND NOT EXISTS (SELECT 1 FROM blob_owners o WHERE o.sha256 = blobs.sha256) \
-     AND NOT EXISTS (SELECT 1 FROM job_blobs u WHERE u.sha256 = blobs.sha256) \
-     AND NOT EXISTS (SELECT 1 FROM source_chunks c WHERE c.sha256 = blobs.sha256) \
-     AND NOT EXISTS (SELECT 1 FROM source_versions v WHERE v.leaves_sha256 = blobs.sha256) \
-     AND NOT EXISTS (SELECT 1 FROM programs p WHERE p.original_sha256 = blobs.sha256) \
-     AND NOT EXISTS (SELECT 1 FROM programs p WHERE p.module_sha256 = blobs.sha256) \
-     AND NOT EXISTS (SELECT 1 FROM programs p WHERE p.manifest_sha256 = blobs.sha256) RETURNING upload_id";
+     AND NOT EXISTS (SELECT 1 FROM source_chunks c WHERE c.sha256 = o.sha256 AND c.waiting = 1) LIMIT $2)"
+);
+const OLD_BLOBS: &str = concat!(
+    "SELECT sha256 FROM blobs WHERE sha256 > $1 AND stored_at_ms < $2 AND ",
+    is_unneeded!(),
+    " ORDER BY sha256 LIMIT $3"
+);
+const DELETE_BLOB: &str = concat!(
+    "DELETE FROM blobs WHERE sha256 = $1 AND stored_at_ms < $2 AND ",
+    is_unneeded!(),
+    " RETURNING upload_id"
+);
 /// Age at which events of sources and requests to read them are deleted, in ms.
 const EVENTS_MS: u64 = 30 * DAY_MS;
 const SOURCE_EVENTS: &str = "DELETE FROM source_events WHERE at_ms < $1 AND num IN \

@@ -13,6 +13,8 @@ pub(super) mod stage_links;
 
 use super::column::text;
 use super::ledger::{self, EntryKind};
+use super::names::named;
+use super::numbers::Pause;
 use super::source::readers::{join_grant, may_read};
 use super::{Lease, Result, Store, StoreError, Tx, event};
 use blobs::{BlobRole, BlobUse};
@@ -59,6 +61,15 @@ macro_rules! returning_job_state {
         )
     };
 }
+
+/// The state in which a job that is closing ends.
+macro_rules! ended_state {
+    () => {
+        "CASE end_reason WHEN {DoneReason::Complete} THEN 'complete' WHEN {DoneReason::Cancelled} THEN 'cancelled' \
+         WHEN {DoneReason::Expired} THEN 'expired' ELSE 'stopped' END"
+    };
+}
+pub(super) use ended_state;
 pub(super) use is_policy_offered;
 pub(super) use returning_job_state;
 
@@ -97,19 +108,23 @@ const WITHDRAWN: &str = returning_job_state!(
 
 /// A job is not complete while a task with a void certificate has no new decision. One that shares
 /// results may also have lost some that it took.
-const CLOSE: &str = "UPDATE jobs SET state = 'closing', reason = $2, end_reason = $3, cancel = $4 \
-     WHERE id = $1 AND state IN ('recording', 'running') AND ($3 <> 0 OR (NOT EXISTS \
+const CLOSE: &str = named!(
+    "UPDATE jobs SET state = 'closing', reason = $2, end_reason = $3, cancel = $4 \
+     WHERE id = $1 AND state IN ('recording', 'running') AND ($3 <> {DoneReason::Complete} OR (NOT EXISTS \
      (SELECT 1 FROM void_certificates v WHERE v.job = jobs.num AND NOT EXISTS \
      (SELECT 1 FROM decisions d WHERE d.job = v.job AND d.task = v.task)) \
-     AND (computation IS NULL OR accepted + failed = task_count))) RETURNING num, done_idx";
+     AND (computation IS NULL OR accepted + failed = task_count))) RETURNING num, done_idx"
+);
 const END: &str = returning_job_state!(
     "UPDATE jobs SET state = $2, reason = $3, ended_at_ms = $4, waits_for = NULL, last_seq = last_seq + 1 \
      WHERE id = $1 AND state = 'uploading'"
 );
 
 /// Only an admin changes the pause of an admin.
-const PAUSE: &str = "UPDATE jobs SET paused = $2 WHERE id = $1 AND state IN ('uploading', 'recording', 'running') \
-     AND (paused <> 2 OR $3 = 1)";
+const PAUSE: &str = named!(
+    "UPDATE jobs SET paused = $2 WHERE id = $1 AND state IN ('uploading', 'recording', 'running') \
+     AND (paused <> {Pause::ByAdmin} OR $3 = 1)"
+);
 const SET_PRIORITY: &str = "UPDATE jobs SET priority = $2 WHERE id = $1 AND state IN ('uploading', 'recording', 'running')";
 
 /// A job to be recorded.
@@ -365,13 +380,12 @@ impl Store {
 
     /// Pauses or resumes a job. Returns `false` if it has ended, or only an admin may do that.
     pub async fn job_pause(&self, id: JobId, paused: bool, is_admin: bool) -> Result<bool> {
-        // The values of the column `paused`.
-        let by: i64 = match (paused, is_admin) {
-            (false, _) => 0,
-            (true, false) => 1,
-            (true, true) => 2,
+        let by = match (paused, is_admin) {
+            (false, _) => Pause::None,
+            (true, false) => Pause::BySubmitter,
+            (true, true) => Pause::ByAdmin,
         };
-        let pause = sql!(PAUSE, id, by, is_admin);
+        let pause = sql!(PAUSE, id, by as u8, is_admin);
         let done = pause.execute(&self.writer).await?;
         Ok(done.rows_affected() == 1)
     }

@@ -24,8 +24,8 @@ pub use refused::Dropped;
 pub use stored::{Stored, StoredTask};
 pub use void::{Contradicted, Voided};
 
-/// Kind of a ledger entry (LEDGER.md section 2). Do not reorder: `ledger_queue.kind` and the SQL
-/// here have the positions of the variants.
+/// Kind of a ledger entry (LEDGER.md section 2). Do not reorder: `ledger_queue.kind` has the
+/// positions of the variants.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum EntryKind {
     Job,
@@ -64,32 +64,7 @@ pub enum EntryKind {
 }
 
 impl EntryKind {
-    const ALL: [Self; 18] = [
-        Self::Job,
-        Self::Cert,
-        Self::Fail,
-        Self::Done,
-        Self::Prog,
-        Self::Withdraw,
-        Self::Ban,
-        Self::Evidence,
-        Self::Policy,
-        Self::Void,
-        Self::Source,
-        Self::Grant,
-        Self::Reuse,
-        Self::StandingJob,
-        Self::StandingJobDone,
-        Self::Study,
-        Self::Question,
-        Self::Total,
-    ];
-
     const fn number(self) -> i64 {
         self as i64
-    }
-
-    fn of_number(number: i64) -> Option<Self> {
-        Self::ALL.into_iter().find(|kind| kind.number() == number)
     }
 }

@@ -1,6 +1,7 @@
 //! Permissions that are not on the ledger. A restored database has them as they were at the backup,
 //! also those that were revoked since. So the operator is shown all of them.
 
+use super::names::named;
 use super::{Result, Store};
 use serde::Serialize;
 use serde_json::Value;
@@ -128,8 +129,10 @@ impl PermissionKind {
             ),
             Self::PublicJob => (
                 "job_faces",
-                "SELECT j.id, j.title AS name FROM job_faces f JOIN jobs j ON j.num = f.job \
-                 WHERE f.shown > 0 AND f.hidden = 0 ORDER BY f.job",
+                named!(
+                    "SELECT j.id, j.title AS name FROM job_faces f JOIN jobs j ON j.num = f.job \
+                     WHERE f.shown > {Shown::Nothing} AND f.hidden = 0 ORDER BY f.job"
+                ),
             ),
             Self::SharedInputs => (
                 "job_shared_inputs",

@@ -2,6 +2,7 @@
 //! because the ledger has them too.
 
 use super::column::text;
+use super::names::named;
 use super::{Result, Store, Tx, device};
 use server::query::{Columns as _, sql};
 use shared::ids::{NodeKey, SubmitterKey, TeamId, UnixMs};
@@ -13,8 +14,10 @@ const UNLINK: &str = "DELETE FROM devices WHERE node_key = $1";
 /// its statement again would bring the name back.
 const ERASE_NAME: &str = "UPDATE node_names SET name = '', \
      at_ms = CASE WHEN at_ms < $2 THEN $2 ELSE at_ms + 1 END WHERE node_key = $1 AND name <> ''";
-const LEAVE_TEAM: &str = "UPDATE team_members SET team = $3, name = '', ranked = 0, \
-     at_ms = CASE WHEN at_ms < $2 THEN $2 ELSE at_ms + 1 END WHERE node_key = $1 AND (team <> $3 OR name <> '')";
+const LEAVE_TEAM: &str = named!(
+    "UPDATE team_members SET team = $3, name = '', ranked = {Ranking::None}, \
+     at_ms = CASE WHEN at_ms < $2 THEN $2 ELSE at_ms + 1 END WHERE node_key = $1 AND (team <> $3 OR name <> '')"
+);
 const ERASE_NOTE: &str =
     "UPDATE approved_keys SET note = '' WHERE submitter_key = $1 AND note <> ''";
 const AUDITED_APPROVALS: &str =

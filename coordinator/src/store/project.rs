@@ -1,5 +1,6 @@
 //! Projects and their updates. A job's listing names its project.
 
+use super::names::named;
 use super::page::{Page, one_more};
 use super::{JobRecord, Result, Store};
 use server::query::{Columns as _, sql};
@@ -88,8 +89,10 @@ const REUSED: &str = concat!(
     jobs_of_project!("$1"),
     ")"
 );
-const HAS_EXPIRING_DATA: &str = "SELECT 1 AS yes FROM job_faces f CROSS JOIN jobs j WHERE f.project = $1 \
-     AND f.hidden = 0 AND f.shown <= 1 AND j.num = f.job AND j.blobs_deleted = 0 LIMIT 1";
+const HAS_EXPIRING_DATA: &str = named!(
+    "SELECT 1 AS yes FROM job_faces f CROSS JOIN jobs j WHERE f.project = $1 \
+     AND f.hidden = 0 AND f.shown <= {Shown::Progress} AND j.num = f.job AND j.blobs_deleted = 0 LIMIT 1"
+);
 
 impl Store {
     /// A project, even if it was taken down.

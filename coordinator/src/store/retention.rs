@@ -3,6 +3,7 @@
 //! Each round of garbage collection first advances `kept_at_ms` of these jobs. When the need ends,
 //! the usual time begins. So deleting a project or taking a job out of it deletes no data at once.
 
+use super::names::named;
 use super::project::jobs_of_project;
 use super::{Result, Store};
 use server::query::{Columns as _, sql};
@@ -28,11 +29,11 @@ macro_rules! keep {
 }
 const KEEP_PROJECT: &str = keep!(jobs_of_project!("$2"));
 /// Jobs that show their result or picture in a project, with their reruns.
-const KEEP_SHOWN: &str = keep!(
+const KEEP_SHOWN: &str = named!(keep!(
     "SELECT j.num FROM projects c CROSS JOIN job_faces f CROSS JOIN jobs o CROSS JOIN jobs j \
-     WHERE c.hidden = 0 AND f.project = c.name AND f.hidden = 0 AND f.shown > 1 AND o.num = f.job \
+     WHERE c.hidden = 0 AND f.project = c.name AND f.hidden = 0 AND f.shown > {Shown::Progress} AND o.num = f.job \
      AND (j.num = o.num OR j.parent = o.id)"
-);
+));
 /// Jobs with an open correction, with their reruns.
 const KEEP_CORRECTED: &str = keep!(
     "SELECT j.num FROM corrections k CROSS JOIN jobs c CROSS JOIN jobs j WHERE c.id = k.job_id \

@@ -6,6 +6,8 @@
 use super::column::{concat, with_digests};
 use super::doubt::is_doubtful;
 use super::job::blobs::{self, BlobRole};
+use super::names::named;
+use super::numbers::{ResultProblem, variant_or_null};
 use super::{Lease, Result, Store, StoreError, Tx, blob, event, ledger};
 use server::query::{Batch, Columns as _, bind, sql};
 use shared::api::events::JobEvent;
@@ -24,15 +26,18 @@ use std::sync::LazyLock;
 macro_rules! take_results {
     ($($condition:expr),*) => {
         concat!(
-            ") INSERT INTO decisions (job, task, seq, kind, attempt, status, code, fuel, relaxed, reason, output_len, \
+            ") INSERT INTO decisions (job, task, seq, kind, attempt, status, code, fuel, relaxed, reason, \
+             output_len, \
              output_sha256, decided_at_ms, votes, dissent, entry, output, of_job, of_task) \
-             SELECT t.job, t.task + d.task - t.of_task, t.seq + d.task - t.of_task, 0, d.attempt, 0, d.code, d.fuel, \
+             SELECT t.job, t.task + d.task - t.of_task, t.seq + d.task - t.of_task, {DecisionKind::Cert}, \
+             d.attempt, {Status::Ok}, d.code, d.fuel, \
              d.relaxed, 0, d.output_len, d.output_sha256, t.at_ms, 0, 0, substr(d.entry, 1, 0), \
              COALESCE(h.output, d.output), d.job, d.task \
              FROM taken t CROSS JOIN decisions d LEFT JOIN results r ON r.job = d.job AND r.task = d.task \
-             LEFT JOIN decisions h ON h.job = r.holder AND h.task = r.holder_task AND h.output_sha256 = d.output_sha256 \
+             LEFT JOIN decisions h ON h.job = r.holder AND h.task = r.holder_task \
+             AND h.output_sha256 = d.output_sha256 \
              WHERE d.job = t.of_job AND d.task >= t.of_task AND d.task < t.of_task + t.tasks \
-             AND d.kind = 0 AND d.status = 0 AND d.of_job IS NULL",
+             AND d.kind = {DecisionKind::Cert} AND d.status = {Status::Ok} AND d.of_job IS NULL",
             $($condition,)*
             " ON CONFLICT (job, task) DO NOTHING RETURNING task, of_job, of_task, output_sha256, \
              CASE WHEN output IS NULL AND output_len > 0 THEN 1 ELSE 0 END AS is_blob"
@@ -47,7 +52,9 @@ const AT_ONCE: i64 = 8192;
 /// Jobs that ended before `$1` and hold results that can still be taken.
 const HOLDERS: &str = "SELECT h.num FROM jobs h WHERE h.ended_at_ms < $1 \
      AND EXISTS (SELECT 1 FROM results r WHERE r.holder = h.num AND r.problem IS NULL) ORDER BY h.num";
-const DELETED: &str = "UPDATE results SET problem = 3 WHERE holder = $1 AND problem IS NULL";
+const DELETED: &str = named!(
+    "UPDATE results SET problem = {ResultProblem::OutputDeleted} WHERE holder = $1 AND problem IS NULL"
+);
 /// Jobs that ended before `$1`, hold results, and have no outputs.
 const OLD_HOLDERS: &str = "SELECT h.num FROM jobs h WHERE h.ended_at_ms < $1 AND h.blobs_deleted = 1 \
      AND EXISTS (SELECT 1 FROM results r WHERE r.holder = h.num) ORDER BY h.num";
@@ -57,11 +64,14 @@ const FORGET_LOST: &str = "DELETE FROM lost WHERE EXISTS \
      (SELECT 1 FROM jobs j WHERE j.num = lost.job AND j.blobs_deleted = 1)";
 /// Puts the other certificate for the same computation and input into the place of one that no
 /// longer counts, if that one still does.
-const REPLACE: &str = "UPDATE results SET job = other_job, task = other_task, trust = other_trust, \
+const REPLACE: &str = named!(
+    "UPDATE results SET job = other_job, task = other_task, trust = other_trust, \
      holder = other_job, holder_task = other_task, problem = NULL, other_job = NULL WHERE job = $1 AND task = $2 \
      AND EXISTS (SELECT 1 FROM decisions d WHERE d.job = results.other_job AND d.task = results.other_task \
-     AND d.kind = 0 AND d.status = 0 AND d.of_job IS NULL)";
-const MARK_VOID: &str = "UPDATE results SET problem = 2 WHERE job = $1 AND task = $2";
+     AND d.kind = {DecisionKind::Cert} AND d.status = {Status::Ok} AND d.of_job IS NULL)"
+);
+const MARK_VOID: &str =
+    named!("UPDATE results SET problem = {ResultProblem::Void} WHERE job = $1 AND task = $2");
 const FORGET_OF_TASK: &str = "DELETE FROM results WHERE job = $1 AND task = $2";
 const HOLD_AGAIN: &str =
     "UPDATE results SET holder = job, holder_task = task WHERE holder = $1 AND holder_task = $2";
@@ -103,7 +113,7 @@ pub struct KeptResult {
 }
 
 /// Storage nodes keep an output for as long as the last job needs it that has taken it.
-const RESULTS: &str = with_digests!(
+const RESULTS: &str = named!(with_digests!(
     "SELECT r.input_sha256, r.task, r.problem, j.id AS job, \
      CASE WHEN h.blobs_deleted = 0 AND (h.ended_at_ms IS NULL OR h.ended_at_ms >= $4) \
      AND EXISTS (SELECT 1 FROM decisions d WHERE d.job = r.job AND d.task = r.task AND d.idx IS NOT NULL \
@@ -113,7 +123,7 @@ const RESULTS: &str = with_digests!(
     " THEN 1 ELSE 0 END AS is_doubtful \
      FROM results r JOIN jobs j ON j.num = r.job JOIN jobs h ON h.num = r.holder \
      WHERE r.computation = $3 AND r.input_sha256 IN (SELECT d.sha256 FROM digests d)"
-);
+));
 /// Reads one row of the index `results_input` for each input, however many jobs had that input.
 const WITH_INPUTS: &str = with_digests!(
     "SELECT d.sha256 AS input_sha256, (SELECT j.id FROM jobs j WHERE j.num = \
@@ -281,13 +291,12 @@ fn kept_result(row: &AnyRow) -> Result<KeptResult> {
         input_sha256: row.digest("input_sha256")?,
         job: row.id("job")?,
         task: row.number("task")?,
-        problem: match row.signed_or_null("problem")? {
+        problem: match variant_or_null(row, "problem")? {
             None if is_kept && row.flag("is_doubtful")? => Some(NotReused::Audited),
             None if is_kept => None,
-            Some(1) => Some(NotReused::Failed),
-            Some(2) => Some(NotReused::Void),
-            None | Some(3) => Some(NotReused::OutputDeleted),
-            Some(_) => return Err(StoreError::Corrupt("results.problem")),
+            Some(ResultProblem::Failed) => Some(NotReused::Failed),
+            Some(ResultProblem::Void) => Some(NotReused::Void),
+            None | Some(ResultProblem::OutputDeleted) => Some(NotReused::OutputDeleted),
         },
     })
 }
@@ -317,13 +326,13 @@ async fn change(tx: &mut Tx, sql: &'static str, job: i64, task: u32) -> Result<u
 
 /// Storage nodes refuse a result whose certificate is not on the ledger.
 static TAKE: LazyLock<Batch> = LazyLock::new(|| {
-    ranges(take_results!(
+    ranges(named!(take_results!(
         " AND d.idx IS NOT NULL AND (d.output_len = 0 OR COALESCE(h.output, d.output) IS NOT NULL \
          OR EXISTS (SELECT 1 FROM blobs b WHERE b.sha256 = d.output_sha256 AND b.lost = 0)) AND NOT ",
         is_doubtful!("d")
-    ))
+    )))
 });
-static TAKE_AGAIN: LazyLock<Batch> = LazyLock::new(|| ranges(take_results!()));
+static TAKE_AGAIN: LazyLock<Batch> = LazyLock::new(|| ranges(named!(take_results!())));
 
 /// The job whose tasks take results.
 struct Taker {

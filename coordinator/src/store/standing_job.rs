@@ -3,6 +3,7 @@
 pub(super) mod recording;
 
 use super::column::{concat, text, with_digests};
+use super::names::named;
 use super::page::{Page, one_more};
 use super::{Lease, Result, Store, StoreError, Tx, ledger, program};
 use recording::release_file;
@@ -143,8 +144,10 @@ const ADD_BLOBS: &str = with_digests!(
      ON CONFLICT (order_num, sha256) DO NOTHING"
 );
 /// Takes uploads that came before the standing job out of the submitter's quota.
-const REFER: &str = "UPDATE blob_owners SET referenced = 1 WHERE owner = $1 AND sha256 IN \
-     (SELECT k.sha256 FROM order_blobs k JOIN orders o ON o.num = k.order_num WHERE o.id = $2 AND o.state <> 'ended')";
+const REFER: &str = named!(
+    "UPDATE blob_owners SET referenced = {Reference::Job} WHERE owner = $1 AND sha256 IN \
+     (SELECT k.sha256 FROM order_blobs k JOIN orders o ON o.num = k.order_num WHERE o.id = $2 AND o.state <> 'ended')"
+);
 const MISSING: &str = "SELECT k.sha256 FROM order_blobs k JOIN orders o ON o.num = k.order_num WHERE o.id = $1 \
      AND NOT EXISTS (SELECT 1 FROM blob_owners b WHERE b.owner = o.submitter_key AND b.sha256 = k.sha256) \
      ORDER BY k.sha256";

@@ -1,5 +1,6 @@
 //! Submitter keys that an admin has revoked as stolen.
 
+use super::names::named;
 use super::{Result, Store};
 use server::query::{Columns as _, sql};
 use shared::api::keys::Publication;
@@ -19,8 +20,10 @@ const END_RIGHTS: [&str; 5] = [
     "DELETE FROM job_shared_inputs WHERE job IN (SELECT num FROM jobs WHERE submitter_key = $1)",
 ];
 
-const PUBLIC_JOBS: &str = "SELECT j.id FROM job_faces f JOIN jobs j ON j.num = f.job \
-     WHERE j.submitter_key = $1 AND f.shown > 0 AND f.hidden = 0 ORDER BY f.at_ms DESC LIMIT 100";
+const PUBLIC_JOBS: &str = named!(
+    "SELECT j.id FROM job_faces f JOIN jobs j ON j.num = f.job \
+     WHERE j.submitter_key = $1 AND f.shown > {Shown::Nothing} AND f.hidden = 0 ORDER BY f.at_ms DESC LIMIT 100"
+);
 /// Each kind of publication that has a name, with its query. The newest come first. Modules that were
 /// uploaded for a single job are left out, because nobody finds them by name.
 const NAMED: [(&str, &str); 3] = [

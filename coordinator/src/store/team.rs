@@ -2,6 +2,7 @@
 
 use super::column::text;
 use super::device::{COPY_TEAM, LOCK, listed_key};
+use super::names::named;
 use super::{Result, Store};
 use server::query::{Columns as _, sql};
 use shared::api::teams::{RankedMember, TeamView};
@@ -43,13 +44,15 @@ const TOTALS: &str = "SELECT m.name, COUNT(DISTINCT COALESCE(d.account, m.node_k
      CAST(SUM(n.accepted - m.accepted_before) AS BIGINT) AS results, CAST(SUM(n.credit - m.credit_before) AS BIGINT) AS credit \
      FROM team_members m JOIN nodes n ON n.node_key = m.node_key LEFT JOIN devices d ON d.node_key = m.node_key \
      WHERE m.team = $1 AND m.name <> '' GROUP BY m.name ORDER BY members DESC LIMIT 1";
-const RANKING: &str = concat!(
+const RANKING: &str = named!(
     "SELECT ",
     listed_key!(),
     ", g.name, g.results, g.credit FROM (SELECT COALESCE(d.account, m.node_key) AS who, a.name, \
-     CAST(SUM(n.accepted - m.accepted_before) AS BIGINT) AS results, CAST(SUM(n.credit - m.credit_before) AS BIGINT) AS credit \
+     CAST(SUM(n.accepted - m.accepted_before) AS BIGINT) AS results, \
+     CAST(SUM(n.credit - m.credit_before) AS BIGINT) AS credit \
      FROM team_members m JOIN nodes n ON n.node_key = m.node_key JOIN node_names a ON a.node_key = m.node_key \
-     LEFT JOIN devices d ON d.node_key = m.node_key WHERE m.team = $1 AND m.name <> '' AND m.ranked > 0 \
+     LEFT JOIN devices d ON d.node_key = m.node_key \
+     WHERE m.team = $1 AND m.name <> '' AND m.ranked > {Ranking::None} \
      AND a.hidden = 0 AND a.name <> '' GROUP BY who, a.name) g ORDER BY g.credit DESC, g.name LIMIT 100"
 );
 

@@ -1,6 +1,7 @@
 //! What keys use, their own limits, and the copies that uploads will still cause.
 
 use super::column::{concat, with_digests};
+use super::names::named;
 use super::page::{Page, one_more};
 use super::{Result, Store};
 use server::query::{Columns as _, big, bind, sql};
@@ -38,13 +39,16 @@ const OWNED: &str = with_digests!(
      WHERE c.sha256 = d.sha256 AND c.version > 0 AND s.owner_key = $3)"
 );
 /// Uploads that storage nodes get once their job or version is complete.
-const UNCOPIED: &str = "SELECT CAST(COALESCE(SUM(CASE WHEN u.len > 65536 THEN u.len ELSE 0 END), 0) AS BIGINT) AS large, \
+const UNCOPIED: &str = named!(
+    "SELECT CAST(COALESCE(SUM(CASE WHEN u.len > 65536 THEN u.len ELSE 0 END), 0) AS BIGINT) AS large, \
      CAST(COALESCE(SUM(CASE WHEN u.len > 65536 THEN 0 ELSE u.len END), 0) AS BIGINT) AS small FROM ( \
-     SELECT sha256, len FROM blob_owners WHERE referenced = 0 \
+     SELECT sha256, len FROM blob_owners WHERE referenced = {Reference::None} \
      UNION SELECT o.sha256, o.len FROM jobs j CROSS JOIN job_blobs b CROSS JOIN blob_owners o \
-     WHERE j.state IN ('uploading', 'recording') AND b.job = j.num AND o.owner = j.submitter_key AND o.sha256 = b.sha256 \
-     UNION SELECT o.sha256, o.len FROM blob_owners o WHERE o.referenced = 2 \
-     AND EXISTS (SELECT 1 FROM source_chunks c WHERE c.sha256 = o.sha256 AND c.waiting = 1)) u";
+     WHERE j.state IN ('uploading', 'recording') AND b.job = j.num AND o.owner = j.submitter_key \
+     AND o.sha256 = b.sha256 \
+     UNION SELECT o.sha256, o.len FROM blob_owners o WHERE o.referenced = {Reference::Source} \
+     AND EXISTS (SELECT 1 FROM source_chunks c WHERE c.sha256 = o.sha256 AND c.waiting = 1)) u"
+);
 const QUOTA: &str =
     "SELECT stored_bytes, waiting_tasks, fuel_per_day FROM quotas WHERE submitter_key = $1";
 /// -2 leaves a limit as it is.

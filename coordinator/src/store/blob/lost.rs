@@ -5,6 +5,7 @@
 
 use super::repair::lock;
 use crate::store::job::blobs::right_after;
+use crate::store::names::named;
 use crate::store::{Result, Store};
 use server::query::{Columns as _, sql};
 use shared::api::deletions::Holder;
@@ -56,12 +57,14 @@ const ADD_CHUNK: &str = "INSERT INTO blobs (sha256, len, stored_at_ms, body) \
 /// New losses that may wait for [`Store::find_further_losses`].
 const MAX_NEW_LOSSES: usize = 4096;
 /// A job needs all its blobs but the outputs (role 3), its module, and the leaf list of its parent.
-const BLOCKED_JOBS: &str = "WITH x AS (SELECT sha256 FROM blobs WHERE lost = 1) \
+const BLOCKED_JOBS: &str = named!(
+    "WITH x AS (SELECT sha256 FROM blobs WHERE lost = 1) \
      SELECT j.id, x.sha256 FROM x CROSS JOIN jobs j WHERE j.state = 'running' AND ( \
-     EXISTS (SELECT 1 FROM job_blobs b WHERE b.job = j.num AND b.sha256 = x.sha256 AND b.role <> 3) \
+     EXISTS (SELECT 1 FROM job_blobs b WHERE b.job = j.num AND b.sha256 = x.sha256 AND b.role <> {BlobRole::Output}) \
      OR EXISTS (SELECT 1 FROM jobs o WHERE o.id = j.parent AND o.leaves_sha256 = x.sha256) \
      OR EXISTS (SELECT 1 FROM programs p WHERE p.module_sha256 = x.sha256 \
-     AND p.name || '@' || p.version = j.program)) LIMIT 100";
+     AND p.name || '@' || p.version = j.program)) LIMIT 100"
+);
 
 impl Store {
     pub async fn blob_is_lost(&self, sha256: Digest) -> Result<bool> {

@@ -3,16 +3,19 @@
 //! An output is stored before its task is decided, and the decision may never be committed. So the
 //! job refers to the blob before it is written, and nothing is written once the job has stopped.
 
+use crate::store::names::named;
 use crate::store::{Result, Store};
 use server::query::sql;
 use shared::ids::{Digest, JobId, UnixMs};
 use tokio::sync::RwLockReadGuard;
 
-/// The role 3 is that of outputs. The UPDATE makes an existing row count as affected. A finished
-/// job still takes outputs, because the referee may contradict a certificate and reopen it.
-const REFER: &str = "INSERT INTO job_blobs (job, sha256, role) SELECT num, $2, 3 FROM jobs \
+/// The UPDATE makes an existing row count as affected. A finished job still takes outputs, because
+/// the referee may contradict a certificate and reopen it.
+const REFER: &str = named!(
+    "INSERT INTO job_blobs (job, sha256, role) SELECT num, $2, {BlobRole::Output} FROM jobs \
      WHERE id = $1 AND state IN ('running', 'closing', 'complete') AND blobs_deleted = 0 \
-     ON CONFLICT (job, sha256) DO UPDATE SET role = job_blobs.role";
+     ON CONFLICT (job, sha256) DO UPDATE SET role = job_blobs.role"
+);
 
 impl Store {
     /// Stores an output that is in memory, unless its job has stopped.

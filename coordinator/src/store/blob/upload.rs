@@ -4,6 +4,7 @@
 //! in `uploads` is written before the object and deleted after it.
 
 use super::{ROW_BYTES, own, put_inline};
+use crate::store::names::named;
 use crate::store::{BlobInfo, INLINE_BYTES, Result, Store, StoreError};
 use bytes::Bytes;
 use platform::entropy::random_bytes;
@@ -50,19 +51,27 @@ struct Upload<'a> {
     finished: bool,
 }
 
-const BEGIN: &str = "INSERT INTO uploads (id, started_at_ms, finished) VALUES ($1, $2, 0)";
+const BEGIN: &str = named!(
+    "INSERT INTO uploads (id, started_at_ms, finished) VALUES ($1, $2, {UploadState::Unfinished})"
+);
 const PIECE: &str = "INSERT INTO blob_pieces (upload_id, n, body) \
      SELECT $1, $2, $3 WHERE EXISTS (SELECT 1 FROM uploads WHERE id = $1)";
-const FINISH: &str = "UPDATE uploads SET finished = 1 WHERE id = $1 AND finished = 0";
+const FINISH: &str = named!(
+    "UPDATE uploads SET finished = {UploadState::Finished} WHERE id = $1 AND finished = {UploadState::Unfinished}"
+);
 /// Both lock the row of a known blob and return the upload that has its bytes.
 const PUBLISH: &str = "INSERT INTO blobs (sha256, len, upload_id, stored_at_ms) VALUES ($1, $2, $3, $4) \
      ON CONFLICT (sha256) DO UPDATE SET stored_at_ms = excluded.stored_at_ms RETURNING upload_id";
 const LOCK: &str = "UPDATE blobs SET len = len WHERE sha256 = $1 RETURNING upload_id";
 const POINT: &str =
     "UPDATE blobs SET upload_id = $2, sums = $3, body = NULL, lost = 0 WHERE sha256 = $1";
-pub(in crate::store) const RETIRE: &str = "UPDATE uploads SET finished = 2 WHERE id = $1";
-const ABANDON: &str = "UPDATE uploads SET finished = 2 WHERE id = $1 AND finished = 0";
-const RETIRED: &str = "SELECT id FROM uploads WHERE finished = 2 LIMIT $1";
+pub(in crate::store) const RETIRE: &str =
+    named!("UPDATE uploads SET finished = {UploadState::Retired} WHERE id = $1");
+const ABANDON: &str = named!(
+    "UPDATE uploads SET finished = {UploadState::Retired} WHERE id = $1 AND finished = {UploadState::Unfinished}"
+);
+const RETIRED: &str =
+    named!("SELECT id FROM uploads WHERE finished = {UploadState::Retired} LIMIT $1");
 const DELETE: &str = "DELETE FROM uploads WHERE id = $1";
 
 impl Store {

@@ -5,6 +5,8 @@ use super::locked_job::LockedJob;
 use super::rows::Row;
 use super::{Decided, NewDecision};
 use crate::store::decision::outcome;
+use crate::store::names::named;
+use crate::store::numbers::ResultProblem;
 use crate::store::{Result, StoreError, Tx, contradiction};
 use server::query::{Batch, Columns as _, bind, sql};
 use shared::crypto::codec::Canonical as _;
@@ -54,13 +56,16 @@ static KNOWN: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
         "WITH wanted (input_sha256, computation) AS (",
         2,
-        ") SELECT r.input_sha256, r.computation, r.job AS num, r.task, r.trust, j.id AS job, j.signed, \
-         CASE WHEN r.problem IS NULL AND d.task IS NOT NULL THEN 1 ELSE 0 END AS is_good, \
-         (SELECT COUNT(*) FROM reviews v WHERE v.job = r.job AND v.task = r.task AND v.state BETWEEN 2 AND 5) AS is_in_doubt, \
-         d.status, d.code, d.fuel, d.output_len, d.output_sha256 \
-         FROM wanted w CROSS JOIN results r JOIN jobs j ON j.num = r.job \
-         LEFT JOIN decisions d ON d.job = r.job AND d.task = r.task \
-         WHERE r.input_sha256 = w.input_sha256 AND r.computation = w.computation",
+        named!(
+            ") SELECT r.input_sha256, r.computation, r.job AS num, r.task, r.trust, j.id AS job, j.signed, \
+             CASE WHEN r.problem IS NULL AND d.task IS NOT NULL THEN 1 ELSE 0 END AS is_good, \
+             (SELECT COUNT(*) FROM reviews v \
+             WHERE v.job = r.job AND v.task = r.task AND v.state IN ({ReviewState::IN_DOUBT})) AS is_in_doubt, \
+             d.status, d.code, d.fuel, d.output_len, d.output_sha256 \
+             FROM wanted w CROSS JOIN results r JOIN jobs j ON j.num = r.job \
+             LEFT JOIN decisions d ON d.job = r.job AND d.task = r.task \
+             WHERE r.input_sha256 = w.input_sha256 AND r.computation = w.computation"
+        ),
     )
 });
 static SET: LazyLock<Batch> = LazyLock::new(|| {
@@ -75,8 +80,6 @@ static SET: LazyLock<Batch> = LazyLock::new(|| {
 });
 const SET_OTHER: &str = "UPDATE results SET other_job = $3, other_task = $4, other_trust = $5 \
      WHERE input_sha256 = $1 AND computation = $2";
-/// `results.problem` of a task without a good answer.
-const FAILED: i64 = 1;
 
 impl SharingJob {
     /// `None` if no other job can take its results.
@@ -248,7 +251,7 @@ async fn set(tx: &mut Tx, changed: &[&Found<'_>]) -> Result<()> {
                 found.job.trust,
                 job,
                 task,
-                (!is_good).then_some(FAILED),
+                (!is_good).then_some(ResultProblem::Failed as u8),
                 found.job.submitter_key
             );
         }

@@ -1,6 +1,7 @@
 //! What is left after a deletion: things that need the same bytes, and results of a source.
 
 use super::DeletionRecord;
+use crate::store::names::named;
 use crate::store::{Result, Store};
 use server::query::{Columns as _, sql};
 use shared::api::deletions::{Holder, Target};
@@ -65,13 +66,15 @@ const USAGES: [Usage; 8] = [
         kind: "job",
         has_id: true,
         role: Role::Named("input"),
-        sql: jobs_with_blob!("b.role IN (0, 2, 4)"),
+        sql: named!(jobs_with_blob!(
+            "b.role IN ({BlobRole::Input}, {BlobRole::Leaves}, {BlobRole::OfSource})"
+        )),
     },
     Usage {
         kind: "job",
         has_id: true,
         role: Role::Named("output"),
-        sql: jobs_with_blob!("b.role = 3"),
+        sql: named!(jobs_with_blob!("b.role = {BlobRole::Output}")),
     },
     Usage {
         kind: "job",
@@ -110,12 +113,12 @@ const USAGES: [Usage; 8] = [
         kind: "upload",
         has_id: true,
         role: Role::Contents,
-        sql: holders!(
+        sql: named!(holders!(
             "o.owner",
             "JOIN blob_owners o ON o.sha256 = x.sha256",
             "o.owner",
-            "o.referenced = 0"
-        ),
+            "o.referenced = {Reference::None}"
+        )),
     },
     Usage {
         kind: "standing job",
@@ -132,11 +135,13 @@ const USAGES: [Usage; 8] = [
         kind: "job",
         has_id: true,
         role: Role::JobFile,
-        sql: jobs_with_blob!("b.role = 1"),
+        sql: named!(jobs_with_blob!("b.role = {BlobRole::Common}")),
     },
 ];
-const KEPT_OF_JOB: &str = "SELECT x.sha256 FROM deleted_blobs x JOIN job_blobs b ON b.sha256 = x.sha256 \
-     WHERE x.deletion = $1 AND x.kept = 1 AND b.job = $2 AND b.role = 1";
+const KEPT_OF_JOB: &str = named!(
+    "SELECT x.sha256 FROM deleted_blobs x JOIN job_blobs b ON b.sha256 = x.sha256 \
+     WHERE x.deletion = $1 AND x.kept = 1 AND b.job = $2 AND b.role = {BlobRole::Common}"
+);
 const RESULTS: &str = "SELECT j.id FROM sources s JOIN jobs j ON j.source_num = s.num \
      WHERE (s.name = $1 OR s.owner_key = $2) AND j.blobs_deleted = 0 AND j.accepted + j.failed > 0 \
      ORDER BY j.num LIMIT 100";

@@ -2,8 +2,10 @@
 //! are listed before the rows that name them are deleted.
 
 use super::DeletionRecord;
+use crate::store::blob::needs::is_unneeded;
 use crate::store::blob::upload::RETIRE;
 use crate::store::column::{concat, with_digests};
+use crate::store::names::named;
 use crate::store::source::forgetting::{abandon, release};
 use crate::store::{Result, Store};
 use server::compaction;
@@ -25,10 +27,14 @@ const JOB: &str = "WITH own AS (SELECT o.id FROM jobs j JOIN jobs o ON o.submitt
      SELECT j.id FROM own CROSS JOIN jobs j WHERE (j.id = own.id OR j.parent = own.id) \
      AND j.deleted_at_ms IS NULL AND j.state <> 'receiving' GROUP BY j.id ORDER BY MIN(j.num)";
 const JOBS_OF: &str = "SELECT id FROM jobs WHERE submitter_key = $1 AND deleted_at_ms IS NULL AND state <> 'receiving'";
-const SOURCE: &str = "SELECT name FROM sources s WHERE name = $1 AND (deleted_version < version \
-     OR EXISTS (SELECT 1 FROM source_versions v WHERE v.source = s.num AND v.state < 2))";
-const SOURCES_OF: &str = "SELECT name FROM sources s WHERE owner_key = $1 AND (deleted_version < version \
-     OR EXISTS (SELECT 1 FROM source_versions v WHERE v.source = s.num AND v.state < 2))";
+const SOURCE: &str = named!(
+    "SELECT name FROM sources s WHERE name = $1 AND (deleted_version < version \
+     OR EXISTS (SELECT 1 FROM source_versions v WHERE v.source = s.num AND v.state < {VersionState::Stored}))"
+);
+const SOURCES_OF: &str = named!(
+    "SELECT name FROM sources s WHERE owner_key = $1 AND (deleted_version < version \
+     OR EXISTS (SELECT 1 FROM source_versions v WHERE v.source = s.num AND v.state < {VersionState::Stored}))"
+);
 const HAS_MORE: &str = "SELECT 1 AS yes FROM blob_owners WHERE owner = $1 \
      UNION ALL SELECT 1 AS yes FROM projects WHERE owner_key = $1 AND title <> '' \
      UNION ALL SELECT 1 AS yes FROM posting_requests WHERE submitter_key = $1 \
@@ -46,10 +52,13 @@ const LIST: &str = with_digests!(
 /// Each reads a page of the blobs of the job `$1`, behind the position `$2`. A leaf list has only
 /// hashes, and a source keeps its own chunks. A job that is not on the ledger may name anybody's.
 /// The outputs (role 3) include those that no decision names.
-const USED_BY_JOB: &str = "SELECT b.sha256 FROM jobs j CROSS JOIN job_blobs b WHERE j.num = $1 AND b.job = $1 \
-     AND b.sha256 > $2 AND b.role IN (0, 1, 3) AND (j.idx IS NOT NULL \
+const USED_BY_JOB: &str = named!(
+    "SELECT b.sha256 FROM jobs j CROSS JOIN job_blobs b WHERE j.num = $1 AND b.job = $1 \
+     AND b.sha256 > $2 AND b.role IN ({BlobRole::Input}, {BlobRole::Common}, {BlobRole::Output}) \
+     AND (j.idx IS NOT NULL \
      OR EXISTS (SELECT 1 FROM blob_owners o WHERE o.owner = j.submitter_key AND o.sha256 = b.sha256)) \
-     ORDER BY b.sha256 LIMIT 4096";
+     ORDER BY b.sha256 LIMIT 4096"
+);
 const OUTPUTS: &str = "SELECT task, output_sha256, output_len FROM decisions WHERE job = $1 AND task > $2 \
      ORDER BY task LIMIT 4096";
 const VOID_OUTPUTS: &str = "SELECT output_sha256 AS sha256 FROM void_certificates WHERE job = $1 AND output_len > 0 \
@@ -79,11 +88,17 @@ const JOB_DELETED: &str = "UPDATE jobs SET title = '', deleted_at_ms = $2 WHERE 
 const FORGET_TITLES: &str = "UPDATE orders SET title = '' WHERE submitter_key = $1";
 const SOURCE_NUM: &str = "SELECT num FROM sources WHERE name = $1";
 /// Fails if another version was published or queued since the source was taken down.
-const IS_DOWN: &str = "UPDATE sources SET version = version WHERE num = $1 AND first_kept > version \
-     AND NOT EXISTS (SELECT 1 FROM source_versions v WHERE v.source = $1 AND v.state = 1) RETURNING version";
-const FORGET_READS: &str = "DELETE FROM job_blobs WHERE (job, sha256) IN (SELECT b.job, b.sha256 FROM source_versions v \
-     JOIN jobs j ON j.source = v.id JOIN job_blobs b ON b.job = j.num WHERE v.source = $1 AND b.role = 4 \
-     AND j.ended_at_ms IS NOT NULL LIMIT 8192)";
+const IS_DOWN: &str = named!(
+    "UPDATE sources SET version = version WHERE num = $1 AND first_kept > version \
+     AND NOT EXISTS (SELECT 1 FROM source_versions v WHERE v.source = $1 AND v.state = {VersionState::Queued}) \
+     RETURNING version"
+);
+const FORGET_READS: &str = named!(
+    "DELETE FROM job_blobs WHERE (job, sha256) IN (SELECT b.job, b.sha256 FROM source_versions v \
+     JOIN jobs j ON j.source = v.id JOIN job_blobs b ON b.job = j.num \
+     WHERE v.source = $1 AND b.role = {BlobRole::OfSource} \
+     AND j.ended_at_ms IS NOT NULL LIMIT 8192)"
+);
 const FORGET_REQUESTS: &str = "DELETE FROM source_wishes WHERE source = $1";
 const FORGET_NOTES: [&str; 3] = [
     "DELETE FROM posting_requests WHERE submitter_key = $1",
@@ -107,17 +122,16 @@ const DISOWN: &str = with_digests!(
 const LOCK: &str = "UPDATE blobs SET stored_at_ms = stored_at_ms WHERE sha256 = $1";
 /// As in garbage collection, but a job or version of another key than `$2` holds nothing by only
 /// naming it: that key must upload it anyway.
-const DELETE_BLOB: &str = "DELETE FROM blobs WHERE sha256 = $1 \
-     AND NOT EXISTS (SELECT 1 FROM blob_owners o WHERE o.sha256 = $1) \
-     AND NOT EXISTS (SELECT 1 FROM job_blobs u JOIN jobs j ON j.num = u.job WHERE u.sha256 = $1 \
-     AND (u.role > 1 OR j.idx IS NOT NULL OR j.state = 'recording' OR j.submitter_key = $2)) \
-     AND NOT EXISTS (SELECT 1 FROM source_chunks c JOIN sources s ON s.num = c.source WHERE c.sha256 = $1 \
-     AND (c.version > 0 OR s.owner_key = $2 \
-     OR EXISTS (SELECT 1 FROM source_versions v WHERE v.source = s.num AND v.state = 1))) \
-     AND NOT EXISTS (SELECT 1 FROM source_versions v WHERE v.leaves_sha256 = $1) \
-     AND NOT EXISTS (SELECT 1 FROM programs p WHERE p.original_sha256 = $1) \
-     AND NOT EXISTS (SELECT 1 FROM programs p WHERE p.module_sha256 = $1) \
-     AND NOT EXISTS (SELECT 1 FROM programs p WHERE p.manifest_sha256 = $1) RETURNING upload_id";
+const DELETE_BLOB: &str = named!(
+    "DELETE FROM blobs WHERE sha256 = $1 AND ",
+    is_unneeded!(
+        " AND (u.role NOT IN ({BlobRole::UPLOADED}) OR EXISTS (SELECT 1 FROM jobs j WHERE j.num = u.job \
+         AND (j.idx IS NOT NULL OR j.state = 'recording' OR j.submitter_key = $2)))",
+        " AND (c.version > 0 OR EXISTS (SELECT 1 FROM sources s WHERE s.num = c.source AND s.owner_key = $2) \
+         OR EXISTS (SELECT 1 FROM source_versions v WHERE v.source = c.source AND v.state = {VersionState::Queued}))"
+    ),
+    " RETURNING upload_id"
+);
 const MARK_KEPT: &str = with_digests!(
     "UPDATE deleted_blobs SET kept = CASE WHEN EXISTS (SELECT 1 FROM blobs b WHERE b.sha256 = deleted_blobs.sha256) \
      OR EXISTS (SELECT 1 FROM decisions e WHERE e.output_sha256 = deleted_blobs.sha256 AND e.output IS NOT NULL) \

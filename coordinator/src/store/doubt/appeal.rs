@@ -1,6 +1,7 @@
 //! Appeals: results for which their owner has computed another outcome.
 
 use super::{ReviewChange, ReviewState, apply};
+use crate::store::names::named;
 use crate::store::{Lease, Result, Store};
 use server::query::{Batch, Columns as _, bind, sql};
 use shared::crypto::codec::Canonical as _;
@@ -16,10 +17,12 @@ static CERTIFICATES: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
         "WITH wanted (id, task) AS (",
         2,
-        ") SELECT d.task, d.idx, o.id AS origin, COALESCE(d.of_task, d.task) AS origin_task, r.state \
-         FROM wanted w CROSS JOIN jobs j CROSS JOIN decisions d JOIN jobs o ON o.num = COALESCE(d.of_job, d.job) \
-         LEFT JOIN reviews r ON r.job = o.num AND r.task = COALESCE(d.of_task, d.task) \
-         WHERE j.id = w.id AND d.job = j.num AND d.task = w.task AND d.kind = 0",
+        named!(
+            ") SELECT d.task, d.idx, o.id AS origin, COALESCE(d.of_task, d.task) AS origin_task, r.state \
+             FROM wanted w CROSS JOIN jobs j CROSS JOIN decisions d JOIN jobs o ON o.num = COALESCE(d.of_job, d.job) \
+             LEFT JOIN reviews r ON r.job = o.num AND r.task = COALESCE(d.of_task, d.task) \
+             WHERE j.id = w.id AND d.job = j.num AND d.task = w.task AND d.kind = {DecisionKind::Cert}"
+        ),
     )
 });
 /// The job itself, and those whose results it has reused.

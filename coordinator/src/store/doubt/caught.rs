@@ -2,6 +2,7 @@
 //! may have any. Until a job is searched, its results are neither reused nor reported as sound.
 
 use super::{Review, Standing, load, repair, save};
+use crate::store::names::named;
 use crate::store::{Lease, Result, Store, Tx};
 use server::query::{Columns as _, sql};
 use shared::ids::{JobId, NodeKey};
@@ -47,9 +48,13 @@ const KEYS: &str = "SELECT c.node_key, CASE WHEN EXISTS (SELECT 1 FROM caught_ke
      AND o.is_lifted = 0 AND (o.owner_key IS NULL OR o.owner_key = j.submitter_key)) THEN 1 ELSE 0 END AS is_struck \
      FROM jobs j CROSS JOIN caught_keys c WHERE j.num = $3 AND c.num BETWEEN $1 AND $2 \
      AND (c.owner_key IS NULL OR c.owner_key = j.submitter_key)";
-const CERTS: &str = "SELECT d.job AS num, d.task, d.kind, d.entry, r.state, r.caught, r.checks, r.dissent, r.is_disproved FROM decisions d \
+const CERTS: &str = named!(
+    "SELECT d.job AS num, d.task, d.kind, d.entry, r.state, r.caught, r.checks, r.dissent, r.is_disproved \
+     FROM decisions d \
      LEFT JOIN reviews r ON r.job = d.job AND r.task = d.task \
-     WHERE d.job = $1 AND d.task >= $2 AND d.kind = 0 AND d.of_job IS NULL ORDER BY d.task LIMIT $3";
+     WHERE d.job = $1 AND d.task >= $2 AND d.kind = {DecisionKind::Cert} AND d.of_job IS NULL \
+     ORDER BY d.task LIMIT $3"
+);
 /// Another request may have done the same step.
 const ADVANCE: &str =
     "UPDATE vote_searches SET next_task = $4 WHERE job = $1 AND pass_num = $2 AND next_task = $3";

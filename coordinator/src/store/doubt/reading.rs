@@ -2,6 +2,8 @@
 
 use super::ReviewState;
 use crate::store::decision::outcome;
+use crate::store::names::named;
+use crate::store::numbers::{DecisionKind, variant_or_null};
 use crate::store::page::{Page, one_more};
 use crate::store::{Result, Store};
 use server::query::{Columns as _, sql};
@@ -31,14 +33,20 @@ const ANY: &str = concat!(
 );
 /// The time grows with the results in doubt, not with the job: `CROSS JOIN` and `+` make SQLite
 /// begin with the reviews ("The SQLite Query Optimizer Overview").
-const COUNTS: &str = "SELECT j.id, r.state, COUNT(*) AS results, CAST(SUM(r.only_liars) AS BIGINT) AS only_liars, \
+const COUNTS: &str = named!(
+    "SELECT j.id, r.state, COUNT(*) AS results, CAST(SUM(r.only_liars) AS BIGINT) AS only_liars, \
      CAST(SUM(r.is_disproved) AS BIGINT) AS disproved \
-     FROM jobs j CROSS JOIN reviews r CROSS JOIN decisions d WHERE j.id = $1 AND r.job = j.num AND r.state IN (1, 2, 3, 4, 5, 7) \
-     AND d.job = r.job AND d.task = r.task AND d.kind = 0 AND d.of_job IS NULL GROUP BY j.id, r.state \
-     UNION ALL SELECT o.id, r.state, COUNT(*), CAST(SUM(r.only_liars) AS BIGINT), CAST(SUM(r.is_disproved) AS BIGINT) \
+     FROM jobs j CROSS JOIN reviews r CROSS JOIN decisions d \
+     WHERE j.id = $1 AND r.job = j.num AND r.state IN ({ReviewState::IN_DOUBT}) \
+     AND d.job = r.job AND d.task = r.task AND d.kind = {DecisionKind::Cert} AND d.of_job IS NULL \
+     GROUP BY j.id, r.state \
+     UNION ALL SELECT o.id, r.state, COUNT(*), CAST(SUM(r.only_liars) AS BIGINT), \
+     CAST(SUM(r.is_disproved) AS BIGINT) \
      FROM jobs j CROSS JOIN repairs p CROSS JOIN jobs o CROSS JOIN reviews r CROSS JOIN decisions d \
      WHERE j.id = $1 AND p.computation = j.computation AND p.job <> j.num AND o.num = p.job AND r.job = p.job \
-     AND r.state IN (1, 2, 3, 4, 5, 7) AND d.of_job = r.job AND d.of_task = r.task AND +d.job = j.num GROUP BY o.id, r.state";
+     AND r.state IN ({ReviewState::IN_DOUBT}) AND d.of_job = r.job AND d.of_task = r.task AND +d.job = j.num \
+     GROUP BY o.id, r.state"
+);
 const OWN: &str = "SELECT r.task, r.state, r.is_disproved, r.caught, r.checks, d.kind, d.status, d.code, d.fuel, d.output_len, d.output_sha256 \
      FROM reviews r LEFT JOIN decisions d ON d.job = r.job AND d.task = r.task \
      WHERE r.job = (SELECT num FROM jobs WHERE id = $1) AND r.task >= $2 ORDER BY r.task LIMIT $3";
@@ -109,7 +117,7 @@ impl Store {
 }
 
 fn review(row: &AnyRow) -> Result<TaskReview> {
-    let has_cert = row.signed_or_null("kind")? == Some(0);
+    let has_cert = variant_or_null(row, "kind")? == Some(DecisionKind::Cert);
     let caught: Vec<NodeKey> = row.json_or_null("caught")?.unwrap_or_default();
     let mut checks: Vec<CheckVote> = row.json_or_null("checks")?.unwrap_or_default();
     checks.retain(|check| !caught.contains(&check.node_key));

@@ -2,6 +2,8 @@
 
 use super::{Review, ReviewState, load};
 use crate::store::job::is_policy_offered;
+use crate::store::names::named;
+use crate::store::numbers::variant_or_null;
 use crate::store::source::readers::{join_grant, may_read};
 use crate::store::{Lease, Result, Store, Tx};
 use platform::entropy::random_bytes;
@@ -32,22 +34,25 @@ pub struct RepairRecord {
     pub obstacle: Option<Obstacle>,
 }
 
-/// The number of an ended job's obstacle at the time `$1`, or 0. A deletion names its target in
+/// An ended job's obstacle at the time `$1`, or NULL. A deletion names its target in
 /// JSON, so all jobs of its owner wait until it is carried out.
 macro_rules! obstacle {
     () => {
         concat!(
-            "CASE WHEN jobs.ended_at_ms IS NULL THEN 0 WHEN jobs.blobs_deleted = 1 OR EXISTS \
+            "CASE WHEN jobs.ended_at_ms IS NULL THEN NULL WHEN jobs.blobs_deleted = 1 OR EXISTS \
              (SELECT 1 FROM source_versions v JOIN sources s ON s.num = v.source WHERE v.id = jobs.source \
-             AND v.version <= s.deleted_version) THEN 1 \
-             WHEN jobs.source IS NOT NULL AND NOT EXISTS (SELECT 1 FROM source_versions v JOIN sources s ON s.num = v.source",
+             AND v.version <= s.deleted_version) THEN {Obstacle::InputsDeleted} \
+             WHEN jobs.source IS NOT NULL AND NOT EXISTS (SELECT 1 \
+             FROM source_versions v JOIN sources s ON s.num = v.source",
             join_grant!("jobs.submitter_key"),
             "WHERE v.id = jobs.source AND s.first_kept <= s.version AND ",
             may_read!("jobs.submitter_key", "$1"),
-            ") THEN 2 WHEN jobs.program IN (SELECT w.name || '@' || w.version FROM programs w WHERE w.withdrawn IS NOT NULL) OR NOT ",
+            ") THEN {Obstacle::GrantRevoked} WHEN jobs.program IN (SELECT w.name || '@' || w.version \
+             FROM programs w WHERE w.withdrawn IS NOT NULL) OR NOT ",
             is_policy_offered!(),
-            " THEN 3 WHEN jobs.state = 'stopped' THEN 4 \
-             WHEN jobs.submitter_key IN (SELECT owner_key FROM deletions WHERE log_size IS NULL) THEN 5 ELSE 0 END"
+            " THEN {Obstacle::ProgramWithdrawn} WHEN jobs.state = 'stopped' THEN {Obstacle::JobStopped} \
+             WHEN jobs.submitter_key IN (SELECT owner_key FROM deletions \
+             WHERE log_size IS NULL) THEN {Obstacle::Held} END"
         )
     };
 }
@@ -55,22 +60,26 @@ macro_rules! obstacle {
 const NOTE: &str = "INSERT INTO repairs (job, computation, changes) SELECT num, computation, 1 FROM jobs WHERE num = $1 \
      ON CONFLICT (job) DO UPDATE SET changes = repairs.changes + 1";
 const VOIDED: &str = "UPDATE repairs SET has_voided = 1 WHERE job = $1";
-const GET: &str = concat!(
+const GET: &str = named!(
     "SELECT r.job, r.changes, r.rounds, r.has_voided, r.round_task, \
-     (SELECT COUNT(DISTINCT c.node_key) FROM caught_keys c WHERE c.job = r.job AND c.owner_key IS NULL) AS caught, jobs.task_count, \
-     CASE WHEN r.round_task IS NOT NULL OR EXISTS (SELECT 1 FROM reviews t WHERE t.job = r.job AND t.state = 6) \
+     (SELECT COUNT(DISTINCT c.node_key) FROM caught_keys c \
+     WHERE c.job = r.job AND c.owner_key IS NULL) AS caught, jobs.task_count, \
+     CASE WHEN r.round_task IS NOT NULL OR EXISTS (SELECT 1 FROM reviews t \
+     WHERE t.job = r.job AND t.state = {ReviewState::InRound}) \
      THEN 1 ELSE 0 END AS is_in_round, ",
     obstacle!(),
     " AS obstacle FROM jobs JOIN repairs r ON r.job = jobs.num WHERE jobs.id = $2"
 );
-const DUE: &str = concat!(
+const DUE: &str = named!(
     "SELECT jobs.id FROM repairs r CROSS JOIN jobs WHERE r.changes > 0 AND jobs.num = r.job \
      AND jobs.ended_at_ms IS NOT NULL AND ",
     obstacle!(),
-    " = 0 ORDER BY r.job DESC"
+    " IS NULL ORDER BY r.job DESC"
 );
-const OPEN: &str = "SELECT task FROM reviews WHERE job = (SELECT num FROM jobs WHERE id = $1) \
-     AND state BETWEEN 4 AND $2 ORDER BY state, task LIMIT $3";
+const OPEN: &str = named!(
+    "SELECT task FROM reviews WHERE job = (SELECT num FROM jobs WHERE id = $1) \
+     AND state BETWEEN {ReviewState::Disputed} AND $2 ORDER BY state, task LIMIT $3"
+);
 const DONE: &str = "UPDATE repairs SET changes = 0 WHERE job = $1 AND changes = $2";
 /// The second round of a pair keeps what the first has found.
 const BEGIN_ROUND: &str = "UPDATE repairs SET rounds = rounds + 1, round_task = 0, changes = changes + 1, \
@@ -78,14 +87,25 @@ const BEGIN_ROUND: &str = "UPDATE repairs SET rounds = rounds + 1, round_task = 
      WHERE job = $1 AND rounds = $2";
 const ADVANCE_ROUND: &str = "UPDATE repairs SET round_task = CASE WHEN $3 < (SELECT task_count FROM jobs WHERE num = $1) THEN $3 END \
      WHERE job = $1 AND round_task = $2";
-const MARK_ROUND: &str = "INSERT INTO reviews (job, task, state) SELECT job, task, 6 FROM decisions \
-     WHERE job = $1 AND task >= $2 AND task < $3 AND (task + $5) % $4 = 0 AND kind = 0 AND of_job IS NULL \
-     ON CONFLICT (job, task) DO UPDATE SET state = 6 WHERE reviews.state = 0";
+const MARK_ROUND: &str = named!(
+    "INSERT INTO reviews (job, task, state) SELECT job, task, {ReviewState::InRound} FROM decisions \
+     WHERE job = $1 AND task >= $2 AND task < $3 AND (task + $5) % $4 = 0 AND kind = {DecisionKind::Cert} \
+     AND of_job IS NULL \
+     ON CONFLICT (job, task) DO UPDATE SET state = {ReviewState::InRound} \
+     WHERE reviews.state = {ReviewState::Settled}"
+);
 const RETRY: [&str; 2] = [
-    "UPDATE repairs SET changes = changes + 1 WHERE EXISTS \
-     (SELECT 1 FROM reviews r WHERE r.job = repairs.job AND r.state BETWEEN 2 AND 4)",
-    "UPDATE reviews SET state = CASE WHEN state = 2 THEN 4 ELSE 5 END \
-     WHERE job IN (SELECT job FROM repairs) AND state IN (2, 3)",
+    named!(
+        "UPDATE repairs SET changes = changes + 1 WHERE EXISTS \
+         (SELECT 1 FROM reviews r WHERE r.job = repairs.job \
+         AND r.state IN ({ReviewState::BeyondReferee}, {ReviewState::BeyondVolunteers}, {ReviewState::Disputed}))"
+    ),
+    named!(
+        "UPDATE reviews SET state = CASE WHEN state = {ReviewState::BeyondReferee} THEN {ReviewState::Disputed} \
+         ELSE {ReviewState::LacksVotes} END \
+         WHERE job IN (SELECT job FROM repairs) \
+         AND state IN ({ReviewState::BeyondReferee}, {ReviewState::BeyondVolunteers})"
+    ),
 ];
 
 impl Store {
@@ -103,14 +123,7 @@ impl Store {
             has_voided: row.flag("has_voided")?,
             is_in_round: row.flag("is_in_round")?,
             round_task: row.number_or_null("round_task")?,
-            obstacle: match row.signed("obstacle")? {
-                0 => None,
-                1 => Some(Obstacle::InputsDeleted),
-                2 => Some(Obstacle::GrantRevoked),
-                3 => Some(Obstacle::ProgramWithdrawn),
-                4 => Some(Obstacle::JobStopped),
-                _ => Some(Obstacle::Held),
-            },
+            obstacle: variant_or_null(&row, "obstacle")?,
         }))
     }
 

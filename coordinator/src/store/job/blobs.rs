@@ -2,12 +2,14 @@
 
 use crate::store::blob::MissingBlobs;
 use crate::store::column::{concat, with_digests};
+use crate::store::names::named;
 use crate::store::page::{Page, one_more};
 use crate::store::{Result, Store, Tx};
 use server::query::{Columns as _, big, sql};
 use shared::ids::{Digest, JobId, SubmitterKey};
 use std::collections::BTreeSet;
 
+/// Do not reorder: `job_blobs.role` has the positions of the variants.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum BlobRole {
     /// A task reads it.
@@ -29,19 +31,15 @@ pub struct BlobUse {
 }
 
 impl BlobRole {
+    /// The blobs that the submitter must upload.
+    pub(in crate::store) const UPLOADED: [Self; 2] = [Self::Input, Self::Common];
+
     pub(in crate::store) const fn number(self) -> i64 {
-        match self {
-            Self::Input => 0,
-            Self::Common => 1,
-            Self::Leaves => 2,
-            Self::Output => 3,
-            Self::OfSource => 4,
-        }
+        self as i64
     }
 
-    /// Whether the submitter must upload it.
-    const fn is_of_submitter(self) -> bool {
-        matches!(self, Self::Input | Self::Common)
+    fn is_of_submitter(self) -> bool {
+        Self::UPLOADED.contains(&self)
     }
 }
 
@@ -49,40 +47,53 @@ const ADD: &str = with_digests!(
     "INSERT INTO job_blobs (job, sha256, role) SELECT $3, d.sha256, $4 FROM digests d WHERE 1 = 1 \
      ON CONFLICT (job, sha256) DO NOTHING"
 );
-const REFER: &str = with_digests!(
-    "UPDATE blob_owners SET referenced = 1 WHERE owner = $3 AND referenced <> 1 \
+const REFER: &str = named!(with_digests!(
+    "UPDATE blob_owners SET referenced = {Reference::Job} WHERE owner = $3 AND referenced <> {Reference::Job} \
      AND sha256 IN (SELECT d.sha256 FROM digests d)"
-);
-/// The submitter uploads blobs of the roles 0 and 1, and again if they are lost.
+));
+/// The submitter uploads these blobs again if they are lost.
 const MISSING: MissingBlobs = MissingBlobs {
-    missing: "SELECT b.sha256 FROM job_blobs b JOIN jobs j ON j.num = b.job \
-     WHERE j.id = $1 AND b.role < 2 AND b.sha256 >= $2 AND NOT EXISTS \
-     (SELECT 1 FROM blob_owners o WHERE o.owner = j.submitter_key AND o.sha256 = b.sha256 \
-     AND NOT EXISTS (SELECT 1 FROM blobs x WHERE x.sha256 = o.sha256 AND x.lost = 1)) \
-     ORDER BY b.sha256 LIMIT $3",
-    total: "SELECT COUNT(*) AS total FROM job_blobs b JOIN jobs j ON j.num = b.job \
-     WHERE j.id = $1 AND b.role < 2 AND NOT EXISTS \
-     (SELECT 1 FROM blob_owners o WHERE o.owner = j.submitter_key AND o.sha256 = b.sha256 \
-     AND NOT EXISTS (SELECT 1 FROM blobs x WHERE x.sha256 = o.sha256 AND x.lost = 1))",
+    missing: named!(
+        "SELECT b.sha256 FROM job_blobs b JOIN jobs j ON j.num = b.job \
+         WHERE j.id = $1 AND b.role IN ({BlobRole::UPLOADED}) AND b.sha256 >= $2 AND NOT EXISTS \
+         (SELECT 1 FROM blob_owners o WHERE o.owner = j.submitter_key AND o.sha256 = b.sha256 \
+         AND NOT EXISTS (SELECT 1 FROM blobs x WHERE x.sha256 = o.sha256 AND x.lost = 1)) \
+         ORDER BY b.sha256 LIMIT $3"
+    ),
+    total: named!(
+        "SELECT COUNT(*) AS total FROM job_blobs b JOIN jobs j ON j.num = b.job \
+         WHERE j.id = $1 AND b.role IN ({BlobRole::UPLOADED}) AND NOT EXISTS \
+         (SELECT 1 FROM blob_owners o WHERE o.owner = j.submitter_key AND o.sha256 = b.sha256 \
+         AND NOT EXISTS (SELECT 1 FROM blobs x WHERE x.sha256 = o.sha256 AND x.lost = 1))"
+    ),
     wait_for: "UPDATE jobs SET waits_for = $2 WHERE id = $1 AND state = 'uploading'",
     waiting_for: with_digests!(
         "SELECT id, waits_for FROM jobs WHERE submitter_key = $3 AND state = 'uploading' \
          AND waits_for IN (SELECT d.sha256 FROM digests d)"
     ),
 };
-const MISSING_COMMON: &str = "SELECT b.sha256 FROM job_blobs b JOIN jobs j ON j.num = b.job \
-     WHERE j.id = $1 AND b.role = 1 AND NOT EXISTS \
+const MISSING_COMMON: &str = named!(
+    "SELECT b.sha256 FROM job_blobs b JOIN jobs j ON j.num = b.job \
+     WHERE j.id = $1 AND b.role = {BlobRole::Common} AND NOT EXISTS \
      (SELECT 1 FROM blob_owners o WHERE o.owner = j.submitter_key AND o.sha256 = b.sha256 \
-     AND NOT EXISTS (SELECT 1 FROM blobs x WHERE x.sha256 = o.sha256 AND x.lost = 1))";
-const IS_COMMON: &str =
-    "SELECT 1 AS yes FROM job_blobs WHERE job = $1 AND sha256 = $2 AND role = 1";
-const IS_INPUT: &str = "SELECT 1 AS yes FROM job_blobs WHERE job = $1 AND sha256 = $2 AND role = 0";
-const IS_COMMON_OF_ANY: &str =
-    "SELECT 1 AS yes FROM job_blobs WHERE sha256 = $1 AND role = 1 LIMIT 1";
+     AND NOT EXISTS (SELECT 1 FROM blobs x WHERE x.sha256 = o.sha256 AND x.lost = 1))"
+);
+const IS_COMMON: &str = named!(
+    "SELECT 1 AS yes FROM job_blobs WHERE job = $1 AND sha256 = $2 AND role = {BlobRole::Common}"
+);
+const IS_INPUT: &str = named!(
+    "SELECT 1 AS yes FROM job_blobs WHERE job = $1 AND sha256 = $2 AND role = {BlobRole::Input}"
+);
+const IS_COMMON_OF_ANY: &str = named!(
+    "SELECT 1 AS yes FROM job_blobs WHERE sha256 = $1 AND role = {BlobRole::Common} LIMIT 1"
+);
 /// Storage nodes may have deleted the chunks of a version that is no longer kept. A job that runs
 /// tasks over it again brings them back.
-const INPUTS: &str = "SELECT b.sha256 FROM job_blobs b JOIN jobs j ON j.num = b.job \
-     WHERE j.id = $1 AND b.role IN (0, 1, 4) AND b.sha256 >= $2 ORDER BY b.sha256 LIMIT $3";
+const INPUTS: &str = named!(
+    "SELECT b.sha256 FROM job_blobs b JOIN jobs j ON j.num = b.job \
+     WHERE j.id = $1 AND b.role IN ({BlobRole::Input}, {BlobRole::Common}, {BlobRole::OfSource}) AND b.sha256 >= $2 \
+     ORDER BY b.sha256 LIMIT $3"
+);
 
 /// Maximum number of digests in one statement.
 const CHUNK: usize = 4096;

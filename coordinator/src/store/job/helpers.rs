@@ -3,6 +3,7 @@
 
 use crate::store::device::listed_key;
 use crate::store::job::{JobRecord, listing};
+use crate::store::names::named;
 use crate::store::project::jobs_of_project;
 use crate::store::{Lease, Result, Store, StoreError, Tx};
 use futures_util::TryStreamExt as _;
@@ -68,7 +69,7 @@ macro_rules! helper_queries {
                  LEFT JOIN devices d ON d.node_key = h.node_key WHERE ",
                 "h.results > 0 AND h.job IN (", $jobs, ")"
             ),
-            concat!(
+            named!(
                 $($before,)?
                 "SELECT ",
                 listed_key!(),
@@ -88,14 +89,19 @@ const OF_JOB: (&str, &str) = helper_queries!(
 const OF_PROJECT: (&str, &str) = helper_queries!(
     jobs_of_project!("$1"),
     "SELECT p.*, m.team, COALESCE(m.name, '') AS team_name FROM (",
-    ") p LEFT JOIN team_members m ON m.node_key = p.node_key AND m.ranked = 2 ORDER BY p.total DESC, p.name"
+    ") p LEFT JOIN team_members m ON m.node_key = p.node_key AND m.ranked = {Ranking::Public} \
+     ORDER BY p.total DESC, p.name"
 );
 /// Few jobs are public, and with `CROSS JOIN` SQLite reads their listings first.
-const UNCOUNTED: &str = "SELECT j.id FROM job_faces f CROSS JOIN jobs j WHERE j.num = f.job \
-     AND f.shown > 0 AND f.hidden = 0 AND j.helpers_seq < j.last_seq ORDER BY f.job DESC LIMIT 100";
-const OF_NODE: &str = "SELECT f.signed, j.id, j.ended_at_ms, h.results \
-     FROM job_faces f CROSS JOIN job_helpers h CROSS JOIN jobs j WHERE f.shown > 0 AND f.hidden = 0 \
-     AND h.job = f.job AND h.node_key = $1 AND h.results > 0 AND j.num = f.job ORDER BY f.job DESC LIMIT 60";
+const UNCOUNTED: &str = named!(
+    "SELECT j.id FROM job_faces f CROSS JOIN jobs j WHERE j.num = f.job \
+     AND f.shown > {Shown::Nothing} AND f.hidden = 0 AND j.helpers_seq < j.last_seq ORDER BY f.job DESC LIMIT 100"
+);
+const OF_NODE: &str = named!(
+    "SELECT f.signed, j.id, j.ended_at_ms, h.results \
+     FROM job_faces f CROSS JOIN job_helpers h CROSS JOIN jobs j WHERE f.shown > {Shown::Nothing} AND f.hidden = 0 \
+     AND h.job = f.job AND h.node_key = $1 AND h.results > 0 AND j.num = f.job ORDER BY f.job DESC LIMIT 60"
+);
 
 impl Store {
     /// Counts the helpers of decisions that are stored since the last call, job after job. Ends

@@ -3,6 +3,7 @@
 
 use crate::store::column::{containing, text};
 use crate::store::job::{JobRecord, JobStage};
+use crate::store::names::named;
 use crate::store::page::{Page, one_more};
 use crate::store::{Result, Store, StoreError};
 use server::query::{Columns as _, big, bind, sql};
@@ -60,19 +61,26 @@ const GET: &str = "SELECT f.signed, f.hidden, c.name AS project FROM job_faces f
      LEFT JOIN projects c ON c.name = f.project AND c.hidden = 0 WHERE f.job = (SELECT num FROM jobs WHERE id = $1)";
 /// Few jobs are public, so their listings are read first. An index on states would lead SQLite to
 /// read all jobs instead: it has none on `state || ''`.
-const PAGE: &str = "SELECT f.job, f.signed, f.hidden, j.id, c.name AS project FROM job_faces f JOIN jobs j ON j.num = f.job \
+const PAGE: &str = named!(
+    "SELECT f.job, f.signed, f.hidden, j.id, c.name AS project FROM job_faces f JOIN jobs j ON j.num = f.job \
      LEFT JOIN projects c ON c.name = f.project AND c.hidden = 0 \
-     WHERE f.shown > 0 AND f.hidden = 0 AND f.job < $1 AND f.text LIKE $2 ESCAPE '!' AND ($3 < 0 OR j.idx = $3) \
+     WHERE f.shown > {Shown::Nothing} AND f.hidden = 0 AND f.job < $1 AND f.text LIKE $2 ESCAPE '!' AND ($3 < 0 \
+     OR j.idx = $3) \
      AND (j.state || '') IN ($4, $5, $6, $7, $8, $9, $10, $11) AND j.failed >= $13 \
-     AND ($14 = '' OR c.name = $14) AND ($15 = 0 OR (f.shown > 1 AND j.blobs_deleted = 0)) ORDER BY f.job DESC LIMIT $12";
+     AND ($14 = '' OR c.name = $14) AND ($15 = 0 OR (f.shown > {Shown::Progress} AND j.blobs_deleted = 0)) \
+     ORDER BY f.job DESC LIMIT $12"
+);
 
 /// A rerun has the listing of the job whose tasks it runs again.
-const RUNNING: &str = "SELECT j.id, c.name AS project, COALESCE(o.num, f.job) AS place \
+const RUNNING: &str = named!(
+    "SELECT j.id, c.name AS project, COALESCE(o.num, f.job) AS place \
      FROM jobs j LEFT JOIN jobs p ON p.id = j.parent \
      LEFT JOIN corrections k ON k.job_id = COALESCE(p.id, j.id) LEFT JOIN jobs o ON o.id = k.original_id \
      JOIN job_faces f ON f.job = COALESCE(p.num, j.num) LEFT JOIN projects c ON c.name = f.project AND c.hidden = 0 \
-     WHERE j.num IN (SELECT num FROM jobs WHERE state = 'running' UNION ALL SELECT job FROM repairs WHERE changes > 0) \
-     AND f.shown > 0 AND f.hidden = 0";
+     WHERE j.num IN (SELECT num FROM jobs WHERE state = 'running' UNION ALL SELECT job FROM repairs \
+     WHERE changes > 0) \
+     AND f.shown > {Shown::Nothing} AND f.hidden = 0"
+);
 
 impl Store {
     /// Sets the listing of a job, and its project if one is given. Returns `false` if the job has a

@@ -2,6 +2,7 @@
 
 use super::{JobRecord, JobStage, NewJob};
 use crate::store::column::{concat, containing, text, with_digests};
+use crate::store::numbers::{Pause, variant};
 use crate::store::page::{Page, one_more};
 use crate::store::project::jobs_of_project;
 use crate::store::{Result, Store, StoreError};
@@ -268,10 +269,10 @@ fn record(row: &AnyRow) -> Result<JobRecord> {
         blobs_deleted: row.flag("blobs_deleted")?,
         kept_at_ms: row.time("kept_at_ms")?,
         deleted_at_ms: row.time_or_null("deleted_at_ms")?,
-        paused: match row.signed("paused")? {
-            0 => None,
-            1 => Some(Hold::Paused),
-            _ => Some(Hold::PausedByAdmin),
+        paused: match variant(row, "paused")? {
+            Pause::None => None,
+            Pause::BySubmitter => Some(Hold::Paused),
+            Pause::ByAdmin => Some(Hold::PausedByAdmin),
         },
         index: row.number_or_null("idx")?,
         done_index: row.number_or_null("done_idx")?,

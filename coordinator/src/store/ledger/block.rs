@@ -4,6 +4,8 @@
 use super::read::{Query, select_queued, select_sizes};
 use super::{EntryKind, Queued};
 use crate::store::column::{concat, with_digests};
+use crate::store::names::named;
+use crate::store::numbers::Numbered as _;
 use crate::store::{Lease, Result, Store, StoreError, Tx};
 use server::query::{Batch, Columns as _, big, bind, sql};
 use shared::ids::{Digest, JobId, SourceId, UnixMs};
@@ -16,23 +18,36 @@ use std::sync::LazyLock;
 /// program's Jobs that were queued earlier.
 macro_rules! if_ready {
     () => {
-        "q.height IS NULL AND q.kind <> 8 AND (q.kind <> 3 OR EXISTS \
+        "q.height IS NULL AND q.kind <> {EntryKind::Policy} AND (q.kind <> {EntryKind::Done} OR EXISTS \
          (SELECT 1 FROM jobs o WHERE o.num = q.job AND o.idx IS NOT NULL)) \
-         AND (q.kind <> 0 OR j.id IN (SELECT d.sha256 FROM digests d) AND NOT EXISTS \
+         AND (q.kind <> {EntryKind::Job} OR j.id IN (SELECT d.sha256 FROM digests d) AND NOT EXISTS \
          (SELECT 1 FROM jobs o WHERE o.id = j.parent AND o.idx IS NULL AND o.state IN ('recording', 'closing'))) \
-         AND (q.kind <> 10 OR EXISTS (SELECT 1 FROM source_versions v JOIN digests d ON d.sha256 = v.id \
+         AND (q.kind <> {EntryKind::Source} OR EXISTS (SELECT 1 \
+         FROM source_versions v JOIN digests d ON d.sha256 = v.id \
          WHERE v.num = q.source)) \
-         AND (q.kind <> 5 OR NOT EXISTS (SELECT 1 FROM ledger_queue e JOIN jobs o ON o.num = e.job \
-         WHERE e.kind = 0 AND e.height IS NULL AND e.num < q.num AND o.program = q.name || '@' || q.version))"
+         AND (q.kind <> {EntryKind::Withdraw} OR NOT EXISTS (SELECT 1 \
+         FROM ledger_queue e JOIN jobs o ON o.num = e.job \
+         WHERE e.kind = {EntryKind::Job} AND e.height IS NULL AND e.num < q.num \
+         AND o.program = q.name || '@' || q.version))"
     };
 }
 
-const SIZES: &str = with_digests!(select_sizes!(if_ready!(), " ORDER BY q.num LIMIT $3"));
-const UNTIL: &str = with_digests!(select_queued!(if_ready!(), " AND q.num <= $3"));
-const POLICY: &str = select_queued!("q.height IS NULL AND q.kind = 8");
-const WITH_INPUTS: &str = "SELECT q.num, j.id AS job, v.id AS source FROM ledger_queue q \
-     LEFT JOIN jobs j ON q.kind = 0 AND j.num = q.job LEFT JOIN source_versions v ON v.num = q.source \
-     WHERE q.num > $1 AND q.kind IN (0, 10) AND q.height IS NULL ORDER BY q.num";
+const SIZES: &str = named!(with_digests!(select_sizes!(
+    if_ready!(),
+    " ORDER BY q.num LIMIT $3"
+)));
+const UNTIL: &str = named!(with_digests!(select_queued!(
+    if_ready!(),
+    " AND q.num <= $3"
+)));
+const POLICY: &str = named!(select_queued!(
+    "q.height IS NULL AND q.kind = {EntryKind::Policy}"
+));
+const WITH_INPUTS: &str = named!(
+    "SELECT q.num, j.id AS job, v.id AS source FROM ledger_queue q \
+     LEFT JOIN jobs j ON q.kind = {EntryKind::Job} AND j.num = q.job LEFT JOIN source_versions v ON v.num = q.source \
+     WHERE q.num > $1 AND q.kind IN ({EntryKind::Job}, {EntryKind::Source}) AND q.height IS NULL ORDER BY q.num"
+);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewBlock {
@@ -68,10 +83,14 @@ pub struct CutEntry {
     pub body: Option<Vec<u8>>,
 }
 
-const ADD: &str = "INSERT INTO ledger_blocks (height, epoch, first_index, size, header, header_hash, at_ms, roots, state) \
-     VALUES ($1, $2, $3, $4, $5, $6, $7, $8, 0) ON CONFLICT (height) DO UPDATE SET epoch = excluded.epoch, \
+const ADD: &str = named!(
+    "INSERT INTO ledger_blocks (height, epoch, first_index, size, header, header_hash, at_ms, roots, state) \
+     VALUES ($1, $2, $3, $4, $5, $6, $7, $8, {BlockState::Cut}) ON CONFLICT (height) DO UPDATE \
+     SET epoch = excluded.epoch, \
      first_index = excluded.first_index, size = excluded.size, header = excluded.header, \
-     header_hash = excluded.header_hash, at_ms = excluded.at_ms, roots = excluded.roots WHERE ledger_blocks.state = 0";
+     header_hash = excluded.header_hash, at_ms = excluded.at_ms, roots = excluded.roots \
+     WHERE ledger_blocks.state = {BlockState::Cut}"
+);
 static CUT: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
         "WITH cut (num, height) AS (",
@@ -80,10 +99,15 @@ static CUT: LazyLock<Batch> = LazyLock::new(|| {
          WHERE ledger_queue.num = cut.num AND ledger_queue.height IS NULL",
     )
 });
-const SET_BODY: &str = "UPDATE ledger_queue SET body = $2 WHERE num = $1 AND kind IN (3, 6)";
-const UNCUT: &str = "UPDATE ledger_queue SET height = NULL, \
-     body = CASE WHEN kind = 3 THEN NULL ELSE body END WHERE height = $1";
-const FORGET: &str = "DELETE FROM ledger_blocks WHERE height = $1 AND state = 0";
+const SET_BODY: &str = named!(
+    "UPDATE ledger_queue SET body = $2 WHERE num = $1 AND kind IN ({EntryKind::Done}, {EntryKind::Ban})"
+);
+const UNCUT: &str = named!(
+    "UPDATE ledger_queue SET height = NULL, \
+     body = CASE WHEN kind = {EntryKind::Done} THEN NULL ELSE body END WHERE height = $1"
+);
+const FORGET: &str =
+    named!("DELETE FROM ledger_blocks WHERE height = $1 AND state = {BlockState::Cut}");
 /// Prefix of keys in `meta`. The header's hash follows.
 const REFUSED: &str = "refused block ";
 const REFUSE: &str =
@@ -99,7 +123,9 @@ macro_rules! select_blocks {
 }
 const GET: &str = select_blocks!("WHERE height = $1");
 const LAST: &str = select_blocks!("ORDER BY height DESC LIMIT 1");
-const LAST_STORED: &str = select_blocks!("WHERE state = 1 ORDER BY height DESC LIMIT 1");
+const LAST_STORED: &str = named!(select_blocks!(
+    "WHERE state = {BlockState::Stored} ORDER BY height DESC LIMIT 1"
+));
 
 impl Store {
     /// Records a block before it is sent. It has its entries in queue order, and the header is
@@ -247,7 +273,7 @@ impl Store {
     }
 
     fn urgency_of(&self, queued: &AnyRow) -> Result<Urgency> {
-        Ok(match EntryKind::of_number(queued.signed("kind")?) {
+        Ok(match EntryKind::from_column(queued.signed("kind")?) {
             Some(EntryKind::Job | EntryKind::Done) => Urgency::JobWaits,
             Some(EntryKind::Cert | EntryKind::Fail)
                 if !self.readers.await_job(queued.signed("job")?) =>

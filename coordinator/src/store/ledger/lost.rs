@@ -2,6 +2,7 @@
 
 use super::Dropped;
 use super::refused::Cause;
+use crate::store::names::named;
 use crate::store::{Lease, Result, Store};
 use server::query::{Columns as _, sql};
 use shared::ids::{Digest, UnixMs};
@@ -9,16 +10,22 @@ use shared::ids::{Digest, UnixMs};
 /// A Cert needs its output, a Job its inputs, a Prog its modules and manifest, and a Source its
 /// chunks with their list. Storage nodes read a job's leaf list, and that of its parent, to check
 /// the Job and each Cert, Fail and Reuse entry.
-const NEEDING: &str = "SELECT q.num FROM ledger_queue q LEFT JOIN jobs j ON j.num = q.job WHERE \
-     (q.kind = 1 AND EXISTS (SELECT 1 FROM decisions d WHERE d.job = q.job AND d.task = q.task AND d.output_sha256 = $1)) \
-     OR (q.kind = 0 AND EXISTS (SELECT 1 FROM job_blobs b WHERE b.job = q.job AND b.sha256 = $1)) \
-     OR (q.kind IN (0, 1, 2, 12) AND (j.leaves_sha256 = $1 \
+const NEEDING: &str = named!(
+    "SELECT q.num FROM ledger_queue q LEFT JOIN jobs j ON j.num = q.job WHERE \
+     (q.kind = {EntryKind::Cert} AND EXISTS (SELECT 1 FROM decisions d \
+     WHERE d.job = q.job AND d.task = q.task AND d.output_sha256 = $1)) \
+     OR (q.kind = {EntryKind::Job} AND EXISTS (SELECT 1 FROM job_blobs b WHERE b.job = q.job AND b.sha256 = $1)) \
+     OR (q.kind IN ({EntryKind::Job}, {EntryKind::Cert}, {EntryKind::Fail}, {EntryKind::Reuse}) \
+     AND (j.leaves_sha256 = $1 \
      OR EXISTS (SELECT 1 FROM jobs o WHERE o.id = j.parent AND o.leaves_sha256 = $1))) \
-     OR (q.kind = 4 AND EXISTS (SELECT 1 FROM programs p WHERE p.name = q.name AND p.version = q.version \
+     OR (q.kind = {EntryKind::Prog} AND EXISTS (SELECT 1 FROM programs p \
+     WHERE p.name = q.name AND p.version = q.version \
      AND (p.original_sha256 = $1 OR p.module_sha256 = $1 OR p.manifest_sha256 = $1))) \
-     OR (q.kind = 10 AND EXISTS (SELECT 1 FROM source_versions v WHERE v.num = q.source AND (v.leaves_sha256 = $1 \
+     OR (q.kind = {EntryKind::Source} AND EXISTS (SELECT 1 FROM source_versions v \
+     WHERE v.num = q.source AND (v.leaves_sha256 = $1 \
      OR EXISTS (SELECT 1 FROM source_chunks c WHERE c.source = v.source AND c.sha256 = $1 AND c.waiting = 1)))) \
-     ORDER BY q.num";
+     ORDER BY q.num"
+);
 
 impl Store {
     /// Queue numbers of the entries that need this blob.

@@ -2,20 +2,27 @@
 
 use super::EntryKind;
 use super::queue::add;
+use crate::store::names::named;
 use crate::store::{Lease, Result, Store, Tx};
 use server::query::{Columns as _, sql};
 
 const ALL: &str = "SELECT version, body, idx FROM ledger_policies ORDER BY version";
 /// A Policy is alone in its block, so its index is the block's first one.
-const CERTIFICATES: &str = "SELECT b.height, b.certificate FROM ledger_policies p \
-     JOIN ledger_blocks b ON b.first_index = p.idx WHERE b.state = 1 ORDER BY b.height";
+const CERTIFICATES: &str = named!(
+    "SELECT b.height, b.certificate FROM ledger_policies p \
+     JOIN ledger_blocks b ON b.first_index = p.idx WHERE b.state = {BlockState::Stored} ORDER BY b.height"
+);
 const INSERT: &str =
     "INSERT INTO ledger_policies (version, body) VALUES ($1, $2) ON CONFLICT DO NOTHING";
-const UNQUEUE: &str = "DELETE FROM ledger_queue WHERE kind = 8 AND height IS NULL";
+const UNQUEUE: &str =
+    named!("DELETE FROM ledger_queue WHERE kind = {EntryKind::Policy} AND height IS NULL");
 const FORGET: &str = "DELETE FROM ledger_policies WHERE version > 0 AND idx IS NULL";
 /// Cert, Withdraw, Evid, Void and Source: the kinds that the leader's or the referee's key can sign.
-const SIGNED_BY_KEYS: &str =
-    "SELECT 1 AS yes FROM ledger_queue WHERE kind IN (1, 5, 7, 9, 10) LIMIT 1";
+const SIGNED_BY_KEYS: &str = named!(
+    "SELECT 1 AS yes FROM ledger_queue \
+     WHERE kind IN ({EntryKind::Cert}, {EntryKind::Withdraw}, {EntryKind::Evidence}, {EntryKind::Void}, \
+     {EntryKind::Source}) LIMIT 1"
+);
 const STORED: &str = "UPDATE ledger_policies SET idx = $1 WHERE idx IS NULL";
 
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,6 +2,8 @@
 
 use super::EntryKind;
 use crate::store::job::JobEnd;
+use crate::store::names::named;
+use crate::store::numbers::Numbered as _;
 use crate::store::{Result, Store, StoreError};
 use server::query::{Columns as _, sql};
 use shared::ids::{Digest, JobId, SourceId};
@@ -84,18 +86,21 @@ pub struct NamedBlob {
 macro_rules! select_sizes {
     ($($which:tt)*) => {
         concat!(
-            "SELECT q.num, q.kind, q.job, COALESCE(length(q.body), length(d.entry), length(j.signed), length(p.signed), 0) \
-             + COALESCE(d.output_len, 0) + CASE q.kind WHEN 12 THEN q.task * 32 ELSE 0 END \
+            "SELECT q.num, q.kind, q.job, COALESCE(length(q.body), length(d.entry), length(j.signed), \
+             length(p.signed), 0) \
+             + COALESCE(d.output_len, 0) + CASE q.kind WHEN {EntryKind::Reuse} THEN q.task * 32 ELSE 0 END \
              + COALESCE((SELECT b.len FROM blobs b WHERE b.sha256 = j.leaves_sha256), 0) \
              + COALESCE((SELECT b.len FROM source_versions v JOIN blobs b ON b.sha256 = v.leaves_sha256 \
              WHERE v.num = q.source), 0) \
              + COALESCE((SELECT b.len FROM blobs b WHERE b.sha256 = p.original_sha256), 0) \
-             + COALESCE((SELECT b.len FROM blobs b WHERE b.sha256 = p.module_sha256 AND b.sha256 <> p.original_sha256), 0) \
+             + COALESCE((SELECT b.len FROM blobs b \
+             WHERE b.sha256 = p.module_sha256 AND b.sha256 <> p.original_sha256), 0) \
              + COALESCE((SELECT b.len FROM blobs b WHERE b.sha256 = p.manifest_sha256), 0) AS bytes \
              FROM ledger_queue q \
-             LEFT JOIN decisions d ON q.kind IN (1, 2) AND d.job = q.job AND d.task = q.task \
-             LEFT JOIN jobs j ON q.kind = 0 AND j.num = q.job \
-             LEFT JOIN programs p ON q.kind = 4 AND p.name = q.name AND p.version = q.version WHERE ",
+             LEFT JOIN decisions d ON q.kind IN ({EntryKind::Cert}, {EntryKind::Fail}) AND d.job = q.job \
+             AND d.task = q.task \
+             LEFT JOIN jobs j ON q.kind = {EntryKind::Job} AND j.num = q.job \
+             LEFT JOIN programs p ON q.kind = {EntryKind::Prog} AND p.name = q.name AND p.version = q.version WHERE ",
             $($which)*
         )
     };
@@ -105,28 +110,36 @@ macro_rules! select_queued {
     ($($which:tt)*) => {
         concat!(
             "SELECT q.num, q.kind, q.task, j.id AS job, d.output_len, d.output_sha256, d.output, \
-             CASE q.kind WHEN 0 THEN j.signed WHEN 1 THEN d.entry WHEN 2 THEN d.entry WHEN 4 THEN p.signed ELSE q.body END \
+             CASE q.kind WHEN 0 THEN j.signed WHEN 1 THEN d.entry WHEN 2 THEN d.entry WHEN 4 THEN p.signed \
+             ELSE q.body END \
              AS entry FROM ledger_queue q \
-             LEFT JOIN decisions d ON q.kind IN (1, 2) AND d.job = q.job AND d.task = q.task \
+             LEFT JOIN decisions d ON q.kind IN ({EntryKind::Cert}, {EntryKind::Fail}) AND d.job = q.job \
+             AND d.task = q.task \
              LEFT JOIN jobs j ON j.num = q.job \
-             LEFT JOIN programs p ON q.kind = 4 AND p.name = q.name AND p.version = q.version WHERE ",
+             LEFT JOIN programs p ON q.kind = {EntryKind::Prog} AND p.name = q.name AND p.version = q.version WHERE ",
             $($which)*,
             " ORDER BY q.num"
         )
     };
 }
 pub(super) use select_queued;
-const SIZES: &str = select_sizes!("q.height IS NULL ORDER BY q.num LIMIT $1");
-const UNCUT: &str = select_queued!("q.height IS NULL AND q.num <= $1");
-const CUT: &str = select_queued!("q.height = $1");
+const SIZES: &str = named!(select_sizes!("q.height IS NULL ORDER BY q.num LIMIT $1"));
+const UNCUT: &str = named!(select_queued!("q.height IS NULL AND q.num <= $1"));
+const CUT: &str = named!(select_queued!("q.height = $1"));
 /// Columns that only some entries need. Nearly all entries are certificates, which need none.
-const DETAILS: &str = "SELECT q.name, q.version, j.leaves_sha256, j.accepted + (SELECT COUNT(*) FROM lost l \
-     WHERE l.job = j.num AND NOT EXISTS (SELECT 1 FROM decisions d WHERE d.job = l.job AND d.task = l.task)) AS accepted, \
+const DETAILS: &str = named!(
+    "SELECT q.name, q.version, j.leaves_sha256, j.accepted + (SELECT COUNT(*) FROM lost l \
+     WHERE l.job = j.num AND NOT EXISTS (SELECT 1 FROM decisions d \
+     WHERE d.job = l.job AND d.task = l.task)) AS accepted, \
      j.failed, j.end_reason, j.cancel, \
      p.original_sha256, p.module_sha256, p.manifest_sha256, v.id AS source_id, v.leaves_sha256 AS list_sha256 \
      FROM ledger_queue q LEFT JOIN jobs j ON j.num = q.job LEFT JOIN source_versions v ON v.num = q.source \
-     LEFT JOIN programs p ON q.kind = 4 AND p.name = q.name AND p.version = q.version WHERE q.num = $1";
-const UNSEALED: &str = "SELECT COUNT(*) AS total FROM ledger_queue WHERE kind IN (1, 2)";
+     LEFT JOIN programs p ON q.kind = {EntryKind::Prog} AND p.name = q.name AND p.version = q.version \
+     WHERE q.num = $1"
+);
+const UNSEALED: &str = named!(
+    "SELECT COUNT(*) AS total FROM ledger_queue WHERE kind IN ({EntryKind::Cert}, {EntryKind::Fail})"
+);
 
 impl Store {
     /// The first entries that are in no block, in ledger order: at most `max_entries`, with at most
@@ -165,7 +178,7 @@ impl Store {
         let rows = query.fetch_all(&self.reader).await?;
         let mut all = Vec::with_capacity(rows.len());
         for row in rows {
-            let kind = EntryKind::of_number(row.signed("kind")?);
+            let kind = EntryKind::from_column(row.signed("kind")?);
             all.push(
                 match kind.ok_or(StoreError::Corrupt("ledger_queue.kind"))? {
                     EntryKind::Cert => {

@@ -4,6 +4,8 @@
 use super::{EntryKind, reuse, void};
 use crate::store::column::text;
 use crate::store::job::{record_job_state, returning_job_state};
+use crate::store::names::named;
+use crate::store::numbers::Numbered as _;
 use crate::store::reuse::forget;
 use crate::store::{Lease, Result, Store, StoreError, Tx, doubt, event, source, standing_job, sum};
 use server::query::{Columns as _, bind, sql};
@@ -65,9 +67,12 @@ impl<'a> Cause<'a> {
 
 const TAKE: &str = "DELETE FROM ledger_queue WHERE num = $1 AND height IS NULL \
      RETURNING kind, job, task, name, version, source, order_num, sum_num, body";
-const TAKE_OF_JOB: &str =
-    "DELETE FROM ledger_queue WHERE job = $1 AND kind IN (0, 3) AND height IS NULL";
-const TAKE_DONE: &str = "DELETE FROM ledger_queue WHERE job = $1 AND kind = 3 AND height IS NULL";
+const TAKE_OF_JOB: &str = named!(
+    "DELETE FROM ledger_queue WHERE job = $1 AND kind IN ({EntryKind::Job}, {EntryKind::Done}) AND height IS NULL"
+);
+const TAKE_DONE: &str = named!(
+    "DELETE FROM ledger_queue WHERE job = $1 AND kind = {EntryKind::Done} AND height IS NULL"
+);
 const IS_TAKEN: &str =
     "SELECT 1 AS yes FROM decisions WHERE job = $1 AND task = $2 AND of_job IS NOT NULL";
 const DELETE_DECISION: &str = "DELETE FROM decisions WHERE job = $1 AND task = $2 \
@@ -77,12 +82,16 @@ const DELETE_DISPUTES: &str = "DELETE FROM disputes WHERE job = $1 AND task = $2
 const UNCOUNT: &str = "UPDATE jobs SET accepted = accepted - $2, failed = failed - $3, votes = votes - $4, \
      dissent = dissent - $5, last_seq = last_seq + 1, taken_back = taken_back + 1 \
      WHERE num = $1 RETURNING id, last_seq";
-const TAKE_DECISION: &str =
-    "DELETE FROM ledger_queue WHERE job = $1 AND task = $2 AND kind IN (1, 2) AND height IS NULL";
+const TAKE_DECISION: &str = named!(
+    "DELETE FROM ledger_queue WHERE job = $1 AND task = $2 AND kind IN ({EntryKind::Cert}, {EntryKind::Fail}) \
+     AND height IS NULL"
+);
 /// A job that was closed because every task was decided runs again. Its queued Done is then
 /// deleted. No Done is queued if the ledger has one already (`done_idx`).
-const REOPEN: &str = "UPDATE jobs SET state = 'running', reason = NULL, end_reason = NULL \
-     WHERE num = $1 AND state = 'closing' AND end_reason = 0 RETURNING done_idx";
+const REOPEN: &str = named!(
+    "UPDATE jobs SET state = 'running', reason = NULL, end_reason = NULL \
+     WHERE num = $1 AND state = 'closing' AND end_reason = {DoneReason::Complete} RETURNING done_idx"
+);
 const STOP: &str = returning_job_state!(
     "UPDATE jobs SET state = 'stopped', reason = $2, ended_at_ms = $3, waits_for = NULL, last_seq = last_seq + 1 \
      WHERE num = $1 AND state IN ('uploading', 'recording', 'closing')"
@@ -143,7 +152,7 @@ impl Store {
         let Some(row) = take.fetch_optional(tx.conn()).await? else {
             return Ok(None);
         };
-        let kind = EntryKind::of_number(row.signed("kind")?);
+        let kind = EntryKind::from_column(row.signed("kind")?);
         let kind = kind.ok_or(StoreError::Corrupt("ledger_queue.kind"))?;
         let dropped = match kind {
             EntryKind::Cert | EntryKind::Fail => {

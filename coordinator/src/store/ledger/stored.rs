@@ -3,7 +3,9 @@
 
 use super::{EntryKind, policy, reuse, taken, void};
 use crate::store::column::text;
-use crate::store::job::{JobStage, record_job_state, returning_job_state};
+use crate::store::job::{ended_state, JobStage, record_job_state, returning_job_state};
+use crate::store::names::named;
+use crate::store::numbers::Numbered as _;
 use crate::store::{Lease, Result, Store, StoreError, Tx, event, hour, source, standing_job, sum};
 use server::query::{Batch, Columns as _, big, bind, sql};
 use shared::api::events::JobEvent;
@@ -37,24 +39,35 @@ pub struct StoredTask {
     pub failed: bool,
 }
 
-const BLOCK: &str = "UPDATE ledger_blocks SET state = 1, certificate = $2 WHERE height = $1 AND state = 0 \
-     RETURNING at_ms";
-const CERTIFICATE: &str =
-    "UPDATE ledger_blocks SET certificate = $2 WHERE height = $1 AND state = 1";
+const BLOCK: &str = named!(
+    "UPDATE ledger_blocks SET state = {BlockState::Stored}, certificate = $2 \
+     WHERE height = $1 AND state = {BlockState::Cut} \
+     RETURNING at_ms"
+);
+const CERTIFICATE: &str = named!(
+    "UPDATE ledger_blocks SET certificate = $2 WHERE height = $1 AND state = {BlockState::Stored}"
+);
 static DECISIONS: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
         "WITH stored (num, idx) AS (",
         2,
-        ") UPDATE decisions SET idx = stored.idx FROM stored, ledger_queue q \
-         WHERE q.num = stored.num AND q.kind IN (1, 2) AND decisions.job = q.job AND decisions.task = q.task \
-         RETURNING decisions.job AS job, decisions.task AS task, decisions.kind AS kind, \
-         decisions.status AS status, decisions.idx AS idx",
+        named!(
+            ") UPDATE decisions SET idx = stored.idx FROM stored, ledger_queue q \
+             WHERE q.num = stored.num AND q.kind IN ({EntryKind::Cert}, {EntryKind::Fail}) \
+             AND decisions.job = q.job AND decisions.task = q.task \
+             RETURNING decisions.job AS job, decisions.task AS task, decisions.kind AS kind, \
+             decisions.status AS status, decisions.idx AS idx"
+        ),
     )
 });
 const COUNT: &str = "UPDATE jobs SET stored = stored + $2, last_seq = last_seq + 1 WHERE num = $1 \
      RETURNING id, last_seq, done_idx";
-const OTHERS: &str = "SELECT num, kind, job, task, name, version, source, order_num, sum_num FROM ledger_queue \
-     WHERE height = $1 AND kind IN (0, 3, 4, 8, 9, 10, 12, 13, 14, 15, 16, 17) ORDER BY num";
+const OTHERS: &str = named!(
+    "SELECT num, kind, job, task, name, version, source, order_num, sum_num FROM ledger_queue \
+     WHERE height = $1 AND kind IN ({EntryKind::Job}, {EntryKind::Done}, {EntryKind::Prog}, {EntryKind::Policy}, \
+     {EntryKind::Void}, {EntryKind::Source}, {EntryKind::Reuse}, {EntryKind::StandingJob}, \
+     {EntryKind::StandingJobDone}, {EntryKind::Study}, {EntryKind::Question}, {EntryKind::Total}) ORDER BY num"
+);
 const JOB: &str = "UPDATE jobs SET idx = $2, state = CASE state WHEN 'recording' THEN 'running' ELSE state END, \
      deadline_ms = CASE WHEN lasts_ms IS NULL THEN deadline_ms ELSE $3 + lasts_ms END, \
      source_num = (SELECT v.source FROM source_versions v WHERE v.id = jobs.source) \
@@ -64,11 +77,11 @@ const COUNT_JOB: [&str; 2] = [
     "UPDATE sources SET jobs = jobs + 1 WHERE num = (SELECT j.source_num FROM jobs j WHERE j.num = $1)",
     "UPDATE orders SET stored_runs = stored_runs + 1 WHERE id = (SELECT j.order_id FROM jobs j WHERE j.num = $1)",
 ];
-const DONE: &str = returning_job_state!(
-    "UPDATE jobs SET done_idx = $2, ended_at_ms = $3, last_seq = last_seq + 1, state = CASE end_reason \
-     WHEN 0 THEN 'complete' WHEN 1 THEN 'cancelled' WHEN 2 THEN 'expired' ELSE 'stopped' END \
-     WHERE num = $1 AND state = 'closing'"
-);
+const DONE: &str = named!(returning_job_state!(
+    "UPDATE jobs SET done_idx = $2, ended_at_ms = $3, last_seq = last_seq + 1, state = ",
+    ended_state!(),
+    " WHERE num = $1 AND state = 'closing'"
+));
 const PROGRAM: &str = "UPDATE programs SET idx = $3 WHERE name = $1 AND version = $2";
 const FORGET: &str = "DELETE FROM ledger_queue WHERE height = $1";
 
@@ -119,7 +132,7 @@ impl Store {
         for row in others.fetch_all(tx.conn()).await? {
             let index = index_of.get(&row.signed("num")?);
             let index = big(*index.ok_or(StoreError::NotQueued)?);
-            match EntryKind::of_number(row.signed("kind")?) {
+            match EntryKind::from_column(row.signed("kind")?) {
                 Some(EntryKind::Void) => {
                     void::stored(&mut tx, &row, index).await?;
                     again.insert(row.signed("job")?);
@@ -193,7 +206,6 @@ async fn decisions(
             query = bind!(query, num, index);
         }
         for row in query.fetch_all(tx.conn()).await? {
-            // Kind 1 is a Fail, and kind 0 a certificate.
             let failed = row.flag("kind")? || row.signed("status")? != 0;
             let job = jobs.entry(row.signed("job")?).or_default();
             job.accepted = job.accepted.saturating_add(i64::from(!failed));
@@ -245,7 +257,7 @@ async fn other(
     now: UnixMs,
     stored: &mut Stored,
 ) -> Result<()> {
-    match EntryKind::of_number(row.signed("kind")?) {
+    match EntryKind::from_column(row.signed("kind")?) {
         Some(EntryKind::Job) => {
             let job = sql!(JOB, row.signed("job")?, index, cut_at);
             let job = job.fetch_one(tx.conn()).await?;

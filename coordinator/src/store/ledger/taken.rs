@@ -6,6 +6,7 @@
 
 use super::refused::drop_newer;
 use super::void::reopen;
+use crate::store::names::named;
 use crate::store::reuse::mark_void;
 use crate::store::{Result, Tx, doubt, event};
 use server::query::{Columns as _, sql};
@@ -24,17 +25,21 @@ const DELETE: &str =
 const UNCOUNT: &str = "UPDATE jobs SET accepted = accepted - $2, stored = stored - $3, last_seq = last_seq + $2, \
      taken_back = taken_back + 1 WHERE num = $1 RETURNING id, last_seq, state";
 
-const UNMARK: &str =
-    "UPDATE results SET problem = NULL WHERE job = $1 AND task = $2 AND problem = 2";
+const UNMARK: &str = named!(
+    "UPDATE results SET problem = NULL WHERE job = $1 AND task = $2 AND problem = {ResultProblem::Void}"
+);
 const TAKERS: &str =
     "SELECT job, task, idx FROM lost WHERE of_job = $1 AND of_task = $2 ORDER BY job, task";
 const COUNT: &str = "UPDATE jobs SET accepted = accepted + 1, stored = stored + $2, last_seq = last_seq + 1, \
      taken_back = taken_back + 1 WHERE num = $1 RETURNING last_seq";
-const RESTORE: &str = "INSERT INTO decisions (job, task, seq, kind, attempt, status, code, fuel, relaxed, reason, \
+const RESTORE: &str = named!(
+    "INSERT INTO decisions (job, task, seq, kind, attempt, status, code, fuel, relaxed, reason, \
      output_len, output_sha256, decided_at_ms, votes, dissent, idx, entry, output, of_job, of_task) \
-     SELECT l.job, l.task, $3, 0, d.attempt, d.status, d.code, d.fuel, d.relaxed, 0, d.output_len, d.output_sha256, $4, \
+     SELECT l.job, l.task, $3, {DecisionKind::Cert}, d.attempt, d.status, d.code, d.fuel, d.relaxed, 0, \
+     d.output_len, d.output_sha256, $4, \
      0, 0, l.idx, substr(d.entry, 1, 0), l.output, l.of_job, l.of_task \
-     FROM lost l JOIN decisions d ON d.job = l.of_job AND d.task = l.of_task WHERE l.job = $1 AND l.task = $2";
+     FROM lost l JOIN decisions d ON d.job = l.of_job AND d.task = l.of_task WHERE l.job = $1 AND l.task = $2"
+);
 const FORGET: &str = "DELETE FROM lost WHERE job = $1 AND task = $2";
 
 const HAS_LOST: &str = "SELECT 1 AS yes FROM lost l WHERE l.job = $1 \

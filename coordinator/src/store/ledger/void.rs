@@ -6,6 +6,7 @@
 use super::refused::{drop_decision, drop_newer, take_decision};
 use super::{Dropped, EntryKind, queue, taken};
 use crate::store::job::{helpers, record_job_state, returning_job_state};
+use crate::store::names::named;
 use crate::store::{
     Lease, LongTaskChanges, Result, ReviewState, Store, Tx, doubt, event, long_task, standing_job,
 };
@@ -45,8 +46,10 @@ pub enum Voided {
     NotCounting,
 }
 
-const FIND: &str = "SELECT d.job, d.task, d.idx, d.entry, j.state FROM decisions d JOIN jobs j ON j.num = d.job \
-     WHERE j.id = $1 AND d.task = $2 AND d.kind = 0 AND d.of_job IS NULL";
+const FIND: &str = named!(
+    "SELECT d.job, d.task, d.idx, d.entry, j.state FROM decisions d JOIN jobs j ON j.num = d.job \
+     WHERE j.id = $1 AND d.task = $2 AND d.kind = {DecisionKind::Cert} AND d.of_job IS NULL"
+);
 macro_rules! columns {
     () => {
         "attempt, status, code, fuel, relaxed, output_len, output_sha256, decided_at_ms, votes, dissent, idx, entry, output"
@@ -73,10 +76,10 @@ const REOPEN: &str = returning_job_state!(
 );
 const UNSTORED: &str = "SELECT idx, status, votes, dissent FROM void_certificates \
      WHERE job = $1 AND task = $2 AND void_idx IS NULL";
-const RESTORE: &str = concat!(
+const RESTORE: &str = named!(
     "INSERT INTO decisions (job, task, seq, kind, reason, ",
     columns!(),
-    ") SELECT job, task, $3, 0, 0, ",
+    ") SELECT job, task, $3, {DecisionKind::Cert}, 0, ",
     columns!(),
     " FROM void_certificates WHERE job = $1 AND idx = $2"
 );
@@ -88,11 +91,12 @@ const STORED: &str =
     "UPDATE void_certificates SET void_idx = $3 WHERE job = $1 AND task = $2 AND void_idx IS NULL";
 const AT: &str = "SELECT entry FROM decisions WHERE job = (SELECT num FROM jobs WHERE id = $1) AND task = $2 AND idx = $3 \
      UNION ALL SELECT entry FROM void_certificates WHERE job = (SELECT num FROM jobs WHERE id = $1) AND idx = $3";
-const END_AGAIN: &str = returning_job_state!(
+const END_AGAIN: &str = named!(returning_job_state!(
     "UPDATE jobs SET state = 'complete', ended_at_ms = $2, last_seq = last_seq + 1 \
      WHERE num = $1 AND state = 'closing' AND done_idx IS NOT NULL \
-     AND NOT EXISTS (SELECT 1 FROM ledger_queue q WHERE q.job = $1 AND q.kind IN (1, 2, 9, 12))"
-);
+     AND NOT EXISTS (SELECT 1 FROM ledger_queue q \
+     WHERE q.job = $1 AND q.kind IN ({EntryKind::Cert}, {EntryKind::Fail}, {EntryKind::Void}, {EntryKind::Reuse}))"
+));
 
 impl Store {
     /// Declares a certificate void, because the referee came to another outcome. `void` makes the

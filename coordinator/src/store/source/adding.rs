@@ -3,6 +3,8 @@
 use super::forgetting::abandon;
 use super::reading::is_admin_take_down;
 use crate::store::column::text;
+use crate::store::names::named;
+use crate::store::numbers::{VersionState, variant};
 use crate::store::{Lease, Result, Store, Tx, ledger};
 use server::query::{Batch, Columns as _, bind, sql};
 use shared::ids::{Digest, SourceId, SubmitterKey, UnixMs};
@@ -57,9 +59,11 @@ const CLAIM: &str = "INSERT INTO sources (name, owner_key, version, everybody, f
      RETURNING num, owner_key, version";
 const VERSION: &str =
     "SELECT num, id, state, signed FROM source_versions WHERE source = $1 AND version = $2";
-const ADD: &str = "INSERT INTO source_versions (source, version, id, signed, signer_key, root, everybody, first_kept, \
+const ADD: &str = named!(
+    "INSERT INTO source_versions (source, version, id, signed, signer_key, root, everybody, first_kept, \
      leaves_sha256, copy_of, new_chunks, new_bytes, text, added_at_ms, state) \
-     VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, 0)";
+     VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, {VersionState::Waiting})"
+);
 /// Leaves out chunks of earlier versions if the new version gives them another length.
 static ADD_CHUNKS: LazyLock<Batch> = LazyLock::new(|| {
     add_chunks(
@@ -71,13 +75,18 @@ static ADD_UNCHECKED_CHUNKS: LazyLock<Batch> =
 const OTHER_LENGTH: &str =
     "SELECT len FROM source_chunks WHERE source = $1 AND sha256 = $2 AND len <> $3";
 /// Takes uploads that came before the version out of the owner's quota.
-const REFER: &str = "UPDATE blob_owners SET referenced = 2 WHERE owner = $1 AND referenced = 0 \
+const REFER: &str = named!(
+    "UPDATE blob_owners SET referenced = {Reference::Source} WHERE owner = $1 AND referenced = {Reference::None} \
      AND EXISTS (SELECT 1 FROM source_chunks c WHERE c.source = $2 AND c.sha256 = blob_owners.sha256 \
-     AND c.len = blob_owners.len AND c.waiting = 1)";
+     AND c.len = blob_owners.len AND c.waiting = 1)"
+);
 const USED: &str = "SELECT CAST(COALESCE(SUM(c.len), 0) AS BIGINT) AS bytes FROM source_chunks c \
      JOIN sources s ON s.num = c.source WHERE s.owner_key = $1";
-const BEGIN: &str = "UPDATE source_versions SET state = 1, waits_for = NULL WHERE id = $1 AND state = 0 \
-     RETURNING num, signed";
+const BEGIN: &str = named!(
+    "UPDATE source_versions SET state = {VersionState::Queued}, waits_for = NULL \
+     WHERE id = $1 AND state = {VersionState::Waiting} \
+     RETURNING num, signed"
+);
 
 impl Store {
     /// Adds the next version of a source. It replaces one of the same number that still waits for
@@ -107,10 +116,10 @@ impl Store {
             if same.id::<SourceId>("id")? == new.id {
                 return Ok(SourceAdded::Existing);
             }
-            match same.signed("state")? {
-                0 => abandon(&mut tx, num).await?,
-                1 => return Ok(SourceAdded::Busy),
-                _ => {}
+            match variant(&same, "state")? {
+                VersionState::Waiting => abandon(&mut tx, num).await?,
+                VersionState::Queued => return Ok(SourceAdded::Busy),
+                VersionState::Stored => {}
             }
         }
         let before = sql!(VERSION, num, newest).fetch_optional(tx.conn()).await?;

@@ -3,6 +3,7 @@
 use crate::store::blob::MissingBlobs;
 use crate::store::column::with_digests;
 use crate::store::job::blobs::right_after;
+use crate::store::names::named;
 use crate::store::page::{Page, one_more};
 use crate::store::{Result, Store};
 use server::query::{Columns as _, sql};
@@ -19,7 +20,7 @@ macro_rules! missing {
             "SELECT ",
             $what,
             " FROM source_versions v JOIN sources s ON s.num = v.source JOIN source_chunks c ON c.source = v.source \
-             WHERE v.id = $1 AND v.state = 0 AND c.waiting = 1 \
+             WHERE v.id = $1 AND v.state = {VersionState::Waiting} AND c.waiting = 1 \
              AND (EXISTS (SELECT 1 FROM blobs x WHERE x.sha256 = c.sha256 AND x.lost = 1) \
              OR (c.version = 0 OR NOT EXISTS (SELECT 1 FROM blobs b WHERE b.sha256 = c.sha256)) \
              AND NOT EXISTS (SELECT 1 FROM blob_owners o WHERE o.owner = s.owner_key AND o.sha256 = c.sha256 \
@@ -29,31 +30,41 @@ macro_rules! missing {
     };
 }
 const MISSING: MissingBlobs = MissingBlobs {
-    missing: missing!("c.sha256", " AND c.sha256 >= $2 ORDER BY c.sha256 LIMIT $3"),
-    total: missing!("COUNT(*) AS total", ""),
-    wait_for: "UPDATE source_versions SET waits_for = $2 WHERE id = $1 AND state = 0",
-    waiting_for: with_digests!(
+    missing: named!(missing!(
+        "c.sha256",
+        " AND c.sha256 >= $2 ORDER BY c.sha256 LIMIT $3"
+    )),
+    total: named!(missing!("COUNT(*) AS total", "")),
+    wait_for: named!(
+        "UPDATE source_versions SET waits_for = $2 WHERE id = $1 AND state = {VersionState::Waiting}"
+    ),
+    waiting_for: named!(with_digests!(
         "SELECT v.id, v.waits_for FROM source_versions v JOIN sources s ON s.num = v.source \
          WHERE v.waits_for IS NOT NULL AND v.waits_for IN (SELECT d.sha256 FROM digests d) \
-         AND s.owner_key = $3 AND v.state = 0"
-    ),
+         AND s.owner_key = $3 AND v.state = {VersionState::Waiting}"
+    )),
 };
 /// One statement, because a version that another one has replaced misses nothing either. If that
 /// counted, its owner could post it again just before it is queued, and publish others' blobs.
-const IS_COMPLETE: &str = concat!(
+const IS_COMPLETE: &str = named!(
     "SELECT 1 AS yes FROM source_versions WHERE id = $1 AND NOT EXISTS (",
     missing!("1", ")")
 );
 /// Slower storage nodes still get the chunks of a version that is on the ledger. The next version
 /// copies those that it has too.
-const TO_COPY: &str = "SELECT c.sha256 FROM source_versions v JOIN source_chunks c ON c.source = v.source \
-     WHERE v.id = $1 AND ((v.state < 2 AND c.waiting = 1) OR (v.state = 2 AND c.version = v.version)) \
-     AND c.sha256 >= $2 ORDER BY c.sha256 LIMIT $3";
+const TO_COPY: &str = named!(
+    "SELECT c.sha256 FROM source_versions v JOIN source_chunks c ON c.source = v.source \
+     WHERE v.id = $1 AND ((v.state < {VersionState::Stored} AND c.waiting = 1) OR (v.state = {VersionState::Stored} \
+     AND c.version = v.version)) \
+     AND c.sha256 >= $2 ORDER BY c.sha256 LIMIT $3"
+);
 const HAS: &str = "SELECT 1 AS yes FROM source_chunks c JOIN sources s ON s.num = c.source \
      WHERE s.name = $1 AND c.sha256 = $2 AND c.version > 0";
 const GONE: &str = "SELECT DISTINCT c.sha256 FROM source_chunks c WHERE c.version > 0 AND c.sha256 >= $1 \
      AND NOT EXISTS (SELECT 1 FROM blobs b WHERE b.sha256 = c.sha256) ORDER BY c.sha256 LIMIT $2";
-const HAS_ROOT: &str = "SELECT 1 AS yes FROM source_versions WHERE root = $1 AND state = 2 LIMIT 1";
+const HAS_ROOT: &str = named!(
+    "SELECT 1 AS yes FROM source_versions WHERE root = $1 AND state = {VersionState::Stored} LIMIT 1"
+);
 
 impl Store {
     /// Whether the ledger has an empty version of any source.

@@ -1,18 +1,22 @@
 //! Forgets versions that are not on the ledger: those whose chunks did not come, those that another
 //! version replaces, and refused ones.
 
+use crate::store::names::named;
 use crate::store::{Result, Store, Tx};
 use server::query::{Columns as _, sql};
 use shared::ids::UnixMs;
 
-const WAITING: &str = "SELECT source FROM source_versions WHERE state = 0 AND added_at_ms < $1";
+const WAITING: &str = named!(
+    "SELECT source FROM source_versions WHERE state = {VersionState::Waiting} AND added_at_ms < $1"
+);
 /// Changes nothing but locks the source, as adding a version does.
 const LOCK: &str = "UPDATE sources SET version = version WHERE num = $1";
 /// A version that was queued for the ledger meanwhile stays.
-const FORGET: &str =
-    "DELETE FROM source_versions WHERE source = $1 AND state = 0 AND added_at_ms < $2";
+const FORGET: &str = named!(
+    "DELETE FROM source_versions WHERE source = $1 AND state = {VersionState::Waiting} AND added_at_ms < $2"
+);
 const ABANDON: [&str; 3] = [
-    "DELETE FROM source_versions WHERE source = $1 AND state < 2",
+    named!("DELETE FROM source_versions WHERE source = $1 AND state < {VersionState::Stored}"),
     "DELETE FROM source_chunks WHERE source = $1 AND version = 0",
     "UPDATE source_chunks SET waiting = 0 WHERE source = $1 AND waiting = 1",
 ];

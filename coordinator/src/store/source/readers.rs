@@ -1,5 +1,6 @@
 //! Who may read a source.
 
+use crate::store::names::named;
 use crate::store::{Lease, Result, Store, ledger};
 use server::query::{Columns as _, sql};
 use shared::api::sources::{ReaderView, SourceAccess};
@@ -22,10 +23,12 @@ const GRANT: &str =
     "INSERT INTO source_grants (source, reader_key, number, until_ms) VALUES ($1, $2, $3, $4)";
 /// Deletes the Grants of a source that no longer count. While one is queued they stay: they count
 /// again if the storage nodes refuse that one.
-const FORGET_REPLACED: &str = "DELETE FROM source_grants WHERE source = $1 \
-     AND NOT EXISTS (SELECT 1 FROM ledger_queue q WHERE q.kind = 11 AND q.name = $2) \
+const FORGET_REPLACED: &str = named!(
+    "DELETE FROM source_grants WHERE source = $1 \
+     AND NOT EXISTS (SELECT 1 FROM ledger_queue q WHERE q.kind = {EntryKind::Grant} AND q.name = $2) \
      AND EXISTS (SELECT 1 FROM source_grants m WHERE m.source = $1 AND m.reader_key = source_grants.reader_key \
-     AND m.number > source_grants.number)";
+     AND m.number > source_grants.number)"
+);
 const COUNT_GRANTED: &str = "UPDATE sources SET granted_day = $2, \
      granted_keys = CASE WHEN granted_day = $2 THEN granted_keys + $3 ELSE $3 END \
      WHERE name = $1 AND (granted_day <> $2 OR granted_keys + $3 <= $4)";

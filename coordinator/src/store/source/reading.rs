@@ -2,6 +2,7 @@
 
 use crate::store::column::containing;
 use crate::store::job::JobStage;
+use crate::store::names::named;
 use crate::store::page::{Page, one_more};
 use crate::store::{Result, Store, StoreError};
 use server::query::{Columns as _, big, bind, sql};
@@ -104,14 +105,15 @@ macro_rules! select_versions {
     ($tail:literal) => {
         concat!(
             "SELECT s.owner_key, s.everybody, s.version AS newest, s.first_kept, s.last_grant, v.id, v.signed, \
-             v.leaves_sha256 FROM source_versions v JOIN sources s ON s.num = v.source WHERE v.state = 2 AND ",
+             v.leaves_sha256 FROM source_versions v JOIN sources s ON s.num = v.source \
+             WHERE v.state = {VersionState::Stored} AND ",
             $tail
         )
     };
 }
-const NEWEST: &str = select_versions!("s.name = $1 AND v.version = s.version");
-const VERSION: &str = select_versions!("s.name = $1 AND v.version = $2");
-const BY_ID: &str = select_versions!("v.id = $1");
+const NEWEST: &str = named!(select_versions!("s.name = $1 AND v.version = s.version"));
+const VERSION: &str = named!(select_versions!("s.name = $1 AND v.version = $2"));
+const BY_ID: &str = named!(select_versions!("v.id = $1"));
 /// With the numbers of jobs and owners. With CROSS JOIN, SQLite reads the sources first, in the
 /// order of their names ("Manual Control of Query Plans" in its overview of the optimizer).
 macro_rules! select_sources {
@@ -120,24 +122,26 @@ macro_rules! select_sources {
             "SELECT s.owner_key, s.version AS newest, s.first_kept, v.id, v.signed, v.leaves_sha256, \
              v.new_chunks, v.new_bytes, v.added_at_ms, v.idx, s.jobs, \
              (SELECT COUNT(*) FROM source_signers o WHERE o.root = v.root) AS owners \
-             FROM sources s CROSS JOIN source_versions v WHERE s.num = v.source AND v.state = 2 AND ",
+             FROM sources s CROSS JOIN source_versions v \
+             WHERE s.num = v.source AND v.state = {VersionState::Stored} AND ",
             $tail
         )
     };
 }
-const ANY: &str = "SELECT 1 AS yes FROM source_versions WHERE state = 2 LIMIT 1";
-const COUNTED: &str = select_sources!("s.name = $2 AND v.id = $1");
-const PAGE: &str = select_sources!(
+const ANY: &str =
+    named!("SELECT 1 AS yes FROM source_versions WHERE state = {VersionState::Stored} LIMIT 1");
+const COUNTED: &str = named!(select_sources!("s.name = $2 AND v.id = $1"));
+const PAGE: &str = named!(select_sources!(
     "v.version = s.version AND v.leaves_sha256 IS NOT NULL AND s.name > $1 \
      AND v.text LIKE $2 ESCAPE '!' ORDER BY s.name LIMIT $3"
-);
-const PAGE_OF: &str = select_sources!(
+));
+const PAGE_OF: &str = named!(select_sources!(
     "v.version = s.version AND v.leaves_sha256 IS NOT NULL AND s.owner_key = $4 AND s.name > $1 \
      AND v.text LIKE $2 ESCAPE '!' ORDER BY s.name LIMIT $3"
-);
-const VERSIONS: &str = select_sources!(
+));
+const VERSIONS: &str = named!(select_sources!(
     "s.num = (SELECT num FROM sources WHERE name = $1) AND v.version < $2 ORDER BY v.version DESC LIMIT $3"
-);
+));
 const SIGNERS: &str = "SELECT v.signed FROM source_signers o JOIN source_versions v ON v.num = o.newest \
      WHERE o.root = $1 AND o.signer_key <> $2 ORDER BY o.newest LIMIT $3";
 const JOBS: &str = "SELECT j.num, j.id, j.submitter_key, j.program, j.state, j.created_at_ms, \

@@ -2,13 +2,16 @@
 
 use super::forgetting::{abandon, release};
 use super::{copies, events};
+use crate::store::names::named;
 use crate::store::{Result, Tx};
 use server::query::{Columns as _, sql};
 use shared::api::sources::SourceEvent;
 use shared::ids::UnixMs;
 
-const STORED: &str = "UPDATE source_versions SET state = 2, idx = $2, added_at_ms = $3 WHERE num = $1 \
-     RETURNING source, version, id, everybody, first_kept, copy_of";
+const STORED: &str = named!(
+    "UPDATE source_versions SET state = {VersionState::Stored}, idx = $2, added_at_ms = $3 WHERE num = $1 \
+     RETURNING source, version, id, everybody, first_kept, copy_of"
+);
 const SIGNER: &str = "INSERT INTO source_signers (root, signer_key, newest) \
      SELECT root, signer_key, num FROM source_versions WHERE num = $1 \
      ON CONFLICT (root, signer_key) DO UPDATE SET newest = excluded.newest";
@@ -21,11 +24,13 @@ const DROP_CHUNKS: &str = "DELETE FROM source_chunks WHERE source = $1 AND versi
 const OF_VERSION: &str = "SELECT source FROM source_versions WHERE num = $1";
 /// The owner's uploads that only this version needs. Publishing it again then names them as
 /// missing, by which clients see that it was refused.
-const DISOWN: &str = "DELETE FROM blob_owners WHERE referenced = 2 \
+const DISOWN: &str = named!(
+    "DELETE FROM blob_owners WHERE referenced = {Reference::Source} \
      AND owner = (SELECT s.owner_key FROM sources s WHERE s.num = $1) \
      AND sha256 IN (SELECT c.sha256 FROM source_chunks c WHERE c.source = $1 AND c.version = 0) \
      AND NOT EXISTS (SELECT 1 FROM source_chunks c JOIN sources s ON s.num = c.source \
-     WHERE c.sha256 = blob_owners.sha256 AND c.waiting = 1 AND c.source <> $1 AND s.owner_key = blob_owners.owner)";
+     WHERE c.sha256 = blob_owners.sha256 AND c.waiting = 1 AND c.source <> $1 AND s.owner_key = blob_owners.owner)"
+);
 const DROP_GRANT: &str = "DELETE FROM source_grants WHERE number = $2 \
      AND source = (SELECT num FROM sources WHERE name = $1)";
 const GRANT_BEFORE: &str = "UPDATE sources SET last_grant = last_grant - 1 WHERE name = $1";

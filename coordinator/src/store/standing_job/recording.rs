@@ -1,6 +1,7 @@
 //! Updates a standing job when its entry or Done is stored or refused.
 
 use crate::store::column::text;
+use crate::store::names::named;
 use crate::store::{Result, Tx};
 use server::query::sql;
 use shared::api::standing_jobs::{StandingJobEnd, StandingJobProblem};
@@ -10,20 +11,23 @@ const STORED: &str = "UPDATE orders SET idx = $2, state = CASE state WHEN 'recor
 const ENDED: &str = "UPDATE orders SET done_idx = $2, state = 'ended' WHERE num = $1";
 const REFUSED: &str = "UPDATE orders SET state = 'ended', problem = $2, end_reason = COALESCE(end_reason, $3) \
      WHERE num = $1";
-const TAKE_DONE: &str =
-    "DELETE FROM ledger_queue WHERE order_num = $1 AND kind = 14 AND height IS NULL";
+const TAKE_DONE: &str = named!(
+    "DELETE FROM ledger_queue WHERE order_num = $1 AND kind = {EntryKind::StandingJobDone} AND height IS NULL"
+);
 /// One that the submitter or the operator has ended stays so.
 const REOPEN: &str = "UPDATE orders SET state = 'open', end_reason = NULL \
      WHERE id = (SELECT order_id FROM jobs WHERE num = $1) AND publishes IS NOT NULL AND end_reason IN ($2, $3)";
 /// Its files count towards the submitter's quota again, unless a job or another standing job uses
 /// them.
-const RELEASE: &str = "UPDATE blob_owners SET referenced = 0 WHERE referenced = 1 \
+const RELEASE: &str = named!(
+    "UPDATE blob_owners SET referenced = {Reference::None} WHERE referenced = {Reference::Job} \
      AND owner = (SELECT o.submitter_key FROM orders o WHERE o.num = $1) \
      AND sha256 IN (SELECT k.sha256 FROM order_blobs k WHERE k.order_num = $1) \
      AND NOT EXISTS (SELECT 1 FROM job_blobs b JOIN jobs j ON j.num = b.job \
      WHERE b.sha256 = blob_owners.sha256 AND j.submitter_key = blob_owners.owner) \
      AND NOT EXISTS (SELECT 1 FROM order_blobs k JOIN orders o ON o.num = k.order_num \
-     WHERE k.sha256 = blob_owners.sha256 AND o.submitter_key = blob_owners.owner AND o.state <> 'ended')";
+     WHERE k.sha256 = blob_owners.sha256 AND o.submitter_key = blob_owners.owner AND o.state <> 'ended')"
+);
 
 /// Opens the standing job `num`, whose entry is stored at `index`. One that has ended meanwhile
 /// stays so.

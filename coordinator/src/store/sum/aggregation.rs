@@ -4,6 +4,8 @@
 //! transaction that adds it. So it counts once, wherever either aggregator is killed.
 
 use crate::store::ledger::queue::add_sum;
+use crate::store::names::named;
+use crate::store::numbers::{ReportStage, variant};
 use crate::store::{EntryKind, Lease, Result, Store, StoreError};
 use private_sums::aggregator::{Aggregate, ForHelper, Secrets, Waiting};
 use server::query::{Columns as _, bind, sql};
@@ -30,7 +32,10 @@ pub struct Closing {
 const SECRETS: &str = "SELECT hpke_seed, verify_key FROM aggregates WHERE question = $1";
 const AGGREGATE: &str = "SELECT reports, checksum, share FROM aggregates WHERE question = $1";
 const WAITS: &str = "UPDATE questions SET waiting = waiting + 1 WHERE num = $1 AND state = 'open' AND closes_ms > $2";
-const ADD: &str = "INSERT INTO reports (question, contributor, sha256, state) VALUES ($1, $2, $3, 0) ON CONFLICT DO NOTHING";
+const ADD: &str = named!(
+    "INSERT INTO reports (question, contributor, sha256, state) VALUES ($1, $2, $3, {ReportStage::Waiting}) \
+     ON CONFLICT DO NOTHING"
+);
 const ADD_WAITING: &str = "INSERT INTO waiting_reports (question, contributor, sha256, report, admission, verifier_share, state) \
      VALUES ($1, $2, $3, $4, $5, $6, $7)";
 const REPORT: &str = "SELECT sha256, state FROM reports WHERE question = $1 AND contributor = $2";
@@ -118,10 +123,10 @@ impl Store {
         else {
             return Ok(None);
         };
-        let state = match row.signed("state")? {
-            0 => ReportState::Waiting,
-            1 => ReportState::Counted,
-            _ => ReportState::Refused,
+        let state = match variant(&row, "state")? {
+            ReportStage::Waiting => ReportState::Waiting,
+            ReportStage::Counted => ReportState::Counted,
+            ReportStage::Refused => ReportState::Refused,
         };
         Ok(Some((row.digest("sha256")?, state)))
     }
@@ -161,7 +166,12 @@ impl Store {
         lease.check(&mut tx).await?;
         let (mut taken, mut refused) = (0_i64, 0_i64);
         for (num, counts) in decided {
-            let query = sql!(DECIDE, question, num, 2 - i64::from(*counts));
+            let stage = if *counts {
+                ReportStage::Counted
+            } else {
+                ReportStage::Refused
+            };
+            let query = sql!(DECIDE, question, num, stage as u8);
             query.execute(tx.conn()).await?;
             if sql!(TAKE, num).execute(tx.conn()).await?.rows_affected() != 1 {
                 return Err(StoreError::Corrupt("waiting_reports"));

@@ -3,6 +3,7 @@
 use super::study::{StudyRecord, asked};
 use crate::store::column::text;
 use crate::store::ledger::queue::add_sum;
+use crate::store::names::named;
 use crate::store::page::one_more;
 use crate::store::{EntryKind, Lease, Page, Result, Store, StoreError, Tx};
 use private_sums::PrivateSum;
@@ -55,7 +56,9 @@ const DISCARD: [&str; 4] = [
     "DELETE FROM aggregates WHERE question = $1",
     "DELETE FROM total_shares WHERE question = $1",
     "DELETE FROM waiting_reports WHERE question = $1",
-    "UPDATE reports SET state = 2 WHERE question = $1 AND state = 0",
+    named!(
+        "UPDATE reports SET state = {ReportStage::Refused} WHERE question = $1 AND state = {ReportStage::Waiting}"
+    ),
 ];
 const STATES: [(QuestionState, &str); 6] = [
     (QuestionState::Recording, "recording"),
