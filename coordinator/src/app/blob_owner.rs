@@ -20,7 +20,7 @@ use platform::instance::{Instance, made_at};
 use server::blob_store::{BlobStore, Claimant, Location, Ownership};
 use shared::ids::Digest;
 use std::path::Path;
-use storage_node::Link;
+use storage_node::{Link, shared_blobs_owner};
 
 /// Makes this coordinator the owner of its blob stores and storage nodes, and returns the places of
 /// the stores.
@@ -122,7 +122,7 @@ pub(super) fn of_storage_nodes(
 ) -> Result<Claimant> {
     let Instance { id, is_copy } = directory(config)?;
     Ok(Claimant {
-        owner: format!("storage nodes of {}", identity.founder),
+        owner: shared_blobs_owner(identity.founder),
         instance: id,
         contains_store: location.is_inside(&config.data),
         is_copy,

@@ -13,7 +13,7 @@ use server::blob_store::Location;
 use shared::ids::{DAY_MS, Digest, UnixMs};
 use std::path::Path;
 use std::time::Duration;
-use storage_node::{Objects, Spare};
+use storage_node::{Objects, SHARED_BLOBS, Spare};
 use tokio::time::sleep;
 
 /// How often the caches of the coordinator's own volunteers are searched for deleted files.
@@ -95,7 +95,7 @@ pub(super) fn of_storage_nodes(
 
 /// The place that follows from `--blobs`, and the default.
 pub(super) fn nodes_location(config: &ServeConfig) -> (Option<Location>, Location) {
-    let named = config.blobs.as_ref().map(|blobs| blobs.join("storage"));
+    let named = config.blobs.as_ref().map(|blobs| blobs.join(SHARED_BLOBS));
     (named, Location::beside(&config.data.join("storage")))
 }
 

@@ -16,7 +16,7 @@ use shared::ledger::log::restore_notice::RestoreNotice;
 use std::sync::Arc;
 use std::time::Duration;
 use storage_node::wire::{Prepare, PrepareAnswer};
-use storage_node::{Link, LinkError, StorageNode, ballot_after_copy};
+use storage_node::{Asking, Link, LinkError, StorageNode, ballot_after_copy};
 use tokio_util::sync::CancellationToken;
 
 /// File with the notices that the operator has signed: one in each line, in base64.
@@ -120,8 +120,9 @@ impl Opening<'_> {
         notices.add(&went_on, reason, chain, self.keys.checkpoint()?);
         notices.save(self.data)?;
         CopyMark::remove(data)?;
-        for link in links {
-            if let Err(error) = link.note_restored(&notices.0).await {
+        let mut telling = Asking::at_once(links, |link| link.note_restored(&notices.0));
+        while let Some((link, told)) = telling.next().await {
+            if let Err(error) = told {
                 tracing::warn!(storage.node = link.label(), %error, "the notice is brought later");
             }
         }
@@ -172,11 +173,9 @@ struct Continuation {
 /// Has storage nodes promise a ballot that was not used yet. `None` if none takes part.
 async fn promise_new_ballot(links: &[Link], now: UnixMs) -> Option<Continuation> {
     let mut found: Vec<(&Link, PrepareAnswer)> = Vec::new();
-    for link in links {
-        match link.promised().await {
-            Ok(prepared) => found.push((link, prepared)),
-            Err(error) => tracing::debug!(%error, "asking what a storage node has promised"),
-        }
+    let mut asking = Asking::at_once(links, Link::promised);
+    while let Some(answer) = asking.next_ok().await {
+        found.push(answer);
     }
     let promised = found.iter().map(|(_, one)| one.promised).max()?;
     let prepare = Prepare {
@@ -185,16 +184,14 @@ async fn promise_new_ballot(links: &[Link], now: UnixMs) -> Option<Continuation>
     };
     let mut nodes = 0;
     let mut newest: Option<Checkpoint> = None;
-    for (link, prepared) in found {
-        match link.prepare(&prepare).await {
-            Ok(prepared) if prepared.is_given => nodes += 1,
-            Ok(_) => {}
-            Err(error) => {
-                tracing::debug!(%error, "a storage node does not resume from its copy");
-                continue;
-            }
-        }
-        let checkpoint = last_checkpoint(link, &prepared).await;
+    let answering: Vec<&Link> = found.iter().map(|(link, _)| *link).collect();
+    let prepare = &prepare;
+    let mut asking = Asking::at_once(answering, |link| async move {
+        let prepared = link.prepare(prepare).await?;
+        Ok((prepared.is_given, last_checkpoint(link, &prepared).await))
+    });
+    while let Some((_, (is_given, checkpoint))) = asking.next_ok().await {
+        nodes += usize::from(is_given);
         if checkpoint.as_ref().map(|one| one.size) > newest.as_ref().map(|one| one.size) {
             newest = checkpoint;
         }

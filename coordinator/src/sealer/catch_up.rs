@@ -4,7 +4,7 @@ use crate::store::Store;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use storage_node::wire::{Append, AppendAnswer, Committed, CommittedBlock, ReadBlocks};
-use storage_node::{Link, LinkError, gone};
+use storage_node::{Asking, Link, LinkError, gone};
 
 /// A storage node that lacks blocks, and the sources for them.
 pub(super) struct CatchUp {
@@ -91,14 +91,13 @@ impl CatchUp {
     }
 
     /// Reads committed blocks from the first storage node that has them.
-    async fn read_blocks(&self, from: u64) -> Option<(&Link, Vec<CommittedBlock>)> {
-        for other in self.others.iter() {
-            if let Ok(answer) = other.read_blocks(&ReadBlocks { from }).await
-                && answer
-                    .blocks
-                    .first()
-                    .is_some_and(|block| block.proof.is_some())
-            {
+    async fn read_blocks<'a>(&'a self, from: u64) -> Option<(&'a Link, Vec<CommittedBlock>)> {
+        let ask =
+            move |other: &'a Link| async move { other.read_blocks(&ReadBlocks { from }).await };
+        let mut asking = Asking::in_turn(&*self.others, ask);
+        while let Some((other, answer)) = asking.next_ok().await {
+            let first = answer.blocks.first();
+            if first.is_some_and(|block| block.proof.is_some()) {
                 return Some((other, answer.blocks));
             }
         }

@@ -18,10 +18,10 @@ use shared::ledger::entry::header::Header;
 use shared::ledger::facts::Head;
 use std::sync::Arc;
 use std::time::Duration;
-use storage_node::Link;
 use storage_node::wire::{
     AcceptedBlock, Certificate, CommitProof, LeafList, Prepare, PrepareAnswer, ReadBlocks,
 };
+use storage_node::{Asking, Link};
 
 /// Pause before a storage node that did not answer is asked again.
 const RETRY: Duration = Duration::from_millis(500);
@@ -209,33 +209,46 @@ impl Sealer {
         }
     }
 
-    /// Reads a committed block from a storage node. If the node has gone since its promise, the
-    /// lead is taken again with those that are there.
+    /// Reads the block that `member` has reported as committed. If that node has gone since its
+    /// promise and no other has the block, the lead is taken again with those that are there.
     async fn read_committed(
         &self,
         member: &Member,
         header: &[u8],
         height: u64,
     ) -> Result<NodeBlock, RoundExit> {
-        let blocks = match member.link.read_blocks(&ReadBlocks { from: height }).await {
-            Ok(blocks) => blocks,
-            Err(error) => {
-                tracing::warn!(storage.node = member.name, %error, "a committed block cannot be read");
-                tokio::time::sleep(RETRY).await;
-                return Err(RoundExit::NewEpoch(self.ballot));
+        let question = ReadBlocks { from: height };
+        let others = self.members.iter().filter(|one| one.name != member.name);
+        let mut links = vec![&member.link];
+        links.extend(others.map(|other| &other.link));
+        let mut asking = Asking::in_turn(links, |link| link.read_blocks(&question));
+
+        let mut has_member_answered = false;
+        while let Some((link, answer)) = asking.next_ok().await {
+            if let Some(block) = answer.blocks.into_iter().next()
+                && block.header == header
+            {
+                return Ok(NodeBlock {
+                    header: block.header,
+                    entries: block.entries,
+                    leaf_lists: block.leaf_lists,
+                });
             }
-        };
-        match blocks.blocks.into_iter().next() {
-            Some(block) if block.header == header => Ok(NodeBlock {
-                header: block.header,
-                entries: block.entries,
-                leaf_lists: block.leaf_lists,
-            }),
-            _ => Err(diverged(format!(
+            has_member_answered |= std::ptr::eq(link, &raw const member.link);
+        }
+
+        if has_member_answered {
+            return Err(diverged(format!(
                 "storage node {} does not give its block {height}",
                 member.name
-            ))),
+            )));
         }
+        tracing::warn!(
+            storage.node = member.name,
+            "a committed block cannot be read"
+        );
+        tokio::time::sleep(RETRY).await;
+        Err(RoundExit::NewEpoch(self.ballot))
     }
 
     /// Takes over the block of an earlier leader, byte for byte. This store must have its entries

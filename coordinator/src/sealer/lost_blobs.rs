@@ -3,10 +3,10 @@
 
 use super::block::Block;
 use super::{Report, RoundExit, Sealer};
-use futures_util::future::join_all;
 use server::outage;
 use shared::ids::Digest;
 use std::collections::{BTreeMap, BTreeSet};
+use storage_node::Asking;
 use storage_node::wire::{Prepare, PrepareAnswer};
 
 /// By the name of a storage node: the blobs that it lacks for a block, and that are nowhere.
@@ -57,14 +57,14 @@ impl Sealer {
             ballot: self.ballot,
             policy: Some(self.policy_zero.to_vec()),
         };
-        let mut asked = Vec::new();
-        for member in &self.members {
-            if lacking.contains_key(&member.name) {
-                asked.push(member.link.prepare(&prepare));
-            }
+        let members = self.members.iter();
+        let asked = members.filter(|member| lacking.contains_key(&member.name));
+        let links: Vec<_> = asked.map(|member| &member.link).collect();
+        let mut asking = Asking::at_once(links, |link| link.prepare(&prepare));
+        let mut confirmed = 0;
+        while let Some((_, answer)) = asking.next_ok().await {
+            confirmed += usize::from(excludes(&answer, block));
         }
-        let answers = join_all(asked).await.into_iter().flatten();
-        let confirmed = answers.filter(|answer| excludes(answer, block)).count();
         if self.members.len() - confirmed >= self.policy.text.threshold() {
             return Ok(false);
         }

@@ -43,6 +43,8 @@ pub struct ServerSettings {
     pub trusted_proxies: Vec<TrustedProxy>,
     /// Whether it serves as the second aggregator of private sums.
     pub is_aggregator: bool,
+    /// Whether it serves only the ledger and results, and not the leader or other storage nodes.
+    pub is_read_only: bool,
 }
 
 impl Default for ServerSettings {
@@ -52,6 +54,7 @@ impl Default for ServerSettings {
             hosts: Hosts::Any,
             trusted_proxies: Vec::new(),
             is_aggregator: false,
+            is_read_only: false,
         }
     }
 }
@@ -86,6 +89,34 @@ pub fn router(node: Arc<StorageNode>, pages: Router, settings: ServerSettings) -
         rate: RateLimit::default(),
         settings,
     });
+    let routes = if api.settings.is_read_only {
+        Router::new()
+    } else {
+        protocol_routes()
+    };
+    routes
+        .route("/api/v1/status", get(submitter::status))
+        .route("/api/v1/jobs/{id}", get(submitter::job))
+        .route("/api/v1/jobs/{id}/results", get(submitter::results))
+        .route("/api/v1/blobs/{sha256}", get(submitter::blob))
+        .route("/api/v1/programs/{program}", get(submitter::program))
+        .route("/livez", get(async || "ok"))
+        .route("/readyz", get(health::readyz))
+        .route("/metrics", get(health::metrics))
+        .route("/api/{*path}", any(submitter::elsewhere))
+        .with_state(api.clone())
+        .merge(reads)
+        .merge(pages)
+        // The last layer is the outermost: it sees a request first.
+        .layer(from_fn_with_state(api.clone(), limit))
+        .layer(from_fn_with_state(api, known_host))
+        .layer(CatchPanicLayer::custom(problem::panicked))
+        .layer(from_fn(problem::answer))
+        .layer(from_fn_with_state(proxies, forwarded::client))
+}
+
+/// Routes for the leader and the other storage nodes.
+fn protocol_routes() -> Router<Arc<StorageApi>> {
     Router::new()
         .route("/api/v1/storage/identity", post(verbs::identity))
         .route("/api/v1/storage/approved", post(verbs::approved))
@@ -110,24 +141,6 @@ pub fn router(node: Arc<StorageNode>, pages: Router, settings: ServerSettings) -
             "/api/v1/storage/blobs/{sha256}",
             get(blobs::get).put(blobs::put),
         )
-        .route("/api/v1/status", get(submitter::status))
-        .route("/api/v1/jobs/{id}", get(submitter::job))
-        .route("/api/v1/jobs/{id}/results", get(submitter::results))
-        .route("/api/v1/blobs/{sha256}", get(submitter::blob))
-        .route("/api/v1/programs/{program}", get(submitter::program))
-        .route("/livez", get(async || "ok"))
-        .route("/readyz", get(health::readyz))
-        .route("/metrics", get(health::metrics))
-        .route("/api/{*path}", any(submitter::elsewhere))
-        .with_state(api.clone())
-        .merge(reads)
-        .merge(pages)
-        // The last layer is the outermost: it sees a request first.
-        .layer(from_fn_with_state(api.clone(), limit))
-        .layer(from_fn_with_state(api, known_host))
-        .layer(CatchPanicLayer::custom(problem::panicked))
-        .layer(from_fn(problem::answer))
-        .layer(from_fn_with_state(proxies, forwarded::client))
 }
 
 /// Refuses requests for foreign host names, as a coordinator does.

@@ -1,11 +1,13 @@
 //! A storage node: checks, stores and cosigns the ledger (LEDGER.md sections 3 and 5).
 
 mod approvals;
+mod asking;
 mod blob_owner;
 mod body;
 mod check;
 mod checks;
 mod db;
+mod embedded;
 mod error;
 #[cfg(any(test, feature = "fixture"))]
 pub mod fixture;
@@ -33,9 +35,11 @@ pub mod wire;
 mod write_ahead_log;
 
 pub use approvals::{Approvals, approve};
+pub use asking::Asking;
 pub use blob_owner::take_over_blobs;
 pub use checks::Checks;
 pub use db::{Objects, Spare};
+pub use embedded::{SHARED_BLOBS, shared_blobs_owner};
 pub use error::{LinkError, StorageError};
 pub use gone::gone;
 pub use keys::{PublicKeys, UnusableKeys};

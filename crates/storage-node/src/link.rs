@@ -343,14 +343,16 @@ impl Link {
         })
     }
 
-    /// Tells the node for each of these keys whether it is stolen. Embedded nodes serve no
-    /// submitters, and nodes up to release 0.5.0 do not know this request.
+    /// Tells the node for each of these keys whether it is stolen. An embedded node serves
+    /// submitters while its coordinator is down. Nodes up to release 0.5.0 do not know this request.
     pub fn note_stolen_keys<'a>(&'a self, marks: &'a [(SubmitterKey, bool)]) -> Answer<'a, ()> {
         Box::pin(async move {
-            let Self::Remote(node) = self else {
-                return Ok(());
-            };
-            node.ask("stolen", &marks).await
+            match self {
+                Self::Embedded(node) => inside(node, node.db().note_stolen_keys(marks).await),
+                Self::Remote(node) => node.ask("stolen", &marks).await,
+                // Without its keys it cannot be started.
+                Self::Keyless(_) => Ok(()),
+            }
         })
     }
 

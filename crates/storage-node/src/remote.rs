@@ -1,6 +1,7 @@
 //! HTTP client for a storage node. It signs its requests and, except on public routes, accepts only
 //! answers that the node has signed.
 
+use super::asking::Responsiveness;
 use super::error::LinkError;
 use super::wire::{
     self, BLOBS, CHAIN_HEADER, Identity, MAX_BLOB_BYTES, MAX_MESSAGE_BYTES, MEDIA_TYPE, PROTOCOL,
@@ -23,7 +24,7 @@ use shared::crypto::http_answer::{Answer, HEADER};
 use shared::crypto::http_auth::{Credentials, DIGEST_HEADER, Http, digest_header};
 use shared::ids::{AckKey, ChainId, Digest, RequestNonce};
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
 
 const IDENTITY: &str = "/api/v1/storage/identity";
@@ -54,8 +55,7 @@ pub struct RemoteNode {
     other_keys: Vec<SecretKey>,
     /// Position of the key that the node accepted last. That of the settings is the first.
     accepted_key: AtomicUsize,
-    /// Whether its last answer to a reader of the ledger was overdue. It is then asked last.
-    pub(super) is_slow: AtomicBool,
+    pub(super) responsiveness: Responsiveness,
 }
 
 /// The header by which a client chooses between the forms of a public answer.
@@ -92,7 +92,7 @@ impl RemoteNode {
             ack_key,
             other_keys: Vec::new(),
             accepted_key: AtomicUsize::new(0),
-            is_slow: AtomicBool::new(false),
+            responsiveness: Responsiveness::default(),
             settings,
         })
     }
@@ -287,6 +287,7 @@ impl RemoteNode {
             .body(call.body.clone());
         let response = sending.send().await;
         let response = response.map_err(|error| self.unreachable(&error))?;
+        self.responsiveness.note_alive();
         let status = response.status().as_u16();
         let signature = response.headers().get(HEADER);
         let signature = signature.and_then(|value| value.to_str().ok());

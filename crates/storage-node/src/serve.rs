@@ -1,6 +1,7 @@
 //! `manyhands storage`: one storage node on its own, with an HTTP server and the pages.
 
 use crate::checks::Checks;
+use crate::embedded::EmbeddedNode;
 use crate::http::ServerSettings;
 use crate::node::default_blobs;
 use crate::wire::Identity;
@@ -68,6 +69,8 @@ pub struct StorageListening {
     pub url: String,
     /// Identity for the ledger's policy.
     pub identity: Identity,
+    /// Whether this is an embedded node without its coordinator, which only serves reads.
+    pub is_read_only: bool,
 }
 
 /// Runs a storage node until `stop` is cancelled or its database is damaged. The future is boxed
@@ -89,14 +92,9 @@ async fn run_until_stopped(
 ) -> Result<()> {
     let _ = rustls::crypto::ring::default_provider().install_default();
     let data = Arc::new(DataDir::open(&config.data)?);
-    let objects = Objects::open(config.blobs.as_ref(), &default_blobs(&config.data))?;
-    let settings = NodeSettings {
-        objects: Some(Arc::new(objects)),
-        approvals: Approvals::of_operator(&config.data),
-        directory: config.data,
-        name: name::resolve(&data, config.name)?,
-        max_blob_bytes: MAX_BLOB_BYTES as u64,
-        goes_on_from_copies: config.declare_restored,
+    let (settings, is_read_only) = tokio::select! {
+        found = Box::pin(outage::retry("start", || node_settings(&config, &data, &clock))) => found?,
+        () = stop.cancelled() => return Ok(()),
     };
     let checks = Arc::new(Checks::with_built_ins(&config.built_ins));
     let open = || {
@@ -111,7 +109,11 @@ async fn run_until_stopped(
         node = Box::pin(outage::retry("start", open)) => node?,
         () = stop.cancelled() => return Ok(()),
     };
-    let keep_days = outage::retry("start", || node.keep_days(config.keep_days)).await?;
+    let keep_days = if is_read_only {
+        ServerSettings::default().keep_days
+    } else {
+        outage::retry("start", || node.keep_days(config.keep_days)).await?
+    };
     if config.is_aggregator {
         crate::helper::distrust_if_copied(&node, &settings.directory).await?;
     }
@@ -127,6 +129,7 @@ async fn run_until_stopped(
         hosts: hosts(config.listen, &config.trusted_proxies),
         trusted_proxies: config.trusted_proxies.clone(),
         is_aggregator: config.is_aggregator,
+        is_read_only,
     };
     let router = http::router(node.clone(), config.pages, settings);
     file_limit::raise();
@@ -140,6 +143,7 @@ async fn run_until_stopped(
     let told = StorageListening {
         url: format!("{scheme}://{address}"),
         identity: node.identity(),
+        is_read_only,
     };
     if listening.send(told).is_err() {
         tracing::debug!("nobody waits to hear the address");
@@ -149,7 +153,7 @@ async fn run_until_stopped(
     let result = tokio::select! {
         () = stop.cancelled() => Ok(()),
         ended = server.ended() => ended,
-        () = rounds.maintain(&node, &peers, keep_days) => Ok(()),
+        () = rounds.maintain(&node, &peers, keep_days), if !is_read_only => Ok(()),
         () = node.damage.wait_for_database() => Err(anyhow!(
             "the storage node's database is damaged; start it again: it then recovers from the other storage nodes"
         )),
@@ -157,6 +161,32 @@ async fn run_until_stopped(
     server.stop().await;
     node.close().await;
     result
+}
+
+/// The settings of the node in `data`, and whether it may only serve reads.
+async fn node_settings(
+    config: &StorageConfig,
+    data: &DataDir,
+    clock: &Clock,
+) -> Result<(NodeSettings, bool)> {
+    let embedded = EmbeddedNode::find(data, clock.now()).await?;
+    let (objects, name) = if let Some(node) = &embedded {
+        node.check_options(config)?;
+        (node.objects(config).await?, node.name.clone())
+    } else {
+        let objects = Objects::open(config.blobs.as_ref(), &default_blobs(&config.data))?;
+        (objects, name::resolve(data, config.name.clone())?)
+    };
+
+    let settings = NodeSettings {
+        objects: Some(Arc::new(objects)),
+        approvals: Approvals::of_operator(&config.data),
+        directory: config.data.clone(),
+        name,
+        max_blob_bytes: MAX_BLOB_BYTES as u64,
+        goes_on_from_copies: config.declare_restored,
+    };
+    Ok((settings, embedded.is_some()))
 }
 
 /// Host names that a storage node answers to. It knows them only if no other machine can reach it.

@@ -163,6 +163,7 @@ fn tell(print: Printer, listening: &StorageListening) -> Result<()> {
         "vkey": identity.vkey,
         "ack_key": identity.ack_key,
         "wiped": identity.wiped,
+        "read_only": listening.is_read_only,
     });
     let text = || {
         format!(
@@ -176,7 +177,11 @@ fn tell(print: Printer, listening: &StorageListening) -> Result<()> {
         "Storage node {} listens on {}. Press Ctrl-C to stop.",
         identity.name, listening.url
     );
-    if identity.wiped {
+    if listening.is_read_only {
+        eprintln!(
+            "It is embedded in a coordinator, so it only serves results and the ledger. Stop it before you start the coordinator."
+        );
+    } else if identity.wiped {
         eprintln!(
             "Its database is missing or comes from a backup, so it may lack promises that it made. It takes part again when it has \
              recovered from the other storage nodes."

@@ -9,7 +9,7 @@ use shared::ledger::log::policy_text::QuorumPolicy;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use storage_node::wire::{CommitProof, Committed, CommittedBlock, ReadBlocks};
-use storage_node::{Link, LinkError, RemoteAccess, VerifiedBlock};
+use storage_node::{Asking, Link, LinkError, RemoteAccess, VerifiedBlock};
 
 #[derive(Debug)]
 pub(super) struct Sources {
@@ -19,6 +19,14 @@ pub(super) struct Sources {
     errors: Mutex<BTreeMap<String, String>>,
 }
 
+/// Committed blocks from one storage node.
+pub(super) struct Page {
+    pub(super) node: Link,
+    pub(super) blocks: Vec<CommittedBlock>,
+    /// Number of blocks that the node says it has.
+    pub(super) total: u64,
+}
+
 impl Sources {
     pub(super) const fn new(reach: RemoteAccess, nodes: Vec<Link>) -> Self {
         Self {
@@ -26,10 +34,6 @@ impl Sources {
             nodes,
             errors: Mutex::new(BTreeMap::new()),
         }
-    }
-
-    pub(super) fn get(&self, at: usize) -> Option<Link> {
-        self.nodes.get(at).cloned()
     }
 
     /// Adds those storage nodes of a policy that have an address.
@@ -85,36 +89,49 @@ impl Sources {
         self.errors.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn working(&self) -> impl Iterator<Item = &Link> {
+    fn working(&self) -> Vec<&Link> {
+        let errors = self.lock();
         let nodes = self.nodes.iter();
-        nodes.filter(|node| !self.lock().contains_key(node.label()))
+        nodes
+            .filter(|node| !errors.contains_key(node.label()))
+            .collect()
     }
 
-    /// Reads a node's committed blocks from the height `from` on.
-    pub(super) async fn blocks(&self, node: &Link, from: u64) -> Vec<CommittedBlock> {
-        match node.read_blocks(&ReadBlocks { from }).await {
-            Ok(answer) => answer.blocks,
-            Err(error) if error.is_forbidden() => {
-                let advice = "if the leader's key was replaced, put the folder keys back from a backup that was made since";
-                self.note_error(node, format!("{error}; {advice}"));
-                Vec::new()
-            }
-            Err(error) => {
-                self.note_error(node, error.to_string());
-                Vec::new()
+    /// Reads committed blocks from the height `from` on. `None` if no working node has any.
+    pub(super) async fn blocks(&self, from: u64) -> Option<Page> {
+        let mut asking = Asking::in_turn(self.working(), |node| async move {
+            let total = node.identity().await?.place.next_height;
+            let blocks = node.read_blocks(&ReadBlocks { from }).await?.blocks;
+            Ok(Page {
+                node: node.clone(),
+                blocks,
+                total,
+            })
+        });
+
+        while let Some((node, answer)) = asking.next().await {
+            match answer {
+                Ok(page) if page.blocks.is_empty() => {}
+                Ok(page) => return Some(page),
+                Err(error) if error.is_forbidden() => {
+                    let advice = "if the leader's key was replaced, put the folder keys back from a backup that was made since";
+                    self.note_error(node, format!("{error}; {advice}"));
+                }
+                Err(error) => self.note_error(node, error.to_string()),
             }
         }
+        None
     }
 
     /// Reads a blob from the first storage node that has it.
     pub(super) async fn blob(&self, sha256: Digest) -> Option<Vec<u8>> {
-        let good: Vec<Link> = self.working().cloned().collect();
-        for node in good {
-            match node.read_blob(sha256).await {
+        let mut asking = Asking::in_turn(self.working(), |node| node.read_blob(sha256));
+        while let Some((node, answer)) = asking.next().await {
+            match answer {
                 Ok(Some(bytes)) if Digest::of(&bytes) == sha256 => return Some(bytes),
                 Ok(_) => {}
                 Err(error @ LinkError::Unreachable { .. }) => {
-                    self.note_error(&node, error.to_string());
+                    self.note_error(node, error.to_string());
                 }
                 Err(error) => {
                     tracing::debug!(storage.node = node.label(), %error, "reading a blob");
@@ -127,10 +144,10 @@ impl Sources {
     /// The certified checkpoint of a block that holds a Policy: a storage node's copy, or one with
     /// new cosignatures.
     pub(super) async fn certificate(&self, block: &VerifiedBlock, proof: &CommitProof) -> String {
-        let good: Vec<Link> = self.working().cloned().collect();
         let head = block.block.header.height;
-        for node in &good {
-            if let Ok(Some(text)) = node.certificate(head).await
+        let mut asking = Asking::in_turn(self.working(), |node| node.certificate(head));
+        while let Some((_, found)) = asking.next_ok().await {
+            if let Some(text) = found
                 && Note::parse(text.as_bytes()).is_ok_and(|note| certifies(block, &note))
             {
                 return text;
@@ -139,8 +156,9 @@ impl Sources {
         let Ok(mut note) = Note::parse(proof.log_note.as_bytes()) else {
             return proof.log_note.clone();
         };
-        for node in &good {
-            let Ok(Committed::Cosigned(line)) = node.commit(proof).await else {
+        let mut asking = Asking::at_once(self.working(), |node| node.commit(proof));
+        while let Some((_, answer)) = asking.next_ok().await {
+            let Committed::Cosigned(line) = answer else {
                 continue;
             };
             let mut with = note.clone();

@@ -40,6 +40,8 @@ pub struct Objects {
     /// The coordinator, if its nodes share the objects.
     claimant: Option<Claimant>,
     spare: Option<Box<dyn Spare>>,
+    /// Set for an embedded node that runs without the others, whose objects it does not know.
+    is_read_only: bool,
     /// The databases that name objects, by the names of their nodes.
     users: StdMutex<BTreeMap<String, SqlitePool>>,
     /// Read from before an object is written until its row is committed. Written while deleting.
@@ -56,9 +58,18 @@ impl Objects {
             label: named.map(ToString::to_string).unwrap_or_default(),
             claimant: None,
             spare: None,
+            is_read_only: false,
             users: StdMutex::default(),
             keeping: RwLock::default(),
             writing: std::array::from_fn(|_| Mutex::default()),
+        })
+    }
+
+    /// Objects that are never written or deleted, in a store that is not claimed.
+    pub(crate) fn read_only(location: &Location) -> anyhow::Result<Self> {
+        Ok(Self {
+            is_read_only: true,
+            ..Self::open(None, location)?
         })
     }
 
@@ -77,6 +88,13 @@ impl Objects {
         &self.store
     }
 
+    const fn check_writable(&self) -> Result<()> {
+        if self.is_read_only {
+            return Err(StorageError::Later("the storage node only serves reads"));
+        }
+        Ok(())
+    }
+
     pub(crate) async fn spare(&self, sha256: Digest) -> Option<Vec<u8>> {
         self.spare.as_ref()?.read(sha256).await
     }
@@ -89,6 +107,7 @@ impl Objects {
         bytes: Bytes,
         overwrites: bool,
     ) -> Result<RwLockReadGuard<'_, ()>> {
+        self.check_writable()?;
         let kept = self.keeping.read().await;
         let lock = self.writing.get(usize::from(sha256.0[0]));
         let _writing = lock.expect("a lock for each byte").lock().await;
@@ -102,6 +121,7 @@ impl Objects {
 
     /// Deletes those of these objects that no database names.
     pub(crate) async fn release(&self, blobs: &[Digest]) -> Result<()> {
+        self.check_writable()?;
         for blobs in blobs.chunks(AT_ONCE) {
             // Most calls find all objects in use, and need not keep writers waiting.
             if self.unnamed(blobs).await?.is_empty() {
@@ -173,28 +193,28 @@ impl Db {
         name: &str,
         alone: impl FnOnce(&Location) -> anyhow::Result<Claimant>,
     ) -> anyhow::Result<()> {
+        if objects.is_read_only {
+            self.objects = Some(objects);
+            return Ok(());
+        }
+
         let store = &objects.store;
         let claimant = match &objects.claimant {
             Some(claimant) => claimant.clone(),
             None => alone(store.location())?,
         };
-        let before = self.meta(LOCATION).await?.unwrap_or_default();
-        let has_moved = before != objects.label.as_bytes();
+        let before = self.named_blob_store().await?;
+        let has_moved = before.as_deref().unwrap_or_default() != objects.label;
         if !store.is_claimed_by(&claimant.owner).await? {
-            let any = sqlx::query(ANY).fetch_optional(&self.reader).await?;
-            if any.is_some() && has_moved {
-                let before = String::from_utf8_lossy(&before);
-                let before = if before.is_empty() {
-                    "its data directory"
-                } else {
-                    &before
-                };
+            let has_objects = self.has_objects().await?;
+            if has_objects && has_moved {
+                let before = before.as_deref().unwrap_or("its data directory");
                 bail!(
                     "its blobs are in {before}, and not in {}: give --blobs as before, or copy them there first",
                     store.location()
                 );
             }
-            if any.is_some() {
+            if has_objects {
                 tracing::warn!(store = %store.location(), "the blob store is empty: the next scrub fetches the blobs again");
             }
         }
@@ -207,6 +227,17 @@ impl Db {
         drop(users);
         self.objects = Some(objects);
         Ok(())
+    }
+
+    /// Where the objects were at the last start, unless that was the default place.
+    pub(crate) async fn named_blob_store(&self) -> Result<Option<String>> {
+        let label = self.meta(LOCATION).await?.filter(|label| !label.is_empty());
+        Ok(label.map(|label| String::from_utf8_lossy(&label).into_owned()))
+    }
+
+    pub(crate) async fn has_objects(&self) -> Result<bool> {
+        let any = sqlx::query(ANY).fetch_optional(&self.reader).await?;
+        Ok(any.is_some())
     }
 
     pub(crate) fn objects(&self) -> Result<&Objects> {

@@ -10,6 +10,7 @@ use shared::ledger::facts::PolicyInForce;
 use sqlx::sqlite::SqliteRow;
 
 const NEWEST: &str = "SELECT entry FROM policies ORDER BY version DESC LIMIT 1";
+const ALL: &str = "SELECT entry FROM policies ORDER BY version";
 const OF: &str =
     "SELECT entry FROM policies WHERE height < ? OR version = 0 ORDER BY version DESC LIMIT 1";
 const UNCERTIFIED: &str = "SELECT p.height FROM policies p JOIN blocks b ON b.height = p.height \
@@ -35,6 +36,12 @@ impl Db {
     pub(crate) async fn policy(&self) -> Result<Option<PolicyInForce>> {
         let row = sqlx::query(NEWEST).fetch_optional(&self.reader).await?;
         row.as_ref().map(of_row).transpose()
+    }
+
+    /// All committed policies, oldest first.
+    pub(crate) async fn policies(&self) -> Result<Vec<PolicyEntry>> {
+        let rows = sqlx::query(ALL).fetch_all(&self.reader).await?;
+        rows.iter().map(|row| Ok(of_row(row)?.entry)).collect()
     }
 
     /// The policy that certifies the block of this height.

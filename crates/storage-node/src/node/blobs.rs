@@ -2,6 +2,7 @@
 
 use super::append::LeafListMap;
 use super::damage::Damage;
+use crate::asking::Asking;
 use crate::check::{Broken, blobs_of};
 use crate::checks::Checks;
 use crate::db::{Db, leaf_bytes};
@@ -380,14 +381,12 @@ impl Blobs {
 
     /// Fetches a blob from the first node that has it. Returns whether one had it.
     pub(super) async fn fetch(&self, sha256: Digest, others: &[Link]) -> Result<bool> {
-        for other in others {
-            match other.read_blob(sha256).await {
-                Ok(Some(bytes)) => {
-                    self.put_bytes(sha256, bytes.into()).await?;
-                    return Ok(true);
-                }
-                Ok(None) => {}
-                Err(error) => tracing::debug!(%error, "fetching a blob"),
+        let mut asking = Asking::in_turn(others, |other| other.read_blob(sha256));
+        while let Some((_, found)) = asking.next_ok().await {
+            if let Some(bytes) = found {
+                drop(asking);
+                self.put_bytes(sha256, bytes.into()).await?;
+                return Ok(true);
             }
         }
         Ok(false)

@@ -8,6 +8,7 @@ use super::append::{Approval, Ballot};
 use super::blobs::InlineBlobs;
 use super::state::State;
 use super::{StorageNode, Wiped};
+use crate::asking::Asking;
 use crate::error::Result;
 use crate::gone::gone;
 use crate::link::Link;
@@ -56,29 +57,33 @@ impl CatchUp<'_> {
     }
 
     async fn take_new_blocks(&self, wiped: Wiped) -> Result<()> {
-        for other in self.others {
-            while let Some(blocks) = self.read_missing(other).await {
-                let before = self.node.view().place();
-                // Without progress, a node that repeats old blocks would be asked without end.
-                let taken = self.take_all(blocks, other, wiped).await?;
-                if !taken || self.node.view().place() == before {
-                    break;
-                }
+        let mut givers: Vec<&Link> = self.others.iter().collect();
+        while let Some((giver, blocks)) = self.read_missing(&givers).await {
+            let before = self.node.view().place();
+            // Without progress, a node that repeats old blocks would be asked without end.
+            let taken = self.take_all(blocks, giver, wiped).await?;
+            if !taken || self.node.view().place() == before {
+                givers.retain(|other| !std::ptr::eq(*other, giver));
             }
         }
         Ok(())
     }
 
-    /// Asks another node for the next blocks. `None` when it has none or does not answer.
-    async fn read_missing(&self, other: &Link) -> Option<Vec<CommittedBlock>> {
+    /// The next blocks, and the node that has given them. `None` when no node that answers has any.
+    async fn read_missing<'a>(
+        &self,
+        givers: &[&'a Link],
+    ) -> Option<(&'a Link, Vec<CommittedBlock>)> {
         let from = self.node.view().place().next_height;
-        match other.read_blocks(&ReadBlocks { from }).await {
-            Ok(answer) => Some(answer.blocks).filter(|blocks| !blocks.is_empty()),
-            Err(error) => {
-                tracing::debug!(%error, "catching up");
-                None
+        let ask =
+            move |giver: &'a Link| async move { giver.read_blocks(&ReadBlocks { from }).await };
+        let mut asking = Asking::in_turn(givers.iter().copied(), ask);
+        while let Some((giver, answer)) = asking.next_ok().await {
+            if !answer.blocks.is_empty() {
+                return Some((giver, answer.blocks));
             }
         }
+        None
     }
 
     /// Takes these blocks of `giver`. Returns whether all were accepted.
@@ -242,17 +247,10 @@ impl CatchUp<'_> {
             .collect();
         let mut is_whole = true;
         for chunks in missing.chunks(AT_ONCE) {
-            let mut left: BTreeSet<Digest> = chunks.iter().copied().collect();
-            // A node that does not answer is not asked again, because each time may cost a timeout.
-            for other in std::mem::take(answering) {
-                if self.fetch_from(&other, &mut left).await? {
-                    answering.push(other);
-                }
-            }
+            is_whole &= self.fetch_some(chunks, answering).await?;
             if answering.is_empty() {
                 return Ok(false);
             }
-            is_whole &= left.is_empty();
             CatchUp {
                 node: self.node,
                 others: answering.as_slice(),
@@ -263,28 +261,25 @@ impl CatchUp<'_> {
         Ok(is_whole)
     }
 
-    /// Fetches those of the `missing` chunks that another node has, and removes them from the set.
-    /// Returns whether the node answers.
-    async fn fetch_from(&self, other: &Link, missing: &mut BTreeSet<Digest>) -> Result<bool> {
-        if missing.is_empty() {
-            return Ok(true);
-        }
+    /// Fetches those of the `chunks` that another node has, and returns whether that was all of
+    /// them. Nodes that do not answer are removed from `answering`, as each question may take long.
+    async fn fetch_some(&self, chunks: &[Digest], answering: &mut Vec<Link>) -> Result<bool> {
         let question = WhichMissing {
-            blobs: missing.iter().copied().collect(),
+            blobs: chunks.to_vec(),
         };
-        let lacking: HashSet<Digest> = match other.which_missing(&question).await {
-            Ok(answer) => answer.blobs.into_iter().collect(),
-            Err(error) => {
-                tracing::debug!(%error, "fetching chunks");
-                return Ok(false);
-            }
-        };
-        let other = std::slice::from_ref(other);
-        for sha256 in question.blobs {
-            if !lacking.contains(&sha256) && self.node.blobs.fetch(sha256, other).await? {
-                missing.remove(&sha256);
-            }
+        let asked = std::mem::take(answering);
+        let mut asking = Asking::at_once(&asked, |other| other.which_missing(&question));
+        let mut nowhere: HashSet<Digest> = chunks.iter().copied().collect();
+        while let Some((other, missing)) = asking.next_ok().await {
+            let missing: HashSet<Digest> = missing.blobs.into_iter().collect();
+            nowhere.retain(|chunk| missing.contains(chunk));
+            answering.push(other.clone());
         }
-        Ok(true)
+
+        let mut is_whole = nowhere.is_empty();
+        for sha256 in chunks.iter().filter(|chunk| !nowhere.contains(chunk)) {
+            is_whole &= self.node.blobs.fetch(*sha256, answering).await?;
+        }
+        Ok(is_whole)
     }
 }

@@ -3,6 +3,7 @@
 //! collected from other nodes when no leader brings it.
 
 use super::log::Log;
+use crate::asking::Asking;
 use crate::db::Db;
 use crate::error::{Result, StorageError};
 use crate::link::Link;
@@ -72,14 +73,11 @@ impl Certificates {
     /// Fetches missing certificates of policies from the other nodes.
     pub(super) async fn fetch_missing(&self, others: &[Link]) -> Result<()> {
         for height in self.db.uncertified_policies().await? {
-            for other in others {
-                match other.certificate(height).await {
-                    Ok(Some(note)) => {
-                        let certificate = Certificate { height, note };
-                        self.keep_certificate(&certificate).await?;
-                    }
-                    Ok(None) => {}
-                    Err(error) => tracing::debug!(%error, "fetching the certificate of a policy"),
+            let mut asking = Asking::in_turn(others, |other| other.certificate(height));
+            while let Some((_, found)) = asking.next_ok().await {
+                if let Some(note) = found {
+                    let certificate = Certificate { height, note };
+                    self.keep_certificate(&certificate).await?;
                 }
                 if self.of_policy(height).await?.is_some() {
                     break;
@@ -104,9 +102,10 @@ impl Certificates {
             return Err(StorageError::Corrupt("cosignature"));
         };
         let quorum = self.log.quorum_of(&row).await?;
-        for other in others {
-            match other.commit(proof).await {
-                Ok(Committed::Cosigned(line)) => {
+        let mut asking = Asking::at_once(others, |other| other.commit(proof));
+        while let Some((_, answer)) = asking.next_ok().await {
+            match answer {
+                Committed::Cosigned(line) => {
                     let mut with = note.clone();
                     if let Ok(line) = line.trim_end_matches('\n').parse() {
                         with.push(line);

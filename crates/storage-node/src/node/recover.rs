@@ -7,6 +7,7 @@ use super::blobs::InlineBlobs;
 use super::catch_up::CatchUp;
 use super::restored::ballot_after_copy;
 use super::{StorageNode, Wiped};
+use crate::asking::Asking;
 use crate::error::Result;
 use crate::keys::META_WIPED;
 use crate::link::Link;
@@ -108,15 +109,11 @@ impl Recovery<'_> {
         let view = self.node.view();
         let quorum = view.quorum.as_ref().ok_or(Refusal::NoLedger)?;
         let mut answers = BTreeMap::new();
-        for other in self.others {
-            match other.promised().await {
-                Ok(answer) => {
-                    let key = other.ack_key().filter(|key| *key != self.node.ack_key());
-                    let key = key.filter(|key| quorum.policy.entry.member(*key).is_some());
-                    answers.extend(key.map(|key| (key, answer)));
-                }
-                Err(error) => tracing::debug!(%error, "recovering"),
-            }
+        let mut asking = Asking::at_once(self.others, Link::promised);
+        while let Some((other, answer)) = asking.next_ok().await {
+            let key = other.ack_key().filter(|key| *key != self.node.ack_key());
+            let key = key.filter(|key| quorum.policy.entry.member(*key).is_some());
+            answers.extend(key.map(|key| (key, answer)));
         }
         Ok(answers)
     }

@@ -5,6 +5,7 @@
 //! every scrub takes them all.
 
 use super::{StorageNode, Wiped};
+use crate::asking::Asking;
 use crate::body;
 use crate::db::BlockRow;
 use crate::error::{Result, StorageError};
@@ -139,15 +140,9 @@ impl Scrub<'_> {
             return Ok(None);
         }
         tracing::error!(height = row.height, "a stored block is damaged");
-        let from = row.height;
-        for other in self.others {
-            let answer = match other.read_blocks(&ReadBlocks { from }).await {
-                Ok(answer) => answer,
-                Err(error) => {
-                    tracing::debug!(%error, "repairing a block");
-                    continue;
-                }
-            };
+        let question = ReadBlocks { from: row.height };
+        let mut asking = Asking::in_turn(self.others, |other| other.read_blocks(&question));
+        while let Some((_, answer)) = asking.next_ok().await {
             let Some(block) = answer.blocks.into_iter().next() else {
                 continue;
             };
@@ -284,8 +279,9 @@ impl Scrub<'_> {
             return Ok(Some(bytes));
         }
         let mut have_all_answered = true;
-        for other in self.others {
-            match other.read_blob(sha256).await {
+        let mut asking = Asking::in_turn(self.others, |other| other.read_blob(sha256));
+        while let Some((_, answer)) = asking.next().await {
+            match answer {
                 Ok(Some(bytes)) if is_good(&bytes) => {
                     self.node.damage.set_lost(sha256, false);
                     return Ok(Some(bytes));
