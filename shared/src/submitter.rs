@@ -14,6 +14,7 @@ pub mod lost_files;
 pub mod output_tree;
 pub mod page_error;
 pub mod placeholders;
+pub mod precedence;
 pub mod raising;
 pub mod reports;
 pub mod rows;

@@ -25,9 +25,10 @@ use shared::submitter::equal_runs::Answer;
 use shared::submitter::folding::Piece;
 use shared::submitter::job_results::{Decisions, Incomplete, TaskFate, Votes, incomplete};
 use shared::submitter::output_tree::{StoredOutput, is_plain_text};
+use shared::submitter::precedence::Rank;
 use shared::submitter::raising::Overruns;
 use shared::submitter::reports::Checked;
-use shared::submitter::subset::{FailureCounts, MAX_SUBSETS, failed, merge_by_leaf, rank};
+use shared::submitter::subset::{FailureCounts, MAX_SUBSETS, failed, merge_by_leaf};
 use shared::submitter::verified_job::{
     Decision, VerifiedJob, VerifyError, check_received, must_fetch_output,
 };
@@ -329,12 +330,10 @@ impl<H: Host> Collection<H> {
                 part.job.parent_tasks().binary_search(&task).ok()?
             };
             let Decisions { fates, indexes } = part.results.decisions();
-            let rank = rank(fates.get(at)?);
             let index = *indexes.get(at)?;
-            Some((rank, index, part, at))
+            Some((Rank::of_fate(fates.get(at)?).at(index), index, part, at))
         });
-        // The best kind of decision counts, and of those the newest.
-        let (_, index, part, at) = candidates.max_by_key(|(rank, index, ..)| (*rank, *index))?;
+        let (_, index, part, at) = candidates.max_by_key(|(precedence, ..)| *precedence)?;
         let task = u32::try_from(at).ok()?;
         Some(CountedResult {
             job: &part.job,

@@ -6,6 +6,7 @@ use crate::ids::{JobId, JobNonce, UnixMs};
 use crate::job::leaf::{Leaf, input_root};
 use crate::job::{Input, Job, Limits};
 use crate::submitter::job_results::{Decisions, TaskFate};
+use crate::submitter::precedence::Rank;
 use crate::submitter::raising::{self, LimitKind};
 use serde::{Deserialize, Serialize};
 
@@ -148,11 +149,8 @@ pub fn check_order(tasks: &[u32]) -> Result<(), SubsetError> {
 }
 
 /// Merges the results of a job with those of its subset jobs, which are given oldest first. Each
-/// subset job comes as the parent's tasks that it ran, and their results. The newest good answer of
-/// a task counts; without one, the newest bad answer.
-///
-/// Newest is the entry with the highest index on the ledger, whichever job it belongs to. Between
-/// unknown indexes, that of the newer job counts.
+/// subset job comes as the parent's tasks that it ran, and their results. [`precedence`](super::precedence)
+/// decides which one counts.
 pub fn merge_by_leaf<'a, P: Clone + 'a>(
     parent: &Decisions<'a, P>,
     subsets: impl IntoIterator<Item = (&'a [u32], Decisions<'a, P>)>,
@@ -165,22 +163,14 @@ pub fn merge_by_leaf<'a, P: Clone + 'a>(
             let Some((slot, before)) = merged.get_mut(at).zip(indexes.get_mut(at)) else {
                 continue;
             };
-            if (rank(fate), index) >= (rank(slot), *before) {
+            let precedence = Rank::of_fate(fate).at(index);
+            if precedence.replaces(Rank::of_fate(slot).at(*before)) {
                 slot.clone_from(fate);
                 *before = index;
             }
         }
     }
     merged
-}
-
-/// A good answer counts before a bad one, and that before none.
-pub const fn rank<P>(fate: &TaskFate<P>) -> u8 {
-    match fate {
-        TaskFate::Open => 0,
-        TaskFate::NotOk(_) | TaskFate::Failed(_) => 1,
-        TaskFate::Ok(_) => 2,
-    }
 }
 
 /// Tasks that are decided but have no output.

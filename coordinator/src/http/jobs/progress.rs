@@ -25,11 +25,12 @@ use shared::guest::exit_codes::ExitCodes;
 use shared::ids::JobId;
 use shared::job::{Listing, Shown};
 use shared::program::notes::Notes;
+use shared::submitter::precedence::Rank;
 use shared::submitter::time_taken::took_ms;
 use std::iter::once;
 use std::sync::Arc;
 use task_ends::TaskEnds;
-pub(in super::super) use task_ends::{End, rerun_tasks};
+pub(in super::super) use task_ends::rerun_tasks;
 use tokio::sync::OwnedMutexGuard;
 
 /// Memory for the progress of a job, bytes. There is a byte for each task beside it.
@@ -138,7 +139,7 @@ pub(in super::super) async fn ends_of(
     record: &JobRecord,
     reruns: &[JobRecord],
     answers: &ExitCodes,
-) -> Result<Vec<End>, ApiError> {
+) -> Result<Vec<Rank>, ApiError> {
     let mut slot = slot_of(api, record).await;
     let task_ends = &mut slot.value.task_ends;
     task_ends.update(api, record, reruns, answers).await?;

@@ -5,13 +5,14 @@
 //! from the results that it has reused.
 
 use super::super::jobs::program_notes::KnownNotes;
-use super::super::jobs::progress::{End, ends_of, rerun_tasks};
+use super::super::jobs::progress::{ends_of, rerun_tasks};
 use super::super::{Api, ApiError};
 use crate::store::JobRecord;
 use shared::api::jobs::JobState;
 use shared::guest::exit_codes::ExitCodes;
 use shared::ids::{Digest, JobId, JobSeed};
 use shared::job::{NotReused, read_job};
+use shared::submitter::precedence::Rank;
 use std::collections::BTreeMap;
 use std::iter::once;
 
@@ -171,7 +172,7 @@ async fn batches<'a>(api: &Api, jobs: &'a [JobRecord]) -> Result<Vec<Batch<'a>>,
 }
 
 impl Family<'_> {
-    async fn ends(&self, api: &Api) -> Result<Vec<End>, ApiError> {
+    async fn ends(&self, api: &Api) -> Result<Vec<Rank>, ApiError> {
         ends_of(api, self.job, &self.reruns, &self.answers).await
     }
 }
@@ -240,8 +241,8 @@ impl Batch<'_> {
                 }
             }
         }
-        let done = ends.iter().filter(|end| end.has_result()).count();
-        let failed = ends.iter().filter(|end| **end == End::Failed).count();
+        let done = ends.iter().filter(|end| **end == Rank::Answered).count();
+        let failed = ends.iter().filter(|end| **end == Rank::Failed).count();
         Ok((done as u64, failed as u64))
     }
 }

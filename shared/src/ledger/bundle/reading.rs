@@ -4,6 +4,7 @@ use super::verified::{BundleJob, CountedTask, VoidedCert};
 use super::{BundleFault, BundleFormat, BundlePlace, ProofBundle};
 use crate::crypto::Strict;
 use crate::crypto::codec::{Canonical as _, DecodeError};
+use crate::guest::exit_codes::SuccessCodes;
 use crate::ids::{Digest, JobId, NodeKey, UnixMs};
 use crate::job::leaf::{Leaf, decode_chunk_list, decode_subset_list, input_root};
 use crate::job::{Input, SignedError, SignedJob};
@@ -15,10 +16,10 @@ use crate::ledger::entry::reuse::{Reuse, ReuseRange};
 use crate::ledger::entry::void::Void;
 use crate::ledger::facts::Facts;
 use crate::ledger::rules::{self, EntryContext};
+use crate::submitter::precedence::{Precedence, Rank};
 use crate::submitter::subset;
 use crate::submitter::verified_job::Decision;
 use crate::vote::cert::Cert;
-use crate::vote::outcome::Status;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A Cert or Fail that is not void.
@@ -283,6 +284,8 @@ impl<'a> RecordReader<'a> {
                 cert_index: void.cert_index,
                 job_id,
                 task,
+                input_sha256: cert.input_sha256,
+                outcome: cert.outcome,
             });
         }
         Ok(())
@@ -303,8 +306,7 @@ impl<'a> RecordReader<'a> {
         Ok(())
     }
 
-    /// Finds what counts for each task of the job: the newest Cert with status 0, otherwise the
-    /// newest other decision.
+    /// Finds what counts for each task of the job.
     pub(super) fn counted(&mut self) -> Result<BTreeMap<u32, CountedTask>, BundleFault> {
         let place = BundlePlace::Whole;
         let Some(job) = self.jobs.get(&self.bundle.job_id) else {
@@ -334,11 +336,8 @@ impl<'a> RecordReader<'a> {
                 verdict: decision.verdict,
                 input_checked: decision.input_checked,
             };
-            let rank = |one: &CountedTask| (is_ok(&one.verdict), one.reuse.unwrap_or(one.index));
-            if tasks
-                .get(&task)
-                .is_none_or(|old| rank(old) < rank(&counted))
-            {
+            let old = tasks.get(&task).map(precedence);
+            if old.is_none_or(|old| precedence(&counted).replaces(old)) {
                 tasks.insert(task, counted);
             }
         }
@@ -358,8 +357,13 @@ impl<'a> RecordReader<'a> {
     }
 }
 
-fn is_ok(verdict: &Decision) -> bool {
-    matches!(verdict, Decision::Accepted(Cert { outcome, .. }) if outcome.status == Status::Ok)
+/// A bundle has no notes of the program, so only status 0 is an answer.
+fn precedence(task: &CountedTask) -> Precedence {
+    let accepted = match &task.verdict {
+        Decision::Accepted(cert) => Some(&cert.outcome),
+        Decision::Failed(_) => None,
+    };
+    Rank::of_decision(accepted, &SuccessCodes::default()).at(task.reuse.unwrap_or(task.index))
 }
 
 fn signed_error(error: DecodeError) -> SignedError {

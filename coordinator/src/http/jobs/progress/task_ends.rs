@@ -8,6 +8,7 @@ use shared::api::public::MAX_SQUARES;
 use shared::guest::exit_codes::{ExitCodes, SuccessCodes};
 use shared::ids::{Digest, JobId};
 use shared::job::leaf::{Leaf, decode_subset_list};
+use shared::submitter::precedence::Rank;
 use shared::vote::outcome::{Outcome, Status};
 use std::collections::BTreeMap;
 
@@ -15,24 +16,6 @@ use std::collections::BTreeMap;
 const AT_ONCE: u32 = 50_000;
 /// A square of one task that a volunteer has begun.
 const BEGUN: char = 'r';
-
-/// How a task ended. Of several ends the highest one counts.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::http) enum End {
-    /// It has not ended, or that is not on the ledger yet.
-    #[default]
-    Open,
-    Failed,
-    /// It failed with an exit code that is an answer.
-    Answered,
-    Done,
-}
-
-impl End {
-    pub(in crate::http) const fn has_result(self) -> bool {
-        matches!(self, Self::Answered | Self::Done)
-    }
-}
 
 /// The tasks of a job and of its reruns.
 #[derive(Debug, Default)]
@@ -57,7 +40,9 @@ struct Part {
     /// The job's `taken_back` since the first read.
     taken_back: u64,
     /// Tasks after the last one of these are open.
-    ends: Vec<End>,
+    ends: Vec<Rank>,
+    /// Number of tasks that were answered with an exit code other than 0.
+    exit_answers: u32,
 }
 
 impl TaskEnds {
@@ -87,10 +72,10 @@ impl TaskEnds {
     }
 
     /// The end of each task, by the job itself and by all.
-    fn ends(&self) -> impl Iterator<Item = (End, End)> {
+    fn ends(&self) -> impl Iterator<Item = (Rank, Rank)> {
         let count = usize::try_from(self.task_count).unwrap_or(usize::MAX);
         let mut all = self.own.ends.clone();
-        all.resize(count, End::Open);
+        all.resize(count, Rank::Open);
         for part in self.reruns.values() {
             for (task, end) in part.tasks.iter().zip(&part.ends) {
                 let task = usize::try_from(*task).unwrap_or(usize::MAX);
@@ -100,18 +85,18 @@ impl TaskEnds {
             }
         }
         let own = self.own.ends.iter().copied();
-        own.chain(std::iter::repeat(End::Open)).zip(all)
+        own.chain(std::iter::repeat(Rank::Open)).zip(all)
     }
 
     /// The end of each task that counts.
-    pub(super) fn merged(&self) -> Vec<End> {
+    pub(super) fn merged(&self) -> Vec<Rank> {
         self.ends().map(|(_, end)| end).collect()
     }
 
     /// Tasks that failed and have no result, ascending.
     pub(super) fn failed(&self) -> Vec<u32> {
         let ends = (0..).zip(self.ends());
-        let failed = ends.filter(|(_, (_, end))| *end == End::Failed);
+        let failed = ends.filter(|(_, (_, end))| *end == Rank::Failed);
         failed.map(|(task, _)| task).collect()
     }
 
@@ -125,7 +110,7 @@ impl TaskEnds {
             let begun = begun.iter().copied().chain(std::iter::repeat(false));
             let tasks = ends.iter().zip(begun);
             let squares = tasks.map(|(end, begun)| match end {
-                End::Open if begun => BEGUN,
+                Rank::Open if begun => BEGUN,
                 end => square(&[*end]),
             });
             return (squares.collect(), in_each);
@@ -137,13 +122,14 @@ impl TaskEnds {
     /// The job's own counts, corrected by what its reruns have done and by exit codes that are
     /// answers.
     pub(super) fn correct(&self, mut tasks: TaskCounts) -> TaskCounts {
-        let [mut recovered, mut overtaken, mut failed] = [0; 3];
-        for (own, all) in self.ends() {
-            match own {
-                End::Failed | End::Answered if all.has_result() => recovered += 1,
-                End::Open if all.has_result() => overtaken += 1,
-                End::Open if all == End::Failed => failed += 1,
-                End::Open | End::Failed | End::Answered | End::Done => {}
+        // The job's own counts have every exit code among the failed tasks.
+        let [mut recovered, mut overtaken, mut failed] = [self.own.exit_answers, 0, 0];
+        for ends in self.ends() {
+            match ends {
+                (Rank::Failed, Rank::Answered) => recovered += 1,
+                (Rank::Open, Rank::Answered) => overtaken += 1,
+                (Rank::Open, Rank::Failed) => failed += 1,
+                _ => {}
             }
         }
         shift(&mut tasks.failed, &mut tasks.stored, recovered);
@@ -160,9 +146,9 @@ fn shift(from: &mut u32, to: &mut u32, count: u32) {
     *to += count;
 }
 
-fn square(ends: &[End]) -> char {
-    let done = ends.iter().filter(|end| end.has_result()).count();
-    shared::api::public::square(done, ends.len(), ends.contains(&End::Failed))
+fn square(ends: &[Rank]) -> char {
+    let done = ends.iter().filter(|end| **end == Rank::Answered).count();
+    shared::api::public::square(done, ends.len(), ends.contains(&Rank::Failed))
 }
 
 /// The tasks of an earlier job that a rerun runs again. Empty if the server has no copy of this
@@ -209,16 +195,17 @@ impl Part {
     fn take(&mut self, end: &TaskEnd, answers: &SuccessCodes) {
         let task = usize::try_from(end.task).unwrap_or(usize::MAX);
         if self.ends.len() <= task {
-            self.ends.resize(task.saturating_add(1), End::Open);
+            self.ends.resize(task.saturating_add(1), Rank::Open);
         }
+        let outcome = end.status.map(|status| Outcome {
+            status,
+            ..Outcome::exit(end.code, &[], 0)
+        });
+        let rank = Rank::of_decision(outcome.as_ref(), answers);
         if let Some(known) = self.ends.get_mut(task) {
-            *known = match end.status {
-                Some(Status::Ok) => End::Done,
-                Some(Status::Exit) if answers.accept(&Outcome::exit(end.code, &[], 0)) => {
-                    End::Answered
-                }
-                _ => End::Failed,
-            };
+            let is_new_answer = rank == Rank::Answered && *known != rank;
+            self.exit_answers += u32::from(is_new_answer && end.status == Some(Status::Exit));
+            *known = rank;
         }
         self.seq = end.seq;
     }
