@@ -95,7 +95,7 @@ fn check_error(error: impl Into<HeadError>) -> CheckError {
         HeadError::OtherLedger { kept, found } => CheckError::OtherLedger { kept, found },
         HeadError::Contradiction(found) => alarm(&found),
         HeadError::Ledger(LedgerError::Client(_)) => NotFetched::Unreachable.into(),
-        HeadError::Ledger(LedgerError::Missing { .. } | LedgerError::NotFound(_)) => {
+        HeadError::Ledger(LedgerError::NoLedger { .. } | LedgerError::NotFound(_)) => {
             NotFetched::NotFound.into()
         }
         error => Fault::read(&error.to_string()).into(),

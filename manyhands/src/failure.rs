@@ -88,6 +88,20 @@ pub(super) fn exit_of(error: &anyhow::Error) -> Exit {
     error.chain().find_map(of_cause).unwrap_or(Exit::Failed)
 }
 
+/// The failed request that has caused the error, if any.
+pub(super) fn request_error(error: &anyhow::Error) -> Option<&ClientError> {
+    error.chain().find_map(client_error)
+}
+
+/// Whether a follower tries again after this error, because it is an outage. A server whose disk or
+/// database fails answers with status 500.
+pub(super) fn is_outage(error: &anyhow::Error) -> bool {
+    request_error(error).is_some_and(|error| match error {
+        ClientError::Refused(problem) if problem.code == ProblemCode::Internal => !problem.lost,
+        error => error.is_temporary(),
+    })
+}
+
 /// The coordinator's refusal, if that caused the error.
 fn problem_of(error: &anyhow::Error) -> Option<&Problem> {
     error.chain().find_map(|cause| match client_error(cause)? {
@@ -154,11 +168,10 @@ fn client_error<'a>(cause: &'a (dyn std::error::Error + 'static)) -> Option<&'a 
 fn of_ledger(error: &LedgerError) -> Exit {
     match error {
         LedgerError::Client(error) => of_client(error),
-        LedgerError::Missing { .. } | LedgerError::NotFound(_) => Exit::NotFound,
+        LedgerError::NoLedger { .. } | LedgerError::NotFound(_) => Exit::NotFound,
         LedgerError::Broken { .. }
         | LedgerError::Contradiction { .. }
         | LedgerError::Restored { .. } => Exit::VerificationFailed,
-        LedgerError::Behind { .. } => Exit::Unreachable,
     }
 }
 
@@ -200,7 +213,7 @@ fn of_input(error: &InputError) -> Exit {
 fn of_client(error: &ClientError) -> Exit {
     match error {
         ClientError::BadUrl(_) | ClientError::Rules(_) => Exit::Usage,
-        ClientError::Unreachable { .. } => Exit::Unreachable,
+        ClientError::Unreachable { .. } | ClientError::Missing(_) => Exit::Unreachable,
         ClientError::OtherLedger(_)
         | ClientError::WrongBytes { .. }
         | ClientError::ForgedSum(_)
@@ -282,6 +295,7 @@ mod tests {
     use shared::api::problem::Problem;
     use shared::ids::JobId;
     use shared::program::local::LocalProgram;
+    use submitter::error::MissingEvidence;
 
     fn refusal(code: ProblemCode) -> ClientError {
         ClientError::Refused(Box::new(Problem::new(code, "")))
@@ -317,6 +331,23 @@ mod tests {
         ] {
             assert_eq!(exit_of(&error), Exit::Conflict, "{error:?}");
         }
+    }
+
+    #[test]
+    fn missing_evidence_is_an_outage_wherever_it_was_needed() {
+        let missing = || ClientError::from(MissingEvidence::NotCovered { what: "it" });
+        for error in [
+            anyhow::Error::new(missing()),
+            anyhow::Error::new(LedgerError::Client(missing())).context("while proving"),
+            anyhow::Error::new(CollectError::Client(missing())),
+            anyhow::Error::new(LedgerError::Client(refusal(ProblemCode::Busy))),
+        ] {
+            assert_eq!(exit_of(&error), Exit::Unreachable, "{error:?}");
+            assert!(is_outage(&error), "{error:?}");
+        }
+        assert!(is_outage(&refusal(ProblemCode::Internal).into()));
+        assert!(!is_outage(&refusal(ProblemCode::NotFound).into()));
+        assert!(!is_outage(&LedgerError::broken("tiles", "no fit").into()));
     }
 
     #[test]

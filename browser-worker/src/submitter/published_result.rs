@@ -195,7 +195,7 @@ pub(super) async fn check_on_ledger(
     index: Option<u64>,
 ) -> Result<(), PageError> {
     let words = "an entry that this depends on is not on the ledger yet";
-    let index = index.ok_or_else(|| PageError::new(ErrorCode::NotFound, words))?;
+    let index = index.ok_or_else(|| PageError::new(ErrorCode::Unavailable, words))?;
     let checking = async {
         let (head, under) = newest_with(&Routes, index).await?;
         pinned.policies(Some(head.to_string())).await?;

@@ -69,10 +69,21 @@ impl From<CollectError> for ResultError {
 impl From<LedgerError> for ResultError {
     fn from(error: LedgerError) -> Self {
         match error {
-            LedgerError::Client(error) => error.into(),
+            LedgerError::Client(error) => match PageError::from(error) {
+                // The server itself answers, but too few of its storage nodes do.
+                error if error.code == ErrorCode::Busy => unavailable(error.detail),
+                error => error.into(),
+            },
+            LedgerError::NoLedger { .. } | LedgerError::NotFound(_) => {
+                unavailable(error.to_string())
+            }
             error => Self::Broken(Fault::read(&error.to_string())),
         }
     }
+}
+
+fn unavailable(detail: String) -> ResultError {
+    ResultError::Page(PageError::new(ErrorCode::Unavailable, detail))
 }
 
 /// For the submitter's client, which asks the page about heads of the ledger.

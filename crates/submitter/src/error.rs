@@ -1,5 +1,9 @@
 //! Errors between this program and a coordinator. Their messages say what to do.
 
+mod missing_evidence;
+
+pub use missing_evidence::MissingEvidence;
+
 use http::StatusCode;
 use shared::api::problem::{Problem, ProblemCode};
 use shared::guest::files::FilesError;
@@ -58,6 +62,9 @@ pub enum ClientError {
     /// Tokens are not sent over plain http to other machines.
     #[error("a token is not sent to {url} over plain http; use https")]
     PlainToken { url: String },
+    /// A check can neither pass nor fail.
+    #[error(transparent)]
+    Missing(#[from] MissingEvidence),
     /// A blob does not have the requested hash.
     #[error("rule blob_hash: the coordinator gave other bytes than those with SHA-256 {sha256}")]
     WrongBytes { sha256: Digest },
@@ -142,6 +149,7 @@ impl ClientError {
     pub fn is_temporary(&self) -> bool {
         match self {
             Self::Unreachable { .. } => true,
+            Self::Missing(evidence) => evidence.is_temporary(),
             Self::Browser(error) => error.is_temporary(),
             Self::Refused(problem) if problem.code == ProblemCode::Unknown => self.is_unavailable(),
             Self::Refused(problem) => matches!(
@@ -184,6 +192,7 @@ impl From<&ClientError> for PageError {
                 let detail = format!("chain_id {} instead of {}", other.found, other.known);
                 return Self::new(ErrorCode::OtherLedger, detail);
             }
+            ClientError::Missing(_) => ErrorCode::Unavailable,
             ClientError::Rules(_) => ErrorCode::Rules,
             _ => ErrorCode::Refused,
         };

@@ -6,10 +6,11 @@ mod tests;
 
 use crate::client::Client;
 use crate::collection::{Collection, EntryChecklist, Host, Place};
+use crate::error::MissingEvidence;
 use crate::following::section_len;
 use crate::log::error::LedgerError;
 use crate::log::reader::{self, LogReader};
-use crate::log::{LogPaths, job_bundle};
+use crate::log::{LogPaths, blocks, job_bundle};
 use crate::transport::Transport;
 use bytes::Bytes;
 use shared::api::problem::ProblemCode;
@@ -115,7 +116,7 @@ impl JobProof {
 
     /// Finds the entries of these tasks, or of all, and those that no bundle contains. Returns
     /// `None` if the newest checkpoint is too old: try again a little later. The storage node that
-    /// answered may be behind, but not for longer than two minutes.
+    /// answered may be behind. After two minutes, that is an error.
     pub(crate) async fn find<T: Transport, L: PinnedLog, H: Host>(
         &mut self,
         client: &Client<T>,
@@ -133,12 +134,14 @@ impl JobProof {
             }
             // No certified checkpoint covers the job yet.
             Err(LedgerError::Client(error)) if error.code() == Some(ProblemCode::NotFound) => {
-                return match self.note_behind(now) {
-                    Ok(()) => Ok(None),
-                    // The server has not said that anything is stored.
-                    Err(_) if collection.used().is_empty() => Err(error.into()),
-                    Err(behind) => Err(behind),
-                };
+                self.note_behind(now)?;
+                return Ok(None);
+            }
+            // A storage node that is behind may not know the pinned policy yet.
+            Err(error) if job_bundle::is_unknown_policy(&error) => {
+                let (_, newest) = reader::newest(log.paths()).await?;
+                blocks::check_not_behind(log.paths(), newest.size).await?;
+                return Err(error);
             }
             Err(error) => return Err(error),
         };
@@ -153,6 +156,8 @@ impl JobProof {
             self.note_behind(now)?;
             return Ok(None);
         }
+        let repeated = verified.repeated_outcomes();
+        collection.used_mut().repeated.extend(repeated);
         collection.used_mut().set_found(tasks.unwrap_or(&ALL_TASKS));
         self.behind_since = None;
         Ok(Some(proven))
@@ -193,8 +198,8 @@ impl JobProof {
         if now.saturating_sub(since) < TIMEOUT {
             return Ok(());
         }
-        let words = "the newest checkpoint does not cover what the server says is stored";
-        Err(LedgerError::broken("inclusion", words))
+        let what = "the result";
+        Err(MissingEvidence::NotCovered { what }.into())
     }
 }
 

@@ -14,11 +14,12 @@ mod tests;
 pub mod whole;
 
 use crate::call::{Call, Caller};
-use crate::error::ClientError;
+use crate::error::{ClientError, MissingEvidence};
 use crate::request_sender::RequestSender;
 use crate::transport::Transport;
 use bytes::Bytes;
 use error::LedgerError;
+use std::fmt::Display;
 use std::time::Duration;
 
 /// How often a server that is behind is asked again.
@@ -47,11 +48,18 @@ pub trait LogPaths {
 
     fn wait(&self, time: Duration) -> impl Future<Output = ()>;
 
+    /// The error for a `part` that the ledger is known to have, and this source has not.
+    fn lacks(&self, part: impl Display) -> LedgerError {
+        let at = self.name();
+        let part = part.to_string();
+        MissingEvidence::Part { at, part }.into()
+    }
+
     /// Like [`read`](Self::read), for paths that every ledger has.
     fn expect(&self, path: &str, max: u64) -> impl Future<Output = Result<Bytes, LedgerError>> {
         async move {
             let found = self.read(path, max).await?;
-            found.ok_or_else(|| LedgerError::Missing {
+            found.ok_or_else(|| LedgerError::NoLedger {
                 at: self.name(),
                 path: path.to_owned(),
             })

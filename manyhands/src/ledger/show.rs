@@ -17,6 +17,7 @@ use std::str::FromStr;
 use submitter::ledger::error::LedgerError;
 use submitter::ledger::finding::{Block, block_at_height, find, newest_block, proven_entry};
 use submitter::ledger::reader::{self, LogReader};
+use submitter::log::blocks;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands ledger show\n  \
@@ -66,11 +67,15 @@ impl FromStr for What {
 impl ShowArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
         let source = self.place.source(console)?;
-        let (note, _) = reader::newest(&source).await?;
+        let (note, checkpoint) = reader::newest(&source).await?;
         let (_, policy) = reader::policy_text(&source).await?;
-        let certified = policy
-            .certify(&note)
-            .map_err(|error| LedgerError::broken("certificate", error))?;
+        let certified = match policy.certify(&note) {
+            Ok(certified) => certified,
+            Err(error) => {
+                blocks::check_not_behind(&source, checkpoint.size).await?;
+                return Err(LedgerError::broken("certificate", error).into());
+            }
+        };
         self.place.compare(&source, &note).await?;
         let chain = ChainId::of_origin(policy.origin());
         let mut reader = LogReader::new(&source, certified.checkpoint.size);

@@ -7,7 +7,9 @@ use super::dates::DateWarnings;
 use super::folder::{JobVersion, Record, ResultsFolder};
 use crate::console::Console;
 use crate::coordinator_args::Session;
-use crate::failure::{BadResults, Exit, exit_of, in_words, usage, with_exit};
+use crate::failure::{
+    BadResults, Exit, exit_of, in_words, is_outage, request_error, usage, with_exit,
+};
 use crate::job::reading::CheckArgs;
 use crate::job::{batch, verdict};
 use crate::print::line;
@@ -37,6 +39,8 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
 const RETRY_TIME: Duration = Duration::from_mins(10);
 /// Time between two looks at the project. No event says that an old result has turned out wrong.
 const PAUSE: Duration = Duration::from_secs(30);
+/// The same after an outage.
+const OUTAGE_PAUSE: Duration = Duration::from_secs(10);
 /// The file of a batch that has its summary.
 const SUMMARY: &str = "batch.json";
 
@@ -75,7 +79,8 @@ struct Follower<'a> {
     dates: DateWarnings,
     /// Messages that were printed, so that later looks do not repeat them.
     said: BTreeSet<String>,
-    /// Batches that could not be read or delivered. They are tried again once they have changed.
+    /// Batches that could not be read or delivered, although there was no outage. They are tried
+    /// again once they have changed.
     given_up: BTreeMap<JobId, Vec<JobVersion>>,
 }
 
@@ -108,8 +113,12 @@ impl FollowArgs {
         follower.tell_of_other_owners(&session).await?;
         loop {
             let looked = Box::pin(follower.look(&session)).await;
+            let has_outage = match &looked {
+                Ok(problems) => problems.iter().any(is_outage),
+                Err(error) => is_outage(error),
+            };
             let problems = match looked {
-                Err(error) if !self.once && is_temporary(&error) => {
+                Err(error) if !self.once && has_outage => {
                     console.say(&format!("{} (trying again)", in_words(&error)));
                     Vec::new()
                 }
@@ -119,9 +128,14 @@ impl FollowArgs {
                 return gravest(problems, console);
             }
             for problem in &problems {
-                follower.say_once(&session, format!("Warning: {}", in_words(problem)));
+                let again = if is_outage(problem) {
+                    " (trying again)"
+                } else {
+                    ""
+                };
+                follower.say_once(&session, format!("Warning: {}{again}", in_words(problem)));
             }
-            tokio::time::sleep(PAUSE).await;
+            tokio::time::sleep(if has_outage { OUTAGE_PAUSE } else { PAUSE }).await;
         }
     }
 }
@@ -163,7 +177,7 @@ impl Follower<'_> {
         let mut problems = Vec::new();
         for batch in batches(&jobs) {
             match Box::pin(self.update(session, &batch)).await {
-                Err(error) if is_temporary(&error) => return Err(error),
+                Err(error) if stops_all_batches(&error) => return Err(error),
                 Err(error) => problems.push(error),
                 Ok(()) => {}
             }
@@ -214,7 +228,7 @@ impl Follower<'_> {
         match &done {
             // The next look gets the server's verdict.
             Err(error) if error.is::<BadResults>() => self.withdraw(session, batch)?,
-            Err(error) if !is_temporary(error) => drop(self.given_up.insert(id, batch.versions())),
+            Err(error) if !is_outage(error) => drop(self.given_up.insert(id, batch.versions())),
             _ => {}
         }
         done
@@ -311,9 +325,10 @@ fn refusal(job: JobId, verdict: &Verdict) -> anyhow::Error {
     BadResults::of(verdict, Vec::new(), format!("job {job}: {advice}")).into()
 }
 
-fn is_temporary(error: &anyhow::Error) -> bool {
-    let error = error.downcast_ref::<ClientError>();
-    error.is_some_and(ClientError::is_temporary)
+/// Whether no other batch can be read now either. Evidence may be missing for a single one.
+fn stops_all_batches(error: &anyhow::Error) -> bool {
+    request_error(error)
+        .is_some_and(|error| error.is_temporary() && !matches!(error, ClientError::Missing(_)))
 }
 
 /// Fails with the first wrong result, or else with the first problem. Prints the others.

@@ -8,7 +8,7 @@ use super::name;
 use super::on_ledger::chunks_of;
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
-use crate::failure::{BadResults, Exit, usage, with_exit};
+use crate::failure::{BadResults, Exit, is_outage, usage, with_exit};
 use crate::print::{line, size, time};
 use anyhow::Result;
 use clap::Args;
@@ -45,6 +45,8 @@ const LONGEST_PAUSE: Duration = Duration::from_hours(1);
 const COMPUTED_PAUSE: Duration = Duration::from_mins(1);
 /// Look this often while the source is taken down: it has no events then.
 const GONE_PAUSE: Duration = Duration::from_mins(1);
+/// Time until the next look after an outage. No event says that it has ended.
+const OUTAGE_PAUSE: Duration = Duration::from_secs(10);
 
 #[derive(Debug, Args)]
 pub(crate) struct FollowArgs {
@@ -117,11 +119,14 @@ impl FollowArgs {
                 }
                 return Ok(());
             }
+            let has_outage = looked.as_ref().is_err_and(is_outage);
             if let Err(error) = looked {
                 mirror.go_on_after(error)?;
             }
             // The first answer says that the stream is open. Nothing that comes later is missed.
-            let pause = if mirror.is_computed {
+            let pause = if has_outage {
+                OUTAGE_PAUSE
+            } else if mirror.is_computed {
                 COMPUTED_PAUSE
             } else {
                 LONGEST_PAUSE
@@ -201,10 +206,7 @@ impl SourceMirror<'_> {
         if error.is::<BadResults>() {
             return Ok(());
         }
-        let is_temporary = error
-            .downcast_ref::<ClientError>()
-            .is_some_and(ClientError::is_temporary);
-        if !is_temporary {
+        if !is_outage(&error) {
             return Err(error);
         }
         self.say(&format!("{error} (trying again)"));

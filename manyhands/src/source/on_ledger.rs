@@ -7,10 +7,10 @@ use anyhow::Result;
 use platform::clock::Clock;
 use shared::api::sources::VersionView;
 use shared::job::leaf::Leaf;
-use submitter::ledger::error::LedgerError;
+use submitter::error::ClientError;
 use submitter::ledger::pinning::pinned;
 use submitter::ledger::source::LogSource;
-use submitter::log::entry_check::check_entry;
+use submitter::log::entry_check::{NOT_COVERED, check_entry};
 
 /// The chunks of a version, for its readers.
 pub(super) async fn chunks_of(session: &Session, view: &VersionView) -> Result<Vec<Leaf>> {
@@ -27,22 +27,12 @@ pub(crate) async fn check_on_ledger(
     entry: &[u8],
     index: Option<u64>,
 ) -> Result<()> {
-    match find(session, entry, index).await {
-        Ok(()) => Ok(()),
-        // Returned as a client error, so that callers can see whether it is temporary.
-        Err(LedgerError::Client(error)) => Err(error.into()),
-        Err(error) => Err(error.into()),
-    }
-}
-
-async fn find(session: &Session, entry: &[u8], index: Option<u64>) -> Result<(), LedgerError> {
-    let words = "the coordinator gives data that is not on the ledger";
-    let index = index.ok_or_else(|| LedgerError::broken("inclusion", words))?;
+    let index = index.ok_or(ClientError::from(NOT_COVERED))?;
     let (client, known) = (&session.client, &session.known);
     let source = LogSource::of_client(client)?;
     // Pins the ledger at the first visit, and keeps evidence if the log was rewritten.
     let pinned = pinned(&source, known, client.chain()).await?;
     let kept = known.ledger(client.chain())?;
     let found = check_entry(&source, kept, (entry, index), Clock::System.now()).await?;
-    Box::pin(pinned.remember(&source, known, &found)).await
+    Ok(Box::pin(pinned.remember(&source, known, &found)).await?)
 }

@@ -31,6 +31,8 @@ pub enum ErrorCode {
     Unreachable,
     /// The coordinator is busy. Try again later.
     Busy,
+    /// What a check needs from the ledger cannot be read now. Nothing speaks against the result.
+    Unavailable,
     /// It does not exist, or it belongs to another key.
     NotFound,
     /// The outputs of the job were deleted.
@@ -141,6 +143,9 @@ impl PageError {
 
     /// Whether the same request may succeed a little later.
     pub const fn is_temporary(&self) -> bool {
-        matches!(self.code, ErrorCode::Unreachable | ErrorCode::Busy)
+        matches!(
+            self.code,
+            ErrorCode::Unreachable | ErrorCode::Busy | ErrorCode::Unavailable
+        )
     }
 }

@@ -114,6 +114,13 @@ fn a_missing_output_or_another_job_than_asked_for_is_found_out() {
         .ended(7);
     assert!(ran.stderr.contains("rule job_id"), "{}", ran.stderr);
     fs::remove_file(directory.join("outputs/0")).unwrap();
+    let ran = user.run(&["job", "results", "--from", "exported"]).ended(6);
+    assert!(
+        ran.stderr.contains("the export is incomplete"),
+        "{}",
+        ran.stderr
+    );
+    fs::write(directory.join("outputs/0"), "").unwrap();
     let ran = user.run(&["job", "results", "--from", "exported"]).ended(7);
     assert!(ran.stderr.contains("rule output_length"), "{}", ran.stderr);
     let _ = user.run(&["job", "results", "--from", "nowhere"]).ended(1);

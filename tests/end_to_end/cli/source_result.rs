@@ -128,7 +128,7 @@ fn a_version_of_a_standing_job_counts_only_if_it_is_on_the_ledger() {
     };
     serve_chunks(&fake, &view, &chunks);
     for (claimed, code, words) in [
-        (None, 7, "not on the ledger"),
+        (None, 6, "not on the ledger"),
         (Some(index - 1), 7, "rule inclusion"),
         // The coordinator of the test has no programs.
         (Some(index), 3, "was withdrawn"),

@@ -43,11 +43,6 @@ fn every_file_of_a_tampered_ledger_is_noticed() {
             std::fs::write(&file, bytes).unwrap();
         })
     };
-    let removed = |what, path: &'static str, rules| {
-        tampered(what, rules, &|folder| {
-            std::fs::remove_file(folder.join(path)).unwrap();
-        })
-    };
     let all = [
         flipped("checkpoint", 30, &["certificate", "checkpoint"]),
         flipped(
@@ -61,10 +56,21 @@ fn every_file_of_a_tampered_ledger_is_noticed() {
             &["body_root", "canonical", "signature"],
         ),
         flipped("certificates/3", 40, &["certificate", "checkpoint"]),
-        removed("no certificate", "certificates/3", &["certificate"]),
-        removed("no entries", "tile/entries/000", &["tiles"]),
     ];
     both_refuse(&user, None, &all);
+}
+
+#[test]
+fn a_copy_that_lacks_a_file_is_neither_verified_nor_accused() {
+    let user = CommandLine::default();
+    for (name, lacking) in [("a", "certificates/3"), ("b", "tile/entries/000")] {
+        let folder = user.home().join(name);
+        write(&book(), &folder);
+        std::fs::remove_file(folder.join(lacking)).unwrap();
+        let said = user.run(&["ledger", "verify", "--folder", name]).ended(6);
+        let words = format!("does not have {lacking}");
+        assert!(said.stderr.contains(&words), "{}", said.stderr);
+    }
 }
 
 #[test]

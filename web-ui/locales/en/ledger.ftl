@@ -4,6 +4,7 @@ ledger-heading = Ledger
 ledger-lead = A public record of jobs, results and programs that nobody can change unnoticed. Everything marked as checked was checked by your browser, not by the server.
 ledger-loading = Reading and checking the ledger…
 ledger-unreachable = The ledger cannot be read now. This page keeps trying.
+ledger-unavailable-for-job = The ledger cannot be read now, so the results cannot be checked yet. This does not mean that they are wrong.
 ledger-not-found = This is not in the ledger, or not yet.
 ledger-number = { $number }
 ledger-entry = Entry { $index }

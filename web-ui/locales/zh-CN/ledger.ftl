@@ -4,6 +4,7 @@ ledger-heading = 账本
 ledger-lead = 作业、结果和程序都在这份公开记录里，任何人都无法悄悄更改。此处所说的“已检查”都由您的浏览器检查，而不是由服务器检查。
 ledger-loading = 正在读取并检查账本…
 ledger-unreachable = 目前无法读取账本。本页会继续重试。
+ledger-unavailable-for-job = 目前无法读取账本，因此暂时无法核对结果。这并不表示结果有误。
 ledger-not-found = 账本中没有该项，或者还没有。
 ledger-number = { $number }
 ledger-entry = 条目 { $index }

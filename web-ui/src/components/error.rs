@@ -12,7 +12,7 @@ use yew::prelude::*;
 pub(crate) fn error_sentence(texts: &Texts, code: ErrorCode) -> String {
     match code {
         ErrorCode::Unreachable => texts.say("error-unreachable"),
-        ErrorCode::Busy => texts.say("error-busy"),
+        ErrorCode::Busy | ErrorCode::Unavailable => texts.say("error-busy"),
         ErrorCode::NotFound => texts.say("error-not-found"),
         ErrorCode::Expired {
             kept_until_ms: Some(until),

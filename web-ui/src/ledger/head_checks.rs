@@ -55,7 +55,7 @@ async fn check_head(
             unknown(ErrorCode::OtherLedger, detail)
         }
         Err(CheckError::NotFetched(NotFetched::Unreachable)) => {
-            unknown(ErrorCode::Unreachable, String::new())
+            unknown(ErrorCode::Unavailable, String::new())
         }
         Err(CheckError::NotFetched(NotFetched::NotFound)) => {
             let detail = "the ledger has no signed head yet";

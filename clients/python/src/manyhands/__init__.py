@@ -17,7 +17,13 @@ import sys
 from typing import TYPE_CHECKING, Any
 
 from ._aliases import Aliases as _Aliases
-from ._errors import CannotTravel, Error, RemoteError, VerificationFailed
+from ._errors import (
+    CannotTravel,
+    Error,
+    RemoteError,
+    ServerUnavailable,
+    VerificationFailed,
+)
 
 if TYPE_CHECKING:
     from ._executor import Executor
@@ -36,6 +42,7 @@ __all__ = [
     "Job",
     "Pool",
     "RemoteError",
+    "ServerUnavailable",
     "VerificationFailed",
     "local",
 ]

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import IO, Any
 
-from ._errors import Error, VerificationFailed
+from ._errors import Error, ServerUnavailable, VerificationFailed
 from ._forking import NO_FORK, keep_from_children
 
 # Waits until its input ends, and then gives the command in its arguments five seconds.
@@ -181,10 +181,10 @@ class Command:
         """Raises the error of a command that has ended, if it has failed."""
         if self.process.returncode != 0:
             error = self.error or {"kind": "", "message": "\n".join(self.messages)}
+            if error["kind"] == "unreachable":
+                raise ServerUnavailable(error["message"])
             if error["kind"] != "verification_failed":
-                refusal = Error(error["message"])
-                refusal._kind = error["kind"]
-                raise refusal
+                raise Error(error["message"])
             failure = VerificationFailed(error["message"])
             failure.tasks = tuple(error.get("tasks", ()))
             failure.verdict = error.get("verdict")

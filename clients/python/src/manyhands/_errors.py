@@ -4,10 +4,14 @@ from typing import Any
 
 
 class Error(Exception):
-    """A job was refused or has failed, or the server cannot be reached."""
+    """The base of this package's errors, such as a refused or failed job."""
 
-    # The `kind` of the command's error, if it has led to this one.
-    _kind = ""
+
+class ServerUnavailable(Error):
+    """The server cannot be reached, or cannot show now what a check needs.
+
+    Nothing speaks against the result. The job continues, and can be read again.
+    """
 
 
 class VerificationFailed(Error):

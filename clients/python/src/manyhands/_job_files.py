@@ -19,6 +19,7 @@ if TYPE_CHECKING:
 
 # The user's own modules may import this package.
 PACKAGE = """CannotTravel = Error = RemoteError = VerificationFailed = Exception
+ServerUnavailable = Exception
 Executor = Job = Pool = local = object
 def __getattr__(name):
     if name.startswith("_"):

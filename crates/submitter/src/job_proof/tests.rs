@@ -4,6 +4,8 @@ use super::*;
 use crate::collection::Publication;
 use crate::scripted::results::{certificate, collection, take};
 use crate::scripted::{Scripted, ScriptedAnswer, at_once};
+use shared::api::programs::ProgramView;
+use shared::ids::UnixMs;
 use shared::ledger::bundle::BundleParts;
 use shared::ledger::fixture::{ShownLedger, TestLedger, prog, prog_entry, quorum_policy};
 use std::cell::Cell;
@@ -85,6 +87,15 @@ fn broken_rule<T: std::fmt::Debug>(found: Result<T, LedgerError>) -> String {
     }
 }
 
+fn assert_not_covered<T: std::fmt::Debug>(found: Result<T, LedgerError>) {
+    let error = found.unwrap_err();
+    let evidence = error.missing_evidence();
+    assert!(
+        matches!(evidence, Some(MissingEvidence::NotCovered { .. })),
+        "{error}"
+    );
+}
+
 #[test]
 fn a_result_is_found_page_by_page_and_its_saved_bundle_has_all_of_it() {
     let book = finished([0; 3]);
@@ -155,7 +166,7 @@ fn entries_are_looked_up_again_while_the_storage_node_that_answers_is_behind() {
 }
 
 #[test]
-fn what_the_server_says_is_stored_must_come_under_a_checkpoint_within_two_minutes() {
+fn what_comes_under_no_checkpoint_within_two_minutes_is_missing_evidence() {
     let log = reader(&TestLedger::with_job());
     at_once(async {
         let missing = || ScriptedAnswer::refused(ProblemCode::NotFound);
@@ -165,16 +176,12 @@ fn what_the_server_says_is_stored_must_come_under_a_checkpoint_within_two_minute
         let first = proof.find(&client, &log, &mut collection, None).await;
         assert!(first.unwrap().is_none());
         client.transport().wait(TIMEOUT).await;
-        // The server has not said that anything is stored.
         let unknown = proof.find(&client, &log, &mut collection, None).await;
-        assert!(
-            matches!(unknown, Err(LedgerError::Client(_))),
-            "{unknown:?}"
-        );
+        assert_not_covered(unknown);
 
         take(&mut collection, &RESULTS).await;
         let found = find_all(&client, &log, &mut collection).await;
-        assert_eq!(broken_rule(found), "inclusion");
+        assert_not_covered(found);
         assert_eq!(
             client.transport().asked.borrow().len(),
             3,
@@ -187,9 +194,18 @@ fn what_the_server_says_is_stored_must_come_under_a_checkpoint_within_two_minute
 fn an_exit_code_counts_only_if_the_notes_that_list_it_have_a_publisher_on_the_ledger() {
     let book = finished([0, 10, 0]);
     let log = reader(&book);
-    let find = |index| {
+    // The index when the job was opened, and the server's answers when it is asked again.
+    let find = |index, later: &[Option<u64>]| {
         at_once(async {
-            let client = client([bundle(&book, &[0, 1]), bundle(&book, &[2])]).await;
+            let first_page = later
+                .iter()
+                .flat_map(|index| [bundle(&book, &[0, 1]), program(*index)]);
+            let mut answers: Vec<_> = first_page.collect();
+            if later.is_empty() {
+                answers.push(bundle(&book, &[0, 1]));
+            }
+            answers.push(bundle(&book, &[2]));
+            let client = client(answers).await;
             let mut collection = collection();
             collection.accept("10".parse().unwrap());
             collection.set_publication(Publication {
@@ -205,7 +221,31 @@ fn an_exit_code_counts_only_if_the_notes_that_list_it_have_a_publisher_on_the_le
             found.map(|_| collection.used().found_good())
         })
     };
-    assert_eq!(find(Some(2)).unwrap(), 3);
+    assert_eq!(find(Some(2), &[]).unwrap(), 3);
+    assert_eq!(find(None, &[None, None, Some(2)]).unwrap(), 3);
     // Another entry is there.
-    assert_eq!(broken_rule(find(Some(3))), "inclusion");
+    assert_eq!(broken_rule(find(Some(3), &[])), "inclusion");
+    assert_eq!(broken_rule(find(None, &[Some(3)])), "inclusion");
+}
+
+/// The program of the job, whose publication has this index.
+fn program(index: Option<u64>) -> ScriptedAnswer {
+    let prog = prog();
+    ScriptedAnswer::json(&ProgramView {
+        prog: prog_entry(&prog),
+        index,
+        name: prog.name,
+        version: prog.version,
+        publisher_key: prog.publisher_key,
+        original_sha256: prog.original_sha256,
+        module_sha256: prog.module_sha256,
+        module_bytes: 0,
+        manifest_sha256: prog.manifest_sha256,
+        rewriter: prog.rewriter,
+        manifest: Vec::new(),
+        created_at_ms: UnixMs(0),
+        withdrawn: None,
+        speed: None,
+        notes: None,
+    })
 }

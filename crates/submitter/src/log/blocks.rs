@@ -46,3 +46,16 @@ pub async fn at<S: LogPaths>(source: &S, height: u64) -> Result<BlockView, Ledge
 pub async fn entry<S: LogPaths>(source: &S, index: u64) -> Result<EntryView, LedgerError> {
     json(source, &format!("entries/{index}")).await
 }
+
+/// Fails if the source does not have the blocks of a checkpoint with `size` entries. A coordinator
+/// serves the newest checkpoint that it knows, and the rest from any storage node that answers.
+pub async fn check_not_behind<S: LogPaths>(source: &S, size: u64) -> Result<(), LedgerError> {
+    match newest(source).await {
+        Ok(Some(block)) if block.size < size => {
+            Err(source.lacks(format!("the blocks after block {}", block.height)))
+        }
+        Err(LedgerError::Client(error)) if error.is_temporary() => Err(error.into()),
+        // A plain copy of a ledger has no list of blocks.
+        Ok(_) | Err(_) => Ok(()),
+    }
+}

@@ -5,11 +5,17 @@ use super::LogPaths;
 use super::error::LedgerError;
 use super::head;
 use super::reader::{self, LogReader};
+use crate::error::MissingEvidence;
 use shared::crypto::merkle::leaf_hash;
 use shared::ids::UnixMs;
 use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::note::Note;
 use shared::ledger::log::pinned::PinnedLedger;
+
+/// The server gives no index for an entry, or one beyond the newest checkpoint.
+pub const NOT_COVERED: MissingEvidence = MissingEvidence::NotCovered {
+    what: "the data that the server gives",
+};
 
 /// Fails unless `entry` is the entry `index` of the ledger that its reader has `kept`, by the
 /// newest certified checkpoint. Waits a little if that is older than the entry. Returns the
@@ -50,6 +56,9 @@ pub async fn check_under<S: LogPaths>(
     under: &Checkpoint,
     (entry, index): (&[u8], u64),
 ) -> Result<(), LedgerError> {
+    if index >= under.size {
+        return Err(NOT_COVERED.into());
+    }
     let mut log = LogReader::new(source, under.size);
     log.check_inclusion(leaf_hash(entry), index, under.root)
         .await
@@ -76,9 +85,12 @@ mod tests {
         let (prog, job) = (prog_entry(&prog()), job_entry(&job()));
         assert_eq!(rule(&shown, &prog, 2), None);
         assert_eq!(rule(&shown, &job, 3), None);
-        for (entry, index) in [(&prog, 3), (&job, 2), (&job, 99)] {
+        for (entry, index) in [(&prog, 3), (&job, 2)] {
             assert_eq!(rule(&shown, entry, index).as_deref(), Some("inclusion"));
         }
+        let beyond = check_entry(&shown, None, (&job, 99), UnixMs(0));
+        let beyond = beyond.now_or_never().unwrap().unwrap_err();
+        assert_eq!(beyond.missing_evidence(), Some(&NOT_COVERED));
         let uncertified = ShownLedger {
             cosigners: vec![1],
             ..shown

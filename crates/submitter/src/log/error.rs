@@ -1,6 +1,6 @@
 //! Errors from reading and verifying a ledger.
 
-use crate::error::ClientError;
+use crate::error::{ClientError, MissingEvidence};
 #[cfg(not(target_family = "wasm"))]
 use platform::clock::in_words;
 use shared::ledger::bundle::BundleFault;
@@ -15,12 +15,12 @@ use std::path::PathBuf;
 
 #[derive(Debug, thiserror::Error)]
 pub enum LedgerError {
-    /// The server or a local file could not be read.
+    /// The server or a local file could not be read, or [lacks evidence](MissingEvidence).
     #[error(transparent)]
     Client(#[from] ClientError),
     /// A path that every ledger has is missing.
     #[error("{at} has no {path}: is it a ledger?")]
-    Missing {
+    NoLedger {
         /// The server or folder.
         at: String,
         path: String,
@@ -28,6 +28,7 @@ pub enum LedgerError {
     /// No block or entry has this number or hash.
     #[error("{0}")]
     NotFound(String),
+    /// What was read contradicts a signature, a hash or a rule.
     #[error("{words}")]
     Broken {
         rule: String,
@@ -64,19 +65,6 @@ pub enum LedgerError {
         /// The command line with which the user accepts the loss.
         accept_command: String,
     },
-    /// The server lacks entries that were seen before. Another server has them, so the ledger
-    /// itself is fine.
-    #[error(
-        "{at} is behind: it has {size} entries of this ledger, {kept} were seen before and extend them. Nothing is wrong with the ledger; ask again later, or another server"
-    )]
-    Behind {
-        /// The server.
-        at: String,
-        /// Entries that it has.
-        size: u64,
-        /// Entries that were seen before.
-        kept: u64,
-    },
 }
 
 /// Why a head of the ledger is not accepted.
@@ -103,6 +91,21 @@ impl LedgerError {
             words: format!("rule {rule}: {words}"),
         }
     }
+
+    pub const fn missing_evidence(&self) -> Option<&MissingEvidence> {
+        match self {
+            Self::Client(ClientError::Missing(evidence)) => Some(evidence),
+            _ => None,
+        }
+    }
+
+    /// Whether another server has shown that this one is only behind.
+    pub const fn is_behind(&self) -> bool {
+        matches!(
+            self.missing_evidence(),
+            Some(MissingEvidence::Behind { .. })
+        )
+    }
 }
 
 /// For callers that have nothing kept to compare with, or that need no evidence.
@@ -119,6 +122,12 @@ impl From<HeadError> for LedgerError {
             rule: rule.to_owned(),
             words,
         }
+    }
+}
+
+impl From<MissingEvidence> for LedgerError {
+    fn from(evidence: MissingEvidence) -> Self {
+        Self::Client(evidence.into())
     }
 }
 

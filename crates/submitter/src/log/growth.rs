@@ -10,6 +10,7 @@ use shared::ledger::log::policy_text::QuorumPolicy;
 use shared::ledger::verify::{
     CheckpointRelation, Contradiction, ContradictionKind, NewerCheckpoint, compare_checkpoints,
 };
+use std::collections::BTreeSet;
 
 /// Checks that the log has only grown from the checkpoint `old` to `new`. `policy` names the log's
 /// key, which must have signed what contradicts.
@@ -74,24 +75,38 @@ enum OtherServers {
     Extend,
     /// One has the kept checkpoint, and it does not extend the older one.
     Forked,
+    /// So many storage nodes are silent that they may be the quorum of the kept checkpoint.
+    Silent,
     /// None has the kept checkpoint.
     Unknown,
 }
 
+/// What it means that a server has fewer entries than were seen before.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Shortfall {
+    /// Another server has the missing entries.
+    Behind,
+    /// The storage nodes that may have them do not answer.
+    Unconfirmed,
+    Contradiction(ContradictionKind),
+}
+
 /// Decides what a rollback is. `others` are other servers of the ledger; a browser may ask none.
-/// `None` means that the server is only behind: another one has the missing entries, and the
-/// shorter checkpoint was not cosigned again since.
+/// If the shorter checkpoint was cosigned after the kept one, that alone proves the rollback.
 pub async fn judge_rollback<S: LogPaths>(
     others: impl IntoIterator<Item = S>,
     policy: &QuorumPolicy,
     lost: &Contradiction,
-) -> Result<Option<ContradictionKind>, LedgerError> {
+) -> Result<Shortfall, LedgerError> {
     let is_made_later = lost.is_made_later(policy);
     let is_made_later = is_made_later.map_err(|error| LedgerError::broken("certificate", error))?;
     Ok(match ask_other_servers(others, policy, lost).await? {
-        OtherServers::Extend if !is_made_later => None,
-        OtherServers::Forked => Some(ContradictionKind::Fork),
-        OtherServers::Extend | OtherServers::Unknown => Some(ContradictionKind::Rollback),
+        OtherServers::Extend if !is_made_later => Shortfall::Behind,
+        OtherServers::Silent if !is_made_later => Shortfall::Unconfirmed,
+        OtherServers::Forked => Shortfall::Contradiction(ContradictionKind::Fork),
+        OtherServers::Extend | OtherServers::Silent | OtherServers::Unknown => {
+            Shortfall::Contradiction(ContradictionKind::Rollback)
+        }
     })
 }
 
@@ -106,19 +121,34 @@ async fn ask_other_servers<S: LogPaths>(
         return Ok(OtherServers::Unknown);
     };
     let kept_size = size_of(&lost.kept)?;
+    let mut silent = BTreeSet::new();
     for other in others {
-        // Skip servers that do not answer or have fewer entries.
-        let size = match reader::newest(&other).await {
-            Ok((_, head)) if head.size >= kept_size => head.size,
-            _ => continue,
+        let compared = match reader::newest(&other).await {
+            Ok((_, head)) if head.size < kept_size => continue,
+            Ok((_, head)) => find_contradiction(&other, head.size, &growth).await,
+            Err(error) => Err(error),
         };
-        match find_contradiction(&other, size, &growth).await {
+        match compared {
             Ok(None) => return Ok(OtherServers::Extend),
             Ok(Some(_)) => return Ok(OtherServers::Forked),
+            Err(LedgerError::Client(error)) if error.is_temporary() => {
+                silent.insert(other.name());
+            }
             Err(_) => {}
         }
     }
-    Ok(OtherServers::Unknown)
+
+    // Other addresses do not count: the ledger may have left them long ago.
+    let urls = policy
+        .witnesses()
+        .iter()
+        .filter_map(|node| node.url.as_ref());
+    let silent_nodes = urls.filter(|url| silent.contains(url.trim_end_matches('/')));
+    Ok(if silent_nodes.count() >= policy.threshold() {
+        OtherServers::Silent
+    } else {
+        OtherServers::Unknown
+    })
 }
 
 pub(crate) fn size_of(note: &Note) -> Result<u64, LedgerError> {

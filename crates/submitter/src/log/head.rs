@@ -113,7 +113,14 @@ pub async fn accept<S: LogPaths>(
     if let Some((old, _)) = &before {
         check_growth(source, &policy, old, found).await?;
     }
-    let certified = policy.certify(found).map_err(HeadError::Uncertified)?;
+    let certified = match policy.certify(found) {
+        Ok(certified) => certified,
+        Err(error) => {
+            // A storage node that is behind does not know the newest policy.
+            blocks::check_not_behind(source, checkpoint.size).await?;
+            return Err(HeadError::Uncertified(error));
+        }
+    };
     let has_grown = before.is_none_or(|(_, old)| old.size < checkpoint.size);
     let epoch = if has_grown {
         newest_epoch(source, policy.log()).await?

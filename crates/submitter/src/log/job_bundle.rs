@@ -9,6 +9,8 @@ use shared::ids::{Digest, JobId};
 use shared::ledger::bundle::ProofBundle;
 use std::ops::Range;
 
+const UNKNOWN_POLICY: &str = "policy_pinned";
+
 /// Downloads the proof bundle of a job, or of some of its tasks, of at most `max` bytes. `policy`
 /// is the hash of the pinned policy's text. With `min_size`, an older checkpoint will do if it has
 /// so many entries.
@@ -23,9 +25,14 @@ pub async fn download<T: Transport>(
     let downloaded = client.proof(job, policy, tasks, min_size, max).await;
     downloaded.map_err(|error| match error.code() {
         // Only the policy can be wrong in this request. The rest is made here.
-        Some(ProblemCode::InvalidRequest) => LedgerError::broken("policy_pinned", error),
+        Some(ProblemCode::InvalidRequest) => LedgerError::broken(UNKNOWN_POLICY, error),
         _ => error.into(),
     })
+}
+
+/// Whether the server, or its bundle, does not know the pinned policy.
+pub(crate) fn is_unknown_policy(error: &LedgerError) -> bool {
+    matches!(error, LedgerError::Broken { rule, .. } if rule == UNKNOWN_POLICY)
 }
 
 /// Reads a bundle, which must be that of `job`.

@@ -31,6 +31,19 @@ pub async fn follow<S: LogPaths>(
     kept: &mut PinnedLedger,
     size: u64,
 ) -> Result<(), LedgerError> {
+    match add_policies(source, kept, size).await {
+        // The source itself has named every block and entry that is asked for.
+        Err(LedgerError::NoLedger { path, .. }) => Err(source.lacks(path)),
+        Err(LedgerError::NotFound(_)) => Err(source.lacks("all of its blocks")),
+        added => added,
+    }
+}
+
+async fn add_policies<S: LogPaths>(
+    source: &S,
+    kept: &mut PinnedLedger,
+    size: u64,
+) -> Result<(), LedgerError> {
     for _ in 0..MAX_CHANGES {
         let Some(newest) = blocks::newest(source).await? else {
             return Ok(());

@@ -58,12 +58,7 @@ pub async fn find_certificate<S: LogPaths>(
 /// Like [`find_certificate`], for a block that is known to have a new Policy.
 pub async fn certificate<S: LogPaths>(source: &S, height: u64) -> Result<Note, LedgerError> {
     let found = find_certificate(source, height).await?;
-    found.ok_or_else(|| {
-        let path = format!("certificates/{height}");
-        let words =
-            format!("block {height} has a new Policy, and there is no {path} that certifies it");
-        LedgerError::broken("certificate", words)
-    })
+    found.ok_or_else(|| source.lacks(format!("certificates/{height}")))
 }
 
 fn note(bytes: &[u8]) -> Result<Note, LedgerError> {
@@ -106,7 +101,7 @@ impl<'a, S: LogPaths> LogReader<'a, S> {
             let entries = entries.into_iter().take(usize::from(width));
             return Ok(entries.map(<[u8]>::to_vec).collect());
         }
-        Err(missing(&partial))
+        Err(self.source.lacks(partial))
     }
 
     pub async fn entry(&self, index: u64) -> Result<Vec<u8>, LedgerError> {
@@ -210,10 +205,6 @@ impl<'a, S: LogPaths> LogReader<'a, S> {
                 return Ok(());
             }
         }
-        Err(missing(&partial))
+        Err(self.source.lacks(partial))
     }
-}
-
-fn missing(path: &TilePath) -> LedgerError {
-    LedgerError::broken("tiles", format!("there is no {path}"))
 }

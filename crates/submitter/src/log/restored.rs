@@ -65,11 +65,14 @@ pub async fn accept<S: LogPaths>(
 async fn notices<S: LogPaths>(source: &S) -> Result<Vec<Vec<u8>>, LedgerError> {
     let list = match source.read("restored", MAX_LIST_BYTES).await {
         Ok(Some(list)) => list,
+        Err(error) if error.is_temporary() => return Err(error.into()),
         Ok(None) | Err(ClientError::Refused(_)) => return Ok(Vec::new()),
         Err(error) => return Err(error.into()),
     };
-    let list: RestoredList = serde_json::from_slice(&list).map_err(|error| {
-        LedgerError::broken("restored", format!("the list of notices: {error}"))
-    })?;
+    let list: RestoredList =
+        serde_json::from_slice(&list).map_err(|error| ClientError::NotUnderstood {
+            url: source.name(),
+            reason: format!("the list of notices: {error}"),
+        })?;
     Ok(list.notices.into_iter().map(|one| one.notice).collect())
 }

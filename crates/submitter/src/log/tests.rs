@@ -1,7 +1,9 @@
 //! What a client accepts and keeps of a ledger, from the first visit on.
 
+mod outages;
+
 use super::error::{HeadError, LedgerError};
-use super::growth::{check_same_log, judge_rollback};
+use super::growth::{Shortfall, check_same_log, judge_rollback};
 use super::head::{accept_newest, compare, newest};
 use super::{CatchUp, LogPaths, restored};
 use crate::error::ClientError;
@@ -299,8 +301,10 @@ fn a_notice_that_is_older_than_the_kept_head_excuses_no_loss() {
     assert_eq!(explained(&kept, &rewritten), None);
 }
 
+const ROLLBACK: Shortfall = Shortfall::Contradiction(ContradictionKind::Rollback);
+
 /// What a rollback is for a client that can ask these other servers.
-fn judged(others: &[&ShownLedger], lost: &Contradiction) -> Option<ContradictionKind> {
+fn judged(others: &[&ShownLedger], lost: &Contradiction) -> Shortfall {
     let others = others.iter().map(|other| (*other).clone());
     at_once(judge_rollback(others, &quorum_policy(), lost)).unwrap()
 }
@@ -310,21 +314,28 @@ fn a_server_is_only_behind_if_another_one_has_the_rest_and_nobody_has_cosigned_s
     let (whole, short) = (ledger(&[1, 2, 3]), ledger(&[1, 2]));
     let kept = visit(None, &whole).unwrap();
     let lost = contradiction(&kept, &short);
-    assert_eq!(judged(&[&short, &whole], &lost), None);
-    assert_eq!(judged(&[&short], &lost), Some(ContradictionKind::Rollback));
-    assert_eq!(judged(&[], &lost), Some(ContradictionKind::Rollback));
+    assert_eq!(judged(&[&short, &whole], &lost), Shortfall::Behind);
+    assert_eq!(judged(&[&short], &lost), ROLLBACK);
+    assert_eq!(judged(&[], &lost), ROLLBACK);
     let forked = contradiction(&kept, &ledger(&[4]));
-    assert_eq!(judged(&[&whole], &forked), Some(ContradictionKind::Fork));
+    assert_eq!(
+        judged(&[&whole], &forked),
+        Shortfall::Contradiction(ContradictionKind::Fork)
+    );
 
+    assert_eq!(judged(&[&whole], &cosigned_later(&short, lost)), ROLLBACK);
+}
+
+/// The loss, if storage nodes have cosigned the `short` ledger after the kept one.
+fn cosigned_later(short: &ShownLedger, lost: Contradiction) -> Contradiction {
     let mut later = short.book.cosigned(short.book.size(), &[]);
     for number in [1, 3] {
         let name = format!("{ORIGIN}/s{number}");
         let line = cosign(&name, &cosign_key(number), later.text(), u32::MAX.into());
         later.push(line.unwrap());
     }
-    let cut = Contradiction {
+    Contradiction {
         found: later,
         ..lost
-    };
-    assert_eq!(judged(&[&whole], &cut), Some(ContradictionKind::Rollback));
+    }
 }

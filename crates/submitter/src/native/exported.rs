@@ -7,11 +7,11 @@
 //! was known against the result, if anything was; it can only make the verdict worse.
 
 use crate::collection::{CollectError, Received, Recorder};
-use crate::error::ClientError;
+use crate::error::{ClientError, MissingEvidence};
 use crate::guest_reducer::SpooledCollection;
 use crate::job_files::FilesSource;
 use crate::policy::check_policy;
-use crate::program_of::{JobNotes, JobProgram};
+use crate::program_of::{JobNotes, JobProgram, common_of};
 use crate::reader::{LoadedJob, Machine, Outputs, Reader, SavedFindings, Setup};
 use crate::spool::Spool;
 use bytes::Bytes;
@@ -19,10 +19,13 @@ use futures_util::TryStreamExt as _;
 use serde::{Deserialize, Serialize};
 use shared::api::jobs::TaskResult;
 use shared::api::programs::ProgramView;
+use shared::crypto::codec::Canonical as _;
+use shared::guest::exit_codes::SuccessCodes;
 use shared::guest::files::FileList;
 use shared::ids::{ChainId, Digest, JobId};
 use shared::job::{Job, PolicyProgram};
-use shared::submitter::verified_job::VerifiedJob;
+use shared::submitter::verified_job::{VerifiedJob, must_fetch_output};
+use shared::vote::cert::Cert;
 use std::collections::BTreeSet;
 use std::fs;
 use std::io;
@@ -287,9 +290,12 @@ impl Exported {
     }
 
     fn read(&self, name: impl AsRef<Path>) -> Result<Bytes, ClientError> {
-        let path = self.directory.join(name);
-        let bytes = fs::read(&path).map_err(|error| ClientError::file(path, error))?;
-        Ok(bytes.into())
+        let missing = || self.missing(&name);
+        self.read_if_there(&name)?.ok_or_else(missing)
+    }
+
+    fn missing(&self, name: impl AsRef<Path>) -> ClientError {
+        MissingEvidence::ExportFile(self.directory.join(name)).into()
     }
 
     fn read_if_there(&self, name: impl AsRef<Path>) -> Result<Option<Bytes>, ClientError> {
@@ -351,10 +357,11 @@ impl Exported {
 
     /// Reads the job's program and checks it against the hashes in the job.
     pub fn program(&self, job: &Job) -> Result<JobProgram, ClientError> {
+        let has_common = !common_of(job).is_none();
         let program = JobProgram {
             manifest: self.read("manifest.json")?,
             module: self.read("module.wasm")?,
-            common: self.read_if_there("common.bin")?,
+            common: has_common.then(|| self.read("common.bin")).transpose()?,
             notes: self.notes()?,
         };
         program.check(job)?;
@@ -418,7 +425,7 @@ impl Exported {
             let end = first.saturating_add(BATCH).min(task_count);
             let mut batch = Vec::new();
             for task in first..end {
-                batch.extend(self.task(&place, task)?);
+                batch.extend(self.task(&place, task, collection.success())?);
             }
             collection.take(job.id(), batch).await?;
             first = end;
@@ -426,7 +433,12 @@ impl Exported {
         Ok(())
     }
 
-    fn task(&self, place: &Path, task: u32) -> Result<Option<Received>, CollectError> {
+    fn task(
+        &self,
+        place: &Path,
+        task: u32,
+        success: &SuccessCodes,
+    ) -> Result<Option<Received>, CollectError> {
         let cert = self.read_if_there(place.join(entry_name(task, false)))?;
         let (failed, entry) = match cert {
             Some(cert) => (false, Some(cert)),
@@ -436,7 +448,14 @@ impl Exported {
             ),
         };
         let Some(entry) = entry else { return Ok(None) };
-        let output = self.read_if_there(place.join(format!("outputs/{task}")))?;
+
+        let output_name = place.join(format!("outputs/{task}"));
+        let output = self.read_if_there(&output_name)?;
+        let is_needed = |(_, cert)| must_fetch_output(&cert, success);
+        if output.is_none() && Cert::decode(&entry).is_ok_and(is_needed) {
+            return Err(self.missing(output_name).into());
+        }
+
         let result = TaskResult {
             task,
             entry: entry.to_vec(),

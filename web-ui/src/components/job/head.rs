@@ -11,7 +11,7 @@ use crate::shell::link::PageLink;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use page_protocol::requests::job::RetryNow;
-use page_protocol::submit::ResultState;
+use page_protocol::submit::{ErrorCode, ResultState};
 use shared::api::jobs::{Headline, JobReason};
 use yew::prelude::*;
 
@@ -44,7 +44,7 @@ pub(crate) fn Head(HeadProps { job, address }: &HeadProps) -> Html {
         <div class="row job-head">
             if let Some((code, again_at, at)) = stale {
                 <div role="alert" class="notice ends">
-                    <p>{ error_sentence(&texts, code) }{ " " }
+                    <p>{ trouble_sentence(&texts, code) }{ " " }
                         { texts.say_with("job-stale", [("at", texts.time(at).into()), ("seconds", browser::seconds_until(again_at).into())]) }</p>
                     <button type="button" onclick={retry}>{ texts.say("job-retry") }</button>
                 </div>
@@ -65,6 +65,14 @@ pub(crate) fn Head(HeadProps { job, address }: &HeadProps) -> Html {
             }
             <p class="unseen" role="status">{ announced(&texts, job) }</p>
         </div>
+    }
+}
+
+/// Why a job's page is out of date.
+pub(crate) fn trouble_sentence(texts: &Texts, code: ErrorCode) -> String {
+    match code {
+        ErrorCode::Unavailable => texts.say("ledger-unavailable-for-job"),
+        code => error_sentence(texts, code),
     }
 }
 

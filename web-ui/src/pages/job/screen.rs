@@ -2,7 +2,7 @@
 //! join.
 
 use crate::browser;
-use crate::components::error::error_sentence;
+use crate::components::job::head::trouble_sentence;
 use crate::components::job::helpers::helpers_sentence;
 use crate::components::job::invitation::nobody_can_join;
 use crate::components::job::known::{KnownJob, KnownJobProps};
@@ -58,7 +58,7 @@ pub(super) fn Screen(props: &ScreenProps) -> Html {
                 }
                 // Nobody at the projector would notice that the picture stands still.
                 if let Some(code) = props.error {
-                    <p role="alert" id="screen-trouble">{ error_sentence(&texts, code) }</p>
+                    <p role="alert" id="screen-trouble">{ trouble_sentence(&texts, code) }</p>
                 }
                 { time_line(&texts, job) }
                 <Names job={job.clone()} />

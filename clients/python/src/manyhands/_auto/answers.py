@@ -10,7 +10,7 @@ from typing import Any
 from .. import _hints, _job_files
 from .._batch import Batch, Settings
 from .._capture import own_modules
-from .._errors import Error, VerificationFailed
+from .._errors import Error, ServerUnavailable, VerificationFailed
 from .._guest.obstacles import CLOCK
 from .._job import Job
 from .._paths import Outputs
@@ -244,7 +244,7 @@ def cancel(job: Job) -> bool:
     try:
         job.cancel()
     except Error as error:
-        return error._kind != "unreachable"
+        return not isinstance(error, ServerUnavailable)
     return True
 
 

@@ -2,6 +2,7 @@
 //! checkpoint.
 
 use super::source::LogSource;
+use crate::error::ClientError;
 use crate::log::LogPaths as _;
 use crate::log::error::LedgerError;
 use crate::log::reader::LogReader;
@@ -131,8 +132,11 @@ pub async fn find(
     let Some(bytes) = source.read(&path, MAX_FOUND_BYTES).await? else {
         return Ok(Vec::new());
     };
-    let found: Found = serde_json::from_slice(&bytes)
-        .map_err(|error| LedgerError::broken("find", format!("{}: {error}", source.name())))?;
+    let found: Found =
+        serde_json::from_slice(&bytes).map_err(|error| ClientError::NotUnderstood {
+            url: source.name(),
+            reason: format!("{path}: {error}"),
+        })?;
     Ok(found.indexes.into_iter().take(MAX_FOUND).collect())
 }
 

@@ -4,13 +4,13 @@
 use super::known::KnownLedgers;
 use super::pinning::parse;
 use super::source::LogSource;
+use crate::error::MissingEvidence;
 use crate::log::LogPaths as _;
 use crate::log::error::{HeadError, LedgerError};
-use crate::log::growth::{check_growth, judge_rollback};
+use crate::log::growth::{Shortfall, check_growth, judge_rollback, size_of};
 use crate::log::restored;
 use platform::clock::Clock;
 use shared::ids::ChainId;
-use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::note::Note;
 use shared::ledger::log::pinned::PinnedLedger;
 use shared::ledger::log::policy_text::QuorumPolicy;
@@ -21,7 +21,7 @@ use std::path::PathBuf;
 /// Checks that the log extends the kept checkpoint. `policy` names the log's key. If the user
 /// accepts a loss that the operator declares, returns what is kept from now on.
 ///
-/// The error is [`LedgerError::Behind`] if another server of the ledger has the missing entries.
+/// The error is [`MissingEvidence`] if other servers of the ledger have the missing entries, or may.
 /// For a fork or rollback both checkpoints are saved. If an operator's notice explains it and the
 /// user has not accepted that, the error is [`LedgerError::Restored`].
 pub(super) async fn check(
@@ -38,20 +38,39 @@ pub(super) async fn check(
         Err(error) => return Err(error.into()),
     };
     let chain = ChainId::of_origin(policy.origin());
-    if contradiction.kind == ContradictionKind::Rollback {
+    let shortfall = if contradiction.kind == ContradictionKind::Rollback {
         let places = known.places_of(chain)?;
         let others = places.iter().filter_map(|place| source.at(place));
         let others = others.filter(|other| other.name() != source.name());
-        let judged = judge_rollback(others, policy, &contradiction).await?;
-        let Some(kind) = judged else {
-            return Err(behind(source, &old, found)?);
-        };
-        contradiction.kind = kind;
+        judge_rollback(others, policy, &contradiction).await?
+    } else {
+        Shortfall::Contradiction(contradiction.kind)
+    };
+
+    let at = source.name();
+    let (size, kept_size) = (size_of(found)?, size_of(&old)?);
+    match shortfall {
+        Shortfall::Behind => {
+            let kept = kept_size;
+            return Err(MissingEvidence::Behind { at, size, kept }.into());
+        }
+        Shortfall::Unconfirmed => {}
+        Shortfall::Contradiction(kind) => contradiction.kind = kind,
     }
-    let explained = restored::explain(source, kept, found).await?;
+
+    let explained = match restored::explain(source, kept, found).await {
+        // A proof stands even if the operator's explanation cannot be read.
+        Err(LedgerError::Client(_)) => None,
+        explained => explained?,
+    };
     let Some((restoration, lost)) = explained else {
+        if shortfall == Shortfall::Unconfirmed {
+            let kept = kept_size;
+            return Err(MissingEvidence::Unconfirmed { at, size, kept }.into());
+        }
         return Err(refusal(known, chain, contradiction));
     };
+
     let evidence = save_evidence(known, chain, &contradiction)?;
     if known.accepts(&restoration) {
         let now = Clock::System.now();
@@ -101,14 +120,5 @@ fn save_evidence(
     saved.map_err(|error| LedgerError::Broken {
         rule: contradiction.kind.name().to_owned(),
         words: format!("{contradiction}. The evidence cannot be saved: {error}"),
-    })
-}
-
-fn behind(source: &LogSource, old: &Note, found: &Note) -> Result<LedgerError, LedgerError> {
-    let size = |note: &Note| note.text().parse::<Checkpoint>().map(|head| head.size);
-    Ok(LedgerError::Behind {
-        at: source.name(),
-        size: size(found)?,
-        kept: size(old)?,
     })
 }

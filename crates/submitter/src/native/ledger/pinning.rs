@@ -4,6 +4,7 @@
 use super::history;
 use super::known::KnownLedgers;
 use super::source::LogSource;
+use crate::error::ClientError;
 use crate::job_proof::PinnedLog;
 use crate::log::LogPaths as _;
 use crate::log::error::{HeadError, LedgerError};
@@ -56,8 +57,8 @@ pub async fn pinned(
     check_origin(&checkpoint, chain)?;
     match history::check(source, known, &policy, &kept, &found).await {
         // The pinned policy is enough here. Callers that need newer entries wait for them.
-        Ok(_) | Err(LedgerError::Behind { .. }) => {}
-        Err(error) => return Err(error),
+        Err(error) if !error.is_behind() => return Err(error),
+        Ok(_) | Err(_) => {}
     }
     Ok(Pinned {
         text: kept.first_policy().to_owned(),
@@ -135,11 +136,17 @@ impl Pinned {
         let (newer, _) = parse(kept)?;
         match check_same_log(source, &self.policy, &newer, found).await {
             Ok(()) => Ok(()),
-            Err(HeadError::Ledger(error @ LedgerError::Client(_))) => Err(error),
+            Err(HeadError::Ledger(LedgerError::Client(error)))
+                if !matches!(error, ClientError::Missing(_)) =>
+            {
+                Err(error.into())
+            }
+            // Its own checkpoint has these entries, so the server only cannot show them now.
+            Err(HeadError::Ledger(error)) if size_of(&self.head)? >= size_of(&newer)? => Err(error),
             // A server that lags has no tiles for the kept checkpoint, so others are asked.
             Err(_) => match history::check(source, known, &self.policy, kept, found).await {
-                Ok(_) | Err(LedgerError::Behind { .. }) => Ok(()),
-                Err(error) => Err(error),
+                Err(error) if !error.is_behind() => Err(error),
+                Ok(_) | Err(_) => Ok(()),
             },
         }
     }
@@ -163,7 +170,7 @@ pub async fn check_history(
         return Ok(());
     }
     match Box::pin(pinned(source, known, chain)).await {
-        Ok(_) | Err(LedgerError::Client(_) | LedgerError::Missing { .. }) => Ok(()),
+        Ok(_) | Err(LedgerError::Client(_) | LedgerError::NoLedger { .. }) => Ok(()),
         Err(error) => Err(error),
     }
 }
