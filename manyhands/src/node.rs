@@ -10,7 +10,7 @@ use super::short_id::{IdArg, IdColumn};
 use anyhow::Result;
 use clap::{Args, Subcommand};
 use shared::api::nodes::{
-    BanNode, ChangePool, NodePair, NodeReputation, NodeState, NodeView, PoolMember,
+    BanNode, ChangePool, Lifted, NodePair, NodeReputation, NodeState, NodeView, PoolMember,
 };
 use shared::api::public::Hide;
 use shared::ids::{NodeKey, UnixMs};
@@ -45,8 +45,8 @@ pub(super) enum NodeCommand {
         before_help = "Examples:\n  manyhands node ban 1f2e3d4c --days 7 --reason \"unstable memory\""
     )]
     Ban(BanArgs),
-    /// Lift a volunteer's ban and pause, and let it work again for submitters in whose jobs the
-    /// referee has contradicted it
+    /// Lift a volunteer's ban and pause, and overrule the referee where it has contradicted the
+    /// volunteer
     #[command(before_help = "Examples:\n  manyhands node unban 1f2e3d4c")]
     Unban(UnbanArgs),
     /// Hide a volunteer's name, and any name that it chooses later
@@ -196,7 +196,7 @@ async fn list(coordinator: &CoordinatorArgs, console: &Console) -> Result<()> {
         let ids = IdColumn::of(nodes.iter().map(|node| node.node_key));
         let head = [
             "NODE", "STATE", "PROVEN", "SLOTS", "ACCEPTED", "OUTVOTED", "INVALID", "DOUBLE",
-            "REPLAYS", "LATE", "UNABLE", "EXPIRED", "NAME",
+            "REPLAYS", "LATE", "UNABLE", "EXPIRED", "REFUTED", "NAME",
         ];
         table(&head, nodes.iter().map(|node| row(node, ids)))
     })
@@ -229,6 +229,7 @@ fn row(node: &NodeView, ids: IdColumn) -> Vec<String> {
         record.superseded,
         record.unable,
         record.expired,
+        node.reputation.refutations.into(),
     ];
     row.extend(counts.map(|count| count.to_string()));
     row.push(plain(node.name.as_deref().unwrap_or_default()));
@@ -288,6 +289,13 @@ fn describe(node: &NodeView) -> String {
     }
     if let Some(reason) = ban_reason {
         add("banned for", &plain(reason));
+    }
+    if let Some(job) = node.reputation.refuted_in {
+        let owners = counted(node.reputation.refutations, "submitter");
+        add("refuted", &format!("for {owners}, last in job {job}"));
+    }
+    if let Some(at) = node.reputation.unbanned_at_ms {
+        add("unbanned", &time(at));
     }
     add("first seen", &time(node.first_seen_ms));
     add("last seen", &time(node.last_seen_ms));
@@ -365,8 +373,31 @@ async fn ban(args: &UnbanArgs, terms: Option<&BanArgs>, console: &Console) -> Re
         } else {
             ""
         };
-        format!("node {} {words}{doubt}", node.node_key)
+        let lifted = node.lifted.map(lifted_words).unwrap_or_default();
+        format!("node {} {words}{doubt}{lifted}", node.node_key)
     })
+}
+
+/// A line for each thing that an unban has lifted.
+fn lifted_words(lifted: Lifted) -> String {
+    let mut lines = Vec::new();
+    if lifted.ban {
+        lines.push("Its ban is lifted.".to_owned());
+    }
+    if lifted.refutations > 0 {
+        let owners = counted(lifted.refutations, "submitter");
+        lines.push(format!("Its votes count again in the jobs of {owners}."));
+    }
+    if lifted.void_results > 0 {
+        let results = counted(lifted.void_results, "void result");
+        lines.push(format!(
+            "The outcomes of its {results} may be accepted again."
+        ));
+    }
+    if lines.is_empty() {
+        lines.push("It was neither banned nor refuted.".to_owned());
+    }
+    format!("\n{}", lines.join("\n"))
 }
 
 async fn hide_name(args: &HideNameArgs, console: &Console) -> Result<()> {

@@ -67,6 +67,7 @@ impl Opening<'_> {
                 break;
             }
         }
+        rebuilding.restore_refutations().await?;
         rebuilding.fetch_inputs().await?;
         rebuilding.fetch_sources().await?;
         let rebuilt = rebuilding.rebuilt();
@@ -76,6 +77,7 @@ impl Opening<'_> {
             answers = rebuilt.decisions,
             outputs_gone = rebuilt.outputs_gone,
             sources = rebuilt.sources,
+            refutations = rebuilt.refutations,
             "the database has everything that the storage nodes have; titles, logs, tokens, approved keys, requests to read \
              data and the record of volunteers are not on the ledger, and are those of this database from before, if any"
         );

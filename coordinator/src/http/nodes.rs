@@ -27,7 +27,7 @@ pub(super) struct NodeFilter {
     /// Only those whose name has this text.
     #[serde(default)]
     name: String,
-    /// Only those that were ever banned.
+    /// Only those that were ever banned or refuted.
     #[serde(default)]
     once_banned: bool,
 }
@@ -145,6 +145,7 @@ pub(super) fn view(row: NodeRow, live: Option<&NodeLive>, now: UnixMs) -> NodeVi
         first_seen_ms: row.first_seen_ms,
         last_seen_ms: row.last_seen_ms,
         record: row.record,
+        lifted: None,
     }
 }
 

@@ -42,13 +42,14 @@ impl Hub {
             doubts.results += group.results;
             doubts.only_liars += group.only_liars;
             doubts.disproved += group.disproved;
+            doubts.repeated += group.repeated;
             doubts.contradicted += if group.state.is_contradicted() {
                 group.results
             } else {
                 group.disproved
             };
         }
-        let mut repairs = obstacles(store, &counts, self.has_referee, now).await?;
+        let mut repairs = obstacles(store, id, &counts, self.has_referee, now).await?;
         let is_decided = record.ended_at_ms.is_some() || record.counts().waiting == 0;
         doubts.round = store.repair_get(id, now).await?.is_some_and(|repair| {
             repair.obstacle.is_none()
@@ -57,13 +58,8 @@ impl Hub {
         if doubts.round && repairs.is_empty() {
             repairs.push((id, None));
         }
-        // The most hopeful answer counts: no obstacle, or else a temporary one.
         let found = self.repair_obstacles(repairs, is_awaited).await?;
-        let is_final = |obstacle: Obstacle| !obstacle.is_temporary();
-        doubts.obstacle = found
-            .into_iter()
-            .min_by_key(|one| one.map(is_final))
-            .flatten();
+        doubts.obstacle = Obstacle::of_repairs(found);
         Ok(doubts)
     }
 }

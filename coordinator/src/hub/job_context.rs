@@ -9,6 +9,7 @@ use shared::job::leaf::{Leaf, RangeInput, range_line};
 use shared::volunteer::protocol::{AssignedInput, Assignment};
 use shared::vote::Vote;
 use shared::vote::outcome::Outcome;
+use std::collections::HashMap;
 use std::sync::Arc;
 
 /// A running job, shared by the engine and the connections.
@@ -41,6 +42,8 @@ pub(super) enum Source {
     Chunks(Vec<u8>),
     /// The leaves are computed from the range.
     Range(RangeInput),
+    /// The job's data is deleted. These are the leaves that other jobs still have, by task.
+    Borrowed(HashMap<u32, Leaf>),
 }
 
 /// An assigned seat: which one it is, and the nonce of the assignment.
@@ -74,8 +77,9 @@ pub(super) enum TaskInput {
 }
 
 impl Source {
-    fn leaf(&self, task: u32) -> Option<Leaf> {
+    pub(super) fn leaf(&self, task: u32) -> Option<Leaf> {
         match self {
+            Self::Borrowed(leaves) => leaves.get(&task).copied(),
             Self::Range(range) => range.leaf(task),
             Self::Chunks(leaves) => {
                 let at = Leaf::CHUNK_LEN * task as usize;

@@ -12,7 +12,7 @@ use shared::api::jobs::Priority;
 use shared::ids::{ChainId, JobId, UnixMs};
 use shared::job::leaf::{Leaf, decode_subset_list};
 use shared::job::{Input, Job, ReuseMode, SignedJob};
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 /// A job as the store has it, and which of its tasks are decided.
@@ -62,7 +62,7 @@ pub(super) async fn load(
     if !may_load {
         return Ok(None);
     }
-    let context = context(store, hub.config.chain, &record.job).await?;
+    let context = context(store, hub.config.chain, &record).await?;
     if context.job.reuse == ReuseMode::Full && purpose == Purpose::Run {
         let is_first = record.reuse.is_none();
         if let Err(error) = Lookup::new(hub, &context).take(is_first).await {
@@ -100,7 +100,7 @@ pub(super) async fn load(
 pub(super) async fn context_of(hub: &HubContext, id: JobId) -> Result<JobContext> {
     let record = hub.store.job_get(id).await?;
     let record = record.context("the job is not recorded")?;
-    context(&hub.store, hub.config.chain, &record.job).await
+    context(&hub.store, hub.config.chain, &record).await
 }
 
 /// A job that is running.
@@ -110,9 +110,11 @@ async fn running(store: &Store, id: JobId) -> Result<Option<JobRecord>> {
 }
 
 /// The signed job with its leaves.
-async fn context(store: &Store, chain: ChainId, record: &NewJob) -> Result<JobContext> {
+async fn context(store: &Store, chain: ChainId, stored: &JobRecord) -> Result<JobContext> {
+    let record = &stored.job;
     let signed = decode(chain, record)?;
     let tasks = match signed.job().input {
+        _ if stored.blobs_deleted => Tasks::own(borrowed(store, chain, stored).await?),
         Input::Subset { parent } => {
             let parent = store.job_get(parent).await?;
             let parent = parent.context("the job whose tasks it runs again is not recorded")?;
@@ -161,6 +163,21 @@ async fn source(store: &Store, record: &NewJob, job: &Job) -> Result<Source> {
         }
         Input::Subset { .. } => bail!("its tasks are those of another job"),
     }
+}
+
+/// The leaves of a job whose data is deleted, as far as jobs that have taken its results have them.
+async fn borrowed(store: &Store, chain: ChainId, record: &JobRecord) -> Result<Source> {
+    let mut leaves = HashMap::new();
+    for id in store.takers(record.num).await? {
+        let taker = store.job_get(id).await?;
+        let taker = taker.context("a job that has taken its results is not recorded")?;
+        let source = source(store, &taker.job, decode(chain, &taker.job)?.job()).await?;
+
+        for (task, taking_task) in store.taken_tasks(record.num, id).await? {
+            leaves.extend(source.leaf(taking_task).map(|leaf| (task, leaf)));
+        }
+    }
+    Ok(Source::Borrowed(leaves))
 }
 
 /// The leaf list of a job with `each` bytes for each task.

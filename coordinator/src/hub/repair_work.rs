@@ -70,7 +70,7 @@ pub(super) async fn next(
     if is_idle {
         let counts = store.doubt_counts(id).await?;
         let has_referee = hub.config.scheduler.defences.referee;
-        for (origin, obstacle) in obstacles(store, &counts, has_referee, now).await? {
+        for (origin, obstacle) in obstacles(store, id, &counts, has_referee, now).await? {
             if obstacle.is_none_or(Obstacle::is_temporary) {
                 work.origins.push(origin);
             }
@@ -150,9 +150,11 @@ const fn rounds(repair: &RepairRecord) -> Rounds {
     }
 }
 
-/// For each group, the job that must repair it, and what the store knows to prevent that.
+/// For each group of the results of `job`, the job that must repair it, and what the store knows to
+/// prevent that.
 pub(super) async fn obstacles(
     store: &Store,
+    job: JobId,
     counts: &[DoubtCounts],
     has_referee: bool,
     now: UnixMs,
@@ -167,10 +169,13 @@ pub(super) async fn obstacles(
             ReviewState::BeyondVolunteers => Some(Obstacle::VolunteersUnable),
             // The referee reads the inputs of the newer job.
             ReviewState::Comparing => None,
-            _ => store
-                .repair_get(group.origin, now)
-                .await?
-                .and_then(|repair| repair.obstacle),
+            _ => match store.repair_get(group.origin, now).await? {
+                // Only the results that other jobs have taken are repaired.
+                Some(repair) if repair.borrows_inputs && group.origin == job => {
+                    Some(Obstacle::InputsDeleted)
+                }
+                repair => repair.and_then(|repair| repair.obstacle),
+            },
         };
         found.push((group.origin, obstacle));
     }

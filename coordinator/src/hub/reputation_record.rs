@@ -49,6 +49,9 @@ pub fn node_reputation(node: &NodeRow, now: UnixMs) -> (bool, NodeReputation) {
             .ban_reason
             .clone()
             .filter(|_| reputation.is_banned(now)),
+        refutations: node.refutations,
+        refuted_in: node.refuted_in,
+        unbanned_at_ms: node.unbanned_at_ms,
         missing,
         needs_another_submitter,
         proven_from_ms: reputation.proven_from(now).and_then(ahead),

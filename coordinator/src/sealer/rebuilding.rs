@@ -7,10 +7,12 @@
 mod inputs;
 mod lists;
 mod replay;
+mod rulings;
 mod sources;
 
 use crate::store::{Lease, NodeRow, Store, StoreError};
 use platform::clock::Clock;
+use rulings::Rulings;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{ChainId, Digest, JobId};
 use shared::ledger::entry::ban::Ban;
@@ -32,6 +34,7 @@ pub struct Rebuilding {
     verifier: LedgerVerifier,
     sources: Sources,
     with_ban: ReputationWithBan,
+    rulings: Rulings,
     rebuilt: Rebuilt,
     progress: watch::Sender<(u64, u64)>,
 }
@@ -53,6 +56,8 @@ pub struct Rebuilt {
     pub outputs_gone: u64,
     /// Versions of sources in these blocks.
     pub sources: u64,
+    /// Refutations that follow from Voids, and that the store did not have.
+    pub refutations: u64,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -148,6 +153,7 @@ impl Rebuilding {
             verifier,
             sources: Sources::new(reach, nodes),
             with_ban,
+            rulings: Rulings::default(),
             rebuilt: Rebuilt::default(),
             progress: watch::Sender::default(),
         }
@@ -168,17 +174,15 @@ impl Rebuilding {
     pub async fn read(&mut self) -> Result<(), RebuildError> {
         self.sources.ask_all_again();
         let before = self.verifier.next_height();
-        let mut at = 0;
-        let mut of = before;
-        // Each policy that is read may add storage nodes.
-        while let Some(node) = self.sources.get(at) {
-            if let Ok(identity) = node.identity().await {
-                of = of.max(identity.place.next_height);
-                self.progress
-                    .send_replace((self.verifier.next_height(), of));
+        // Each policy that is read may add storage nodes. One whose block is refused is left out.
+        while let Some(page) = self.sources.blocks(self.verifier.next_height()).await {
+            self.progress
+                .send_modify(|(_, of)| *of = page.total.max(*of));
+            for block in page.blocks {
+                if self.take(&page.node, block).await? == Took::No {
+                    break;
+                }
             }
-            while self.read_from(&node).await? == Took::Yes {}
-            at += 1;
         }
         if self.verifier.next_height() > before {
             return Ok(());
@@ -189,18 +193,6 @@ impl Rebuilding {
         };
         let height = before;
         Err(RebuildError::NotGiven { height, errors })
-    }
-
-    /// Takes the next blocks of a storage node. Returns whether to ask it for more.
-    async fn read_from(&mut self, node: &Link) -> Result<Took, RebuildError> {
-        let height = self.verifier.next_height();
-        for block in self.sources.blocks(node, height).await {
-            if self.take(node, block).await? == Took::No {
-                return Ok(Took::No);
-            }
-        }
-        let has_more = self.verifier.next_height() > height;
-        Ok(if has_more { Took::Yes } else { Took::No })
     }
 
     async fn take(&mut self, node: &Link, block: CommittedBlock) -> Result<Took, RebuildError> {
@@ -217,8 +209,9 @@ impl Rebuilding {
                 return Err(RebuildError::OtherLedger(height));
             }
             self.note_policy(proven.entries());
-            self.know_void(&proven).await?;
-            self.verifier.take(proven).await?;
+            let void = self.know_void(&proven).await?;
+            let followed = self.verifier.take(proven).await?;
+            self.rulings.note(&followed, &void);
             return Ok(Took::Yes);
         }
         let lists = match self.lists(&proven).await {
@@ -228,6 +221,7 @@ impl Rebuilding {
         self.note_policy(proven.entries());
         let void = self.know_void(&proven).await?;
         let followed = self.verifier.take(proven).await?;
+        self.rulings.note(&followed, &void);
         self.write(&followed, &lists, &void).await?;
         if self.rebuilt.blocks % SAY_EVERY == 1 {
             tracing::info!(block.height = height, "rebuilding the database");

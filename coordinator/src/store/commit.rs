@@ -190,13 +190,18 @@ impl Store {
                 *answer = Committed::AlreadyDecided;
             }
         }
+        let mut may_repeat_void = Vec::new();
         for row in &rows {
             if let Some(job) = jobs.get_mut(&row.new.job_id) {
                 job.count(row.new);
+                if job.may_repeat_void {
+                    may_repeat_void.push((row.job, row.new.task));
+                }
             }
         }
-        // Before new contradictions, which the end of an earlier dispute must not settle.
+        // Before new doubts, which the end of an earlier dispute must not settle.
         doubt::apply(&mut tx, &commit.reviews).await?;
+        doubt::repeated::find(&mut tx, &may_repeat_void).await?;
         // The ledger has the entries in the order of the commit.
         rows.sort_unstable_by_key(|row| row.index);
         for (index, earlier) in results::record(&mut tx, &rows, &jobs).await? {

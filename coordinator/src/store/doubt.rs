@@ -32,9 +32,12 @@ pub(super) use is_doubtful;
 
 pub(super) mod appeal;
 pub(super) mod caught;
+pub(super) mod pardon;
 pub(super) mod reading;
 pub(super) mod refuted;
 pub(super) mod repair;
+pub(super) mod repeated;
+pub(super) mod restoring;
 
 use super::names::named;
 use super::numbers::variant_or_null;
@@ -61,7 +64,7 @@ pub enum ReviewState {
     Disputed = 4,
     LacksVotes = 5,
     InRound = 6,
-    /// Only its owner's word speaks against it, and the referee has not been asked.
+    /// It is disproved, and the referee has not been asked.
     Disproved = 7,
 }
 
@@ -72,6 +75,18 @@ pub enum ReviewChange {
     Disputed(Vec<Dissent>),
     /// The job's owner has computed another outcome.
     Disproved,
+    /// The certificate has the outcome of the void one at this ledger index.
+    Repeated {
+        void_index: u64,
+        /// False if an unban or the referee has cleared that outcome.
+        is_disproved: bool,
+    },
+    /// The referee has computed this outcome.
+    Refereed(Outcome),
+    /// An admin has unbanned a key whose vote is in the dispute.
+    VoteWithdrawn(NodeKey),
+    /// An admin has unbanned a signer of the void certificate that this one repeats.
+    Pardoned,
     Resolved,
     /// The referee cannot settle the dispute.
     Unresolved,
@@ -105,6 +120,9 @@ pub struct Review {
     checks: Vec<SeatVote>,
     pub dissent: Vec<Dissent>,
     is_disproved: bool,
+    is_upheld: bool,
+    /// The ledger index of a void certificate with the same outcome.
+    void_index: Option<u64>,
 }
 
 static LOAD: LazyLock<Batch> = LazyLock::new(|| {
@@ -114,7 +132,8 @@ static LOAD: LazyLock<Batch> = LazyLock::new(|| {
         named!(
             ") SELECT j.id, j.num, w.task, d.kind, CASE \
              WHEN d.kind = {DecisionKind::Cert} AND d.of_job IS NULL THEN d.entry END AS entry, \
-             r.state, r.caught, r.checks, r.dissent, r.is_disproved FROM wanted w CROSS JOIN jobs j \
+             r.state, r.caught, r.checks, r.dissent, r.is_disproved, r.is_upheld, r.void_index \
+             FROM wanted w CROSS JOIN jobs j \
              LEFT JOIN decisions d ON d.job = j.num AND d.task = w.task \
              LEFT JOIN reviews r ON r.job = j.num AND r.task = w.task WHERE j.id = w.id"
         ),
@@ -122,11 +141,12 @@ static LOAD: LazyLock<Batch> = LazyLock::new(|| {
 });
 static SAVE: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
-        "INSERT INTO reviews (job, task, state, missing, only_liars, caught, checks, dissent, is_disproved)",
-        9,
+        "INSERT INTO reviews (job, task, state, missing, only_liars, caught, checks, dissent, is_disproved, \
+         is_upheld, void_index)",
+        11,
         "ON CONFLICT (job, task) DO UPDATE SET state = excluded.state, missing = excluded.missing, \
          only_liars = excluded.only_liars, caught = excluded.caught, checks = excluded.checks, dissent = excluded.dissent, \
-         is_disproved = excluded.is_disproved",
+         is_disproved = excluded.is_disproved, is_upheld = excluded.is_upheld, void_index = excluded.void_index",
     )
 });
 /// `job_helpers` tells which jobs must be searched when a key is caught.
@@ -144,7 +164,7 @@ const RESET: &str = named!(
      SET state = CASE WHEN reviews.state = {ReviewState::Disputed} THEN {ReviewState::Disputed} \
      ELSE {ReviewState::Settled} END, dissent = CASE \
      WHEN reviews.state = {ReviewState::Disputed} THEN reviews.dissent END, \
-     missing = 0, only_liars = 0, caught = NULL, checks = NULL, is_disproved = 0"
+     missing = 0, only_liars = 0, caught = NULL, checks = NULL, is_disproved = 0, is_upheld = 0, void_index = NULL"
 );
 const SET_VOID: &str = "UPDATE reviews SET was_void = $3 WHERE job = $1 AND task = $2";
 const CONTRADICT: &str = named!(
@@ -210,26 +230,46 @@ impl Review {
                     }
                 }
             }
-            ReviewChange::Disproved => self.is_disproved = self.cert.is_some(),
+            ReviewChange::Disproved => {
+                self.is_disproved = self.cert.is_some();
+                self.is_upheld = false;
+            }
+            ReviewChange::Repeated {
+                void_index,
+                is_disproved,
+            } => {
+                self.void_index = Some(*void_index);
+                if *is_disproved {
+                    self.is_disproved = true;
+                    self.state = ReviewState::Disputed;
+                }
+            }
+            ReviewChange::Refereed(outcome) if self.has_outcome(outcome) => {
+                self.is_disproved = false;
+                self.is_upheld = true;
+            }
+            ReviewChange::VoteWithdrawn(key) => {
+                self.dissent.retain(|one| one.vote.node_key != *key);
+                self.end_if_groundless();
+            }
+            ReviewChange::Pardoned => {
+                self.is_disproved = false;
+                self.end_if_groundless();
+            }
+            // A dispute can end without a ruling. A disproved result then stays so, and the owner's
+            // next read appeals again.
             ReviewChange::Resolved if self.state == ReviewState::Disputed => {
-                // A dispute with votes also ends without a ruling, once their keys are caught. The
-                // owner's next read then appeals again.
-                self.is_disproved &= !self.dissent.is_empty();
                 self.dissent.clear();
                 self.state = self.settled_or(ReviewState::LacksVotes);
             }
-            ReviewChange::Resolved => {}
+            ReviewChange::Refereed(_) | ReviewChange::Resolved => {}
             ReviewChange::Unresolved => self.state = ReviewState::BeyondReferee,
             ReviewChange::Checked {
                 outcome,
                 agree,
                 is_beyond_nodes,
             } => {
-                if self
-                    .cert
-                    .as_ref()
-                    .is_none_or(|cert| cert.outcome != *outcome)
-                {
+                if !self.has_outcome(outcome) {
                     return;
                 }
                 for new in agree {
@@ -245,6 +285,20 @@ impl Review {
                     });
                 }
             }
+        }
+    }
+
+    fn has_outcome(&self, outcome: &Outcome) -> bool {
+        let cert = self.cert.as_ref();
+        cert.is_some_and(|cert| cert.outcome == *outcome)
+    }
+
+    /// Ends a dispute that was only about a void certificate, once nothing is left of that.
+    fn end_if_groundless(&mut self) {
+        let is_about_void = self.cert.is_none() || self.void_index.is_some();
+        let has_grounds = self.is_disproved || !self.dissent.is_empty();
+        if is_about_void && !has_grounds && self.state != ReviewState::Comparing {
+            self.state = self.settled_or(ReviewState::LacksVotes);
         }
     }
 
@@ -314,6 +368,8 @@ impl Review {
             checks: row.json_or_null("checks")?.unwrap_or_default(),
             dissent: row.json_or_null("dissent")?.unwrap_or_default(),
             is_disproved: row.signed_or_null("is_disproved")? == Some(1),
+            is_upheld: row.signed_or_null("is_upheld")? == Some(1),
+            void_index: row.number_or_null("void_index")?,
         })
     }
 }
@@ -403,7 +459,9 @@ async fn save(tx: &mut Tx, reviews: BTreeMap<(JobId, u32), Review>) -> Result<()
                 json(&one.caught),
                 json(&one.checks),
                 json(&one.dissent),
-                one.is_disproved
+                one.is_disproved,
+                one.is_upheld,
+                one.void_index
             );
             jobs.insert(one.job);
         }

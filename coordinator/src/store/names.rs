@@ -29,6 +29,7 @@ pub(super) struct Statement<const CAPACITY: usize> {
     len: usize,
 }
 
+#[expect(clippy::indexing_slicing, reason = "only the compiler runs this")]
 impl<const CAPACITY: usize> Statement<CAPACITY> {
     pub(super) const fn resolve(text: &str) -> Self {
         let mut statement = Self {

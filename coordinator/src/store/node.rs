@@ -10,7 +10,7 @@ use super::page::{Page, one_more};
 use super::{Result, Store, Tx, device};
 use server::query::{Batch, Columns as _, bind, sql};
 use shared::api::nodes::NodeRecord;
-use shared::ids::{DAY_MS, NodeKey, UnixMs};
+use shared::ids::{DAY_MS, JobId, NodeKey, UnixMs};
 use sqlx::any::AnyRow;
 use std::sync::LazyLock;
 
@@ -61,6 +61,11 @@ pub struct NodeRow {
     pub reputation: Option<String>,
     /// Reason of the last ban.
     pub ban_reason: Option<String>,
+    pub unbanned_at_ms: Option<UnixMs>,
+    /// Number of owners for whom it is refuted.
+    pub refutations: u32,
+    /// The job of the newest of these refutations.
+    pub refuted_in: Option<JobId>,
     /// Its name, unless the operator hides it.
     pub name: Option<String>,
 }
@@ -94,6 +99,10 @@ macro_rules! select_nodes {
         concat!(
             "SELECT node_key, first_seen_ms, last_seen_ms, engine, agent, assigned, accepted, outvoted, invalid, \
              superseded, double_votes, replays, unable, returned, expired, credit, standing, ban_reason, \
+             unbanned_at_ms, (SELECT COUNT(DISTINCT c.owner_key) FROM caught_keys c \
+             WHERE c.node_key = nodes.node_key AND c.is_lifted = 0) AS refutations, \
+             (SELECT j.id FROM caught_keys c JOIN jobs j ON j.num = c.job WHERE c.node_key = nodes.node_key \
+             AND c.owner_key IS NOT NULL AND c.is_lifted = 0 ORDER BY c.num DESC LIMIT 1) AS refuted_in, \
              (SELECT n.name FROM node_names n WHERE n.node_key = nodes.node_key AND n.hidden = 0 AND n.name <> '') \
              AS name FROM nodes ",
             $tail
@@ -104,7 +113,8 @@ const GET: &str = select_nodes!("WHERE node_key = $1");
 const PAGE: &str = select_nodes!("WHERE node_key > $1 ORDER BY node_key LIMIT $2");
 /// `lower` of SQLite knows only A to Z, so a name is also compared as it was typed.
 const FOUND: &str = select_nodes!(
-    "WHERE node_key > $1 AND ($5 = 0 OR ban_reason IS NOT NULL) AND ($4 = '%%' OR node_key IN \
+    "WHERE node_key > $1 AND ($5 = 0 OR ban_reason IS NOT NULL OR node_key IN \
+     (SELECT c.node_key FROM caught_keys c)) AND ($4 = '%%' OR node_key IN \
      (SELECT n.node_key FROM node_names n WHERE n.hidden = 0 \
      AND (lower(n.name) LIKE $4 ESCAPE '!' OR replace(n.name, $3, '') <> n.name))) ORDER BY node_key LIMIT $2"
 );
@@ -340,6 +350,9 @@ fn record(row: &AnyRow) -> Result<NodeRow> {
         },
         reputation: row.string_or_null("standing")?,
         ban_reason: row.string_or_null("ban_reason")?,
+        unbanned_at_ms: row.time_or_null("unbanned_at_ms")?,
+        refutations: row.number("refutations")?,
+        refuted_in: row.id_or_null("refuted_in")?,
         name: row.string_or_null("name")?,
     })
 }

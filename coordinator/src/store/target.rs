@@ -54,6 +54,7 @@ macro_rules! migrations_in {
                 "0027_refutations.sql",
                 "0028_verdicts.sql",
                 "0029_campaigns.sql",
+                "0030_void_outcomes.sql",
             ]
         })
     };

@@ -23,8 +23,11 @@ pub struct Doubts {
     pub only_liars: u32,
     /// Those of them that a vote, another certificate or the job's owner contradicts.
     pub contradicted: u32,
-    /// Those of them that the job's owner has appealed against, until the referee upholds them.
+    /// Those of them that the job's owner has appealed against, or that equal a void result, until
+    /// the referee upholds them.
     pub disproved: u32,
+    /// Those of the disproved ones whose outcome the referee had declared void before.
+    pub repeated: u32,
     /// A liar was just caught, and the search for its votes is not finished. The numbers may be
     /// too low.
     pub counting: bool,
@@ -54,7 +57,8 @@ pub enum Obstacle {
     ProgramWithdrawn,
     /// The job that computed them was stopped by an admin.
     JobStopped,
-    /// They are void, and their job was cancelled or has expired. Only a verdict has this reason.
+    /// They are void, and their job was cancelled, has expired or has reached its limit on
+    /// failures. Only a verdict has this reason.
     JobEnded,
     /// They are contradicted, and the server has no referee.
     RefereeOff,
@@ -74,6 +78,14 @@ pub enum Obstacle {
 }
 
 impl Obstacle {
+    /// The obstacle of several repairs together, each of which has one or is under way. The most
+    /// hopeful counts, because it is worth waiting while any of them can still go on.
+    pub fn of_repairs(repairs: impl IntoIterator<Item = Option<Self>>) -> Option<Self> {
+        let is_final = |obstacle: Self| !obstacle.is_temporary();
+        let most_hopeful = repairs.into_iter().min_by_key(|one| one.map(is_final));
+        most_hopeful.flatten()
+    }
+
     /// Whether the repair is only delayed, as a running job would be.
     pub const fn is_temporary(self) -> bool {
         matches!(self, Self::NoVolunteers | Self::Held)
@@ -133,9 +145,12 @@ pub struct TaskReview {
     pub caught: Vec<NodeKey>,
     /// Whether the outcome is contradicted, and the referee has not confirmed it.
     pub disputed: bool,
-    /// Whether it is the job's owner who contradicts the outcome.
+    /// Whether the job's owner contradicts the outcome, or the referee has declared it void before.
     #[serde(default)]
     pub disproved: bool,
+    /// Whether the referee has run the task since it was last disproved, and has computed `outcome`.
+    #[serde(default)]
+    pub upheld: bool,
     /// Further votes for the outcome, without those of caught liars. They name the job and task of
     /// the certificate, which are those of an earlier job if the result is reused.
     pub checks: Vec<CheckVote>,

@@ -2,7 +2,7 @@
 
 use super::jobs::Lacking;
 use super::whole_number;
-use crate::ids::{NodeKey, UnixMs};
+use crate::ids::{JobId, NodeKey, UnixMs};
 use crate::volunteer::protocol::Pause;
 use crate::vote::trust_odds;
 use serde::{Deserialize, Serialize};
@@ -89,6 +89,21 @@ pub struct NodeView {
     pub last_seen_ms: UnixMs,
     /// Counters of its assignments and votes.
     pub record: NodeRecord,
+    /// What an unban has lifted. Only the answer to an unban has it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lifted: Option<Lifted>,
+}
+
+/// What was held against a node until an admin unbanned it.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct Lifted {
+    /// Whether it was banned.
+    pub ban: bool,
+    /// Number of submitters in whose jobs its votes count again.
+    pub refutations: u32,
+    /// Number of its void results whose outcomes no longer count as disproved.
+    pub void_results: u32,
 }
 
 /// Reputation of a node, and the limits that follow (TRUST.md section 4).
@@ -109,6 +124,16 @@ pub struct NodeReputation {
     /// Why it is banned.
     #[serde(default)]
     pub ban_reason: Option<String>,
+    /// Number of submitters in whose jobs its votes do not count, because the referee has
+    /// contradicted it.
+    #[serde(default)]
+    pub refutations: u32,
+    /// The job of the newest of these refutations.
+    #[serde(default)]
+    pub refuted_in: Option<JobId>,
+    /// When an admin last lifted its ban and refutations.
+    #[serde(default)]
+    pub unbanned_at_ms: Option<UnixMs>,
     /// Accepted votes that it still needs to be proven; 0 when it is proven.
     #[serde(default)]
     pub missing: u32,

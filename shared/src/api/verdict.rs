@@ -58,7 +58,7 @@ pub enum Reason {
     Differs,
     /// Only volunteers whose votes do not count have signed a result.
     OnlyLiars,
-    /// The job's owner has computed another outcome.
+    /// The job's owner or the referee has computed another outcome.
     Disproved,
     /// A result was declared void, and is not replaced yet.
     Void,
@@ -108,8 +108,10 @@ pub struct Evidence {
     pub in_doubt: u32,
     /// Results that only caught or refuted volunteers have signed.
     pub only_liars: u32,
-    /// Results for which the job's owner has reported another outcome.
+    /// Results for which the job's owner or the referee has computed another outcome.
     pub disproved: u32,
+    /// Those of them whose outcome the referee had declared void before.
+    pub repeated: u32,
     /// Results for which the reader has computed another outcome.
     pub differing: u32,
     /// Tasks whose result was declared void, and that have no new one yet.
@@ -266,11 +268,16 @@ impl Evidence {
     /// Adds the evidence on a correction whose outputs complete this result. Both have the same
     /// input.
     pub fn add_correction(&mut self, correction: &Self) {
+        let repairs = [&*self, correction].into_iter();
+        let repairs = repairs.filter(|evidence| evidence.needs_repair());
+        self.obstacle = Obstacle::of_repairs(repairs.map(|evidence| evidence.obstacle));
+
         for (own, other) in [
             (&mut self.results, correction.results),
             (&mut self.in_doubt, correction.in_doubt),
             (&mut self.only_liars, correction.only_liars),
             (&mut self.disproved, correction.disproved),
+            (&mut self.repeated, correction.repeated),
             (&mut self.differing, correction.differing),
             (&mut self.void, correction.void),
             (&mut self.replaced, correction.replaced),
@@ -279,7 +286,10 @@ impl Evidence {
             *own = own.saturating_add(other);
         }
         self.check = self.check.or(correction.check);
-        self.obstacle = self.obstacle.or(correction.obstacle);
+    }
+
+    const fn needs_repair(&self) -> bool {
+        self.in_doubt > 0 || self.void > 0 || self.check.is_some() || self.obstacle.is_some()
     }
 
     /// The evidence in the summary of one job's doubts.
@@ -294,6 +304,7 @@ impl Evidence {
             in_doubt: doubts.results,
             only_liars: doubts.only_liars,
             disproved: doubts.disproved,
+            repeated: doubts.repeated,
             check,
             obstacle: doubts.obstacle,
             ..Self::default()
@@ -304,7 +315,7 @@ impl Evidence {
     #[must_use]
     pub fn for_other_owners(self) -> Self {
         Self {
-            disproved: 0,
+            disproved: self.disproved.min(self.repeated),
             ..self
         }
     }

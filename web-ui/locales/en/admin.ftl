@@ -118,7 +118,7 @@ admin-hide-job-effect = A hidden job is not shown in public, even if its owner m
 admin-hide-name-effect = No page will show this name, or any name that this volunteer chooses later.
 admin-volunteer = Volunteer
 admin-no-volunteers = No volunteers found.
-admin-once-banned = Ever banned
+admin-once-banned = Ever banned or contradicted
 admin-accepted = Accepted
 admin-outvoted = Outvoted
 admin-banned = Banned
@@ -130,6 +130,14 @@ admin-computing = Computing
 admin-proven = proven
 admin-ban = Ban
 admin-unban = Lift the ban
+admin-unbanned = Unbanned { $time }
+admin-refuted =
+    { $count ->
+        [one] Contradicted by the server’s own run. Its votes don’t count for { $count } submitter.
+       *[other] Contradicted by the server’s own run. Its votes don’t count for { $count } submitters.
+    }
+admin-overrule = Count its votes again
+admin-overrule-effect = Do this only if the server’s own run was wrong. The volunteer’s votes count again, and results that were declared void may be accepted if they are signed again.
 admin-ban-reason = Reason (stays on the public ledger)
 admin-days = Days (leave empty for no limit)
 admin-ban-effect = This volunteer is disconnected and can’t reconnect. Its running tasks ({ $count }) go to other volunteers, and its votes in undecided tasks no longer count.

@@ -94,10 +94,7 @@ async fn purge(
     if !stop_users(cx, sources, &deletion.target, &scope).await? {
         return Ok(false);
     }
-    for job in &scope.jobs {
-        // It may be loaded for a repair.
-        cx.hub.job_changed(*job).await?;
-    }
+    cx.hub.interrupt_repairs().await?;
     store.wait_for_outputs().await;
     for job in &scope.jobs {
         store.purge_job(num, *job, cx.clock.now()).await?;

@@ -10,7 +10,7 @@ use crate::hub::AdminDecision;
 use axum::extract::State;
 use serde::Deserialize;
 use shared::api::nodes::{
-    BanNode, ChangePool, NodePairs, NodePools, NodeView, PoolMember, TrustNode,
+    BanNode, ChangePool, Lifted, NodePairs, NodePools, NodeView, PoolMember, TrustNode,
 };
 use shared::api::problem::{Problem, ProblemCode};
 use shared::api::{Page, PageQuery};
@@ -41,6 +41,8 @@ pub(in super::super) async fn trust(
 }
 
 /// Bans a node, or ends its ban.
+///
+/// The end of a ban also lifts the node's refutations, and clears the outcomes of its void results.
 #[utoipa::path(put, path = "/api/v1/admin/nodes/{key}/ban", tag = "admin", params(("key" = NodeKey, Path)),
     request_body = BanNode, security(("token" = ["nodes:write"])),
     responses((status = 200, body = NodeView), (status = 400, body = Problem), (status = 403, body = Problem),
@@ -69,20 +71,37 @@ pub(in super::super) async fn ban(
     let term = days.map(|days| format!(" days={days}")).unwrap_or_default();
     let doubted = if doubt { " doubt=true" } else { "" };
     let detail = format!("{key} banned={banned}{term}{doubted}: {reason}");
-    let word = if banned {
+    let lifted = if banned {
         let for_days = |days| api.clock.now().plus(u64::from(days) * DAY_MS);
-        let until = days.map_or(UnixMs(u64::MAX), for_days);
-        AdminDecision::Ban {
-            until,
+        let ban = AdminDecision::Ban {
+            until: days.map_or(UnixMs(u64::MAX), for_days),
             doubt,
             reason,
-        }
+        };
+        judge(&api, key, ban).await?;
+        None
     } else {
-        AdminDecision::Unban { reason }
+        Some(unban(&api, key, reason).await?)
     };
-    judge(&api, key, word).await?;
     api.audit(&token.id, "node.ban", &detail).await?;
-    find(&api, key).await.map(axum::Json)
+
+    let node = find(&api, key).await?;
+    Ok(axum::Json(NodeView { lifted, ..node }))
+}
+
+/// Lifts all that is held against a node. After a failure, a second call does the rest.
+async fn unban(api: &Api, key: NodeKey, reason: String) -> Result<Lifted, ApiError> {
+    let before = find(api, key).await?.reputation;
+    judge(api, key, AdminDecision::Unban { reason }).await?;
+
+    let now = api.clock.now();
+    let pardoned = api.store.node_pardon(&api.lease, key, now).await?;
+    api.hub.disputes_changed(pardoned.jobs).await?;
+    Ok(Lifted {
+        ban: before.banned_until_ms.is_some(),
+        refutations: before.refutations,
+        void_results: pardoned.void_results,
+    })
 }
 
 /// Adds a node to a private group, or removes it.

@@ -9,7 +9,7 @@ use super::super::{Api, ApiError};
 use crate::store::{SourceRecord, WhichSource};
 use shared::api::behind::{Behind, BehindCause, VersionName};
 use shared::api::chain::MAX_CHAIN_SOURCES;
-use shared::api::doubts::Doubts;
+use shared::api::doubts::{Doubts, Obstacle};
 use shared::source::Source;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -102,16 +102,16 @@ pub(super) async fn doubts(
     Ok(sum)
 }
 
-/// There is an obstacle only if neither job is being repaired.
 fn combined(one: Doubts, other: Doubts) -> Doubts {
     Doubts {
         results: one.results.saturating_add(other.results),
         only_liars: one.only_liars.saturating_add(other.only_liars),
         contradicted: one.contradicted.saturating_add(other.contradicted),
         disproved: one.disproved.saturating_add(other.disproved),
+        repeated: one.repeated.saturating_add(other.repeated),
         counting: one.counting || other.counting,
         round: one.round || other.round,
-        obstacle: one.obstacle.and(other.obstacle),
+        obstacle: Obstacle::of_repairs([one.obstacle, other.obstacle]),
     }
 }
 

@@ -7,6 +7,7 @@ use crate::store::JobRecord;
 use shared::api::doubts::{Doubts, Obstacle};
 use shared::api::jobs::EarlierResult;
 use shared::api::verdict::{Check, Evidence};
+use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{JobId, NodeKey};
 use std::iter::once;
 use std::sync::Arc;
@@ -61,6 +62,34 @@ impl JobResults {
         api: &Api,
         used: Option<&EarlierResult>,
     ) -> Result<(Evidence, Vec<NodeKey>), ApiError> {
+        let (mut evidence, suspects) = self.counted(api, used).await?;
+        // No repair makes the result whole while a job that has ended has a void result.
+        if evidence.void > 0
+            && let Some(obstacle) = self.obstacle_to_replacing(api).await?
+        {
+            evidence.obstacle = Some(obstacle);
+        }
+        Ok((evidence, suspects))
+    }
+
+    async fn obstacle_to_replacing(&self, api: &Api) -> Result<Option<Obstacle>, ApiError> {
+        for record in self.records() {
+            if record.taken_back > 0 && record.ended_at_ms.is_some() {
+                let (voided, replaced) = api.store.void_counts(record.num).await?;
+                if voided > replaced {
+                    return Ok(Some(obstacle_of_ended(record)));
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    /// The evidence that sums give, or a survey where these are not exact.
+    async fn counted(
+        &self,
+        api: &Api,
+        used: Option<&EarlierResult>,
+    ) -> Result<(Evidence, Vec<NodeKey>), ApiError> {
         let mut evidence = self.summary(api).await?;
         let own_tasks = used.map_or(&[][..], |used| &used.own_tasks);
         if own_tasks == [[0, self.task_count]] {
@@ -81,6 +110,7 @@ impl JobResults {
         evidence.in_doubt = survey.in_doubt;
         evidence.only_liars = survey.only_liars;
         evidence.disproved = survey.disproved;
+        evidence.repeated = evidence.repeated.min(survey.disproved);
         evidence.void = survey.void;
         evidence.replaced = survey.replaced;
         if survey.in_doubt == 0 && survey.void == 0 && evidence.check.is_none() {
@@ -123,6 +153,7 @@ impl JobResults {
             sum.in_doubt += part.in_doubt;
             sum.only_liars += part.only_liars;
             sum.disproved += part.disproved;
+            sum.repeated += part.repeated;
             if sum.check != Some(Check::Search) {
                 sum.check = part.check.or(sum.check);
             }
@@ -133,18 +164,24 @@ impl JobResults {
                 let (voided, replaced) = api.store.void_counts(record.num).await?;
                 sum.void += voided - replaced;
                 sum.replaced += replaced;
-                if voided > replaced && record.ended_at_ms.is_some() {
-                    obstacles.push(Some(obstacle_of_ended(record)));
-                }
             }
             let results = record.stored.saturating_add(record.failed);
             sum.results = sum.results.saturating_add(results).min(self.task_count);
         }
-        // The most hopeful answer counts: no obstacle, or else a temporary one.
-        let is_final = |obstacle: Obstacle| !obstacle.is_temporary();
-        let most_hopeful = obstacles.into_iter().min_by_key(|one| one.map(is_final));
-        sum.obstacle = most_hopeful.flatten();
+        sum.obstacle = Obstacle::of_repairs(obstacles);
         Ok(sum)
+    }
+
+    /// The exit codes that are answers. They matter only where results of reruns compete.
+    async fn success_codes(&self, api: &Api) -> Result<SuccessCodes, ApiError> {
+        let [(own, _), _, ..] = self.parts.as_slice() else {
+            return Ok(SuccessCodes::default());
+        };
+        let program = api.store.job_program(own).await?;
+        let notes = program.map(|program| program.notes_for(own.job.submitter_key));
+        Ok(SuccessCodes::Listed(
+            notes.unwrap_or_default().success_exit_codes,
+        ))
     }
 
     async fn survey(
@@ -157,6 +194,7 @@ impl JobResults {
         let key = SurveyKey {
             versions: versions.collect(),
             disproved: self.disproved.clone(),
+            success: self.success_codes(api).await?,
         };
         let records: Vec<&JobRecord> = self.records().collect();
         Box::pin(api.surveys.get(api, self.id, &records, used, key)).await

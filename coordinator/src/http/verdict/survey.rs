@@ -9,10 +9,12 @@ use shared::api::MAX_PAGE_SIZE;
 use shared::api::doubts::{Doubts, TaskReview};
 use shared::api::jobs::{EarlierResult, outputs_root};
 use shared::crypto::codec::Canonical as _;
+use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{Digest, JobId, NodeKey};
 use shared::submitter::backing::{Backing, Support};
+use shared::submitter::precedence::{Precedence, Rank};
 use shared::vote::cert::Cert;
-use shared::vote::outcome::{Outcome, Status};
+use shared::vote::outcome::Outcome;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -38,6 +40,7 @@ pub(super) struct SurveyKey {
     /// For the job and each rerun: the number of its newest event, and its doubts.
     pub(super) versions: Vec<(u64, Option<Doubts>)>,
     pub(super) disproved: Vec<(JobId, u32)>,
+    pub(super) success: SuccessCodes,
 }
 
 /// A job, and the hash of the tasks that are left out.
@@ -72,7 +75,10 @@ impl Surveys {
         {
             return Ok(Arc::clone(survey));
         }
-        let mut tasks = Tasks::default();
+        let mut tasks = Tasks {
+            success: key.success.clone(),
+            ..Tasks::default()
+        };
         for (job, _) in &key.disproved {
             let signers = api.store.disproved_signers(*job).await?;
             tasks.suspects.extend(signers);
@@ -94,6 +100,8 @@ impl Surveys {
 /// The results so far, by their task in the job itself.
 #[derive(Debug, Default)]
 struct Tasks {
+    /// The exit codes that are answers, by the program's notes.
+    success: SuccessCodes,
     counted: BTreeMap<u32, Counted>,
     /// A rerun does not help if its volunteers sign the same outcome again.
     disproved: BTreeMap<u32, Vec<Outcome>>,
@@ -106,26 +114,10 @@ struct Tasks {
 #[derive(Debug)]
 struct Counted {
     outcome: Option<Outcome>,
-    index: u64,
+    precedence: Precedence,
+    /// The hash of its output, if that is an answer.
+    output: Option<Digest>,
     support: Support,
-}
-
-impl Counted {
-    /// The highest one counts: the newest output, as for readers (LEDGER.md section 2).
-    fn order(&self) -> (u8, u64) {
-        let rank = match self.outcome.map(|outcome| outcome.status) {
-            Some(Status::Ok) => 2,
-            // It may be an answer, which depends on the program's notes.
-            Some(Status::Exit) => 1,
-            _ => 0,
-        };
-        (rank, self.index)
-    }
-
-    fn output(&self) -> Option<Digest> {
-        let good = self.outcome.filter(|outcome| outcome.status == Status::Ok);
-        good.map(|outcome| outcome.output_sha256)
-    }
 }
 
 impl Tasks {
@@ -170,21 +162,24 @@ impl Tasks {
             let outcomes = self.disproved.entry(task).or_default();
             outcomes.extend(review.outcome);
         }
+        let rank = Rank::of_decision(decision.outcome.as_ref(), &self.success);
+        let answer = decision.outcome.filter(|_| rank == Rank::Answered);
         let new = Counted {
             outcome: decision.outcome,
-            index,
+            precedence: rank.at(index),
+            output: answer.map(|outcome| outcome.output_sha256),
             support: self.support(decision, review),
         };
         let Some(old) = self.counted.get_mut(&task) else {
             self.counted.insert(task, new);
             return;
         };
-        if let (Some(one), Some(other)) = (old.output(), new.output())
+        if let (Some(one), Some(other)) = (old.output, new.output)
             && one != other
         {
             self.overturned.insert(task);
         }
-        if new.order() > old.order() {
+        if new.precedence.replaces(old.precedence) {
             *old = new;
         }
     }
@@ -224,6 +219,10 @@ impl Tasks {
             let mut disproved = self.disproved.get(task).into_iter().flatten();
             let is_disproved = disproved.any(|outcome| Some(*outcome) == result.outcome);
             survey.disproved += u32::from(is_disproved);
+            if is_disproved {
+                // A rerun that has signed the void outcome again has replaced nothing.
+                self.overturned.remove(task);
+            }
             survey.in_doubt += u32::from(is_disproved || result.support != Support::Enough);
             survey.only_liars += u32::from(result.support == Support::OnlyLiars);
         }

@@ -51,6 +51,7 @@ impl Engine {
                 let sha256 = truth.outcome.output_sha256;
                 self.outputs.keep(job, task, sha256, output);
             }
+            self.note_ruling(job, task, truth.outcome);
             truth
         });
         self.event(Event::Refereed { case, result });

@@ -143,6 +143,14 @@ impl Engine {
         }
     }
 
+    /// Unloads all ended jobs. Those that can still be repaired get another turn.
+    pub(super) fn interrupt_repairs(&mut self) {
+        let ended = self.jobs.iter().filter(|(_, job)| job.has_ended);
+        for job in ended.map(|(id, _)| *id).collect::<Vec<_>>() {
+            self.drop_job(job);
+        }
+    }
+
     /// Continues the searches, and reads which jobs are due.
     fn survey(&mut self) {
         (self.repairs.is_surveying, self.repairs.surveyed) = (true, Some(Instant::now()));

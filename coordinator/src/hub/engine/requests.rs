@@ -17,7 +17,7 @@ use shared::ids::{Digest, JobId, NodeKey, SubmitterKey};
 use shared::job::read_job;
 use shared::selection::Weights;
 use shared::volunteer::protocol::Pause;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 use tokio::sync::{oneshot, watch};
@@ -59,6 +59,21 @@ impl Hub {
             engine.wake(job);
         })
         .await
+    }
+
+    /// Call this after the disputes of jobs were changed in the store. The scheduler forgets its
+    /// rulings in them.
+    pub async fn disputes_changed(&self, jobs: BTreeSet<JobId>) -> Result<(), HubStopped> {
+        self.tell(move |engine| {
+            engine.run_again(&Vec::from_iter(jobs));
+            engine.outdate_reviews();
+        })
+        .await
+    }
+
+    /// Call this before data is deleted. A repair may read it, also that of another job.
+    pub async fn interrupt_repairs(&self) -> Result<(), HubStopped> {
+        self.ask(Engine::interrupt_repairs).await
     }
 
     /// Call this after a job was paused or resumed in the store.

@@ -11,6 +11,7 @@ use scheduler::{Checked, Event, Refutation};
 use shared::api::doubts::Obstacle;
 use shared::ids::{JobId, NodeKey};
 use shared::vote::cert::Dissent;
+use shared::vote::outcome::Outcome;
 use std::collections::HashSet;
 use std::sync::Arc;
 use tokio::sync::oneshot;
@@ -71,6 +72,15 @@ impl Engine {
         });
         if !stays {
             self.batch.review(job, task, end);
+        }
+    }
+
+    /// Stores the referee's answer to a dispute. It may uphold the task's certificate.
+    pub(super) fn note_ruling(&mut self, job: JobId, task: u32, outcome: Outcome) {
+        let running = self.jobs.get(&job);
+        if running.is_some_and(|running| running.reviews.disputes.contains(&task)) {
+            self.batch
+                .review(job, task, ReviewChange::Refereed(outcome));
         }
     }
 

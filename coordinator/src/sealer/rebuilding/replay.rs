@@ -9,10 +9,10 @@ use super::{RebuildError, Rebuilding};
 use crate::sealer::block::new_block;
 use crate::sealer::waiting::in_queue;
 use crate::store::{
-    BAN_REFUTED, BAN_TWO_VOTES, CaughtKey, Commit, Committed, Contradicted, EntryKind, GrantAdded,
-    INLINE_BYTES, JobAdded, JobEnd, NewDecision, NewJob, NewStandingJob, NewVersion, NodeDelta,
-    OutputPlace, ProgramAdded, ProgramRecord, PublishedRun, QueuedFact, SourceAdded,
-    StandingJobStage, StoreError, Voided, WhichSource,
+    CaughtKey, Commit, Committed, Contradicted, EntryKind, GrantAdded, INLINE_BYTES, JobAdded,
+    JobEnd, NewDecision, NewJob, NewStandingJob, NewVersion, NodeDelta, OutputPlace, ProgramAdded,
+    ProgramRecord, PublishedRun, QueuedFact, SourceAdded, StandingJobStage, StoreError, Voided,
+    WhichSource, is_ban_for_lying,
 };
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use shared::api::jobs::{JobReason, Priority};
@@ -149,7 +149,10 @@ impl Rebuilding {
             ban_reason: Some(ban.reason.clone()),
         };
         self.store.nodes_apply(&[banned], at.time).await?;
-        if ban.banned && [BAN_REFUTED, BAN_TWO_VOTES].contains(&ban.reason.as_str()) {
+        if !ban.banned {
+            let pardoning = self.store.node_pardon(&self.lease, ban.node_key, at.time);
+            pardoning.await?;
+        } else if is_ban_for_lying(ban) {
             let mut commit = Commit::default();
             commit.caught.insert(CaughtKey {
                 key: ban.node_key,

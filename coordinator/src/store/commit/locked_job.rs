@@ -14,6 +14,8 @@ pub(super) struct LockedJob {
     pub(super) submitter: SubmitterKey,
     /// `None` if no other job can take its results.
     pub(super) sharing: Option<SharingJob>,
+    /// False if no certificate of its owner is void.
+    pub(super) may_repeat_void: bool,
     next_seq: u64,
     counts: Counts,
 }
@@ -32,7 +34,9 @@ struct Counts {
 
 const LOCK: &str = "UPDATE jobs SET last_seq = last_seq + $2 WHERE id = $1 \
      RETURNING num, last_seq, state, submitter_key, computation, \
-     CASE WHEN computation IS NULL THEN NULL ELSE signed END AS signed";
+     CASE WHEN computation IS NULL THEN NULL ELSE signed END AS signed, \
+     CASE WHEN EXISTS (SELECT 1 FROM jobs o WHERE o.submitter_key = jobs.submitter_key AND o.taken_back > 0) \
+     THEN 1 ELSE 0 END AS may_repeat_void";
 /// The bound on the fuel keeps sums in range, whatever volunteers claim.
 const COUNT: &str = "UPDATE jobs SET accepted = accepted + $2, failed = failed + $3, votes = votes + $4, \
      dissent = dissent + $5, output_bytes = output_bytes + $6, fuel_day = $7, \
@@ -60,6 +64,7 @@ pub(super) async fn lock(tx: &mut Tx, commit: &Commit) -> Result<BTreeMap<JobId,
                 runs: row.string("state")? == "running",
                 submitter: row.id("submitter_key")?,
                 sharing: SharingJob::read(&row)?,
+                may_repeat_void: row.flag("may_repeat_void")?,
                 next_seq: last.saturating_sub(numbers).saturating_add(1),
                 counts: Counts::default(),
             };

@@ -6,11 +6,16 @@ use crate::store::names::named;
 use crate::store::{Lease, Result, Store, Tx};
 use server::query::{Columns as _, sql};
 use shared::ids::{JobId, NodeKey};
+use shared::ledger::entry::ban::Ban;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Reasons of bans for lying. They identify such bans on the ledger, so they must never change.
 pub const BAN_TWO_VOTES: &str = "it signed two different votes on one assignment";
 pub const BAN_REFUTED: &str = "its vote is refuted by the referee and by other volunteers";
+
+pub fn is_ban_for_lying(ban: &Ban) -> bool {
+    ban.banned && [BAN_REFUTED, BAN_TWO_VOTES].contains(&ban.reason.as_str())
+}
 
 /// Tasks that one step searches. Few, so that commits of certificates do not wait for long.
 const AT_ONCE: u32 = 1024;
@@ -49,7 +54,7 @@ const KEYS: &str = "SELECT c.node_key, CASE WHEN EXISTS (SELECT 1 FROM caught_ke
      FROM jobs j CROSS JOIN caught_keys c WHERE j.num = $3 AND c.num BETWEEN $1 AND $2 \
      AND (c.owner_key IS NULL OR c.owner_key = j.submitter_key)";
 const CERTS: &str = named!(
-    "SELECT d.job AS num, d.task, d.kind, d.entry, r.state, r.caught, r.checks, r.dissent, r.is_disproved \
+    "SELECT d.job AS num, d.task, d.kind, d.entry, r.state, r.caught, r.checks, r.dissent, r.is_disproved, r.is_upheld, r.void_index \
      FROM decisions d \
      LEFT JOIN reviews r ON r.job = d.job AND r.task = d.task \
      WHERE d.job = $1 AND d.task >= $2 AND d.kind = {DecisionKind::Cert} AND d.of_job IS NULL \

@@ -20,8 +20,10 @@ pub struct DoubtCounts {
     pub results: u32,
     /// Those that only caught keys have signed.
     pub only_liars: u32,
-    /// Those that their owner has appealed against.
+    /// Those that their owner has appealed against, or that repeat a void outcome.
     pub disproved: u32,
+    /// Those of the disproved ones that repeat a void outcome.
+    pub repeated: u32,
 }
 
 const ANY: &str = concat!(
@@ -35,27 +37,40 @@ const ANY: &str = concat!(
 /// begin with the reviews ("The SQLite Query Optimizer Overview").
 const COUNTS: &str = named!(
     "SELECT j.id, r.state, COUNT(*) AS results, CAST(SUM(r.only_liars) AS BIGINT) AS only_liars, \
-     CAST(SUM(r.is_disproved) AS BIGINT) AS disproved \
+     CAST(SUM(r.is_disproved) AS BIGINT) AS disproved, \
+     COUNT(CASE WHEN r.is_disproved = 1 THEN r.void_index END) AS repeated \
      FROM jobs j CROSS JOIN reviews r CROSS JOIN decisions d \
      WHERE j.id = $1 AND r.job = j.num AND r.state IN ({ReviewState::IN_DOUBT}) \
      AND d.job = r.job AND d.task = r.task AND d.kind = {DecisionKind::Cert} AND d.of_job IS NULL \
      GROUP BY j.id, r.state \
      UNION ALL SELECT o.id, r.state, COUNT(*), CAST(SUM(r.only_liars) AS BIGINT), \
-     CAST(SUM(r.is_disproved) AS BIGINT) \
+     CAST(SUM(r.is_disproved) AS BIGINT), \
+     COUNT(CASE WHEN r.is_disproved = 1 THEN r.void_index END) \
      FROM jobs j CROSS JOIN repairs p CROSS JOIN jobs o CROSS JOIN reviews r CROSS JOIN decisions d \
      WHERE j.id = $1 AND p.computation = j.computation AND p.job <> j.num AND o.num = p.job AND r.job = p.job \
      AND r.state IN ({ReviewState::IN_DOUBT}) AND d.of_job = r.job AND d.of_task = r.task AND +d.job = j.num \
      GROUP BY o.id, r.state"
 );
-const OWN: &str = "SELECT r.task, r.state, r.is_disproved, r.caught, r.checks, d.kind, d.status, d.code, d.fuel, d.output_len, d.output_sha256 \
+const OWN: &str = "SELECT r.task, r.state, r.is_disproved, r.is_upheld, r.caught, r.checks, \
+     d.kind, d.status, d.code, d.fuel, d.output_len, d.output_sha256 \
      FROM reviews r LEFT JOIN decisions d ON d.job = r.job AND d.task = r.task \
      WHERE r.job = (SELECT num FROM jobs WHERE id = $1) AND r.task >= $2 ORDER BY r.task LIMIT $3";
-const REUSED: &str = "SELECT d.task, r.state, r.is_disproved, r.caught, r.checks, d.kind, d.status, d.code, d.fuel, d.output_len, d.output_sha256 \
+const REUSED: &str = "SELECT d.task, r.state, r.is_disproved, r.is_upheld, r.caught, r.checks, \
+     d.kind, d.status, d.code, d.fuel, d.output_len, d.output_sha256 \
      FROM decisions d CROSS JOIN reviews r WHERE d.job = (SELECT num FROM jobs WHERE id = $1) AND d.task BETWEEN $2 AND $4 \
      AND r.job = d.of_job AND r.task = d.of_task ORDER BY d.task LIMIT $3";
-const VOIDS: &str = "SELECT COUNT(*) AS tasks, COUNT(d.idx) AS replaced FROM reviews r \
-     LEFT JOIN decisions d ON d.job = r.job AND d.task = r.task WHERE r.job = $1 AND r.was_void = 1";
-const VOID_TASKS: &str = "SELECT task FROM reviews WHERE job = $1 AND was_void = 1";
+/// The tasks of the job `$1` that have lost a result. One that has got the same outcome again has not.
+macro_rules! from_void_tasks {
+    () => {
+        " FROM reviews r LEFT JOIN decisions d ON d.job = r.job AND d.task = r.task \
+         WHERE r.job = $1 AND r.was_void = 1 AND (r.void_index IS NULL OR d.idx IS NULL)"
+    };
+}
+const VOIDS: &str = concat!(
+    "SELECT COUNT(*) AS tasks, COUNT(d.idx) AS replaced",
+    from_void_tasks!()
+);
+const VOID_TASKS: &str = concat!("SELECT r.task", from_void_tasks!());
 
 impl Store {
     /// Whether any review or search may concern the job. Most jobs need only this query.
@@ -72,6 +87,7 @@ impl Store {
                 results: row.number("results")?,
                 only_liars: row.number("only_liars")?,
                 disproved: row.number("disproved")?,
+                repeated: row.number("repeated")?,
             })
         });
         counts.collect()
@@ -128,6 +144,7 @@ fn review(row: &AnyRow) -> Result<TaskReview> {
         caught,
         disputed: disproved || (has_cert && ReviewState::read(row)?.is_contradicted()),
         disproved,
+        upheld: has_cert && row.flag("is_upheld")?,
         checks,
     })
 }

@@ -25,8 +25,9 @@ const ADD: &str = "INSERT INTO caught_keys (num, node_key, owner_key, job, task)
      VALUES ($1, $2, $3, (SELECT num FROM jobs WHERE id = $4), $5)";
 const LIFT: &str =
     "UPDATE caught_keys SET num = $1, is_lifted = 1 WHERE node_key = $2 AND owner_key = $3";
-const LIFT_ALL: &str =
-    "UPDATE caught_keys SET num = $1, is_lifted = 1 WHERE owner_key IS NOT NULL AND is_lifted = 0";
+/// Those of the key `$3`, or of all keys if `$2` is 1.
+const LIFT_MANY: &str = "UPDATE caught_keys SET num = $1, is_lifted = 1 \
+     WHERE owner_key IS NOT NULL AND is_lifted = 0 AND ($2 = 1 OR node_key = $3)";
 const OPEN: &str = "SELECT c.node_key, c.owner_key, j.id, c.task FROM caught_keys c JOIN jobs j ON j.num = c.job \
      WHERE c.owner_key IS NOT NULL AND c.is_lifted = 0 ORDER BY c.num";
 
@@ -45,21 +46,27 @@ impl Store {
         keys.collect()
     }
 
-    /// Lifts all refutations, because the referee is switched off.
+    /// Lifts all refutations, because the referee is switched off. Void outcomes stay disproved.
     pub async fn refutations_lift_all(&self, lease: &Lease) -> Result<()> {
+        for one in self.refuted_keys().await? {
+            tracing::warn!(node.id = %one.key, job.id = %one.job, "the referee is off, so the votes of a volunteer that it had contradicted count again; its void results stay disproved until `manyhands node unban`");
+        }
+
         let mut tx = self.tx("refutations_lift_all").await?;
         lease.check(&mut tx).await?;
-        let num = next_num(&mut tx).await?;
-        if sql!(LIFT_ALL, num)
-            .execute(tx.conn())
-            .await?
-            .rows_affected()
-            > 0
-        {
-            mark_jobs(&mut tx, num).await?;
-        }
+        lift(&mut tx, None).await?;
         tx.commit().await
     }
+}
+
+/// Lifts the refutations of one key, or with `None` those of all keys.
+pub(super) async fn lift(tx: &mut Tx, key: Option<NodeKey>) -> Result<()> {
+    let num = next_num(tx).await?;
+    let lift = sql!(LIFT_MANY, num, key.is_none(), key);
+    if lift.execute(tx.conn()).await?.rows_affected() > 0 {
+        mark_jobs(tx, num).await?;
+    }
+    Ok(())
 }
 
 /// Applies changes in their order. Without any it sends no statement.

@@ -32,25 +32,67 @@ pub struct RepairRecord {
     round_task: Option<u32>,
     /// Why the tasks of a job that has ended may not run again.
     pub obstacle: Option<Obstacle>,
+    /// Whether its own inputs are deleted. The jobs that have taken its results have some of them.
+    pub borrows_inputs: bool,
 }
 
-/// An ended job's obstacle at the time `$1`, or NULL. A deletion names its target in
-/// JSON, so all jobs of its owner wait until it is carried out.
+/// The rows `b` of tasks that have taken results of the job `$job`, in jobs that still have their
+/// inputs. `$which` adds a condition. A row of `lost` has taken a result that is void by now.
+macro_rules! select_takers {
+    ($columns:literal, $job:literal, $which:expr) => {
+        concat!(
+            select_takers!("decisions", $columns, $job, $which),
+            " UNION ALL ",
+            select_takers!("lost", $columns, $job, $which)
+        )
+    };
+    ($table:literal, $columns:literal, $job:literal, $which:expr) => {
+        concat!(
+            "SELECT ",
+            $columns,
+            " FROM ",
+            $table,
+            " b CROSS JOIN jobs taker WHERE b.of_job = ",
+            $job,
+            " AND taker.num = b.job AND taker.blobs_deleted = 0",
+            $which
+        )
+    };
+}
+
+/// Whether the input of the task in the row `t` is stored, for its own job or for one that has taken
+/// its result.
+macro_rules! has_input {
+    () => {
+        concat!(
+            "(EXISTS (SELECT 1 FROM jobs o WHERE o.num = t.job AND o.blobs_deleted = 0) OR EXISTS (",
+            select_takers!("1", "t.job", " AND b.of_task = t.task"),
+            "))"
+        )
+    };
+}
+
+/// An ended job's obstacle at the time `$1`, or NULL. A job that was stopped for its failures or its
+/// deletion is like a cancelled one. A deletion names its target in JSON, so all jobs of its owner
+/// wait until it is carried out.
 macro_rules! obstacle {
     () => {
         concat!(
-            "CASE WHEN jobs.ended_at_ms IS NULL THEN NULL WHEN jobs.blobs_deleted = 1 OR EXISTS \
-             (SELECT 1 FROM source_versions v JOIN sources s ON s.num = v.source WHERE v.id = jobs.source \
-             AND v.version <= s.deleted_version) THEN {Obstacle::InputsDeleted} \
-             WHEN jobs.source IS NOT NULL AND NOT EXISTS (SELECT 1 \
-             FROM source_versions v JOIN sources s ON s.num = v.source",
+            "CASE WHEN jobs.ended_at_ms IS NULL THEN NULL WHEN (jobs.blobs_deleted = 1 AND NOT EXISTS (",
+            select_takers!("1", "jobs.num", ""),
+            ")) OR EXISTS (SELECT 1 FROM source_versions v JOIN sources s ON s.num = v.source \
+             WHERE v.id = jobs.source AND v.version <= s.deleted_version) THEN {Obstacle::InputsDeleted} \
+             WHEN jobs.source IS NOT NULL \
+             AND NOT EXISTS (SELECT 1 FROM source_versions v JOIN sources s ON s.num = v.source",
             join_grant!("jobs.submitter_key"),
             "WHERE v.id = jobs.source AND s.first_kept <= s.version AND ",
             may_read!("jobs.submitter_key", "$1"),
             ") THEN {Obstacle::GrantRevoked} WHEN jobs.program IN (SELECT w.name || '@' || w.version \
              FROM programs w WHERE w.withdrawn IS NOT NULL) OR NOT ",
             is_policy_offered!(),
-            " THEN {Obstacle::ProgramWithdrawn} WHEN jobs.state = 'stopped' THEN {Obstacle::JobStopped} \
+            " THEN {Obstacle::ProgramWithdrawn} \
+             WHEN jobs.state = 'stopped' AND COALESCE(jobs.reason, '') \
+             NOT IN ('too many of its tasks have failed', 'its data was deleted') THEN {Obstacle::JobStopped} \
              WHEN jobs.submitter_key IN (SELECT owner_key FROM deletions \
              WHERE log_size IS NULL) THEN {Obstacle::Held} END"
         )
@@ -61,12 +103,12 @@ const NOTE: &str = "INSERT INTO repairs (job, computation, changes) SELECT num, 
      ON CONFLICT (job) DO UPDATE SET changes = repairs.changes + 1";
 const VOIDED: &str = "UPDATE repairs SET has_voided = 1 WHERE job = $1";
 const GET: &str = named!(
-    "SELECT r.job, r.changes, r.rounds, r.has_voided, r.round_task, \
-     (SELECT COUNT(DISTINCT c.node_key) FROM caught_keys c \
-     WHERE c.job = r.job AND c.owner_key IS NULL) AS caught, jobs.task_count, \
+    "SELECT r.job, r.changes, r.rounds, r.has_voided, r.round_task, jobs.task_count, jobs.blobs_deleted, \
+     (SELECT COUNT(DISTINCT c.node_key) FROM caught_keys c WHERE c.job = r.job AND c.owner_key IS NULL) AS caught, \
      CASE WHEN r.round_task IS NOT NULL OR EXISTS (SELECT 1 FROM reviews t \
-     WHERE t.job = r.job AND t.state = {ReviewState::InRound}) \
-     THEN 1 ELSE 0 END AS is_in_round, ",
+     WHERE t.job = r.job AND t.state = {ReviewState::InRound} AND ",
+    has_input!(),
+    ") THEN 1 ELSE 0 END AS is_in_round, ",
     obstacle!(),
     " AS obstacle FROM jobs JOIN repairs r ON r.job = jobs.num WHERE jobs.id = $2"
 );
@@ -77,9 +119,17 @@ const DUE: &str = named!(
     " IS NULL ORDER BY r.job DESC"
 );
 const OPEN: &str = named!(
-    "SELECT task FROM reviews WHERE job = (SELECT num FROM jobs WHERE id = $1) \
-     AND state BETWEEN {ReviewState::Disputed} AND $2 ORDER BY state, task LIMIT $3"
+    "SELECT task FROM reviews t WHERE job = (SELECT num FROM jobs WHERE id = $1) \
+     AND state BETWEEN {ReviewState::Disputed} AND $2 AND ",
+    has_input!(),
+    " ORDER BY state, task LIMIT $3"
 );
+const TAKERS: &str = concat!(
+    "SELECT DISTINCT id FROM (",
+    select_takers!("taker.id", "$1", ""),
+    ") takers"
+);
+const TAKEN: &str = select_takers!("b.of_task, b.task", "$1", " AND taker.id = $2");
 const DONE: &str = "UPDATE repairs SET changes = 0 WHERE job = $1 AND changes = $2";
 /// The second round of a pair keeps what the first has found.
 const BEGIN_ROUND: &str = "UPDATE repairs SET rounds = rounds + 1, round_task = 0, changes = changes + 1, \
@@ -124,6 +174,7 @@ impl Store {
             is_in_round: row.flag("is_in_round")?,
             round_task: row.number_or_null("round_task")?,
             obstacle: variant_or_null(&row, "obstacle")?,
+            borrows_inputs: row.flag("blobs_deleted")?,
         }))
     }
 
@@ -133,7 +184,8 @@ impl Store {
         rows.iter().map(|row| row.id("id")).collect()
     }
 
-    /// A job's first 4,096 tasks in the states from `Disputed` to `last`, except the `known` ones.
+    /// A job's first 4,096 tasks in the states from `Disputed` to `last`, except the `known` ones and
+    /// those whose input is deleted.
     pub async fn open_reviews(
         &self,
         job: JobId,
@@ -153,6 +205,21 @@ impl Store {
         }
         let mut tx = self.tx("open_reviews").await?;
         Ok(load(&mut tx, &tasks).await?.into_values().collect())
+    }
+
+    /// The jobs that have taken results of a job, and still have their inputs. `job` is the `num` of
+    /// its record.
+    pub async fn takers(&self, job: i64) -> Result<Vec<JobId>> {
+        let rows = sql!(TAKERS, job).fetch_all(&self.reader).await?;
+        rows.iter().map(|row| row.id("id")).collect()
+    }
+
+    /// The tasks of a job whose results `taker` has taken, each with its number in `taker`.
+    pub async fn taken_tasks(&self, job: i64, taker: JobId) -> Result<Vec<(u32, u32)>> {
+        let rows = sql!(TAKEN, job, taker).fetch_all(&self.reader).await?;
+        rows.iter()
+            .map(|row| Ok((row.number("of_task")?, row.number("task")?)))
+            .collect()
     }
 
     /// Takes a job off the list of due repairs, unless it has changed since `seen` was read.
@@ -221,4 +288,17 @@ pub(in crate::store) async fn note_void(tx: &mut Tx, job: i64) -> Result<()> {
         sql!(sql, job).execute(tx.conn()).await?;
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::GET;
+    use shared::api::jobs::JobReason;
+
+    #[test]
+    fn the_reasons_that_allow_a_repair_are_those_that_jobs_have() {
+        for reason in [JobReason::TooManyFailures, JobReason::Deleted] {
+            assert!(GET.contains(&format!("'{}'", reason.words())));
+        }
+    }
 }

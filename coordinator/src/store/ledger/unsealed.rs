@@ -18,7 +18,8 @@ const STATEMENTS: [&str; 30] = [
      WHERE d.job = task_logs.job AND d.task = task_logs.task AND d.idx IS NULL)",
     named!(
         "UPDATE reviews SET state = CASE WHEN state = {ReviewState::Disputed} THEN {ReviewState::Disputed} \
-         ELSE {ReviewState::Settled} END, missing = 0, only_liars = 0, caught = NULL, checks = NULL \
+         ELSE {ReviewState::Settled} END, missing = 0, only_liars = 0, caught = NULL, checks = NULL, \
+         is_disproved = 0, is_upheld = 0, void_index = NULL \
          WHERE EXISTS (SELECT 1 FROM decisions d \
          WHERE d.job = reviews.job AND d.task = reviews.task AND d.idx IS NULL)"
     ),

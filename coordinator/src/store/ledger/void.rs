@@ -5,7 +5,7 @@
 
 use super::refused::{drop_decision, drop_newer, take_decision};
 use super::{Dropped, EntryKind, queue, taken};
-use crate::store::job::{helpers, record_job_state, returning_job_state};
+use crate::store::job::{ended_state, helpers, record_job_state, returning_job_state};
 use crate::store::names::named;
 use crate::store::{
     Lease, LongTaskChanges, Result, ReviewState, Store, Tx, doubt, event, long_task, standing_job,
@@ -69,11 +69,12 @@ const COUNT: &str = "UPDATE jobs SET accepted = accepted + $2, stored = stored +
      WHERE num = $1 RETURNING last_seq";
 /// The job gets enough time, whatever its deadline was. A job that only waits for its last entries
 /// has a Done already.
-const REOPEN: &str = returning_job_state!(
+const REOPEN: &str = named!(returning_job_state!(
     "UPDATE jobs SET state = 'running', reason = 'the referee contradicts one of its certificates', ended_at_ms = NULL, \
      deadline_ms = CASE WHEN deadline_ms < $2 THEN $2 ELSE deadline_ms END, last_seq = last_seq + 1 \
-     WHERE num = $1 AND (state = 'complete' OR (state = 'closing' AND done_idx IS NOT NULL)) AND blobs_deleted = 0"
-);
+     WHERE num = $1 AND blobs_deleted = 0 AND (state = 'complete' \
+     OR (state = 'closing' AND done_idx IS NOT NULL AND end_reason = {DoneReason::Complete}))"
+));
 const UNSTORED: &str = "SELECT idx, status, votes, dissent FROM void_certificates \
      WHERE job = $1 AND task = $2 AND void_idx IS NULL";
 const RESTORE: &str = named!(
@@ -92,7 +93,9 @@ const STORED: &str =
 const AT: &str = "SELECT entry FROM decisions WHERE job = (SELECT num FROM jobs WHERE id = $1) AND task = $2 AND idx = $3 \
      UNION ALL SELECT entry FROM void_certificates WHERE job = (SELECT num FROM jobs WHERE id = $1) AND idx = $3";
 const END_AGAIN: &str = named!(returning_job_state!(
-    "UPDATE jobs SET state = 'complete', ended_at_ms = $2, last_seq = last_seq + 1 \
+    "UPDATE jobs SET state = ",
+    ended_state!(),
+    ", ended_at_ms = $2, last_seq = last_seq + 1 \
      WHERE num = $1 AND state = 'closing' AND done_idx IS NOT NULL \
      AND NOT EXISTS (SELECT 1 FROM ledger_queue q \
      WHERE q.job = $1 AND q.kind IN ({EntryKind::Cert}, {EntryKind::Fail}, {EntryKind::Void}, {EntryKind::Reuse}))"
@@ -232,8 +235,9 @@ pub(super) async fn stored(tx: &mut Tx, row: &AnyRow, index: i64) -> Result<()> 
     Ok(())
 }
 
-/// Ends a job that ran again after its Done. Returns `None` if it is not closing, or if one of its
-/// decisions or Voids is still queued.
+/// Ends a job that ran again after its Done. The ledger cannot say how it ends this time, but its
+/// state does. Returns `None` if it is not closing, or if one of its decisions or Voids is still
+/// queued.
 pub(in crate::store) async fn end_again(
     tx: &mut Tx,
     job: i64,

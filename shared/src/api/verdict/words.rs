@@ -89,7 +89,7 @@ fn sentence(reason: Reason, evidence: &Evidence) -> String {
             counted_as(evidence.only_liars, "result was", "results were")
         ),
         Reason::Disproved => format!(
-            "{} from what the job's owner has computed.",
+            "{} from what the job's owner or the server has computed.",
             counted_as(evidence.disproved, "result differs", "results differ")
         ),
         Reason::Void => format!(

@@ -93,17 +93,24 @@ fn state(texts: &Texts, node: &NodeView) -> Html {
     };
     two_lines(
         words,
-        if let Some(until) = node.reputation.trusted_until_ms {
+        if node.reputation.refutations > 0 {
+            texts.say_with(
+                "admin-refuted",
+                [("count", node.reputation.refutations.into())],
+            )
+        } else if let Some(until) = node.reputation.trusted_until_ms {
             texts.say_with("admin-trusted-until", [("time", texts.time(until).into())])
         } else if node.proven {
             texts.say("admin-proven")
+        } else if let Some(at) = node.reputation.unbanned_at_ms {
+            texts.say_with("admin-unbanned", [("time", texts.time(at).into())])
         } else {
             String::new()
         },
     )
 }
 
-fn actions(texts: &Texts, node: &NodeView) -> [Option<Action>; 3] {
+fn actions(texts: &Texts, node: &NodeView) -> [Option<Action>; 4] {
     let key = node.node_key;
     let set_ban = move |banned, days, reason, doubt| {
         routes::ban_node(
@@ -116,9 +123,14 @@ fn actions(texts: &Texts, node: &NodeView) -> [Option<Action>; 3] {
             },
         )
     };
-    let ban = if node.reputation.banned_until_ms.is_some() {
-        let request = set_ban(false, None, String::new(), false);
-        Action::new("unban", texts.say("admin-unban"), request)
+    let unban = || set_ban(false, None, String::new(), false);
+    let is_banned = node.reputation.banned_until_ms.is_some();
+    let overrule = (!is_banned && node.reputation.refutations > 0).then(|| {
+        Action::new("overrule", texts.say("admin-overrule"), unban())
+            .asks(subject(node), texts.say("admin-overrule-effect"))
+    });
+    let ban = if is_banned {
+        Action::new("unban", texts.say("admin-unban"), unban())
     } else {
         let fields = [
             Field::Text(texts.say("admin-ban-reason"), String::new()),
@@ -148,17 +160,13 @@ fn actions(texts: &Texts, node: &NodeView) -> [Option<Action>; 3] {
         routes::trust_node(key, &TrustNode { proven }),
     )
     .asks(subject(node), texts.say("admin-trust-effect"));
-    [
-        ban,
-        trust,
-        hide(
-            texts,
-            move |body| routes::hide_name(key, body),
-            subject(node),
-            texts.say("admin-hide-name-effect"),
-        ),
-    ]
-    .map(Some)
+    let hide_name = hide(
+        texts,
+        move |body| routes::hide_name(key, body),
+        subject(node),
+        texts.say("admin-hide-name-effect"),
+    );
+    [Some(ban), overrule, Some(trust), Some(hide_name)]
 }
 
 /// A number of days; `None` for an empty field.
