@@ -11,6 +11,7 @@ mod calls;
 mod chunks;
 mod crash;
 mod device;
+mod disproofs;
 mod draft;
 mod duplicate;
 mod file_list;

@@ -9,7 +9,7 @@ use anyhow::{Context as _, Result};
 use clap::Args;
 use platform::remote::address::Address;
 use shared::crypto::SecretKey;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 use submitter::connection::{ApiClient, Settings};
@@ -63,8 +63,12 @@ pub(super) struct Session {
     pub(super) client: Arc<ApiClient>,
     pub(super) print: Printer,
     pub(super) console: Console,
+    /// The data directory.
+    pub(super) data: PathBuf,
     /// Directory for temporary files.
     pub(super) scratch: PathBuf,
+    /// Whether requests can carry an API token. A link is none.
+    pub(super) has_token: bool,
     /// Ledgers whose policy this user has pinned.
     pub(super) known: KnownLedgers,
 }
@@ -186,7 +190,7 @@ impl CoordinatorArgs {
 
     /// Directory for temporary files.
     pub(super) fn scratch(&self) -> Result<PathBuf> {
-        Ok(self.data.directory()?.join("spool"))
+        Ok(scratch_in(&self.data.directory()?))
     }
 
     /// Connects without the submitter key. Admins must be able to repair a server that has lost
@@ -253,7 +257,10 @@ impl CoordinatorArgs {
             retry_time,
             notice: console.notice(),
         };
-        self.open(settings, console).await
+        Ok(Session {
+            has_token: false,
+            ..self.open(settings, console).await?
+        })
     }
 
     async fn connect_with(
@@ -306,13 +313,21 @@ impl CoordinatorArgs {
     async fn open_unchecked(&self, settings: Settings, console: &Console) -> Result<Session> {
         let known = KnownLedgers::new(self.data.directory()?);
         let known = known.accepting(self.accept_restored.clone());
+        let has_token = settings.token.is_some();
         let client = ApiClient::connect(settings, &known, self.accept_new_ledger).await?;
         Ok(Session {
             client: Arc::new(client),
             print: self.print(),
             console: console.clone(),
+            data: self.data.directory()?,
             scratch: self.scratch()?,
+            has_token,
             known,
         })
     }
+}
+
+/// The directory for temporary files in the data directory `data`.
+pub(super) fn scratch_in(data: &Path) -> PathBuf {
+    data.join("spool")
 }

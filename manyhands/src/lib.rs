@@ -128,13 +128,13 @@ enum Command {
 /// Commands that Ctrl-C ends immediately.
 #[derive(Debug, Subcommand)]
 enum InterruptibleCommand {
-    /// Submit jobs and get their verified results
+    /// Submit jobs and get their results
     #[command(
         subcommand,
         before_help = "Examples:\n  manyhands job submit --program wordcount --input book.txt --wait\n  manyhands job list"
     )]
     Job(job::JobCommand),
-    /// Run a single task on standard input and print the verified result
+    /// Run a single task on standard input and print the result
     #[command(before_help = job::call::EXAMPLES)]
     Call(Box<job::call::CallArgs>),
     /// Publish, inspect and run programs

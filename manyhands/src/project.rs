@@ -49,7 +49,7 @@ pub(super) enum ProjectCommand {
     /// Show a project's progress and updates, and its risk if it is yours
     #[command(before_help = "Examples:\n  manyhands project show owls")]
     Show(ProjectArgs),
-    /// Keep the verified results of your project's jobs in a directory
+    /// Keep the results of your project's jobs in a directory
     #[command(before_help = follow::EXAMPLES)]
     Follow(Box<follow::FollowArgs>),
     /// Offer your project to another key, with its address, volunteers and credit

@@ -12,6 +12,7 @@ mod drafting;
 pub(crate) mod engines;
 mod examples;
 mod filling_in;
+mod findings;
 mod followed_data;
 mod function_over_table;
 mod home;

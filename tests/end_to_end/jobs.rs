@@ -5,6 +5,7 @@ mod answers;
 pub(crate) mod auto_rerun;
 mod campaign;
 mod compute_here;
+mod findings;
 mod guests;
 mod input_from;
 pub(crate) mod job_files;

@@ -21,9 +21,9 @@ pub(super) use open_job::{OpenJob, OwnWork, PostedJob};
 
 use super::api::Api;
 use super::chunks::blob_of;
-use super::draft;
 use super::pinned::Pinned;
 use super::result_error::ResultError;
+use super::{disproofs, draft};
 use crate::clock;
 use crate::transport::FetchTransport;
 use followed_job::FollowedJob;
@@ -147,6 +147,7 @@ impl JobWatcher {
             self.apply_choices(&mut known);
             known.reader.judge();
             self.builder().withhold_if_wrong(&mut known);
+            known.reader.save_disproofs().await;
             self.known = Some(known);
         }
         self.ask().await?;
@@ -176,6 +177,9 @@ impl JobWatcher {
         }
         if open.is_sample_skipped.take() {
             reader.skip_sample();
+        }
+        if open.is_sample_continued.take() {
+            reader.continue_sample();
         }
     }
 
@@ -350,6 +354,9 @@ impl JobWatcher {
         }
         let has_rights = self.api.submitter_key().is_some() || self.api.transport().has_link();
         let view = self.polling.read(&self.api, has_rights).await?;
+        if view.is_none() {
+            disproofs::forget_withdrawn(self.open.id).await;
+        }
         let known = match (view, self.known.take()) {
             (Some(view), _) if view.deleted_at_ms.is_some() => {
                 return Err(PageError::new(ErrorCode::Deleted, "").into());

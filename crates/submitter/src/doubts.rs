@@ -18,6 +18,7 @@ use shared::api::verdict::{Check, Evidence};
 use shared::ids::{JobId, NodeKey};
 use shared::submitter::backing::Support;
 use shared::submitter::verified_job::{VerifiedJob, VerifyError};
+use shared::vote::outcome::Outcome;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -39,6 +40,8 @@ pub(crate) struct Review {
     pub(crate) disproved: BTreeSet<u32>,
     /// Those of them that the server will repair.
     pub(crate) repairable: BTreeSet<u32>,
+    /// The outcomes that the referee has confirmed by its own run.
+    pub(crate) upheld: BTreeMap<u32, Outcome>,
     /// Tasks whose collected certificate is void. The job must be read again.
     pub(crate) void: BTreeSet<u32>,
     /// Volunteers who have signed a disproved result.
@@ -107,7 +110,11 @@ impl Review {
         let summary = last.doubts.unwrap_or_default();
         self.is_searching |= summary.counting || (summary.round && summary.is_repairing());
         if !in_doubt.is_empty() {
-            self.obstacle = self.obstacle.or(summary.obstacle);
+            self.obstacle = if self.in_doubt.is_empty() {
+                summary.obstacle
+            } else {
+                Obstacle::of_repairs([self.obstacle, summary.obstacle])
+            };
         }
         if summary.obstacle.is_none_or(Obstacle::is_temporary) {
             self.repairable.extend(&in_doubt);
@@ -136,6 +143,11 @@ impl Review {
         let is_disproved = item.disproved && item.outcome == Some(result.backing.outcome);
         if is_disproved {
             self.disproved.insert(task);
+        }
+        if item.upheld
+            && let Some(outcome) = item.outcome.filter(|_| result.job.id() == job.id())
+        {
+            self.upheld.insert(task, outcome);
         }
         if result.job.id() != job.id() {
             return Ok(is_disproved.then_some(task));

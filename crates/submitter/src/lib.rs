@@ -46,6 +46,7 @@ pub mod upload;
 
 #[cfg(not(target_family = "wasm"))]
 pub use native::{
-    connection, exported, guest_reducer, input_chunks, input_files, job_files, kept_sample,
-    key_store, ledger, local_trial, output_file, source_data, spool, submission, this_machine,
+    connection, disproof_files, exported, guest_reducer, input_chunks, input_files, job_files,
+    kept_sample, key_store, ledger, local_trial, output_file, source_data, spool, submission,
+    this_machine,
 };

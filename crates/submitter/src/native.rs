@@ -2,6 +2,7 @@
 
 mod cached_module;
 pub mod connection;
+pub mod disproof_files;
 pub mod exported;
 pub mod guest_reducer;
 pub mod input_chunks;

@@ -10,6 +10,7 @@
 mod collecting;
 mod computing;
 mod correcting;
+mod disproofs;
 mod findings;
 mod opening;
 mod outputs;
@@ -21,6 +22,7 @@ mod single_result;
 mod version;
 
 pub use correcting::MergeError;
+pub use disproofs::{Disproof, DisproofChanges};
 pub use findings::{Findings, SavedFindings};
 pub use opening::{LoadedJob, Setup};
 pub use outputs::{Outputs, Refusal};
@@ -37,6 +39,7 @@ use crate::following::FollowedJobs;
 use crate::log::error::LedgerError;
 use crate::transport::Transport;
 use collecting::Collecting;
+use disproofs::Disproofs;
 use futures_util::future::{Either, select};
 use proving::Proving;
 use reviewing::Reviewing;
@@ -98,7 +101,7 @@ pub enum Wait {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Accept {
     Nothing,
-    /// All but those that differ from a run of this reader.
+    /// All but those that differ from a run of this reader, as opposed to an earlier one.
     Doubt,
     Anything,
 }
@@ -185,6 +188,7 @@ pub struct Reader<H: Host, M: Machine> {
     sample: Sample<M::Error>,
     /// Whether this machine has taken over the tasks that lack a sound result.
     is_computing: bool,
+    disproofs: Disproofs,
     findings: Findings,
     verdict: Verdict,
 }
@@ -201,6 +205,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
     ) -> Result<Self, ClientError> {
         let secret = options.secret.map_or_else(|| machine.secret(), Ok)?;
         let mut reader = Self {
+            disproofs: Disproofs::new(collection.job()),
             collection,
             jobs: view.map(FollowedJobs::new),
             options,
@@ -290,6 +295,8 @@ impl<H: Host, M: Machine> Reader<H, M> {
         self.stage = Stage::Collecting;
         let advanced = Box::pin(self.advance(server, on_progress)).await;
         self.judge();
+        // Also after an error, and before a restart forgets the results.
+        Box::pin(self.save_disproofs()).await;
         self.stage = match (advanced, server) {
             (Err(ReadError::Ledger(error)), Some(server)) if is_void(&error) => {
                 Box::pin(self.restart(server, error)).await?
@@ -308,6 +315,9 @@ impl<H: Host, M: Machine> Reader<H, M> {
         on_progress: &mut impl FnMut(&Self),
     ) -> Result<Stage, ReadError<M::Error>> {
         self.store_runs()?;
+        if !self.disproofs.is_recalled {
+            Box::pin(self.recall_disproofs()).await?;
+        }
         // Whether results are reviewed and looked up while others are still to come.
         let is_early = server.is_some_and(|server| !matches!(server.pace, Pace::Bulk));
         if let Some(server) = server {
@@ -316,6 +326,9 @@ impl<H: Host, M: Machine> Reader<H, M> {
             if is_early || self.has_last_results() {
                 // Before the proofs, with which results are released.
                 Box::pin(self.review(server)).await?;
+                if Box::pin(self.repeat_appeal(server.client)).await {
+                    Box::pin(self.review(server)).await?;
+                }
             }
         }
         self.judge();
@@ -347,7 +360,8 @@ impl<H: Host, M: Machine> Reader<H, M> {
         if let Some(recomputing) = self.recompute()? {
             return Ok(recomputing);
         }
-        // Runs may have ended while the results were looked up.
+        // Runs may have ended while the results were looked up, here or in another reader.
+        Box::pin(self.recall_disproofs()).await?;
         self.judge();
         if let Some(computing) = self.compute()? {
             return Ok(computing);

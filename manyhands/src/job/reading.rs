@@ -11,7 +11,7 @@ pub(crate) use steps::Steps;
 
 use super::verdict;
 use crate::console::Console;
-use crate::coordinator_args::Session;
+use crate::coordinator_args::{Session, scratch_in};
 use crate::failure::usage;
 use anyhow::Result;
 use shared::api::jobs::JobView;
@@ -24,6 +24,7 @@ use std::path::Path;
 use std::sync::Arc;
 use submitter::collection::Collection;
 use submitter::connection::ApiClient;
+use submitter::disproof_files::DisproofFiles;
 use submitter::exported::Exported;
 use submitter::program_of::{JobProgram, ProgramError};
 use submitter::reader::{LoadedJob, Options, Outputs, OwnRuns, Reader, Refusal, Setup, Wait};
@@ -78,8 +79,9 @@ impl<'a> Plan<'a> {
         self,
         loaded: &LoadedJob,
         origin: Origin,
-        scratch: &Path,
+        data: &Path,
     ) -> Result<Setup<Spool, ThisMachine>> {
+        let scratch = scratch_in(data);
         let job = Arc::clone(&loaded.job);
         let choice = self.checks.recompute.unwrap_or_default();
         let options = Options {
@@ -91,8 +93,7 @@ impl<'a> Plan<'a> {
             named_tasks: self.sample.client.recompute_task,
             computes_here: self.computes_here,
             is_partial: self.is_partial,
-            // An admin's token may appeal too. Others learn why they cannot.
-            may_appeal: true,
+            may_appeal: false,
             keeps_proof: self.keeps_proof,
         };
         let machine = ThisMachine::new(MachineSetup {
@@ -101,11 +102,12 @@ impl<'a> Plan<'a> {
             origin,
             kept: self.sample.kept,
             engine: self.checks.engine.for_sample(),
-            scratch: scratch.to_owned(),
+            scratch: scratch.clone(),
+            disproofs: DisproofFiles::new(data),
             lock: self.sample.client.recompute_lock,
         });
         Ok(Setup {
-            host: Spool::new(scratch)?,
+            host: Spool::new(&scratch)?,
             machine,
             runs: OwnRuns::default(),
             options,
@@ -126,23 +128,28 @@ impl OpenJob {
                     .fetch_files(client, job.id(), job.job(), cache);
                 fetching.await?;
             }
-            plan.setup(loaded, Origin::Server(Arc::clone(client)), &session.scratch)
+            let origin = Origin::Server(Arc::clone(client));
+            let mut setup = plan.setup(loaded, origin, &session.data)?;
+            let is_owner = client.submitter_key() == Some(loaded.job.job().submitter_key);
+            // An admin's token may appeal too.
+            setup.options.may_appeal = is_owner || session.has_token;
+            anyhow::Ok(setup)
         };
         let (reader, loaded) = Box::pin(Reader::open(client, view, set_up)).await?;
         Ok(Self::new(reader, loaded, &session.console))
     }
 
-    /// Reads and verifies all tasks of an export.
+    /// Reads and verifies all tasks of an export. `data` is the data directory.
     pub(crate) async fn offline(
         exported: &Exported,
         job: Arc<VerifiedJob>,
         plan: Plan<'_>,
-        scratch: &Path,
+        data: &Path,
         console: &Console,
     ) -> Result<Self> {
         let loaded = exported.load(job)?;
         let origin = Origin::Export(Box::new(exported.clone()));
-        let setup = plan.setup(&loaded, origin, scratch)?;
+        let setup = plan.setup(&loaded, origin, data)?;
         let reader = exported.reader(&loaded, setup).await?;
         Ok(Self::new(reader, loaded, console))
     }

@@ -27,6 +27,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use shared::api::jobs::{JobReason, JobView, Warning};
 use shared::api::status::ServerLimits;
+use shared::api::verdict::Level;
 use shared::ids::JobId;
 use shared::job::SignedJob;
 use shared::program::function::has_values;
@@ -113,10 +114,10 @@ impl<'a> ResultCollector<'a> {
         job: Arc<VerifiedJob>,
         args: &'a OutputArgs,
         sample: SamplePlan,
-        (scratch, console): (&Path, &Console),
+        (data, console): (&Path, &Console),
     ) -> Result<Self> {
         let plan = args.plan(sample, Wait::No);
-        let job = Box::pin(OpenJob::offline(&exported, job, plan, scratch, console)).await?;
+        let job = Box::pin(OpenJob::offline(&exported, job, plan, data, console)).await?;
         Ok(Self {
             exported: Some(exported),
             ..Self::new(job, args)?
@@ -391,7 +392,7 @@ impl<'a> ResultCollector<'a> {
         let computed_here = reader.verdict().evidence.computed_here;
         let corrected = self.corrections.iter().map(|one| one.tasks.len());
         let corrected = u32::try_from(corrected.sum::<usize>()).unwrap_or(u32::MAX);
-        let verb = if self.is_verified() {
+        let verb = if self.is_verified() && reader.verdict().level == Level::Sampled {
             "Verified"
         } else {
             "Checked"

@@ -57,7 +57,7 @@ pub(crate) struct ResultsArgs {
     /// Do not raise this limit for a rerun: fuel, memory, output or wall; can be repeated
     #[arg(long, help_heading = "Result", value_name = "NAME", value_delimiter = ',', value_parser = LimitKind::from_name)]
     keep_limit: Vec<LimitKind>,
-    /// Print a line of JSON for each task as soon as it is verified, instead of one result
+    /// Print a line of JSON for each task as soon as it is decided, instead of one result
     #[arg(long, help_heading = "Result", conflicts_with_all = ["output", "output_dir", "format", "header"])]
     stream: bool,
     /// With --stream, also print the input of every task
@@ -165,9 +165,9 @@ impl ResultsArgs {
                 if let Some(job) = job {
                     job.find([verified.id()])?;
                 }
-                let scratch = self.coordinator.scratch()?;
+                let data = self.coordinator.data_directory()?;
                 let sample = SamplePlan::of_reader(&self.sample, console);
-                let place = (scratch.as_path(), console);
+                let place = (data.as_path(), console);
                 let opening = ResultCollector::offline(exported, verified, &output, sample, place);
                 let mut collector = Box::pin(opening).await?;
                 collector.own_files.read = read;

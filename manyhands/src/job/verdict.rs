@@ -97,10 +97,14 @@ pub(super) fn refusal(reader: &JobReader) -> BadResults {
     );
     let tasks = &findings.in_doubt;
     let mut lines = vec![format!("job {job}: {}", verdict.message)];
-    if !findings.differing.is_empty() {
+    let just_found = &findings.differing - &findings.recalled;
+    if !just_found.is_empty() {
+        lines.push(format!("Tasks that differ: {}", listed(&just_found)));
+    }
+    if !findings.recalled.is_empty() {
         lines.push(format!(
-            "Tasks that differ: {}",
-            listed(&findings.differing)
+            "Tasks that differed when an earlier command ran them here: {}",
+            listed(&findings.recalled)
         ));
     }
     if !tasks.is_empty() {
@@ -110,6 +114,8 @@ pub(super) fn refusal(reader: &JobReader) -> BadResults {
         ));
     }
     let next = verdict.remedy.unwrap_or(Remedy::Wait);
+    let may_appeal = reader.options().may_appeal;
+    let is_unreported = !findings.differing.is_empty() && !findings.may_change;
     lines.push(match reader.appealed() {
         _ if reader.jobs().is_none() => "The referee cannot be asked offline.".to_owned(),
         _ if next == Remedy::RenewInput => remedy(job, next, verdict, tasks),
@@ -119,6 +125,13 @@ pub(super) fn refusal(reader: &JobReader) -> BadResults {
             referee(appealed),
             remedy(job, next, verdict, tasks)
         ),
+        None if is_unreported && !may_appeal => {
+            "Only the job's owner can ask the referee to decide. Tell them which tasks differ."
+                .to_owned()
+        }
+        None if verdict.evidence.is_offline => {
+            "Only the coordinator can have the result repaired. Read the job there.".to_owned()
+        }
         None => {
             let repair = repair(verdict.evidence.obstacle);
             format!("{repair} {}", remedy(job, next, verdict, tasks))
@@ -129,7 +142,11 @@ pub(super) fn refusal(reader: &JobReader) -> BadResults {
         Some(Obstacle::InputsDeleted | Obstacle::GrantRevoked)
     );
     if next != Remedy::RenewInput && has_inputs && reader.jobs().is_some() {
-        lines.push(compute_here(job));
+        lines.push(if may_appeal {
+            compute_here(job)
+        } else {
+            "To finish the job on this machine, add --compute-here.".to_owned()
+        });
     }
     lines.push(if next == Remedy::RenewInput {
         "To use the result anyway, add --accept-doubt.".to_owned()

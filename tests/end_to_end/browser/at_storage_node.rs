@@ -34,7 +34,7 @@ fn a_storage_node_gives_its_submitter_the_verified_result_when_the_coordinator_i
     browser.fill("#job", &job);
     browser.click("#open-job");
     assert!(browser.result_of(&job) == result, "the same result");
-    browser.until_text("#verified", "tasks verified");
+    browser.until_text("#signatures", "Only signatures and the ledger");
     browser.until_text("#verdict", "caught cheating");
     browser.until_text("#on-ledger", "is signed by");
     browser.until_text("#from-storage", "Read from a storage node");

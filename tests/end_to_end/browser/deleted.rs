@@ -39,13 +39,13 @@ const SEARCH: &str = "const [marker, done] = arguments;
     })().then(done, error => done([String(error)]))";
 
 /// The places in the browser's storage that have the marker.
-fn stored(browser: &Browser, marker: &str) -> Vec<String> {
+pub(super) fn stored(browser: &Browser, marker: &str) -> Vec<String> {
     let found = browser.script_async(SEARCH, &json!([marker]));
     serde_json::from_value(found).expect("names are text")
 }
 
 #[track_caller]
-fn until_forgotten(browser: &Browser, marker: &str) {
+pub(super) fn until_forgotten(browser: &Browser, marker: &str) {
     browser.until(&format!("no record has {marker}"), |browser| {
         stored(browser, marker).is_empty().then_some(())
     });

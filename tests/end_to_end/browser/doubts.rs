@@ -13,7 +13,7 @@ use tests::cluster::Cluster;
 
 const LINES: &str = "whale one\nwhale two\nwhale three\n";
 const LIARS: [&str; 2] = ["eve", "mallory"];
-const VERIFIED: &str = "main:has(#result-ready) #verified";
+const CHECKED: &str = "main:has(#result-ready) #signatures";
 
 /// Starts two volunteers that tell the same lie on every task.
 fn add_liars(cluster: &mut Cluster, lie: &str) {
@@ -46,7 +46,7 @@ fn a_task_that_differs_when_run_here_withdraws_the_claim_until_the_referee_has_h
     add_liars(&mut cluster, "wrong-fuel");
     let browser = Browser::start();
     let job = post(&cluster, &browser, &cluster.url(), "0");
-    browser.until_has(VERIFIED);
+    browser.until_has(CHECKED);
     browser.until_text(
         "#verdict",
         "Agreed by volunteers. Nothing was recomputed here.",
@@ -56,12 +56,12 @@ fn a_task_that_differs_when_run_here_withdraws_the_claim_until_the_referee_has_h
     }
     browser.click("#run-task");
     browser.until_text("#task-run", "Task 0 gives a different result");
-    browser.until_gone(VERIFIED);
+    browser.until_gone(CHECKED);
     cluster.until("the referee has overturned the result", |cluster| {
         cluster.entries().find(|entry| entry.kind == "Void")
     });
     cluster.add_volunteers(&["ann", "bob"]);
-    browser.until_has(VERIFIED);
+    browser.until_has(CHECKED);
     assert_eq!(
         browser.result_of(&job),
         cluster.local("wordcount", "input.txt")
@@ -76,7 +76,7 @@ fn a_task_that_differs_when_run_here_withdraws_the_claim_until_the_referee_has_h
 fn the_sample_finds_a_lie_and_without_a_referee_the_page_says_so_and_offers_a_rerun() {
     let mut cluster = Cluster::start(&NO_REFEREE);
     let browser = Browser::start();
-    browser.watches_for(VERIFIED);
+    browser.watches_for(CHECKED);
     browser.before_every_page(RECORD);
     let _ = post(&cluster, &browser, &cluster.url(), "all");
     let _ = browser.script("testPermission = 'granted'", &json!([]));
@@ -86,18 +86,18 @@ fn the_sample_finds_a_lie_and_without_a_referee_the_page_says_so_and_offers_a_re
     browser.until_text("#repair", "not set up to run disputed tasks");
     until_shown(&browser, "Known to be wrong.");
     browser.until_has("#show-anyway");
-    assert!(!browser.has("#download, #preview, #verified") && !browser.title().contains('✓'));
+    assert!(!browser.has("#download, #preview, #signatures") && !browser.title().contains('✓'));
     browser.assert_is_in_order_in_both_languages("job-differs");
     browser.click("#show-anyway");
     browser.until_text("#result-ready", "Known to be wrong");
-    assert!(browser.has("#download") && !browser.has_had(VERIFIED));
+    assert!(browser.has("#download") && !browser.has_had(CHECKED));
 
     for name in LIARS {
         cluster.kill_volunteer(name);
     }
     cluster.add_volunteers(&["ann", "bob"]);
     browser.click("#rerun-in-doubt");
-    browser.until_has(VERIFIED);
+    browser.until_has(CHECKED);
     browser.until_text("#recomputed", "all 3 tasks and found no difference");
     browser.click("#run-task");
     browser.until_text("#task-run", "Task 0 gives the same result");
@@ -129,17 +129,17 @@ fn a_ban_for_cheating_puts_a_finished_job_in_doubt_and_its_page_follows_the_repa
     browser.open(&format!("{}/jobs", cluster.url()));
     browser.until_text("table.jobs", "Known to be wrong");
     browser.assert_state_is_in_order("jobs-in-doubt");
-    browser.watches_for("#verified");
+    browser.watches_for("#signatures");
     browser.open(&format!("{}/jobs/{job}", cluster.url()));
     browser.until_text("#doubt", "3 results were signed only by volunteers who");
     browser.until_text("#repair", "Waiting for other volunteers");
     browser.click("#show-anyway");
     assert_ne!(browser.result_as(&job, "txt"), LINES.as_bytes());
-    assert!(!browser.has_had("#verified"));
+    assert!(!browser.has_had("#signatures"));
     browser.assert_state_is_in_order("job-in-doubt");
 
     cluster.add_volunteers(&["ann", "bob"]);
-    browser.until_has(VERIFIED);
+    browser.until_has(CHECKED);
     assert_eq!(browser.result_as(&job, "txt"), LINES.as_bytes());
     browser.until_text("#verdict", "3 wrong results were replaced.");
     assert!(!browser.has("#doubt"));
@@ -170,7 +170,7 @@ fn a_finished_page_asks_again_before_a_download_and_its_owner_computes_the_wrong
     add_liars(&mut cluster, "wrong-fuel");
     let browser = Browser::start();
     let job = post(&cluster, &browser, &cluster.url(), "0");
-    browser.until_has(VERIFIED);
+    browser.until_has(CHECKED);
     let key = browser.key_file();
     set_hidden(&browser, true, "visibilitychange");
     catch_liars(&cluster, || cluster.job_of(&job, &key).verdict().is_wrong());
@@ -181,7 +181,7 @@ fn a_finished_page_asks_again_before_a_download_and_its_owner_computes_the_wrong
         browser.until_text("#not-downloaded", "Nothing was downloaded");
     }
     browser.until_text("#doubt", "Known to be wrong");
-    assert!(!browser.has("#download, #verified"));
+    assert!(!browser.has("#download, #signatures"));
     assert_eq!(
         std::fs::read_dir(browser.downloads()).map_or(0, Iterator::count),
         1,
@@ -236,12 +236,12 @@ fn the_next_stage_of_the_form_is_withheld_when_the_user_returns_after_its_input_
         "#load-submitter-key",
         &cluster.user.data().join("submitter.key"),
     );
-    browser.until_has(VERIFIED);
+    browser.until_has(CHECKED);
     browser.open(&format!("{url}/jobs/new?from={first}"));
     browser.until_text("#files-note", "result-");
     browser.choose("#program", "wordcount");
     let second = browser.agrees_and_submits();
-    browser.until_has(VERIFIED);
+    browser.until_has(CHECKED);
 
     set_hidden(&browser, true, "visibilitychange");
     catch_liars(&cluster, || {
@@ -268,7 +268,7 @@ fn a_result_in_doubt_becomes_the_input_of_a_new_job_only_after_a_check_has_agree
     cluster.add_volunteers(&["ann", "bob"]);
     let browser = Browser::start();
     let job = post(&cluster, &browser, &cluster.url(), "0");
-    browser.until_has(VERIFIED);
+    browser.until_has(CHECKED);
     let bob = cluster.node("bob").unwrap().node_key.to_string();
     let _ = cluster
         .run_as_admin(&["node", "ban", &bob, "--doubt", "--reason", "cheats"])
@@ -300,9 +300,9 @@ fn a_result_is_not_verified_until_its_round_of_checks_has_ended() {
     let browser = Browser::start();
     let _ = post(&cluster, &browser, &url, "0");
     browser.until_text("#doubt", "being checked again");
-    assert!(!browser.has("#verified"));
+    assert!(!browser.has("#signatures"));
     *deed.lock().unwrap() = Deed::Honest;
-    browser.until_has(VERIFIED);
+    browser.until_has(CHECKED);
 }
 
 #[test]
@@ -347,7 +347,7 @@ fn the_result_waits_for_the_sample_and_a_withheld_input_is_not_passed_over() {
     cluster.add_volunteers(&["ann", "bob"]);
     // The browser that has posted the job reads its own files.
     browser.until_text("#recomputed", "1 of 3 tasks, chosen at random");
-    browser.until_has(VERIFIED);
+    browser.until_has(CHECKED);
     browser.assert_state_is_in_order("job-recomputed");
     browser.reload();
     browser.until_text("#verdict", "Nothing was recomputed here.");
@@ -360,6 +360,8 @@ fn the_result_waits_for_the_sample_and_a_withheld_input_is_not_passed_over() {
     browser.click("#skip-sample");
     browser.until_has("#download");
     browser.until_text("#verdict", "Nothing was recomputed here.");
+    browser.until_text("#sample-unfinished", "stopped at 0 of 1");
+    assert!(!browser.has(".shielded"));
 }
 
 #[test]

@@ -275,7 +275,7 @@ fn the_page_of_a_job_believes_no_other_ledger_and_raises_the_alarm_over_a_rewrit
     let cluster = Cluster::start_with_volunteers(&["ann", "bob"], 20_000);
     let shown = Shown::start(&cluster);
     let browser = Browser::start();
-    browser.watches_for("#verified, #result-ready");
+    browser.watches_for("#signatures, #result-ready");
     let input = cluster.user.home().join("input.txt");
     let job = browser.posts_word_count(&shown.url, &input, "lines:16KiB");
     let _ = browser.result_of(&job);
@@ -283,14 +283,14 @@ fn the_page_of_a_job_believes_no_other_ledger_and_raises_the_alarm_over_a_rewrit
     shown.is(ShownLedger::new(book(&[1, 2])));
     browser.reload();
     browser.until_text("main [role=alert]", "a different ledger than before");
-    assert!(!browser.has_had("#verified, #result-ready"));
+    assert!(!browser.has_had("#signatures, #result-ready"));
     browser.press("Review this on the Ledger page");
     browser.click("#follow-new");
     browser.until_text("#head-checked", "✓");
     shown.is(ShownLedger::new(book(&[1, 3, 4])));
     browser.open(&format!("{}/jobs/{job}", shown.url));
     browser.until_text("h1", "This server’s history was changed");
-    assert!(!browser.has_had("#verified, #result-ready"));
+    assert!(!browser.has_had("#signatures, #result-ready"));
 }
 
 #[test]

@@ -7,7 +7,7 @@ use tests::browser::Browser;
 use tests::cluster::Cluster;
 
 /// Elements that a page shows only for a verified job.
-const BELIEVED: &str = "#verified, #result-ready, #download, #preview, #save-proof";
+const BELIEVED: &str = "#signatures, #result-ready, #download, #preview, #save-proof";
 
 fn cluster() -> Cluster {
     let mut cluster = Cluster::start(&[]);

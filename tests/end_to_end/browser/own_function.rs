@@ -47,7 +47,7 @@ fn a_typed_function_is_tried_kept_over_a_reload_and_computed_by_volunteers() {
 
     let job = browser.agrees_and_submits();
     assert_eq!(browser.result_as(&job, "txt"), b"Ulm\nnowhere\n");
-    browser.until_text("#verified", "1 of 1 task verified");
+    browser.until_text("#signatures", "1 of 1 task");
 }
 
 #[test]

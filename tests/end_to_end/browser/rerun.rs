@@ -48,7 +48,7 @@ fn the_page_of_a_job_runs_its_failed_tasks_again_and_shows_one_whole_result() {
     browser.click("#again-post");
     let expected = cluster.local("wordcount", "input.txt");
     assert!(browser.result_of(&job) == expected, "one whole result");
-    browser.until_text("#verified", "12 of 12 tasks verified");
+    browser.until_text("#signatures", "12 of 12 tasks");
     assert!(!browser.has("#again-post"), "nothing is left to run again");
 
     let subsets = cluster.job(&job).subsets;
@@ -56,7 +56,7 @@ fn the_page_of_a_job_runs_its_failed_tasks_again_and_shows_one_whole_result() {
     browser.click("#again-jobs a");
     browser.until_text("#again-parent", job.get(..8).expect("an id is long"));
     assert_eq!(browser.path(), format!("/jobs/{}", subsets[0]));
-    browser.until_text("#verified", "4 of 4 tasks verified");
+    browser.until_text("#signatures", "4 of 4 tasks");
     assert!(!browser.has("#result-ready") && !browser.has("#broken"));
     browser.assert_axe_is_content();
     browser.click("#again-parent a");

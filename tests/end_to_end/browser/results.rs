@@ -151,7 +151,7 @@ fn outputs_are_reduced_while_others_are_still_computed() {
     });
     let browser = owner_of(&cluster, &job);
     browser.until_text("#result-so-far", "64 of 66 tasks put together so far");
-    browser.until_text("#verified", "65 of 66 tasks verified");
+    browser.until_text("#signatures", "65 of 66 tasks");
     browser.until_text("#job-done", "65");
     assert!(browser.has("#job-state .is-doing"), "it still runs");
     // The last task stays open without them too, and then takes no core.

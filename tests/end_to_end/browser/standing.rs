@@ -97,7 +97,7 @@ fn a_job_runs_again_for_each_new_version_and_readers_combine_what_it_publishes()
     assert!(browser.result_of(&run) == expected, "with taken results");
     browser.opens_until_text("#reused", "results were reused");
     browser.opens_until_text("#reused ul", "new data");
-    browser.until_text("#verified", "verified");
+    browser.until_text("#signatures", "checked");
     browser.click("#save-proof");
     let short = run.get(..8).expect("an id is long");
     let proof = browser.downloaded(&format!("job-{short}.bundle"));

@@ -54,7 +54,7 @@ fn a_job_posted_on_one_page_finishes_on_three_other_browsers() {
         submitter.result_of(&job) == expected,
         "the result is that of a local run"
     );
-    submitter.until_text("#verified", "3 of 3 tasks verified");
+    submitter.until_text("#signatures", "3 of 3 tasks");
     for browser in volunteers {
         browser.until_a_task_is_verified();
     }

@@ -7,7 +7,7 @@ use tests::browser::Browser;
 use tests::cluster::Cluster;
 
 /// What a page shows only of a job that it believes.
-const BELIEVED: &str = "#verified, #result-ready, #download, #preview";
+const BELIEVED: &str = "#signatures, #result-ready, #download, #preview";
 /// The requests with which an upload breaks off, counted from 0. Chromium itself repeats a request
 /// only on a connection that was open before (`HttpNetworkTransaction::ShouldResendRequest`), and
 /// it has at most six (`g_max_sockets_per_group`). So the page must repeat at least one of seven.

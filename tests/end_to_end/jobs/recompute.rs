@@ -17,13 +17,18 @@ pub(super) const LIARS: [&str; 2] = ["eve", "mallory"];
 
 pub(super) fn start(serve_args: &str, volunteer_args: &str) -> Cluster {
     let mut cluster = Cluster::start(&serve_args.split_whitespace().collect::<Vec<_>>());
+    prepare(&mut cluster, volunteer_args);
+    cluster
+}
+
+/// Writes the files of [`JOB`], and starts the two volunteers.
+pub(super) fn prepare(cluster: &mut Cluster, volunteer_args: &str) {
     cluster.user.file("echo.wasm", hard_working());
     cluster.user.file("lines.txt", LINES);
     cluster.add_volunteers_with(
         &LIARS,
         &volunteer_args.split_whitespace().collect::<Vec<_>>(),
     );
-    cluster
 }
 
 pub(super) fn run(cluster: &Cluster, line: &str) -> Ran {
@@ -172,6 +177,38 @@ fn the_server_can_neither_learn_the_sample_early_nor_skip_a_task_of_it() {
             "{ran:?}"
         );
     }
+}
+
+#[test]
+fn a_sample_that_runs_out_of_time_says_so_and_names_the_option_that_finishes_it() {
+    let cluster = start("", "");
+    let job = cluster.submit(&words(JOB));
+    let inputs = AtomicU32::new(0);
+    let url = between(&cluster, move |asked| {
+        let is_second = input_in(asked).is_some() && inputs.fetch_add(1, Ordering::Relaxed) == 1;
+        if is_second {
+            Deed::Stalled
+        } else {
+            Deed::Honest
+        }
+    });
+    let read = |flags: &str| {
+        let line = format!("job results {job} --wait {flags}");
+        let ran = run_at(&cluster, &url, &line).ended(0);
+        let sample = &ran.json()["recomputed"];
+        let numbers = json!([sample["tasks"], sample["drawn"], sample["timed_out"]]);
+        assert_eq!(sample["problem"], Value::Null);
+        (numbers, ran.stderr)
+    };
+
+    let (numbers, said) = read("--recompute-budget 3,0,1");
+    assert_eq!(numbers, json!([1, 3, true]));
+    assert!(said.contains("1 of 4 tasks (time ran out)"), "{said}");
+    assert!(said.contains("add --recompute 3."), "{said}");
+    assert_eq!(read("--recompute 3").0, json!([3, 3, false]));
+
+    let (_, said) = read("--recompute 0 --verbose");
+    assert!(!said.contains("Verified"), "{said}");
 }
 
 #[test]

@@ -212,14 +212,20 @@ job-key-save = Save the key file
 job-key-saved = Saved. With this file you can open your jobs in any browser.
 job-key-safe = I’ve saved it
 
-## What was verified
+## What was checked
 
 job-checked = Checked in your browser
-job-checked-tasks =
+job-checked-signatures =
     { $count ->
-        [one] { $good } of { $count } task verified in your browser.
-       *[other] { $good } of { $count } tasks verified in your browser.
+        [one] Signatures and ledger checked: { $good } of { $count } task.
+       *[other] Signatures and ledger checked: { $good } of { $count } tasks.
     }
+job-checked-only-signatures =
+    { $count ->
+        [one] Only signatures and the ledger were checked, for { $good } of { $count } task. That doesn’t show that the result is correct.
+       *[other] Only signatures and the ledger were checked, for { $good } of { $count } tasks. That doesn’t show that the result is correct.
+    }
+job-checked-no-result = No task has produced a result.
 job-checked-nothing = Your browser checks every result as it arrives.
 job-checked-what = What was checked
 job-checked-votes =
@@ -232,7 +238,7 @@ job-checked-outvoted =
         [one] { $count } other result was different and did not count.
        *[other] { $count } other results were different and did not count.
     }
-job-checked-ledger = Verified results are recorded in the public ledger. It has { $size } entries and is signed by these storage nodes: { $names }.
+job-checked-ledger = The results are recorded in the public ledger. It has { $size } entries and is signed by these storage nodes: { $names }.
 job-checked-ledger-link = See the ledger
 job-checked-open =
     { $count ->
@@ -472,7 +478,7 @@ job-chart-value = Values
 job-chart-x = Group by
 job-chart-y = Then by
 job-chart-none = None
-job-result-incomplete-so-far = Incomplete: the verified results so far
+job-result-incomplete-so-far = Incomplete: the results so far
 
 ## The verdict, its remedies, and the sample
 
@@ -489,8 +495,8 @@ job-verdict-liars =
     }
 job-verdict-disproved =
     { $count ->
-        [one] { $count } result differs from what the job’s owner has computed.
-       *[other] { $count } results differ from what the job’s owner has computed.
+        [one] { $count } result differs from what the job’s owner or the server has computed.
+       *[other] { $count } results differ from what the job’s owner or the server has computed.
     }
 job-verdict-void =
     { $count ->
@@ -527,7 +533,8 @@ job-doubt-no-volunteers = Waiting for other volunteers to check the affected tas
 job-doubt-held = The repair is held up by a pause, a quota or a full disk. It continues automatically afterwards.
 job-doubt-tell-owner = Tell the person who posted the job. Only they can ask the server to decide.
 job-doubt-upheld = The server was asked to decide, and kept the volunteers’ result. Either the server or this browser is wrong. Check on another device, and tell the operator{ $who }.
-job-doubt-appeal-failed = The server did not accept the request to decide. Reload this page later, and run the task again under “Check it yourself”.
+job-doubt-appeal-failed = The server did not accept the request to decide. This page tries again while it is open, and on your next visit.
+job-doubt-not-saved = This browser could not save the difference, and may not notice it on your next visit. Note down the tasks.
 job-doubt-no-repair = The server can’t repair this: { $why }.
 job-doubt-inputs = the inputs are no longer stored
 job-doubt-grant = access to the job’s data has ended
@@ -555,4 +562,12 @@ job-sample-differs = Tasks recomputed at random: { $done } of { $count }. This b
 job-sample-problem = A task of the sample could not run here.
 job-sample-progress = Recomputing a random sample: { $done } of { $count }
 job-sample-skip = Skip the rest
+job-sample-timed-out = The sample ran out of time at { $done } of { $count }.
+job-sample-skipped = The sample was stopped at { $done } of { $count }.
+job-sample-continue = Continue recomputing
+job-sample-failed-too =
+    { $count ->
+        [one] Recomputed { $count } task, which failed here in the same way.
+       *[other] Recomputed { $count } tasks, which failed here in the same way.
+    }
 job-deadline = Deadline: { $time }.

@@ -148,15 +148,17 @@ job-key-save = 保存密钥文件
 job-key-saved = 已保存。有了此文件，就能在任何浏览器中打开您的作业。
 job-key-safe = 我已保存
 
-## 已验证的内容
+## 已检查的内容
 
 job-checked = 在您的浏览器中检查
-job-checked-tasks = 已在您的浏览器中验证 { $count } 个任务中的 { $good } 个。
+job-checked-signatures = 已检查签名和账本：{ $count } 个任务中的 { $good } 个。
+job-checked-only-signatures = 只检查了签名和账本（{ $count } 个任务中的 { $good } 个）。这并不说明结果正确。
+job-checked-no-result = 没有任何任务产生结果。
 job-checked-nothing = 您的浏览器会检查收到的每个结果。
 job-checked-what = 检查了什么
 job-checked-votes = { $agree } 个签名结果一致，每个任务至少 { $least } 个。不同的密钥：{ $keys } 把。
 job-checked-outvoted = 另有 { $count } 个结果不同，未被计入。
-job-checked-ledger = 已验证的结果记录在公开账本中。账本共有 { $size } 条记录，由以下存储节点签署：{ $names }。
+job-checked-ledger = 结果记录在公开账本中。账本共有 { $size } 条记录，由以下存储节点签署：{ $names }。
 job-checked-ledger-link = 查看账本
 job-checked-open = 还有 { $count } 个已结束的任务正在账本中查找。
 job-checked-answers = { $count } 个任务以退出码结束，而该退出码对此程序算作结果。
@@ -348,14 +350,14 @@ job-chart-value = 数值
 job-chart-x = 分组依据
 job-chart-y = 第二分组依据
 job-chart-none = 无
-job-result-incomplete-so-far = 尚不完整：目前已验证的结果
+job-result-incomplete-so-far = 尚不完整：目前已有的结果
 
 ## The verdict, its remedies, and the sample
 
 job-verdict = { $headline }。
 job-verdict-differs = { $count } 个结果与本机算出的不同。
 job-verdict-liars = { $count } 个结果只有被查出作弊或被服务器裁定有误的志愿者签署。
-job-verdict-disproved = { $count } 个结果与作业发布者算出的不同。
+job-verdict-disproved = { $count } 个结果与作业发布者或服务器算出的不同。
 job-verdict-void = { $count } 个错误结果尚未替换。
 job-verdict-contested = { $count } 个结果受到反驳，或缺少可信的多数。
 job-verdict-computed = { $count } 个任务在本机算出，未经投票。
@@ -379,7 +381,8 @@ job-doubt-no-volunteers = 正在等待其他志愿者核对受影响的任务。
 job-doubt-held = 修复因暂停、配额或磁盘已满而搁置，之后会自动继续。
 job-doubt-tell-owner = 请告知作业的发布者。只有发布者才能请服务器裁定。
 job-doubt-upheld = 已请服务器裁定，它维持了志愿者的结果。服务器或此浏览器之一有误。请在另一台设备上核对，并告知运营者{ $who }。
-job-doubt-appeal-failed = 服务器没有接受裁定请求。请稍后重新加载本页，并在“自己核对”中再次运行该任务。
+job-doubt-appeal-failed = 服务器没有接受裁定请求。本页打开期间以及您下次访问时会自动重试。
+job-doubt-not-saved = 此浏览器无法保存这一差异，您下次访问时可能不会再发现它。请记下这些任务。
 job-doubt-no-repair = 服务器无法修复：{ $why }。
 job-doubt-inputs = 输入已不再保存
 job-doubt-grant = 对作业数据的访问权限已终止
@@ -403,4 +406,8 @@ job-sample-differs = 已从 { $count } 个任务中随机重算 { $done } 个。
 job-sample-problem = 样本中有一个任务无法在此运行。
 job-sample-progress = 正在重算随机样本：{ $done } / { $count }
 job-sample-skip = 跳过其余任务
+job-sample-timed-out = 抽样重算已超时，完成了 { $done } / { $count }。
+job-sample-skipped = 抽样重算已停止，完成了 { $done } / { $count }。
+job-sample-continue = 继续重算
+job-sample-failed-too = 重算了 { $count } 个任务，在本机也以相同方式失败。
 job-deadline = 截止时间：{ $time }。

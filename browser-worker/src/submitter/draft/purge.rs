@@ -1,5 +1,6 @@
 //! Removes deleted jobs from the browser's storage: what they were posted with, their unfinished
-//! uploads, and the drafts that are copies of them or have their results as input.
+//! uploads, the differences that were found in them, and the drafts that are copies of them or have
+//! their results as input.
 //!
 //! A job can be deleted while no page is open, so every new worker compares the storage with the
 //! server's list of jobs. That also repeats whatever has failed here before.
@@ -7,7 +8,7 @@
 use super::{posted, released, store, upload};
 use crate::database::DatabaseError;
 use crate::submitter::api::{Api, connect};
-use crate::submitter::key;
+use crate::submitter::{disproofs, key};
 use crate::transport::FetchTransport;
 use page_protocol::submit::{ErrorCode, PageError};
 use shared::api::jobs::JobView;
@@ -33,6 +34,7 @@ pub(in crate::submitter) async fn forget_job(job: JobId) -> Result<(), DatabaseE
         }
     }
 
+    disproofs::forget_deleted(job).await?;
     forget_posted(job).await
 }
 
@@ -60,7 +62,7 @@ pub(in crate::submitter) async fn forget_deleted(jobs: &[JobView]) -> Result<(),
         return Ok(());
     }
 
-    let stored = &posted_jobs().await? | &jobs_in_drafts().await?;
+    let stored = &posted_jobs().await? | &jobs_in_use().await?;
     for job in stored.intersection(&deleted) {
         forget_job(*job).await?;
     }
@@ -75,10 +77,10 @@ pub(in crate::submitter) async fn forget_deleted(jobs: &[JobView]) -> Result<(),
 pub(in crate::submitter) async fn sweep() -> Result<(), PageError> {
     // These are read before the lists, which would lack a job that another tab posts meanwhile.
     let mut unlisted_posted = posted_jobs().await.map_err(storage_error)?;
-    let mut unlisted_in_drafts = jobs_in_drafts().await.map_err(storage_error)?;
+    let mut unlisted_in_use = jobs_in_use().await.map_err(storage_error)?;
 
     for key in key::load_all().await? {
-        if unlisted_posted.is_empty() && unlisted_in_drafts.is_empty() {
+        if unlisted_posted.is_empty() && unlisted_in_use.is_empty() {
             break;
         }
         let api = connect(FetchTransport::new(Some(key))).await?;
@@ -90,11 +92,12 @@ pub(in crate::submitter) async fn sweep() -> Result<(), PageError> {
         forget_deleted(&jobs).await.map_err(storage_error)?;
         for job in &jobs {
             unlisted_posted.remove(&job.job_id);
-            unlisted_in_drafts.remove(&job.job_id);
+            unlisted_in_use.remove(&job.job_id);
         }
 
-        // Drafts are few, and have the user's own work. So only a known deletion removes them.
-        for job in &unlisted_in_drafts {
+        // Drafts and findings are few, and are the user's own work. So only a known deletion
+        // removes them.
+        for job in &unlisted_in_use {
             if is_truncated && is_deleted(&api, *job).await {
                 forget_job(*job).await.map_err(storage_error)?;
             }
@@ -113,8 +116,9 @@ async fn posted_jobs() -> Result<BTreeSet<JobId>, DatabaseError> {
     Ok(jobs)
 }
 
-async fn jobs_in_drafts() -> Result<BTreeSet<JobId>, DatabaseError> {
-    let mut jobs = BTreeSet::new();
+/// The jobs that drafts or findings refer to.
+async fn jobs_in_use() -> Result<BTreeSet<JobId>, DatabaseError> {
+    let mut jobs = disproofs::jobs().await?;
     for id in store::ids().await? {
         if let Some(snapshot) = store::read(id).await? {
             jobs.extend(snapshot.jobs().await);

@@ -3,8 +3,8 @@
 
 use super::updates::tell_end;
 use super::{JobWatcher, answer_rechecks};
-use crate::submitter::key;
 use crate::submitter::result_error::ResultError;
+use crate::submitter::{disproofs, key};
 use page_protocol::submit::{ErrorCode, JobReader, PageError};
 use shared::api::jobs::JobView;
 use submitter::error::ClientError;
@@ -33,7 +33,7 @@ impl JobWatcher {
         }
 
         if code.is_some_and(|code| code == ErrorCode::Refused || is_withheld(code)) {
-            let answer = self.api.job(self.open.id).await;
+            let answer = self.ask_for_job().await;
             if let Some(loss) = self.loss_in(&answer) {
                 return Some(loss);
             }
@@ -61,11 +61,22 @@ impl JobWatcher {
             }
 
             if self.known.is_some()
-                && let Some(loss) = self.loss_in(&self.api.job(self.open.id).await)
+                && let Some(loss) = self.loss_in(&self.ask_for_job().await)
             {
                 return Some(loss);
             }
         }
+    }
+
+    /// Sends `GET jobs/{id}`. If the job is not shown, a visitor's findings about it are removed.
+    async fn ask_for_job(&self) -> Result<JobView, ClientError> {
+        let answer = self.api.job(self.open.id).await;
+        if let Err(refusal) = &answer
+            && is_withheld(PageError::from(refusal).code)
+        {
+            disproofs::forget_withdrawn(self.open.id).await;
+        }
+        answer
     }
 
     /// Interprets the answer to `GET jobs/{id}`.

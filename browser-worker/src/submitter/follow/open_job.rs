@@ -70,6 +70,7 @@ pub(in crate::submitter) struct OpenJob {
     pub(super) computing_error: RefCell<Option<PageError>>,
     pub(super) posted: Option<PostedJob>,
     pub(super) is_sample_skipped: Cell<bool>,
+    pub(super) is_sample_continued: Cell<bool>,
     pub(super) own: Rc<OwnWork>,
     pub(in crate::submitter) in_doubt: RefCell<BTreeSet<u32>>,
     /// Jobs that run tasks of this one again, oldest first.
@@ -109,6 +110,7 @@ impl OpenJob {
             computing_error: RefCell::default(),
             posted,
             is_sample_skipped: Cell::new(false),
+            is_sample_continued: Cell::new(false),
             own,
             in_doubt: RefCell::default(),
             reruns: RefCell::default(),
@@ -165,6 +167,11 @@ impl OpenJob {
 
     pub(in crate::submitter) fn skip_sample(&self) {
         self.is_sample_skipped.set(true);
+        self.notifier.notify();
+    }
+
+    pub(in crate::submitter) fn continue_sample(&self) {
+        self.is_sample_continued.set(true);
         self.notifier.notify();
     }
 

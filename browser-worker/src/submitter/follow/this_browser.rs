@@ -2,6 +2,7 @@
 
 use crate::submitter::api::Api;
 use crate::submitter::chunks;
+use crate::submitter::disproofs::{self, Role};
 use crate::submitter::draft::MAX_KEPT_BYTES;
 use crate::submitter::files::Files;
 use crate::submitter::guest::Runner;
@@ -11,7 +12,7 @@ use futures_util::FutureExt as _;
 use futures_util::future::{LocalBoxFuture, Shared};
 use futures_util::lock::Mutex;
 use gloo_timers::future::TimeoutFuture;
-use page_protocol::submit::PageError;
+use page_protocol::submit::{ErrorCode, PageError};
 use shared::ids::Digest;
 use shared::job::Limits;
 use shared::submitter::time_taken::TimedRun;
@@ -21,7 +22,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 use submitter::error::ClientError;
-use submitter::reader::{Machine, Run};
+use submitter::reader::{Disproof, DisproofChanges, Machine, Run};
 use submitter::transport::Transport as _;
 use web_sys::Blob;
 
@@ -147,6 +148,26 @@ impl Machine for ThisBrowser {
 
     fn secret(&self) -> Result<[u8; 32], ClientError> {
         self.api.transport().random_bytes()
+    }
+
+    /// A browser whose storage does not work must still show results. The page says so once there
+    /// is a difference to save.
+    async fn load_disproofs(&self, computation: Digest) -> Result<Vec<Disproof>, ClientError> {
+        Ok(disproofs::load(computation).await.unwrap_or_default())
+    }
+
+    async fn save_disproofs(
+        &self,
+        computation: Digest,
+        changes: &DisproofChanges,
+    ) -> Result<(), ClientError> {
+        let role = if self.api.submitter_key() == Some(self.job.job().submitter_key) {
+            Role::Owner
+        } else {
+            Role::Visitor
+        };
+        let saved = disproofs::save(computation, role, changes).await;
+        saved.map_err(|error| PageError::new(ErrorCode::Browser, error.to_string()).into())
     }
 }
 

@@ -183,6 +183,7 @@ fn repair(reader: &PageReader) -> Repair {
             .take(NAMED_TASKS)
             .collect(),
         appeal_error,
+        is_unsaved: reader.save_error().is_some(),
         is_overruled: reader.is_overruled(),
         may_change: findings.may_change || !findings.void.is_empty(),
     }
@@ -192,6 +193,8 @@ fn recomputed(reader: &PageReader) -> Option<Recomputed> {
     let sample = reader.recomputed()?;
     Some(Recomputed {
         tasks: sample.tasks,
+        drawn: sample.drawn,
+        has_timed_out: sample.has_timed_out,
         problem: sample.problem.clone(),
         time: reader.time_taken(cores()),
     })

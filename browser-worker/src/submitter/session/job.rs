@@ -13,8 +13,8 @@ use crate::submitter::pinned::Pinned;
 use crate::transport::FetchTransport;
 use futures_util::future::try_join;
 use page_protocol::requests::job::{
-    AcceptDoubt, FoldPartial, FollowJob, GetTask, JobEvent, JobList, ListJobs, ListTasks, RetryNow,
-    SetComputingHere, SetHidden, SkipSample, StopFolding,
+    AcceptDoubt, ContinueSample, FoldPartial, FollowJob, GetTask, JobEvent, JobList, ListJobs,
+    ListTasks, RetryNow, SetComputingHere, SetHidden, SkipSample, StopFolding,
 };
 use page_protocol::submit::{ErrorCode, PageError};
 use shared::ids::JobId;
@@ -37,6 +37,7 @@ pub(super) fn add_handlers(router: &mut Router, page: &Rc<JobPage>) {
     router.on(page, JobPage::set_computing_here);
     router.on(page, JobPage::accept_doubt);
     router.on(page, JobPage::skip_sample);
+    router.on(page, JobPage::continue_sample);
     router.on_call(page, JobPage::list_tasks);
     router.on(page, JobPage::get_task);
     changes::add_handlers(router, page);
@@ -261,6 +262,11 @@ impl JobPage {
 
     async fn skip_sample(&self, _: SkipSample) -> Answer<SkipSample> {
         self.open_job()?.skip_sample();
+        Ok(())
+    }
+
+    async fn continue_sample(&self, _: ContinueSample) -> Answer<ContinueSample> {
+        self.open_job()?.continue_sample();
         Ok(())
     }
 

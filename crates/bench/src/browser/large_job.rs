@@ -60,7 +60,7 @@ impl LargeJob {
         let job = run_job(&cluster)?;
         let browser = Browser::start();
         browser.open_job(&format!("{}/jobs/{job}", cluster.url()), &cluster.user);
-        browser.until_any_text("#verified");
+        browser.until_any_text("#signatures");
         let busy = browser.script_async(LONGEST_BUSY, &json!([]));
         let began = Instant::now();
         while !browser.has("#result-ready") {

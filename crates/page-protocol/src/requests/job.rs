@@ -97,6 +97,11 @@ request!(AcceptDoubt -> ());
 pub struct SkipSample;
 request!(SkipSample -> ());
 
+/// Goes on with a sample that was skipped or has run out of time, for as long as it takes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ContinueSample;
+request!(ContinueSample -> ());
+
 /// Asks the server for news now. The answer is whether the result is the same, and its verdict no
 /// worse.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

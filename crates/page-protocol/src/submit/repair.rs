@@ -11,6 +11,8 @@ pub struct Repair {
     pub differing: Vec<u32>,
     /// Why the server did not take the appeal against them.
     pub appeal_error: Option<PageError>,
+    /// Whether the browser could not store them for later visits.
+    pub is_unsaved: bool,
     /// Whether the referee has run them, and agrees with the volunteers.
     pub is_overruled: bool,
     /// Whether waiting can change the results or end the doubt.
@@ -22,6 +24,10 @@ pub struct Repair {
 pub struct Recomputed {
     /// Length of the completed prefix of the random order.
     pub tasks: u32,
+    /// The size of the whole sample.
+    pub drawn: u32,
+    /// Whether it is incomplete because its time was up.
+    pub has_timed_out: bool,
     /// Why the next task could not run here.
     pub problem: Option<PageError>,
     pub time: Option<TimeTaken>,

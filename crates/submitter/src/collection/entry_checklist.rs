@@ -3,8 +3,8 @@
 
 use shared::ledger::bundle::UsedEntries;
 use shared::submitter::verified_job::{Decision, VerifiedJob};
-use shared::vote::outcome::Status;
-use std::collections::BTreeSet;
+use shared::vote::outcome::{Outcome, Status};
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// The publication of a program. On the ledger a name belongs to its first publisher, so only that
@@ -31,6 +31,8 @@ pub struct EntryChecklist {
     alone: Vec<SeparateEntry>,
     found: UsedEntries,
     found_good: usize,
+    /// Outcomes that were signed again after a Void, by task, as the bundles show them.
+    pub(crate) repeated: BTreeMap<u32, Outcome>,
     /// Needed as soon as an answer with a non-zero exit code counts, if the program's notes say
     /// which codes are answers.
     publication: Option<Publication>,

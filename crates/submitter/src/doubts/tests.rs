@@ -19,6 +19,7 @@ fn item(task: u32, caught: u8, checkers: &[u8]) -> TaskReview {
         disputed: false,
         checks: checkers.iter().map(|number| check(task, *number)).collect(),
         disproved: false,
+        upheld: false,
     }
 }
 

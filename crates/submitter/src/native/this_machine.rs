@@ -2,12 +2,13 @@
 //! and all files of the job at any time, because that says nothing about the sample.
 
 use crate::connection::ApiClient;
+use crate::disproof_files::DisproofFiles;
 use crate::error::ClientError;
 use crate::exported::Exported;
 use crate::job_files::FilesSource;
 use crate::kept_sample::KeptSample;
 use crate::program_of::JobProgram;
-use crate::reader::{Machine, Run};
+use crate::reader::{Disproof, DisproofChanges, Machine, Run};
 use crate::spool::Spool;
 use bytes::Bytes;
 use guest_runner::local_run::GuestFailed;
@@ -45,6 +46,7 @@ pub struct MachineSetup {
     pub engine: ProcessSettings,
     /// Directory for temporary files.
     pub scratch: PathBuf,
+    pub disproofs: DisproofFiles,
     /// A file that is locked for each run, so that several commands share one core.
     pub lock: Option<PathBuf>,
 }
@@ -157,6 +159,18 @@ impl Machine for ThisMachine {
 
     fn secret(&self) -> Result<[u8; 32], ClientError> {
         Ok(random_bytes())
+    }
+
+    async fn load_disproofs(&self, computation: Digest) -> Result<Vec<Disproof>, ClientError> {
+        self.setup.disproofs.load(computation)
+    }
+
+    async fn save_disproofs(
+        &self,
+        computation: Digest,
+        changes: &DisproofChanges,
+    ) -> Result<(), ClientError> {
+        self.setup.disproofs.save(computation, changes)
     }
 }
 

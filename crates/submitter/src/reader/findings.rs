@@ -18,6 +18,8 @@ pub struct Findings {
     pub wrong: BTreeSet<u32>,
     /// Those for which this machine has computed another outcome.
     pub differing: BTreeSet<u32>,
+    /// Those of them that an earlier reader has run, and this one has not.
+    pub recalled: BTreeSet<u32>,
     /// Those whose certificate was declared void after it had been read.
     pub void: BTreeSet<u32>,
     /// Whether waiting can change the results, or end the doubt about them.
@@ -38,13 +40,16 @@ pub struct SavedFindings {
 pub(super) struct Comparison {
     equal: BTreeSet<u32>,
     pub(super) different: BTreeSet<u32>,
+    /// Tasks that this reader has not run, and whose result an earlier one has disproved.
+    pub(super) recalled: BTreeSet<u32>,
 }
 
 impl<H: Host, M: Machine> Reader<H, M> {
     /// Brings the findings and the verdict up to date, without asking the server. Every step does so.
     pub fn judge(&mut self) {
         let comparison = self.compare();
-        let mut in_doubt = self.doubted(&comparison);
+        let repeated = self.repeated_on_ledger();
+        let mut in_doubt = &self.doubted(&comparison) | &repeated;
         self.use_own_results(&in_doubt);
         let (review, collection) = (&self.reviewing.review, &self.collection);
         // An equal run here does not outweigh one of the owner that has differed.
@@ -58,8 +63,12 @@ impl<H: Host, M: Machine> Reader<H, M> {
         };
         in_doubt.retain(|task| !is_settled(task));
         let only_liars = unsettled(&review.only_liars);
-        let disproved = unsettled(&review.disproved);
-        let differing = unsettled(&comparison.different);
+        let repeated = unsettled(&repeated);
+        let disproved = &unsettled(&review.disproved) | &repeated;
+        let mut recalled = unsettled(&comparison.recalled);
+        // What the server reports itself is not counted twice.
+        recalled.retain(|task| !disproved.contains(task) && !only_liars.contains(task));
+        let differing = &unsettled(&comparison.different) | &recalled;
         let void = unsettled(&review.void);
 
         let checked = collection.checked();
@@ -79,6 +88,10 @@ impl<H: Host, M: Machine> Reader<H, M> {
             in_doubt: number(in_doubt.len()),
             only_liars: number(only_liars.len()),
             disproved: number(disproved.len()),
+            repeated: reported
+                .repeated
+                .max(number(repeated.len()))
+                .min(number(disproved.len())),
             // That liars have signed a result says more, as long as it keeps the result back.
             differing: match self.options.accept {
                 Accept::Nothing => number(differing.difference(&only_liars).count()),
@@ -94,7 +107,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
             },
             computed_here,
             is_partial: self.options.is_partial,
-            is_offline: !review.is_known && !self.has_server_verdict(),
+            is_offline: self.is_offline(),
             ..reported
         };
         let is_repairable = |task| review.repairable.contains(task);
@@ -107,6 +120,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
                 .collect(),
             in_doubt,
             differing,
+            recalled,
             void,
         };
         self.verdict = Verdict::of(evidence);
@@ -116,7 +130,8 @@ impl<H: Host, M: Machine> Reader<H, M> {
     pub(super) fn saved_findings(&self) -> Option<SavedFindings> {
         let (review, in_doubt) = (&self.reviewing.review, &self.findings.in_doubt);
         let only_liars = in_doubt & &review.only_liars;
-        let disproved = &(in_doubt & &review.disproved) | &self.findings.differing;
+        let mut disproved = in_doubt & &(&review.disproved | &self.repeated_on_ledger());
+        disproved.extend(&self.findings.differing);
         let has_news = self.verdict.is_doubted() || self.verdict.evidence.replaced > 0;
         has_news.then(|| SavedFindings {
             evidence: self.verdict.clone().without_step().evidence,
@@ -148,7 +163,33 @@ impl<H: Host, M: Machine> Reader<H, M> {
                 None => false,
             };
         }
+
+        for task in self.disproofs.tasks() {
+            let has_run = comparison.equal.contains(&task) || comparison.different.contains(&task);
+            if !has_run && !self.is_upheld(task) && !self.disproofs_against(task).is_empty() {
+                comparison.recalled.insert(task);
+            }
+        }
         comparison
+    }
+
+    /// Whether no coordinator says what has become of the results.
+    fn is_offline(&self) -> bool {
+        !self.reviewing.review.is_known && !self.has_server_verdict()
+    }
+
+    /// The results that the ledger shows to equal a void one. A coordinator reports these itself,
+    /// and also knows which of them count again.
+    fn repeated_on_ledger(&self) -> BTreeSet<u32> {
+        if !self.is_offline() {
+            return BTreeSet::new();
+        }
+        let repeated = self.collection.used().repeated.iter();
+        let present = repeated.filter(|(task, outcome)| {
+            let result = self.collection.result_of(**task);
+            result.is_some_and(|result| result.backing.outcome == **outcome)
+        });
+        present.map(|(task, _)| *task).collect()
     }
 
     /// The volunteers' results that the server doubts or that differ, and those that have no
@@ -157,7 +198,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         let review = &self.reviewing.review;
         let mut doubted: BTreeSet<u32> = review.in_doubt.union(&review.void).copied().collect();
         let mut suspects: BTreeSet<NodeKey> = review.suspects.clone();
-        for task in &comparison.different {
+        for task in comparison.different.union(&comparison.recalled) {
             doubted.insert(*task);
             if let Some(result) = self.collection.result_of(*task) {
                 suspects.extend(&result.backing.signers);

@@ -63,8 +63,16 @@ impl<H: Host, M: Machine> Reader<H, M> {
         self.checked_outputs(is_on_ledger)
     }
 
+    /// Whether the user gets the result as it is now.
+    pub fn is_accepted(&self) -> bool {
+        match self.options.accept {
+            Accept::Doubt => self.findings.differing == self.findings.recalled,
+            accept => accept.takes(&self.verdict),
+        }
+    }
+
     fn checked_outputs(&mut self, is_checked: bool) -> Result<Outputs<'_, H>, Refusal> {
-        if !self.options.accept.takes(&self.verdict) {
+        if !self.is_accepted() {
             return Err(Refusal::Wrong);
         }
         if !is_checked {
@@ -86,12 +94,11 @@ impl<H: Host, M: Machine> Reader<H, M> {
                 return None;
             }
             Accept::Nothing => withheld.extend(&self.findings.wrong),
-            Accept::Doubt => withheld.extend(&self.findings.differing),
+            Accept::Doubt => withheld.extend(&self.findings.differing - &self.findings.recalled),
             Accept::Anything => {}
         }
         // After a difference, the same volunteers' other results are no better.
-        let has_lie =
-            self.options.accept != Accept::Anything && self.verdict.evidence.differing > 0;
+        let has_lie = self.verdict.evidence.differing > 0 && !self.is_accepted();
         if has_lie || self.options.computes_here || self.holds_back_doubt() {
             withheld.extend(&self.findings.in_doubt);
         }

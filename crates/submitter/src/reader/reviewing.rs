@@ -1,6 +1,7 @@
 //! Decides when to ask the coordinator about doubts, and when to appeal.
 
 use super::{Accept, Ledger, Machine, PAUSE, Pace, ReadError, Reader, Server, Wait};
+use crate::client::Client;
 use crate::collection::Host;
 use crate::doubts::{Review, appeal};
 use crate::error::ClientError;
@@ -18,6 +19,8 @@ use std::time::Duration;
 const PAGE_REVIEW_EVERY: Duration = Duration::from_millis(1_500);
 /// A review verifies all check votes. The next one waits this many times as long as that took.
 const REST_FACTOR: u32 = 4;
+/// Time until a reader repeats an appeal that has failed.
+const APPEAL_PAUSE: Duration = Duration::from_secs(30);
 
 /// What keeps the referee from deciding an appeal, or why the server did not take the appeal.
 pub type Appealed = Result<Option<Obstacle>, ClientError>;
@@ -34,6 +37,10 @@ pub(super) struct Reviewing {
     /// The number of disproved results when the referee was last asked about those left over.
     repeated_at: usize,
     appealed: Option<Appealed>,
+    /// Tasks of appeals that no review has shown as recorded yet.
+    unconfirmed: BTreeSet<u32>,
+    /// When the last appeal is repeated if it has failed.
+    retry_at: Duration,
     /// Whether the review is older than the appeal.
     is_behind_appeal: bool,
 }
@@ -61,9 +68,7 @@ pub(super) fn has_news(old: &JobView, new: &JobView) -> bool {
 impl<H: Host, M: Machine> Reader<H, M> {
     /// Makes the next step ask the coordinator about doubts, and repeat an appeal that has failed.
     pub fn ask_again(&mut self) {
-        if matches!(self.appealed(), Some(Err(_))) {
-            self.reviewing.known_differences.clear();
-        }
+        self.reviewing.retry_at = Duration::ZERO;
         self.reviewing.outdate();
     }
 
@@ -74,13 +79,19 @@ impl<H: Host, M: Machine> Reader<H, M> {
 
     /// Whether the referee has run the appealed tasks, and agrees with the volunteers.
     pub fn is_overruled(&self) -> bool {
+        let differing = &self.findings.differing;
+        !self.reviewing.is_behind_appeal
+            && !differing.is_empty()
+            && differing.iter().all(|task| self.is_upheld(*task))
+    }
+
+    /// Whether the referee has confirmed the task's present result. That the server reports nothing
+    /// against a result is not enough, because it may have lost an appeal.
+    pub(super) fn is_upheld(&self, task: u32) -> bool {
         let Reviewing { review, .. } = &self.reviewing;
-        let is_answered = matches!(self.appealed(), Some(Ok(_)));
-        let mut differing = self.findings.differing.iter().peekable();
-        is_answered
-            && !self.reviewing.is_behind_appeal
-            && differing.peek().is_some()
-            && differing.all(|task| !review.in_doubt.contains(task) && !review.void.contains(task))
+        let result = self.collection.result_of(task);
+        result.is_some_and(|result| review.upheld.get(&task) == Some(&result.backing.outcome))
+            && !review.disproved.contains(&task)
     }
 
     /// Asks about doubts if that is due. Fails if it is time to read void results again.
@@ -157,13 +168,58 @@ impl<H: Host, M: Machine> Reader<H, M> {
             self.reviewing.repeated_at = review.disproved.len();
         }
         if let Some(server) = server.filter(|_| self.options.may_appeal && !new.is_empty()) {
-            let appealing = appeal(server.client, &self.collection, &new);
-            let appealed = self.runs.beside(appealing).await;
-            self.reviewing.appealed = Some(appealed);
-            self.reviewing.is_behind_appeal = true;
-            self.reviewing.outdate();
+            self.send_appeal(server.client, new).await;
         }
         has_new
+    }
+
+    /// Appeals against earlier differences of which the server has no record. Returns whether there
+    /// were any.
+    pub(super) async fn repeat_appeal<T: Transport>(&mut self, client: &Client<T>) -> bool {
+        if !self.options.may_appeal || !self.reviewing.review.is_known {
+            return false;
+        }
+        let has_failed = matches!(self.appealed(), Some(Err(_)));
+        if has_failed && self.machine().elapsed() >= self.reviewing.retry_at {
+            self.reviewing.unconfirmed.clear();
+        }
+        let Reviewing {
+            review,
+            unconfirmed,
+            ..
+        } = &mut self.reviewing;
+        unconfirmed.retain(|task| !review.disproved.contains(task));
+
+        let comparison = self.compare();
+        let Reviewing { review, .. } = &self.reviewing;
+        let reported_before = &comparison.different & &self.reviewing.known_differences;
+        let mut tasks = &reported_before | &comparison.recalled;
+        tasks.retain(|task| {
+            let is_known = review.disproved.contains(task)
+                || review.void.contains(task)
+                || self.is_upheld(*task);
+            let awaits_repair = self.holds_back_doubt() && review.repairable.contains(task);
+            !is_known && !awaits_repair && !self.reviewing.unconfirmed.contains(task)
+        });
+        if tasks.is_empty() {
+            return false;
+        }
+
+        self.send_appeal(client, tasks).await;
+        true
+    }
+
+    async fn send_appeal<T: Transport>(&mut self, client: &Client<T>, tasks: BTreeSet<u32>) {
+        // The command may be ended while it waits for the server.
+        self.save_disproofs().await;
+        let appealing = appeal(client, &self.collection, &tasks);
+        let appealed = self.runs.beside(appealing).await;
+
+        self.reviewing.appealed = Some(appealed);
+        self.reviewing.unconfirmed.extend(tasks);
+        self.reviewing.retry_at = self.machine().elapsed() + APPEAL_PAUSE;
+        self.reviewing.is_behind_appeal = true;
+        self.reviewing.outdate();
     }
 
     /// Whether the reader has appealed and must hear what came of it before it is done.

@@ -2,10 +2,12 @@
 //!
 //! The queue has no thread or task of its own. Its runs go on while the reader waits for anything.
 
+use super::{Disproof, DisproofChanges};
 use crate::collection::OwnResult;
 use crate::error::ClientError;
 use futures_util::FutureExt as _;
 use futures_util::future::LocalBoxFuture;
+use shared::ids::Digest;
 use shared::job::Limits;
 use shared::submitter::time_taken::TimedRun;
 use shared::vote::outcome::Outcome;
@@ -45,6 +47,19 @@ pub trait Machine: Debug + 'static {
 
     /// Random bytes that nobody else knows.
     fn secret(&self) -> Result<[u8; 32], ClientError>;
+
+    /// What readers on this machine have stored about a computation.
+    fn load_disproofs(
+        &self,
+        computation: Digest,
+    ) -> impl Future<Output = Result<Vec<Disproof>, ClientError>>;
+
+    /// Makes the changes durable. It keeps what other readers store at the same time.
+    fn save_disproofs(
+        &self,
+        computation: Digest,
+        changes: &DisproofChanges,
+    ) -> impl Future<Output = Result<(), ClientError>>;
 }
 
 /// A run that has ended.

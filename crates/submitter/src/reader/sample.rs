@@ -24,8 +24,10 @@ pub struct Recomputed<E> {
     pub named: Vec<u32>,
     /// How long the result has waited for it.
     pub waited: Duration,
-    /// Why the next task could not run here. `None` if it is complete, or time has run out.
+    /// Why the next task could not run here. `None` if it is complete, skipped or out of time.
     pub problem: Option<E>,
+    /// Whether it is incomplete because its time was up.
+    pub has_timed_out: bool,
 }
 
 #[derive(Debug)]
@@ -73,6 +75,17 @@ impl<H: Host, M: Machine> Reader<H, M> {
     /// Ends the sample with the tasks that are done.
     pub const fn skip_sample(&mut self) {
         self.sample.is_skipped = true;
+    }
+
+    /// Goes on with a sample that has ended early, for as long as it takes.
+    pub fn continue_sample(&mut self) {
+        self.options.budget.grace = Duration::MAX;
+        self.sample.is_skipped = false;
+        if self.sample.ended.take().is_some()
+            && let Some(drawn) = &self.sample.drawn
+        {
+            self.runs.plan(Purpose::Sample, drawn.tasks.iter().copied());
+        }
     }
 
     /// How long the job took, compared with the runs of a machine with so many cores.
@@ -142,6 +155,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
             drawn: count,
             named,
             waited,
+            has_timed_out: done < count && problem.is_none() && !self.sample.is_skipped,
             problem,
         });
         if waited > PAUSE && self.jobs.is_some() {

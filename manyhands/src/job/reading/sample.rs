@@ -15,6 +15,8 @@ use submitter::error::ClientError;
 use submitter::kept_sample::KeptSample;
 use submitter::this_machine::RunError;
 
+const TIMED_OUT: &str = "time ran out";
+
 /// Hidden options of `job results`, for clients that post and read with separate commands.
 #[derive(Debug, Clone, Default, Args)]
 pub(crate) struct ClientSampleArgs {
@@ -44,6 +46,10 @@ pub(crate) struct SamplePlan {
 #[derive(Debug, Default, Serialize)]
 pub(crate) struct SampleReport {
     tasks: u32,
+    /// The size of the whole sample.
+    drawn: u32,
+    /// Whether time ran out before all of it was recomputed.
+    timed_out: bool,
     /// Those of `--recompute-task` that have run.
     named: Vec<u32>,
     waited_ms: u64,
@@ -128,18 +134,27 @@ impl SampleReport {
                 return Err(with_exit(Exit::Failed, words));
             }
             Some(problem) => Some(problem.to_string()),
-            None if sample.tasks == 0 && sample.drawn > 0 => {
-                Some("time ran out; --recompute 1 waits".to_owned())
-            }
+            None if sample.tasks == 0 && sample.has_timed_out => Some(TIMED_OUT.to_owned()),
             None => named
                 .find(|task| !sample.named.contains(task))
                 .map(|task| format!("task {task} has no result")),
         };
+
+        let why = problem
+            .as_deref()
+            .or(sample.has_timed_out.then_some(TIMED_OUT));
+        let mut message = sentence(&reader.verdict().evidence, sample.tasks, why);
+        if sample.has_timed_out {
+            let drawn = sample.drawn;
+            message = format!("{message} To wait for the whole sample, add --recompute {drawn}.");
+        }
         Ok(Self {
             tasks: sample.tasks,
+            drawn: sample.drawn,
+            timed_out: sample.has_timed_out,
             named: sample.named.clone(),
             waited_ms: sample.waited.as_millis().try_into()?,
-            message: sentence(&reader.verdict().evidence, sample.tasks, problem.as_deref()),
+            message,
             problem,
         })
     }
@@ -148,6 +163,8 @@ impl SampleReport {
     pub(crate) fn tell(&self, console: &Console) {
         if self.problem.is_some() {
             console.say(&self.message);
+        } else if self.timed_out {
+            console.status(&self.message);
         } else if self.tasks > 0 {
             console.detail(&self.message);
         }

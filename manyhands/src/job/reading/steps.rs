@@ -31,6 +31,9 @@ pub(crate) struct Steps<'a> {
     runs: Option<(&'static str, ProgressBar)>,
     repairs: VerdictLog,
     has_announced_restart: bool,
+    has_warned_of_unsaved: bool,
+    /// Number of overruled tasks when the user was last told of them.
+    overruled: usize,
 }
 
 /// The job or rerun that the reader waits for.
@@ -61,6 +64,8 @@ impl<'a> Steps<'a> {
             runs: None,
             repairs: VerdictLog::default(),
             has_announced_restart: false,
+            has_warned_of_unsaved: false,
+            overruled: 0,
         }
     }
 
@@ -80,6 +85,7 @@ impl<'a> Steps<'a> {
             pace: self.pace,
         });
         let stepped = Box::pin(reader.step(server.as_ref(), &mut |_| {})).await;
+        self.tell_of_disproofs(reader);
         stepped.map_err(|error| explain(reader, error))?;
         self.show(reader);
         Ok(true)
@@ -110,7 +116,7 @@ impl<'a> Steps<'a> {
             let view = view?;
             followed.bar.show(&view);
             if view.state.has_ended() {
-                followed.bar.say("verifying");
+                followed.bar.say("checking");
             }
             reader.update(view);
         }
@@ -136,6 +142,28 @@ impl<'a> Steps<'a> {
             let words =
                 "A certificate was declared void in the meantime: reading the results again.";
             self.console.say(words);
+        }
+    }
+
+    /// Says if later commands will not know of a difference that this machine has found.
+    fn tell_of_disproofs(&mut self, reader: &JobReader) {
+        if let Some(error) = reader.save_error()
+            && !std::mem::replace(&mut self.has_warned_of_unsaved, true)
+        {
+            let words = format!(
+                "Warning: a result differs from what was computed here, and that could not be saved ({error}). A later command may not notice the difference, unless you add --recompute all."
+            );
+            self.console.say(&words);
+        }
+
+        let overruled = reader.overruled_tasks();
+        if overruled.len() > self.overruled {
+            self.overruled = overruled.len();
+            let words = format!(
+                "Warning: the referee has upheld results that had differed on this machine, so they count again. Either the server or this machine is at fault. Tasks: {}",
+                verdict::listed(overruled)
+            );
+            self.console.say(&words);
         }
     }
 

@@ -138,15 +138,9 @@ fn a_voided_certificate_does_not_count_and_the_new_one_does() {
     let whole = verified(book.bundle(&indexes));
     assert_eq!(whole.tasks[&0].index, 13);
     assert!(whole.tasks[&0].rules().contains(&"referee"));
-    assert_eq!(
-        whole.voids,
-        [VoidedCert {
-            void_index: 11,
-            cert_index: 5,
-            job_id: id_of(&job()),
-            task: 0
-        }]
-    );
+    let voids = whole.voids.iter();
+    let voids = voids.map(|void| (void.void_index, void.cert_index, void.job_id, void.task));
+    assert_eq!(voids.collect::<Vec<_>>(), [(11, 5, id_of(&job()), 0)]);
     let without_the_void = [0, 3, 5, 6, 7, 9, 13];
     assert_eq!(refused(book.bundle(&without_the_void)), "task_once");
     let without_the_cert = [0, 3, 6, 7, 9, 11, 13];

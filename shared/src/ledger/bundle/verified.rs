@@ -8,7 +8,8 @@ use crate::ledger::entry::header::Header;
 use crate::ledger::entry::policy::PolicyEntry;
 use crate::ledger::log::policy_text::CertifiedCheckpoint;
 use crate::submitter::verified_job::Decision;
-use std::collections::BTreeMap;
+use crate::vote::outcome::Outcome;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// What a bundle proves under the pinned policy. It cannot prove that nothing was left out, such as
 /// a Void or a newer subset job. Only the ledger itself can.
@@ -70,6 +71,8 @@ pub struct VoidedCert {
     pub job_id: JobId,
     /// Task number within that job.
     pub task: u32,
+    pub input_sha256: Digest,
+    pub outcome: Outcome,
 }
 
 impl CountedTask {
@@ -117,6 +120,20 @@ impl CountedTask {
 }
 
 impl VerifiedBundle {
+    /// The tasks for which volunteers have signed an outcome again that was declared void, with that
+    /// outcome. The ledger does not say whether the referee has upheld it since.
+    pub fn repeated_outcomes(&self) -> impl Iterator<Item = (u32, Outcome)> {
+        let voids = self.voids.iter();
+        let void: BTreeSet<_> = voids.map(|one| (one.input_sha256, one.outcome)).collect();
+        self.tasks.iter().filter_map(move |(task, counted)| {
+            let Decision::Accepted(cert) = &counted.verdict else {
+                return None;
+            };
+            let is_void = void.contains(&(cert.input_sha256, cert.outcome));
+            (is_void && cert.referee.is_none()).then_some((*task, cert.outcome))
+        })
+    }
+
     /// Checks that `output` is the one that counts for the task.
     pub fn check_output(&self, task: u32, output: &[u8]) -> Result<(), BundleFault> {
         let place = BundlePlace::Task(task);

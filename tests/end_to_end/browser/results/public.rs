@@ -79,7 +79,7 @@ fn a_class_sees_its_picture_grow_and_joins_by_the_code_on_the_big_screen() {
     let result = teacher.result_as(&job, "png");
     assert!(result == cluster.result(&job), "the same as without a page");
     pupil.opens_until_text("#helpers", "Theo");
-    pupil.until_text("#verified", "8 of 8 tasks verified");
+    pupil.until_text("#signatures", "8 of 8 tasks");
     pupil.until_count(".tile", 0);
     pupil.until_text("#own-parts", "your latest parts");
     assert!(pupil.count(".tile-mine") > 0);
@@ -119,7 +119,7 @@ fn assert_address_fits_a_small_projector(teacher: &Browser) {
 fn shows_growing_picture(teacher: &Browser) {
     teacher.until("verified parts are drawn while others run", |teacher| {
         let (drawn, all) = teacher.drawn_pixels();
-        let is_partial = drawn > 0 && drawn < all && teacher.has("#verified");
+        let is_partial = drawn > 0 && drawn < all && teacher.has("#signatures");
         (is_partial && teacher.has(".tile-running")).then_some(())
     });
     assert!(

@@ -6,7 +6,7 @@ use tests::browser::Browser;
 use tests::cluster::Cluster;
 
 /// The parts of a result that do not begin well within a phone's first screen of 667 pixels.
-const BELOW_THE_SCREEN: &str = "return ['#download', '#verified', '#recomputed', '#preview']
+const BELOW_THE_SCREEN: &str = "return ['#download', '#signatures', '#recomputed', '#preview']
     .filter(css => document.querySelector(css).getBoundingClientRect().top + scrollY > 500).join()";
 
 /// The cells of the first row, once they are these.
@@ -50,7 +50,7 @@ fn a_table_begins_with_the_highest_values_and_can_be_sorted_and_searched() {
     assert_eq!(browser.string(BELOW_THE_SCREEN), "");
     browser.set_width(1280);
     let page = browser.until_any_text("main").to_lowercase();
-    assert_eq!(page.matches("verified").count(), 1, "{page}");
+    assert_eq!(page.matches("signatures").count(), 1, "{page}");
     assert!(
         browser.words("main") - browser.words("#preview") <= 70,
         "{page}"

@@ -31,7 +31,7 @@ fn without_volunteers_the_job_says_that_it_waits_and_is_computed_here() {
     browser.click("#compute-here");
     browser.until_text("#unvoted", "computed only in this browser");
     browser.until_text("#job-state", "Computed in this browser");
-    assert!(!browser.has("#verified"));
+    assert!(!browser.has("#signatures"));
     browser.until_text("#verdict", "Computed here.");
     browser.assert_state_is_in_order("alone-computed-en");
     assert!(browser.result_of(&job) == cluster.local("wordcount", "input.txt"));

@@ -11,8 +11,11 @@ use crate::components::ledger::steps::fault_line;
 use crate::components::one_machine::OneMachine;
 use crate::route::Route;
 use crate::shell::link::PageLink;
+use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
+use page_protocol::requests::job::ContinueSample;
 use page_protocol::submit::{JobUpdate, ResultState};
+use shared::api::verdict::Level;
 use shared::submitter::sample::detectable;
 use yew::prelude::*;
 
@@ -32,40 +35,59 @@ pub(crate) fn Broken(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     }
 }
 
-/// The verdict, and the number of verified tasks. Behind them: votes and keys, what they do not prove, and the proof.
+/// How much this browser knows about the result.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Assurance {
+    /// No result was found on the ledger yet.
+    Unchecked,
+    /// All decided tasks have failed.
+    NoResult,
+    Doubted,
+    /// Only the signatures and the ledger were checked.
+    Signed,
+    /// Tasks were recomputed as well. Only this gets the shield.
+    Recomputed,
+}
+
+impl Assurance {
+    fn of(update: &JobUpdate) -> Self {
+        let (checked, ledger) = (&update.checked, &update.ledger);
+        let decided = checked.good + checked.not_good + checked.failed;
+        if update.verdict.is_doubted() {
+            Self::Doubted
+        } else if decided == 0 || (ledger.good == 0 && ledger.open > 0) {
+            Self::Unchecked
+        } else if checked.good == 0 {
+            Self::NoResult
+        } else if update.verdict.level == Level::Sampled {
+            Self::Recomputed
+        } else {
+            Self::Signed
+        }
+    }
+}
+
+/// The verdict, and what it rests on. Behind them: votes and keys, what they do not prove, and the
+/// proof.
 #[component]
 pub(crate) fn CheckedHere(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     let texts = use_texts();
-    let (checked, ledger) = (&update.checked, &update.ledger);
+    let checked = &update.checked;
     let decided = checked.good + checked.not_good + checked.failed;
-    let is_verified = decided > 0 && (ledger.good > 0 || ledger.open == 0);
-    let verdict = &update.verdict;
-    let is_doubted = verdict.is_doubted();
-    let icon = if is_doubted {
-        IconName::Disputed
-    } else if is_verified {
-        IconName::Shield
-    } else {
-        IconName::Waiting
+    let assurance = Assurance::of(update);
+    let (icon, class) = match assurance {
+        Assurance::Doubted => (IconName::Disputed, "doubted"),
+        Assurance::Recomputed => (IconName::Shield, "shielded"),
+        Assurance::Unchecked | Assurance::NoResult | Assurance::Signed => (IconName::Waiting, ""),
     };
     html! {
-        <section class={classes!("proof", is_doubted.then_some("doubted"))} aria-label={texts.say("job-checked")}>
+        <section class={classes!("proof", class)} aria-label={texts.say("job-checked")}>
             <Icon name={icon} />
             <div>
-                if is_doubted {
-                    // The notice at the top of the page has the explanation.
-                    <p id="verdict"><strong>{ headline_sentence(&texts, verdict) }</strong></p>
-                } else if is_verified {
-                    <p id="verdict"><strong>{ headline_sentence(&texts, verdict) }</strong>{ " " }{ explanation(&texts, verdict) }</p>
-                    if !verdict.evidence.is_all_computed_here() {
-                        <p id="verified">{ texts.say_with("job-checked-tasks", [("good", ledger.good.into()), ("count", update.view.task_count.into())]) }</p>
-                        <OneMachine />
-                    }
-                } else {
-                    <p>{ texts.say("job-checked-nothing") }</p>
-                }
+                { summary(&texts, update, assurance) }
                 if update.view.parent.is_none() && decided > 0 {
-                    { sample(&texts, update) }
+                    { sample(&texts, update, assurance) }
+                    <UnfinishedSample update={update.clone()} />
                 }
                 // The pages of a storage node are there for this.
                 <details open={browser::is_at_storage_node()}>
@@ -83,8 +105,66 @@ pub(crate) fn CheckedHere(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     }
 }
 
+fn summary(texts: &Texts, update: &JobUpdate, assurance: Assurance) -> Html {
+    let verdict = &update.verdict;
+    let headline = html! { <strong>{ headline_sentence(texts, verdict) }</strong> };
+    let counts = [
+        ("good", update.ledger.good.into()),
+        ("count", update.view.task_count.into()),
+    ];
+    let signatures = match assurance {
+        Assurance::Unchecked => return html! { <p>{ texts.say("job-checked-nothing") }</p> },
+        Assurance::NoResult => {
+            return html! { <p id="verdict">{ texts.say("job-checked-no-result") }</p> };
+        }
+        // The notice at the top of the page has the explanation.
+        Assurance::Doubted => return html! { <p id="verdict">{ headline }</p> },
+        Assurance::Signed => texts.say_with("job-checked-only-signatures", counts),
+        Assurance::Recomputed => texts.say_with("job-checked-signatures", counts),
+    };
+    html! {
+        <>
+            <p id="verdict">{ headline }{ " " }{ explanation(texts, verdict) }</p>
+            if !verdict.evidence.is_all_computed_here() {
+                <p id="signatures">{ signatures }</p>
+                <OneMachine />
+            }
+        </>
+    }
+}
+
+/// Offers to go on with a sample that was skipped or has run out of time.
+#[component]
+fn UnfinishedSample(JobUpdateProps { update }: &JobUpdateProps) -> Html {
+    let texts = use_texts();
+    let submitter = use_submitter();
+    let sample = update.recomputed.as_ref();
+    let Some(sample) = sample.filter(|sample| sample.tasks < sample.drawn) else {
+        return Html::default();
+    };
+    if sample.problem.is_some() || update.verdict.is_wrong() {
+        return Html::default();
+    }
+
+    let counts = [
+        ("done", sample.tasks.into()),
+        ("count", sample.drawn.into()),
+    ];
+    let words = if sample.has_timed_out {
+        texts.say_with("job-sample-timed-out", counts)
+    } else {
+        texts.say_with("job-sample-skipped", counts)
+    };
+    html! {
+        <div class="row">
+            <p id="sample-unfinished">{ words }</p>
+            <button type="button" id="continue-sample" onclick={submitter.on_click(ContinueSample)}>{ texts.say("job-sample-continue") }</button>
+        </div>
+    }
+}
+
 /// How many tasks this browser has recomputed.
-fn sample(texts: &Texts, update: &JobUpdate) -> Html {
+fn sample(texts: &Texts, update: &JobUpdate, assurance: Assurance) -> Html {
     let Some(recomputed) = &update.recomputed else {
         return Html::default();
     };
@@ -100,6 +180,9 @@ fn sample(texts: &Texts, update: &JobUpdate) -> Html {
             "job-sample-differs",
             [("done", done.into()), ("count", count.into())],
         ),
+        Some(_) if assurance == Assurance::NoResult => {
+            texts.say_with("job-sample-failed-too", [("count", done.into())])
+        }
         Some(_) if done == count => texts.say_with("job-sample-all", [("count", count.into())]),
         Some(_) => texts.say_with(
             "job-sample",

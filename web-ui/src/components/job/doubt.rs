@@ -38,6 +38,9 @@ pub(crate) fn DoubtNotice(JobUpdateProps { update }: &JobUpdateProps) -> Html {
             if !tasks.is_empty() {
                 <p>{ texts.say_with("job-doubt-differs", [("tasks", joined(&texts, &tasks).into())]) }</p>
             }
+            if repair.is_unsaved {
+                <p id="not-saved">{ texts.say("job-doubt-not-saved") }</p>
+            }
             if let Some(error) = &repair.appeal_error {
                 <p>{ texts.say("job-doubt-appeal-failed") }</p>
                 <ErrorBox error={error.clone()} is_final=true />

@@ -113,7 +113,11 @@ def add_summary(summary: dict[str, Any], single: dict[str, Any]) -> None:
     if (own := summary.get("verdict")) and (other := single.get("verdict")):
         worse = max(own, other, key=lambda one: LEVELS.index(one["level"]))
         summary["verdict"] = {**worse, "message": own["message"]}
-    summary["recomputed"]["tasks"] += single["recomputed"]["tasks"]
+    sample, other_sample = summary["recomputed"], single["recomputed"]
+    sample["tasks"] += other_sample["tasks"]
+    if "drawn" in sample:
+        sample["drawn"] += other_sample["drawn"]
+        sample["timed_out"] |= other_sample["timed_out"]
     for name in ("verdict", "recomputed", "time"):
         if summary.get(name) and single.get(name):
             summary[name]["message"] += f" Single calls: {single[name]['message']}"
