@@ -13,6 +13,7 @@ pub mod config;
 mod copies;
 mod identity;
 mod key_change;
+mod leader_records;
 mod leadership;
 mod recovering;
 mod restored;
@@ -232,7 +233,8 @@ impl Leader {
             lost = self.leadership.keep(store, clock) => return Err(lost),
             () = self.stop.cancelled() => return Ok(Ended::Stopping),
         };
-        let reads = LedgerReads::from_links(storage.links.clone());
+        let records = Arc::new(leader_records::StoredBlocks(store.clone()));
+        let reads = LedgerReads::from_links(storage.links.clone()).with_leader(records);
         let membership = storage.membership.clone();
         let policy = opening.in_force().await?;
         let referee = opening.keys.referee(&policy).cloned();

@@ -48,6 +48,13 @@ impl Links {
         *lock(&self.policies) = policies;
     }
 
+    /// The smallest number of nodes that has a member of every quorum among them.
+    pub(super) fn conclusive(&self) -> usize {
+        let nodes = self.get().len();
+        let in_force = lock(&self.policies).last().map(QuorumPolicy::threshold);
+        nodes.saturating_sub(in_force.unwrap_or(nodes / 2 + 1)) + 1
+    }
+
     /// Remembers a checkpoint if it is certified and newer. Without a quorum it does not count, or
     /// a lying storage node could set the newest checkpoint.
     pub(super) fn remember_checkpoint(&self, text: String) {

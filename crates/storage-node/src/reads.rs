@@ -27,7 +27,9 @@ use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use axum::response::{IntoResponse as _, Response};
 use axum::routing::get;
 use compressed::CompressedBundles;
+use forward::Elsewhere;
 use futures_util::StreamExt as _;
+use futures_util::future::BoxFuture;
 use futures_util::stream::FuturesUnordered;
 pub use proof::BundleQuery;
 pub(super) use proof::proof;
@@ -51,6 +53,7 @@ const OTHERS: Duration = Duration::from_millis(500);
 #[derive(Debug, Clone)]
 pub struct LedgerReads {
     source: Source,
+    leader: Option<Arc<dyn LeaderRecords>>,
     compressed: Arc<CompressedBundles>,
 }
 
@@ -60,11 +63,17 @@ enum Source {
     OfPolicy(Links),
 }
 
+/// What the leader knows without its storage nodes.
+pub trait LeaderRecords: std::fmt::Debug + Send + Sync {
+    /// The certified checkpoint of the newest stored block.
+    fn newest_checkpoint(&self) -> BoxFuture<'_, Option<String>>;
+}
+
 /// The storage nodes that answer a request.
 enum ReadFrom {
     /// Not empty.
     Nodes(Vec<Arc<StorageNode>>),
-    Elsewhere(Arc<[Link]>),
+    Elsewhere(Elsewhere),
 }
 
 impl LedgerReads {
@@ -78,9 +87,17 @@ impl LedgerReads {
         Self::new(Source::OfPolicy(links))
     }
 
+    /// Asks the `leader` for the newest checkpoint whenever too few nodes answer.
+    #[must_use]
+    pub fn with_leader(mut self, leader: Arc<dyn LeaderRecords>) -> Self {
+        self.leader = Some(leader);
+        self
+    }
+
     fn new(source: Source) -> Self {
         Self {
             source,
+            leader: None,
             compressed: Arc::default(),
         }
     }
@@ -106,7 +123,7 @@ impl LedgerReads {
                 }
                 Err(without.error())
             }
-            ReadFrom::Elsewhere(links) => forward::get(&links, uri, form).await,
+            ReadFrom::Elsewhere(nodes) => forward::get(&nodes, uri, form).await,
         }
     }
 
@@ -128,10 +145,11 @@ impl LedgerReads {
 
     /// Chooses the nodes for one request.
     fn read_from(&self) -> ReadFrom {
-        let links = match &self.source {
+        let known = match &self.source {
             Source::Node(node) => return ReadFrom::Nodes(vec![node.clone()]),
-            Source::OfPolicy(links) => links.get(),
+            Source::OfPolicy(known) => known,
         };
+        let links = known.get();
         let embedded = links.iter().filter_map(|link| match link {
             Link::Embedded(node) => Some(node.clone()),
             Link::Remote(_) | Link::Keyless(_) => None,
@@ -147,7 +165,8 @@ impl LedgerReads {
             return ReadFrom::Nodes(whole);
         }
         if embedded.is_empty() || links.iter().any(|link| matches!(link, Link::Remote(_))) {
-            return ReadFrom::Elsewhere(links);
+            let conclusive = known.conclusive();
+            return ReadFrom::Elsewhere(Elsewhere { links, conclusive });
         }
         ReadFrom::Nodes(embedded)
     }
@@ -160,12 +179,12 @@ impl LedgerReads {
         };
         let links = match self.read_from() {
             ReadFrom::Nodes(nodes) => nodes.into_iter().take(1).map(Link::Embedded).collect(),
-            ReadFrom::Elsewhere(links) => links,
+            ReadFrom::Elsewhere(nodes) => nodes.links,
         };
         let mut asked: FuturesUnordered<_> = links.iter().map(Link::checkpoint).collect();
-        let mut has_answer = false;
+        let mut answers = 0;
         loop {
-            let answer = if has_answer {
+            let answer = if answers > 0 {
                 tokio::time::timeout(OTHERS, asked.next())
                     .await
                     .ok()
@@ -176,14 +195,25 @@ impl LedgerReads {
             match answer {
                 Some(Ok(Some(checkpoint))) => {
                     known.remember_checkpoint(checkpoint);
-                    has_answer = true;
+                    answers += 1;
                 }
                 Some(Ok(None)) => {}
                 Some(Err(error)) => tracing::debug!(%error, "asking for the newest checkpoint"),
                 None => break,
             }
         }
-        known.newest().filter(|_| has_answer)
+        if answers == 0 {
+            return None;
+        }
+
+        // All nodes that have answered may be behind.
+        if answers < known.conclusive().min(links.len())
+            && let Some(leader) = &self.leader
+            && let Some(checkpoint) = leader.newest_checkpoint().await
+        {
+            known.remember_checkpoint(checkpoint);
+        }
+        known.newest()
     }
 }
 

@@ -1,5 +1,9 @@
 //! Forwards reads to remote storage nodes. The first node that has the answer gives it.
+//!
+//! A node that was away lacks records that exist. So a record counts as missing only if so many
+//! nodes say so that every quorum has one of them. Otherwise the reader is told to ask again.
 
+use super::super::asking::Asking;
 use super::super::error::LinkError;
 use super::super::link::Link;
 use super::super::remote::{FormHeader, PublicRead, RemoteNode};
@@ -7,33 +11,34 @@ use axum::body::Body;
 use axum::http::header::{CACHE_CONTROL, CONTENT_ENCODING, CONTENT_TYPE, VARY};
 use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::response::{IntoResponse as _, Response};
-use futures_util::stream::{self, FuturesUnordered};
-use futures_util::{StreamExt as _, TryFutureExt as _};
+use futures_util::stream;
 use server::problem::ApiError;
 use shared::api::problem::{Problem, ProblemCode};
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
-use std::time::Duration;
-use tokio::time::sleep;
-
-/// How long a storage node may be silent before the next one is asked as well.
-const TIMEOUT: Duration = Duration::from_secs(2);
-/// How long the last nodes may be silent if another one has said that it lacks the record.
-const LAST_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Why a storage node gives no answer.
 enum Without {
-    /// It does not have the record, cannot read it or is busy. Another node may have it.
+    /// It does not have the record. Another node may have it.
     Missing(ApiError),
+    /// It cannot read the record, or is busy.
+    Failed(ApiError),
     /// It does not answer.
     Silent,
     /// The request is refused, as every other node would refuse it.
     Refused(ApiError),
 }
 
+/// The remote nodes among `links` are asked.
+#[derive(Debug)]
+pub(super) struct Elsewhere {
+    pub(super) links: Arc<[Link]>,
+    /// So many nodes have a member of every quorum among them.
+    pub(super) conclusive: usize,
+}
+
 /// Returns the first answer that one of these nodes has.
 pub(super) async fn get(
-    links: &[Link],
+    nodes: &Elsewhere,
     uri: &Uri,
     form: Option<&FormHeader>,
 ) -> Result<Response, ApiError> {
@@ -46,11 +51,11 @@ pub(super) async fn get(
         Ok(read) => Err(failure_of(&read)),
         Err(error) => Err(log_silence(&error)),
     };
-    ask_in_turn(links, |node| ask(node, target.to_owned(), form.cloned())).await
+    ask_in_turn(nodes, |node| ask(node, target.to_owned(), form.cloned())).await
 }
 
 /// Like [`get`], for long answers, which are forwarded as they arrive.
-pub(super) async fn stream(links: &[Link], target: &str) -> Result<Response, ApiError> {
+pub(super) async fn stream(nodes: &Elsewhere, target: &str) -> Result<Response, ApiError> {
     let ask = async |node: Arc<RemoteNode>, target: String| match node.open_public(&target).await {
         Ok(response) if response.status() == StatusCode::OK => Ok(stream_answer(response)),
         Ok(response) => Err(match node.read_opened(response).await {
@@ -59,44 +64,46 @@ pub(super) async fn stream(links: &[Link], target: &str) -> Result<Response, Api
         }),
         Err(error) => Err(log_silence(&error)),
     };
-    ask_in_turn(links, |node| ask(node, target.to_owned())).await
+    ask_in_turn(nodes, |node| ask(node, target.to_owned())).await
 }
 
-/// Asks one node after the other until one has the answer. If a node hangs, the next one is asked
-/// too, and later reads begin with the others.
-async fn ask_in_turn<F: Future<Output = Result<Response, Without>>>(
-    links: &[Link],
-    ask: impl Fn(Arc<RemoteNode>) -> F,
+/// Asks one node after the other until one has the answer.
+async fn ask_in_turn<F: Future<Output = Result<Response, Without>> + Send>(
+    nodes: &Elsewhere,
+    ask: impl Fn(Arc<RemoteNode>) -> F + Sync,
 ) -> Result<Response, ApiError> {
-    let ask = |node: Arc<RemoteNode>| {
-        let asking = ask(node.clone());
-        asking.inspect_ok(move |_| node.is_slow.store(false, Ordering::Relaxed))
-    };
-    let mut nodes = remote_nodes(links).into_iter();
-    let mut asked = FuturesUnordered::new();
-    let mut missing = None;
-    loop {
-        let next = nodes.next();
-        let is_last = next.is_none();
-        asked.extend(next.clone().map(&ask));
-        let answer = tokio::select! {
-            answer = asked.next() => answer,
-            () = sleep(TIMEOUT), if !is_last => {
-                if let Some(node) = next {
-                    node.is_slow.store(true, Ordering::Relaxed);
-                }
-                continue;
-            }
-            () = sleep(LAST_TIMEOUT), if missing.is_some() => None,
-        };
-        match answer {
-            Some(Ok(response)) => return Ok(response),
-            Some(Err(Without::Refused(error))) => return Err(error),
-            Some(Err(Without::Missing(error))) => missing = Some(error),
-            Some(Err(Without::Silent)) => {}
-            None => return Err(missing.unwrap_or_else(no_answer)),
+    let ask = &ask;
+    let remote = nodes
+        .links
+        .iter()
+        .filter(|link| matches!(link, Link::Remote(_)));
+    let remote: Vec<&Link> = remote.collect();
+    let mut asking = Asking::in_turn(remote, |link| async move {
+        Ok(match link {
+            Link::Remote(node) => ask(node.clone()).await,
+            Link::Embedded(_) | Link::Keyless(_) => Err(Without::Silent),
+        })
+    });
+
+    let mut missing = Vec::new();
+    let mut failed = None;
+    while let Some((_, answer)) = asking.next().await {
+        match answer.unwrap_or_else(|error| Err(log_silence(&error))) {
+            Ok(response) => return Ok(response),
+            Err(Without::Refused(error)) => return Err(error),
+            Err(Without::Missing(error)) => missing.push(error),
+            Err(Without::Failed(error)) => failed = Some(error),
+            Err(Without::Silent) => {}
         }
     }
+
+    let is_conclusive = missing.len() >= nodes.conclusive;
+    Err(match (missing.pop(), failed) {
+        (Some(missing), _) if is_conclusive => missing,
+        (Some(_), _) => too_few_answers(),
+        (None, Some(failed)) => failed,
+        (None, None) => no_answer(),
+    })
 }
 
 fn failure_of(read: &PublicRead) -> Without {
@@ -106,8 +113,9 @@ fn failure_of(read: &PublicRead) -> Without {
             tracing::debug!(status = read.status, "reading the ledger elsewhere");
             Without::Silent
         }
-        // Another node may be up to date, undamaged, less busy, or less used by this address.
-        404 | 429 | 500 | 503 => Without::Missing(error_of(read)),
+        404 => Without::Missing(error_of(read)),
+        // Another node may be undamaged, less busy, or less used by this address.
+        429 | 500 | 503 => Without::Failed(error_of(read)),
         _ => Without::Refused(error_of(read)),
     }
 }
@@ -117,20 +125,13 @@ fn log_silence(error: &LinkError) -> Without {
     Without::Silent
 }
 
-/// In the order of the policy, but slow ones last.
-fn remote_nodes(links: &[Link]) -> Vec<Arc<RemoteNode>> {
-    let remote = links.iter().filter_map(|link| match link {
-        Link::Remote(node) => Some(node.clone()),
-        Link::Embedded(_) | Link::Keyless(_) => None,
-    });
-    let mut remote: Vec<_> = remote.collect();
-    // Other reads change the flags meanwhile, so each is read only once.
-    remote.sort_by_cached_key(|node| node.is_slow.load(Ordering::Relaxed));
-    remote
-}
-
 fn no_answer() -> ApiError {
     let detail = "no storage node answers; the ledger can be read again when one is back";
+    ApiError::later(ProblemCode::Busy, 5, detail)
+}
+
+fn too_few_answers() -> ApiError {
+    let detail = "too few storage nodes answer, and those that do lack this part of the ledger; it can be read again when another one is back";
     ApiError::later(ProblemCode::Busy, 5, detail)
 }
 

@@ -74,7 +74,7 @@ impl LedgerReads {
                 }
                 Err(without.error())
             }
-            ReadFrom::Elsewhere(links) => forward::stream(&links, &target(request)).await,
+            ReadFrom::Elsewhere(nodes) => forward::stream(&nodes, &target(request)).await,
         }
     }
 }
