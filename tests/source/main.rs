@@ -10,3 +10,5 @@ mod layering;
 mod programs;
 #[cfg(test)]
 mod schemas;
+#[cfg(test)]
+mod statements;
