@@ -4,6 +4,7 @@ mod args;
 pub(super) mod batch;
 pub(super) mod call;
 mod cancel;
+mod corrections;
 mod delete;
 mod expired;
 mod export;

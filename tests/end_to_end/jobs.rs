@@ -3,7 +3,7 @@
 
 mod answers;
 pub(crate) mod auto_rerun;
-mod campaign;
+pub(crate) mod campaign;
 mod compute_here;
 mod findings;
 mod guests;

@@ -14,6 +14,7 @@ mod health;
 mod lost_keys;
 pub(crate) mod new_keys;
 mod older_storage;
+mod outages;
 mod policy;
 mod quorum;
 mod recovery;

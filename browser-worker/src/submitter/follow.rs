@@ -5,6 +5,7 @@
 //! marked as stale, and the pause doubles. Any other error ends the loop, and the page shows it.
 //! `ending` finds out whether the job was deleted or withdrawn, so that the page must drop it.
 
+mod corrections;
 mod ending;
 mod followed_job;
 mod logs;
@@ -40,7 +41,7 @@ use shared::ids::UnixMs;
 use shared::job::ReuseMode;
 use std::rc::Rc;
 use submitter::following::Polling;
-use submitter::reader::{Accept, Pace, ReadError, Server, Stage};
+use submitter::reader::{Accept, Pace, ReadError, Reader, Server, Stage};
 use submitter::transport::Transport as _;
 use updates::{send_parts, tell, tell_progress, tell_stale, with_own_results};
 
@@ -114,6 +115,7 @@ impl JobWatcher {
             self.polling.restart(None);
             if let Some(known) = &mut self.known {
                 known.reader.ask_again();
+                known.corrections.ask_again();
             }
         }
         let before = self.shown();
@@ -177,6 +179,7 @@ impl JobWatcher {
         }
         if open.is_sample_skipped.take() {
             reader.skip_sample();
+            known.corrections.readers().for_each(Reader::skip_sample);
         }
         if open.is_sample_continued.take() {
             reader.continue_sample();
@@ -203,10 +206,17 @@ impl JobWatcher {
     async fn idle(&mut self) {
         let pause_ms = self.pause_ms();
         let notified = self.open.notifier.wait(pause_ms);
-        match &mut self.known {
-            Some(known) => drop(known.reader.idle(notified).await),
-            None => notified.await,
-        }
+        let Some(known) = &mut self.known else {
+            return notified.await;
+        };
+        let busy = known
+            .corrections
+            .readers()
+            .find(|reader| reader.pause().is_some());
+        match busy {
+            Some(correction) if known.reader.pause().is_none() => correction.idle(notified).await,
+            _ => known.reader.idle(notified).await,
+        };
     }
 
     /// Time until the next poll. `None` if nothing will change unless the user asks for it.
@@ -218,6 +228,7 @@ impl JobWatcher {
             let reader = &known.reader;
             reader.stage() == Stage::Settled
                 && known.jobs().has_ended()
+                && !known.corrections.are_pending()
                 && !reader.findings().may_change
                 && reader.verdict().evidence.check.is_none()
         };
@@ -234,6 +245,7 @@ impl JobWatcher {
             return Ok(self.resume_upload().await?);
         }
         self.advance(known).await?;
+        Box::pin(self.follow_corrections(known)).await?;
         known.read_first_output().await?;
         self.save_proof(known).await?;
         // Storage nodes have no logs.
@@ -244,6 +256,20 @@ impl JobWatcher {
             known.logs.update(&self.api, self.open.id, jobs).await?;
         }
         Ok(self.builder().update(known).await?)
+    }
+
+    async fn follow_corrections(&self, known: &mut FollowedJob) -> Result<(), ResultError> {
+        let context = corrections::Context {
+            api: &self.api,
+            ledger: &self.ledger,
+            open: &self.open,
+            polling: &self.polling,
+        };
+        if context.follow(known).await? {
+            // A result that has become whole gets its sample before it is shown.
+            self.advance(known).await?;
+        }
+        Ok(())
     }
 
     /// Takes a step of the reader. The page sees numbers and the picture grow meanwhile.
@@ -263,9 +289,6 @@ impl JobWatcher {
         }
         match stepped {
             Ok(_) => Ok(()),
-            Err(ReadError::Collect(error)) => Err(error.into()),
-            Err(ReadError::Ledger(error)) => Err(error.into()),
-            Err(ReadError::Malformed { error, .. }) => Err(error.into()),
             Err(ReadError::Computing { error, .. }) => {
                 self.open.own.computes_here.set(false);
                 self.open.computing_error.replace(Some(error));
@@ -273,6 +296,7 @@ impl JobWatcher {
                 self.open.notifier.notify();
                 Ok(())
             }
+            Err(error) => Err(error.into()),
         }
     }
 

@@ -6,6 +6,7 @@ use shared::submitter::verified_job::VerifyError;
 use submitter::collection::CollectError;
 use submitter::error::ClientError;
 use submitter::log::error::LedgerError;
+use submitter::reader::ReadError;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum ResultError {
@@ -62,6 +63,17 @@ impl From<CollectError> for ResultError {
         match error {
             CollectError::Client(error) => error.into(),
             CollectError::Verify(error) => error.into(),
+        }
+    }
+}
+
+impl From<ReadError<PageError>> for ResultError {
+    fn from(error: ReadError<PageError>) -> Self {
+        match error {
+            ReadError::Collect(error) => error.into(),
+            ReadError::Ledger(error) => error.into(),
+            ReadError::Malformed { error, .. } => error.into(),
+            ReadError::Computing { error, .. } => error.into(),
         }
     }
 }

@@ -26,7 +26,9 @@ pub use draft::{
     ProgramLine, RANGE, SCRIPT_POLICY, SplitFacts, TEXT_FILE, TaskEstimate, TaskSizing,
     UploadFacts, top_name,
 };
-pub use job_updates::{JobDeletion, JobReader, JobUpdate, ResultState, SubsetUpdate};
+pub use job_updates::{
+    CorrectionUpdate, JobDeletion, JobReader, JobUpdate, ResultState, SubsetUpdate,
+};
 pub use ledger::{BundleCheck, BundleFacts, Fault, HeadCheck, OnLedger};
 pub use output_files::{FILES_PER_PAGE, FilePreview, FilesPage, ListedFile};
 pub use policy::{CheckedPolicy, PolicyFacts, PolicyLine, PolicySource};

@@ -194,6 +194,11 @@ impl<H: Host> Collection<H> {
         self.merge();
     }
 
+    pub(crate) fn forget_corrected(&mut self) {
+        self.corrected.clear();
+        self.merge();
+    }
+
     /// The tasks that have no output, ascending.
     pub fn missing(&self) -> Vec<u32> {
         let tasks = (0..).zip(self.tasks());
@@ -414,7 +419,10 @@ impl<H: Host> Collection<H> {
                 }
             }
             for (task, output) in &self.corrected {
-                if let Some(fate) = merged.get_mut(*task as usize) {
+                // A rerun may have given the task an output since.
+                if let Some(fate) = merged.get_mut(*task as usize)
+                    && !matches!(fate, TaskFate::Ok(_))
+                {
                     *fate = TaskFate::Ok(output.stdout.clone());
                 }
             }

@@ -13,6 +13,7 @@ mod correcting;
 mod disproofs;
 mod findings;
 mod opening;
+mod outage;
 mod outputs;
 mod proving;
 mod reviewing;
@@ -21,7 +22,7 @@ mod sample;
 mod single_result;
 mod version;
 
-pub use correcting::MergeError;
+pub use correcting::{Correction, MergeError};
 pub use disproofs::{Disproof, DisproofChanges};
 pub use findings::{Findings, SavedFindings};
 pub use opening::{LoadedJob, Setup};
@@ -39,8 +40,10 @@ use crate::following::FollowedJobs;
 use crate::log::error::LedgerError;
 use crate::transport::Transport;
 use collecting::Collecting;
+use correcting::Corrections;
 use disproofs::Disproofs;
 use futures_util::future::{Either, select};
+use outage::Outage;
 use proving::Proving;
 use reviewing::Reviewing;
 use runs::RunQueue;
@@ -184,11 +187,13 @@ pub struct Reader<H: Host, M: Machine> {
     collecting: Collecting,
     reviewing: Reviewing,
     proving: Proving,
+    outage: Outage,
     runs: RunQueue<M, H::Piece>,
     sample: Sample<M::Error>,
     /// Whether this machine has taken over the tasks that lack a sound result.
     is_computing: bool,
     disproofs: Disproofs,
+    corrections: Corrections,
     findings: Findings,
     verdict: Verdict,
 }
@@ -213,9 +218,11 @@ impl<H: Host, M: Machine> Reader<H, M> {
             collecting: Collecting::default(),
             reviewing: Reviewing::default(),
             proving: Proving::default(),
+            outage: Outage::default(),
             runs: RunQueue::new(machine, runs),
             sample: Sample::new(secret),
             is_computing: false,
+            corrections: Corrections::default(),
             findings: Findings::default(),
             verdict: Verdict::of(Evidence::default()),
         };
@@ -295,6 +302,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         self.stage = Stage::Collecting;
         let advanced = Box::pin(self.advance(server, on_progress)).await;
         self.judge();
+        let advanced = self.outlast_outage(server, advanced);
         // Also after an error, and before a restart forgets the results.
         Box::pin(self.save_disproofs()).await;
         self.stage = match (advanced, server) {
@@ -396,6 +404,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
             Stage::Collected | Stage::Differs => Some(Duration::ZERO),
             Stage::Restarted => Some(self.collecting.restart_pause()),
             Stage::Repairing => Some(self.reviewing.rest(now).max(PAUSE)),
+            Stage::Proving if self.outage.lasts() => Some(outage::PAUSE),
             Stage::Computing { .. } | Stage::Proving => Some(PAUSE),
             Stage::Recomputing { .. } => Some(self.sample.time_left().min(PAUSE)),
             Stage::Collecting | Stage::Settled => self.proving.is_behind().then_some(PAUSE),

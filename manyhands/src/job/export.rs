@@ -1,22 +1,23 @@
-//! `job export`: saves a job in a directory, to verify and reduce it offline.
+//! `job export`: saves a job and its corrections in a directory, to verify and reduce it offline.
 
 use super::expired::explain_expired;
-use super::reading::{CheckArgs, OpenJob, Plan};
+use super::reading::{CheckArgs, OpenJob, Plan, SampleReport};
 use super::results::RETRY_TIME;
 use super::verdict;
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
 use crate::failure::{Exit, with_exit};
-use crate::selection_policy::shown;
+use crate::selection_policy::shown::{self, ShownPolicy};
 use crate::short_id::IdArg;
 use anyhow::Result;
 use clap::Args;
 use serde_json::json;
+use shared::api::jobs::JobView;
 use shared::ids::JobId;
 use shared::program::manifest::{Manifest, Reduce};
 use shared::text::plural::counted;
-use std::path::PathBuf;
-use submitter::exported::ExportWriter;
+use std::path::{Path, PathBuf};
+use submitter::exported::{ExportWriter, ExportedCorrection, correction_place};
 use submitter::job_files::FilesSource;
 use terminal::progress::byte_bar;
 
@@ -35,6 +36,12 @@ pub(crate) struct ExportArgs {
     checks: CheckArgs,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
+}
+
+/// A job that is being written to its directory.
+struct Export {
+    job: OpenJob,
+    writer: ExportWriter,
 }
 
 impl ExportArgs {
@@ -57,57 +64,37 @@ impl ExportArgs {
     }
 
     async fn export(&self, session: &Session, id: JobId, console: &Console) -> Result<()> {
-        let (client, directory) = (&session.client, self.output.display());
-        let plan = Plan {
-            is_partial: true,
-            needs_module: true,
-            ..Plan::new(&self.checks)
-        };
-        let mut job = OpenJob::online(session, client.job(id).await?, plan).await?;
-        if job.collection().job().lacks_list() {
-            // Offline, nobody else could say which input belongs to which task.
-            return Err(with_exit(
-                Exit::Auth,
-                format!(
-                    "job {id} is over shared data that you may not read, so its list of inputs cannot be exported; this works: manyhands job results {id}"
-                ),
-            ));
-        }
-        let writer = ExportWriter::begin(&self.output, &mut job.reader, &job.program)?;
+        let directory = self.output.display();
+        let view = session.client.job(id).await?;
+        let mut export = Box::pin(self.begin(session, view, &self.output)).await?;
         console.set(format!(
             "{directory} is incomplete; remove it and export again."
         ));
-        let recomputed = match job.read(session).await.and_then(|()| job.check()) {
+        let reading = async {
+            let recomputed = export.read(session).await?;
+            Box::pin(self.add_corrections(session, &mut export)).await?;
+            anyhow::Ok(recomputed)
+        };
+        let recomputed = match Box::pin(reading).await {
             Ok(recomputed) => recomputed,
             Err(error) => {
-                writer.discard(job.collection().jobs().skip(1).map(|rerun| rerun.id()));
+                export.discard();
                 return Err(error);
             }
         };
-        let signed = shown::programs_of(job.collection().jobs().map(|job| job.job()));
-        let policies = Box::pin(shown::look_up(client, signed, job.view())).await?;
-        for policy in policies.iter().filter_map(|policy| policy.view.as_ref()) {
-            writer.add_policy(policy)?;
-        }
-        let signed = job.collection().job().job();
-        let tasks = signed.task_count;
-        if signed.files && Manifest::parse(&job.program.manifest)?.reduce != Reduce::None {
-            let source = FilesSource::Server {
-                client,
-                job: id,
-                own: None,
-            };
-            let list = source.list(signed.common_sha256).await?;
-            let bar = byte_bar(console, "fetching", list.bytes());
-            writer
-                .add_files(source, &list, |bytes| bar.inc(bytes))
-                .await?;
-            bar.finish_and_clear();
-        }
-        writer.finish(&job.outputs()?, &client.status().origin)?;
+        let (job, policies) = Box::pin(export.finish(session)).await?;
+
         verdict::tell(&job.reader, console);
+        job.tell_corrections(console);
         recomputed.tell(console);
         shown::tell(&policies, console);
+        if job.reader.corrections().next().is_some() {
+            console.say(&format!(
+                "To read it with its corrections: manyhands job results --from {directory} --with-corrections"
+            ));
+        }
+
+        let tasks = job.collection().job().job().task_count;
         let (verdict, decided) = (job.reader.verdict(), job.collection().decided(id));
         let summary = json!({
             "job_id": id,
@@ -118,11 +105,94 @@ impl ExportArgs {
             "in_doubt": (!verdict.evidence.is_offline).then_some(verdict.evidence.in_doubt),
             "recomputed": recomputed,
             "complete": decided == tasks,
+            "corrections": job.corrections_json(),
             "selection_policies": policies,
         });
         session.print.show(&summary, || {
             let (tasks, verdict) = (counted(tasks, "task"), verdict.headline().to_lowercase());
             format!("{decided} of {tasks} of job {id} written to {directory}, {verdict}")
         })
+    }
+
+    /// Exports the corrections that give the job outputs, each into a subdirectory.
+    async fn add_corrections(&self, session: &Session, export: &mut Export) -> Result<()> {
+        let ids = export.job.view().map(|view| view.corrections.clone());
+        let mut exported = Vec::new();
+        for job_id in ids.unwrap_or_default() {
+            let view = session.client.job(job_id).await?;
+            if !export.job.needs_correction(&view, &session.console) {
+                continue;
+            }
+            let program = view.program.clone();
+            let place = correction_place(&self.output, job_id);
+            let mut correction = Box::pin(self.begin(session, view, &place)).await?;
+            Box::pin(correction.read(session)).await?;
+            let (mut job, _) = Box::pin(correction.finish(session)).await?;
+            Box::pin(export.job.merge(&mut job, program.clone())).await?;
+            exported.push(ExportedCorrection { job_id, program });
+        }
+        Ok(export.writer.add_corrections(&exported)?)
+    }
+
+    async fn begin(&self, session: &Session, view: JobView, directory: &Path) -> Result<Export> {
+        let id = view.job_id;
+        let plan = Plan {
+            is_partial: true,
+            needs_module: true,
+            ..Plan::new(&self.checks)
+        };
+        let mut job = OpenJob::online(session, view, plan).await?;
+        if job.collection().job().lacks_list() {
+            // Offline, nobody else could say which input belongs to which task.
+            return Err(with_exit(
+                Exit::Auth,
+                format!(
+                    "job {id} is over shared data that you may not read, so its list of inputs cannot be exported; this works: manyhands job results {id}"
+                ),
+            ));
+        }
+        let writer = ExportWriter::begin(directory, &mut job.reader, &job.program)?;
+        Ok(Export { job, writer })
+    }
+}
+
+impl Export {
+    async fn read(&mut self, session: &Session) -> Result<SampleReport> {
+        self.job.read(session).await?;
+        self.job.check()
+    }
+
+    fn discard(self) {
+        let reruns = self.job.collection().jobs().skip(1);
+        self.writer.discard(reruns.map(|rerun| rerun.id()));
+    }
+
+    /// Adds the job's policies and files, and makes the export readable.
+    async fn finish(self, session: &Session) -> Result<(OpenJob, Vec<ShownPolicy>)> {
+        let Self { mut job, writer } = self;
+        let client = &session.client;
+        let signed = shown::programs_of(job.collection().jobs().map(|job| job.job()));
+        let policies = Box::pin(shown::look_up(client, signed, job.view())).await?;
+        for policy in policies.iter().filter_map(|policy| policy.view.as_ref()) {
+            writer.add_policy(policy)?;
+        }
+
+        let signed = job.collection().job().job();
+        if signed.files && Manifest::parse(&job.program.manifest)?.reduce != Reduce::None {
+            let source = FilesSource::Server {
+                client,
+                job: job.id(),
+                own: None,
+            };
+            let list = source.list(signed.common_sha256).await?;
+            let bar = byte_bar(&session.console, "fetching", list.bytes());
+            writer
+                .add_files(source, &list, |bytes| bar.inc(bytes))
+                .await?;
+            bar.finish_and_clear();
+        }
+
+        writer.finish(&job.outputs()?, &client.status().origin)?;
+        Ok((job, policies))
     }
 }

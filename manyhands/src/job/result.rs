@@ -21,7 +21,6 @@ use crate::print::{excerpt, plain, plain_lines, size};
 use crate::reduce_warnings::tell_warnings;
 use crate::selection_policy::shown::{self, ShownPolicy};
 use anyhow::Result;
-use corrections::Correction;
 use reruns::AutoReruns;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -60,8 +59,7 @@ pub(super) struct ResultCollector<'a> {
     exported: Option<Exported>,
     pub(super) stream: Option<TaskStream>,
     pub(super) reruns: AutoReruns,
-    /// The corrections whose outputs are merged.
-    corrections: Vec<Correction>,
+    has_read_corrections: bool,
     pub(super) own_files: OwnFiles,
     /// The command to repeat this, for error messages.
     pub(super) again: String,
@@ -149,7 +147,7 @@ impl<'a> ResultCollector<'a> {
             exported: None,
             stream: None,
             reruns: AutoReruns::default(),
-            corrections: Vec::new(),
+            has_read_corrections: false,
             own_files: OwnFiles::default(),
         })
     }
@@ -268,10 +266,8 @@ impl<'a> ResultCollector<'a> {
         if reason == Some(JobReason::Lost) {
             return with_exit(Exit::Lost, format!("job {id}: {without}; {advice}"));
         }
-        if self.corrections.is_empty() && view.is_some_and(|view| !view.corrections.is_empty()) {
-            advice = format!(
-                "{advice}\nTo add the outputs of its corrections: manyhands job results {id} --with-corrections"
-            );
+        if let Some(command) = self.command_with_corrections() {
+            advice = format!("{advice}\nTo add the outputs of its corrections: {command}");
         } else if is_owner
             && view.is_some_and(|view| view.state.has_ended())
             && collection.open() > 0
@@ -340,7 +336,7 @@ impl<'a> ResultCollector<'a> {
         Ok(json!({
             "job_id": id,
             "subsets": subsets,
-            "corrections": self.corrections,
+            "corrections": self.job.corrections_json(),
             "state": self.job.view().map(|view| view.state),
             "reuse": self.job.view().and_then(|view| view.reuse.as_ref()),
             "task_count": tasks,
@@ -390,7 +386,7 @@ impl<'a> ResultCollector<'a> {
         let (reader, collection) = (&self.job.reader, self.job.collection());
         let (votes, tasks) = (collection.votes(), collection.job().job().task_count);
         let computed_here = reader.verdict().evidence.computed_here;
-        let corrected = self.corrections.iter().map(|one| one.tasks.len());
+        let corrected = reader.corrections().map(|one| one.tasks.len());
         let corrected = u32::try_from(corrected.sum::<usize>()).unwrap_or(u32::MAX);
         let verb = if self.is_verified() && reader.verdict().level == Level::Sampled {
             "Verified"
@@ -418,7 +414,7 @@ impl<'a> ResultCollector<'a> {
                 console.say(&checked);
             }
         }
-        self.tell_corrections(|words| console.say(words));
+        self.job.tell_corrections(console);
         recomputed.tell(console);
         if missing > 0 {
             console.say(&format!(

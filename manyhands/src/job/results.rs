@@ -65,7 +65,7 @@ pub(crate) struct ResultsArgs {
     with_input: bool,
     /// For tasks without an output, use the outputs of the job's corrections (see: job submit --rerun
     /// JOB --program PROGRAM). The command says which program has computed which tasks
-    #[arg(long, help_heading = "Result", conflicts_with_all = ["stream", "from", "link", "proof", "compute_here"])]
+    #[arg(long, help_heading = "Result", conflicts_with_all = ["stream", "link", "proof", "compute_here"])]
     with_corrections: bool,
     /// Read the job offline from a directory written by `job export`
     #[arg(long, help_heading = "Result", value_name = "DIR")]
@@ -168,13 +168,20 @@ impl ResultsArgs {
                 let data = self.coordinator.data_directory()?;
                 let sample = SamplePlan::of_reader(&self.sample, console);
                 let place = (data.as_path(), console);
-                let opening = ResultCollector::offline(exported, verified, &output, sample, place);
+                let opening =
+                    ResultCollector::offline(exported.clone(), verified, &output, sample, place);
                 let mut collector = Box::pin(opening).await?;
                 collector.own_files.read = read;
                 let directory = directory.display();
                 collector.again = format!("manyhands job results --from {directory} --output FILE");
                 collector.stream = self.task_stream();
-                Box::pin(collector.read(None, console)).await?;
+                if self.with_corrections {
+                    let reading =
+                        collector.read_exported_with_corrections(&exported, &data, console);
+                    Box::pin(reading).await?;
+                } else {
+                    Box::pin(collector.read(None, console)).await?;
+                }
                 Box::pin(collector.finish(None, (print.is_json(), console))).await?
             }
             (None, Some(job)) => {

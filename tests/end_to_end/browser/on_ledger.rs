@@ -148,3 +148,47 @@ fn the_page_of_a_job_says_that_it_waits_for_the_storage_quorum() {
         "others than the server sign"
     );
 }
+
+#[test]
+fn a_page_waits_while_only_a_lagging_storage_node_answers() {
+    let (mut cluster, mut nodes) = Cluster::start_with_storage(3, &[]);
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.text_file_of_few_words(20_000);
+    nodes.kill("s3");
+    let job = cluster.count_words("lines:4KiB", &[]);
+    let result = cluster.result(&job);
+    nodes.kill("s1");
+    nodes.kill("s2");
+    nodes.start_again(&cluster.user, "s3");
+
+    let browser = Browser::start();
+    browser.expect_on_console("503");
+    browser.watches_for("#broken, #result-ready");
+    browser.open_job(&format!("{}/jobs/{job}", cluster.url()), &cluster.user);
+    browser.until_text(".job-head", "results cannot be checked yet");
+    browser.assert_is_in_order_in_both_languages("job-ledger-unavailable");
+    assert!(!browser.has_had("#broken, #result-ready"));
+
+    nodes.start_again(&cluster.user, "s1");
+    assert!(browser.result_of(&job) == result);
+}
+
+#[test]
+fn a_page_does_not_take_a_missing_tile_for_a_broken_rule() {
+    let cluster = cluster();
+    let (deed, url) = tamper_with(&cluster, "/tile/");
+    let browser = Browser::start();
+    browser.open(&format!("{url}/ledger"));
+    browser.until_text("#head-checked", "✓");
+    let job = cluster.count_words("lines:16KiB", &[]);
+    let result = cluster.result(&job);
+
+    *deed.lock().expect("nobody panics with it") = Deed::Missing;
+    browser.expect_on_console("404");
+    browser.open_job(&format!("{url}/jobs/{job}"), &cluster.user);
+    browser.until_text(".job-head", "results cannot be checked yet");
+    assert!(!browser.has("#broken, #result-ready"));
+
+    *deed.lock().expect("nobody panics with it") = Deed::Honest;
+    assert!(browser.result_of(&job) == result);
+}

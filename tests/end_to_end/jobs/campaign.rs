@@ -1,7 +1,7 @@
 //! A project that runs for 400 days, and the commands that repeat only missing work.
 
 use super::reading_doubts::catch;
-use super::recompute::{LIARS, run};
+use super::recompute::{LIARS, assert_refused, run};
 use platform::clock::Clock;
 use serde_json::{Value, json};
 use shared::api::jobs::JobState;
@@ -17,7 +17,7 @@ const HONEST: [&str; 2] = ["ann", "bob"];
 const FOLLOW: &str = "project follow owls --into results --once";
 
 /// Prints its input. Version 1.0.0 crashes if that begins with a 7.
-fn publish(cluster: &Cluster, version: &str) {
+pub(crate) fn publish(cluster: &Cluster, version: &str) {
     let crashes_on = if version == "1.0.0" { b'7' } else { 0 };
     let text = format!(
         r#"(module
@@ -360,10 +360,75 @@ fn a_wrong_correction_makes_the_merged_result_wrong() {
     until_ended(&cluster, &correction);
     send_home(&mut cluster, LIARS);
     let read = format!("job results {job} --with-corrections --output all.txt");
+    let export = format!("job export {job} --output exported");
+    let _ = run(&cluster, &export).ended(7);
+    assert!(!cluster.user.home().join("exported").exists());
     let _ = run(&cluster, &read).ended(7);
     let _ = run(&cluster, FOLLOW).ended(7);
     assert!(!cluster.user.home().join("all.txt").exists());
     assert_eq!(batch(&cluster, &job), None);
+}
+
+#[test]
+fn the_void_results_of_a_correction_give_its_verdict_or_are_waited_for() {
+    let mut cluster = start();
+    let job = post(&cluster, "6..8");
+    until_ended(&cluster, &job);
+    send_home(&mut cluster, HONEST);
+    cluster.add_volunteers_with(&LIARS, &["--misbehave", "wrong-output"]);
+    publish(&cluster, "1.0.1");
+    let correction = cluster.submit(&["--rerun", &job, "--program", "unit"]);
+    until_ended(&cluster, &correction);
+    send_home(&mut cluster, LIARS);
+    let read = format!("job results {job} --with-corrections --output all.txt");
+    let _ = run(&cluster, &read).ended(7);
+    cluster.until("the result is void", |cluster| {
+        let view = cluster.job(&correction);
+        (view.verdict().evidence.void == 1 && view.tasks.stored == 0).then_some(())
+    });
+
+    let said = assert_refused(run(&cluster, &read), "revoked", &[1]);
+    assert!(said.contains("--with-corrections --wait"), "{said}");
+    let partial = run(&cluster, &format!("{read} --partial")).ended(0).json();
+    assert_eq!(partial["verdict"]["level"], "in_doubt");
+    let _ = run(&cluster, &format!("job export {job} --output exported")).ended(0);
+    let offline = run(&cluster, "job results --from exported --with-corrections");
+    assert_refused(offline, "revoked", &[1]);
+
+    let wait = format!("{read} --wait --url {}", cluster.url());
+    let waiting = cluster.user.start(&words(&wait), "wait.log");
+    cluster.until("it waits for volunteers", |_| {
+        waiting.messages().contains("volunteer").then_some(())
+    });
+    cluster.add_volunteers(&HONEST);
+    waiting.until_ended(0);
+    assert_eq!(cluster.user.read_text("all.txt"), "6 7\n7 8\n");
+}
+
+#[test]
+fn an_export_has_the_corrections_of_its_job() {
+    let mut cluster = start();
+    let job = post(&cluster, "6..9");
+    until_ended(&cluster, &job);
+    publish(&cluster, "1.0.1");
+    let correction = cluster.submit(&["--rerun", &job, "--program", "unit"]);
+    until_ended(&cluster, &correction);
+    let exported = run(&cluster, &format!("job export {job} --output exported")).ended(0);
+    assert_eq!(exported.json()["corrections"][0]["tasks"], json!([1]));
+    cluster.kill_server();
+
+    let alone = run(&cluster, "job results --from exported").ended(1).stderr;
+    assert!(alone.contains("--with-corrections"), "{alone}");
+    let read = "job results --from exported --with-corrections --output all.txt";
+    let merged = run(&cluster, read).ended(0).json();
+    assert_eq!(merged["corrections"][0]["program"], "unit@1.0.1");
+    assert_eq!(cluster.user.read_text("all.txt"), "6 7\n7 8\n8 9\n");
+
+    let place = format!("exported/corrections/{correction}");
+    cluster.user.file(&format!("{place}/outputs/0"), "7 9\n");
+    let _ = run(&cluster, read).ended(7);
+    std::fs::remove_dir_all(cluster.user.home().join(place)).unwrap();
+    let _ = run(&cluster, read).ended(6);
 }
 
 #[test]

@@ -5,6 +5,7 @@ mod cancel;
 mod chart;
 pub(crate) mod checked;
 mod compute_here;
+pub(crate) mod corrections;
 pub(crate) mod delete;
 pub(crate) mod details;
 mod dispute;

@@ -14,6 +14,7 @@ use crate::components::error::ErrorBox;
 use crate::components::job::{
     actions::Actions,
     checked::{Broken, CheckedHere},
+    corrections::Corrections,
     delete::{Deleted, Deletion, use_deletion},
     details::Details,
     dissent::Dissent,
@@ -248,6 +249,7 @@ fn job(
                 <Notify job={state.job.clone()} {title} />
             }
             { late_result }
+            <Corrections update={update.clone()} />
             { policy_programs(update) }
             if let Some(facts) = card.key.clone().filter(|_| is_own && !is_at_storage_node) {
                 <KeyNotice {facts} />

@@ -36,9 +36,30 @@ macro_rules! first_files {
 macro_rules! later_files {
     ($folder:literal) => {
         files!(
-            $folder, "submit", "job", "again", "jobs", "data", "standing", "entry", "status",
-            "storage", "me", "help", "admin", "study", "editor", "sheet", "policy", "waiting",
-            "ledger", "project", "types", "audience", "access"
+            $folder,
+            "submit",
+            "job",
+            "again",
+            "jobs",
+            "data",
+            "standing",
+            "entry",
+            "status",
+            "storage",
+            "me",
+            "help",
+            "admin",
+            "study",
+            "editor",
+            "sheet",
+            "policy",
+            "waiting",
+            "ledger",
+            "project",
+            "types",
+            "audience",
+            "access",
+            "correction"
         )
     };
 }

@@ -1,6 +1,7 @@
 //! What is known and verified of the open job.
 
 use super::OpenJob;
+use super::corrections::Corrections;
 use super::logs::Logs;
 use super::result_builder::Basis;
 use super::rights::Rights;
@@ -33,7 +34,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use submitter::collection::Collection;
 use submitter::following::{FollowedJobs, Polling};
-use submitter::reader::{Accept, LoadedJob, Options, Reader, Setup, Wait};
+use submitter::reader::{Accept, LoadedJob, Options, OwnRuns, Reader, Setup, Wait};
 use submitter::reduction::Reduction;
 use submitter::transport::Transport as _;
 
@@ -44,6 +45,7 @@ const FIRST_BYTES: u64 = 1 << 10;
 pub(super) struct FollowedJob {
     pub(super) reader: Reader<Outputs, ThisBrowser>,
     pub(super) rights: Rights,
+    pub(super) corrections: Corrections,
     /// The shared data that the tasks read, as `NAME@VERSION`.
     pub(super) source: Option<String>,
     pub(super) at_ms: UnixMs,
@@ -84,11 +86,8 @@ impl FollowedJob {
         polling: &Polling,
         view: JobView,
     ) -> Result<Self, ResultError> {
-        let set_up = async |loaded: &mut LoadedJob, view: &JobView| {
-            let rights = rights_of(api, polling, &loaded.job);
-            setup_of(api, open, &rights, &loaded.job, view).await
-        };
-        let (reader, loaded) = Reader::open(api, view, set_up).await?;
+        let rights = |job: &VerifiedJob| rights_of(api, polling, job);
+        let (reader, loaded) = open_reader(api, open, view, open.own.runs.clone(), rights).await?;
 
         let job = &loaded.job;
         let manifest = Manifest::parse(&loaded.program.manifest)
@@ -121,6 +120,7 @@ impl FollowedJob {
         Ok(Self {
             reader,
             rights: rights_of(api, polling, job),
+            corrections: Corrections::default(),
             first_output: Vec::new(),
             source,
             at_ms: clock::now(),
@@ -171,6 +171,20 @@ impl FollowedJob {
     }
 }
 
+/// Opens the job of the page, or one of its corrections.
+pub(super) async fn open_reader(
+    api: &Rc<Api>,
+    open: &OpenJob,
+    view: JobView,
+    runs: OwnRuns<Piece>,
+    rights: impl FnOnce(&VerifiedJob) -> Rights,
+) -> Result<(Reader<Outputs, ThisBrowser>, LoadedJob), ResultError> {
+    let set_up = async |loaded: &mut LoadedJob, view: &JobView| {
+        setup_of(api, open, &rights(&loaded.job), &loaded.job, view, runs).await
+    };
+    Box::pin(Reader::open(api, view, set_up)).await
+}
+
 fn rights_of(api: &Api, polling: &Polling, job: &VerifiedJob) -> Rights {
     let submitter = job.job().submitter_key;
     let mut rights = Rights::of(api, submitter);
@@ -188,6 +202,7 @@ async fn setup_of(
     rights: &Rights,
     verified: &Arc<VerifiedJob>,
     view: &JobView,
+    runs: OwnRuns<Piece>,
 ) -> Result<Setup<Outputs, ThisBrowser>, ResultError> {
     let job = verified.job();
     // Visitors of a public page have not asked to compute. A rerun is sampled with its parent.
@@ -222,7 +237,7 @@ async fn setup_of(
     Ok(Setup {
         host: Outputs::default(),
         machine,
-        runs: open.own.runs.clone(),
+        runs,
         options,
     })
 }

@@ -35,6 +35,7 @@ const TABLE: &str = "text/tab-separated-values";
 /// The outputs of which a result was made.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Basis {
+    /// A hash of the outputs of the job and of its corrections.
     root: Digest,
     good: u32,
     has_ended: bool,
@@ -42,8 +43,10 @@ pub(super) struct Basis {
 
 impl Basis {
     fn of(known: &FollowedJob) -> Self {
+        let corrections = known.reader.corrections().map(|one| one.outputs_root);
+        let roots = corrections.chain([known.reader.outputs_root()]);
         Self {
-            root: known.reader.outputs_root(),
+            root: Digest::of(&roots.flat_map(|root| root.0).collect::<Vec<u8>>()),
             good: known.collection().checked().good,
             has_ended: known.jobs().has_ended(),
         }
@@ -71,7 +74,9 @@ impl ResultBuilder<'_> {
             _ if self.is_current(known) => {}
             _ => self.rebuild(known).await?,
         }
+        // The link to a later stage names one job, so doubt about a correction would not follow it.
         if known.reader.stage() == Stage::Settled
+            && known.reader.corrections().next().is_none()
             && matches!(known.result, ResultState::Ready { missing: 0, .. })
         {
             known.as_input = Some(known.reader.as_earlier_result());

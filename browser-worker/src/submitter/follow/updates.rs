@@ -96,17 +96,25 @@ pub(super) fn tell_progress(open: &OpenJob, before: &JobUpdate, reader: &PageRea
 pub(super) fn send_parts(open: &OpenJob, reader: &PageReader, sent: &mut BTreeMap<u32, Digest>) {
     for output in reader.released() {
         let task = output.task;
-        if let Some(outcome) = reader.collection().outcome_of(task)
-            && sent.get(&task) != Some(&outcome.output_sha256)
+        let hash = match reader.correction_of(task) {
+            Some(correction) => Some(correction.outputs_root),
+            None => reader
+                .collection()
+                .outcome_of(task)
+                .map(|outcome| outcome.output_sha256),
+        };
+        if let Some(hash) = hash
+            && sent.get(&task) != Some(&hash)
             && let Ok(blob) = output.stdout.to_blob()
         {
-            sent.insert(task, outcome.output_sha256);
+            sent.insert(task, hash);
             open.report(&JobEvent::Part(Attachment(blob)));
         }
     }
 }
 
-/// The server's report of the progress, with the tasks that this browser has computed.
+/// The server's report of the progress, with the tasks that this browser or a correction has
+/// computed.
 pub(super) fn with_own_results(mut progress: JobProgress, reader: &PageReader) -> JobProgress {
     let collection = reader.collection();
     if reader.options().computes_here {
@@ -114,7 +122,7 @@ pub(super) fn with_own_results(mut progress: JobProgress, reader: &PageReader) -
         (progress.waiting, progress.activity) = (None, None);
         (progress.job.waiting, progress.job.seconds_left) = (None, None);
     }
-    if collection.computed_here().len() == 0 {
+    if collection.computed_here().len() == 0 && reader.corrections().next().is_none() {
         return progress;
     }
     let checked = collection.checked();
@@ -157,12 +165,14 @@ fn on_ledger(reader: &PageReader) -> OnLedger {
     let (collection, certified) = (reader.collection(), reader.checkpoint());
     let cosigned = certified.iter().flat_map(|certified| &certified.cosigned);
     let used = collection.used();
+    // The readers of corrections have found their results.
+    let corrected: usize = reader.corrections().map(|one| one.tasks.len()).sum();
     let voted = collection
         .checked()
         .good
         .saturating_sub(number(collection.computed_here().len()));
     OnLedger {
-        good: number(used.found_good()).min(voted),
+        good: number(used.found_good() + corrected).min(voted),
         open: number(used.open()),
         size: certified.map_or(0, |certified| certified.checkpoint.size),
         cosigned: cosigned.map(|one| one.witness.clone()).collect(),
@@ -204,6 +214,8 @@ pub(super) fn update(open: &OpenJob, known: &FollowedJob) -> JobUpdate {
     let (reader, collection) = (&known.reader, known.collection());
     let (view, jobs) = (&known.jobs().view, collection.jobs());
     let programs = jobs.filter_map(|verified| verified.job().policy.program());
+    let is_corrected =
+        reader.corrections().next().is_some() && collection.checked().good == view.task_count;
     JobUpdate {
         view: JobView {
             // Readers must see the policy that was signed, whatever the server says.
@@ -238,8 +250,13 @@ pub(super) fn update(open: &OpenJob, known: &FollowedJob) -> JobUpdate {
         lacking: collection.lacking(),
         offered: known.offered,
         subsets: known.jobs().subsets().iter().map(subset).collect(),
+        corrections: known.corrections.updates(reader),
         warnings: known.logs.warnings.clone().unwrap_or_default(),
-        failures: known.logs.failures.clone(),
+        failures: if is_corrected {
+            Vec::new()
+        } else {
+            known.logs.failures.clone()
+        },
         first_output: known.first_output.clone(),
         function: known.function.clone(),
     }

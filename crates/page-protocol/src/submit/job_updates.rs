@@ -89,6 +89,9 @@ pub struct JobUpdate {
     pub offered: ServerLimits,
     /// Jobs that run tasks of this one again, oldest first.
     pub subsets: Vec<SubsetUpdate>,
+    /// Jobs that run its tasks without an output with another program, oldest first. Only its
+    /// submitter gets these.
+    pub corrections: Vec<CorrectionUpdate>,
     /// What its guests wrote to stderr, unverified. Empty until the job has ended.
     pub warnings: JobWarnings,
     /// Why tasks failed, as the coordinator says. Only its submitter gets this.
@@ -97,6 +100,19 @@ pub struct JobUpdate {
     pub first_output: Vec<u8>,
     /// The beginning of the function that the job runs, for those who may read it.
     pub function: Option<String>,
+}
+
+/// A correction of the open job, as this browser has read it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CorrectionUpdate {
+    pub job_id: JobId,
+    /// Its program as `name@version`.
+    pub program: String,
+    /// Number of outputs that it adds to the result.
+    pub tasks: u32,
+    /// Whether it still runs, or is still being checked.
+    pub is_pending: bool,
+    pub verdict: Verdict,
 }
 
 impl JobUpdate {

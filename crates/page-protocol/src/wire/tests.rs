@@ -408,6 +408,7 @@ fn the_open_job_is_read_back_with_its_listing_and_its_failures() {
         lacking: FailureCounts::default(),
         offered: ServerLimits::default(),
         subsets: Vec::new(),
+        corrections: Vec::new(),
         warnings: JobWarnings::default(),
         failures: vec![group],
         first_output: b"Ulm".to_vec(),

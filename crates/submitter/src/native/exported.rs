@@ -5,6 +5,7 @@
 //! stage gets files, `files/SHA256` are their list and chunks. `policies/` has the publications
 //! of the jobs' policy programs. All of it is verified when it is read. `findings.json` has what
 //! was known against the result, if anything was; it can only make the verdict worse.
+//! Each correction that `corrections.json` lists is an export of its own in `corrections/ID`.
 
 use crate::collection::{CollectError, Received, Recorder};
 use crate::error::{ClientError, MissingEvidence};
@@ -34,6 +35,8 @@ use std::sync::Arc;
 
 /// Tasks that are read and verified together.
 const BATCH: u32 = 256;
+const CORRECTIONS: &str = "corrections";
+const CORRECTION_LIST: &str = "corrections.json";
 const FILES: &str = "files";
 const FINDINGS: &str = "findings.json";
 const NOTES: &str = "notes.json";
@@ -50,6 +53,14 @@ struct About {
     /// Subset jobs, oldest first.
     #[serde(default)]
     subsets: Vec<JobId>,
+}
+
+/// A correction in an export. Readers check that the job's owner has signed it as one.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct ExportedCorrection {
+    pub job_id: JobId,
+    /// Its program as `name@version`, as the server has named it.
+    pub program: String,
 }
 
 /// Writes a job and its verified tasks to a directory. That is no export until it is
@@ -69,6 +80,11 @@ fn place(own: JobId, job: JobId) -> PathBuf {
     } else {
         Path::new("subsets").join(job.to_string())
     }
+}
+
+/// Directory of a correction in the export in `directory`.
+pub fn correction_place(directory: &Path, correction: JobId) -> PathBuf {
+    directory.join(CORRECTIONS).join(correction.to_string())
 }
 
 fn entry_name(task: u32, failed: bool) -> String {
@@ -144,6 +160,7 @@ impl ExportWriter {
             let _ = fs::remove_dir(place);
         }
         let _ = fs::remove_dir(self.directory.join("subsets"));
+        let _ = fs::remove_dir_all(self.directory.join(CORRECTIONS));
         let _ = remove_tasks(&self.directory);
         for name in ["manifest.json", "module.wasm", "common.bin", NOTES] {
             let _ = fs::remove_file(self.directory.join(name));
@@ -185,6 +202,15 @@ impl ExportWriter {
             }
         }
         Ok(place)
+    }
+
+    /// Lists the corrections that were exported to their [places](correction_place), oldest first.
+    pub fn add_corrections(&self, corrections: &[ExportedCorrection]) -> Result<(), ClientError> {
+        if corrections.is_empty() {
+            return Ok(());
+        }
+        let json = serde_json::to_vec_pretty(corrections).expect("plain fields serialise");
+        write(&self.directory, CORRECTION_LIST, &json)
     }
 
     /// Writes the publication of a policy program.
@@ -262,6 +288,8 @@ impl Exported {
             "certs",
             "outputs",
             "subsets",
+            CORRECTIONS,
+            CORRECTION_LIST,
             FILES,
             FINDINGS,
             NOTES,
@@ -335,6 +363,24 @@ impl Exported {
         };
         let path = self.directory.join(FINDINGS);
         serde_json::from_slice(&text).map_err(|error| ClientError::file(path, error))
+    }
+
+    /// The job's corrections, oldest first.
+    pub fn corrections(&self) -> Result<Vec<ExportedCorrection>, ClientError> {
+        let Some(text) = self.read_if_there(CORRECTION_LIST)? else {
+            return Ok(Vec::new());
+        };
+        let path = self.directory.join(CORRECTION_LIST);
+        serde_json::from_slice(&text).map_err(|error| ClientError::file(path, error))
+    }
+
+    /// The export of one of these corrections.
+    pub fn correction(&self, id: JobId) -> Result<Self, ClientError> {
+        let place = correction_place(&self.directory, id);
+        if !place.join("export.json").exists() {
+            return Err(MissingEvidence::ExportFile(place).into());
+        }
+        Self::open(&place)
     }
 
     /// Reads and verifies the job. If `asked` is given, the export must hold that job.

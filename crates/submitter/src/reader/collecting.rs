@@ -1,5 +1,6 @@
 //! Fetches results as they come, and starts again when a certificate is declared void.
 
+use super::correcting::Corrections;
 use super::proving::Proving;
 use super::reviewing::Reviewing;
 use super::{Ledger, Machine, PAUSE, Pace, ReadError, Reader, Server, Stage, Wait};
@@ -251,6 +252,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         };
         self.jobs = Some(FollowedJobs::new(view));
         self.collection.clear()?;
+        self.corrections = Corrections::default();
         self.reviewing = Reviewing::default();
         self.proving = Proving::default();
         self.redraw_sample()?;

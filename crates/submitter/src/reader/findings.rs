@@ -123,7 +123,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
             recalled,
             void,
         };
-        self.verdict = Verdict::of(evidence);
+        self.set_verdict(evidence);
     }
 
     /// `None` if there is nothing that a later reader of the same results must know.
@@ -132,9 +132,11 @@ impl<H: Host, M: Machine> Reader<H, M> {
         let only_liars = in_doubt & &review.only_liars;
         let mut disproved = in_doubt & &(&review.disproved | &self.repeated_on_ledger());
         disproved.extend(&self.findings.differing);
-        let has_news = self.verdict.is_doubted() || self.verdict.evidence.replaced > 0;
+        // Each correction has an export of its own.
+        let verdict = Verdict::of(self.corrections.own_evidence().clone());
+        let has_news = verdict.is_doubted() || verdict.evidence.replaced > 0;
         has_news.then(|| SavedFindings {
-            evidence: self.verdict.clone().without_step().evidence,
+            evidence: verdict.without_step().evidence,
             in_doubt: in_doubt.clone(),
             only_liars,
             disproved,

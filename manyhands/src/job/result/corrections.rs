@@ -1,29 +1,13 @@
-//! Completes a result with the outputs of its corrections: jobs that have run its missing tasks with
-//! another program.
+//! Reads a job together with its corrections, from a coordinator or from an export.
 
 use super::ResultCollector;
+use crate::console::Console;
 use crate::coordinator_args::Session;
-use crate::failure::{Exit, with_exit};
 use crate::job::reading::SamplePlan;
-use crate::job::verdict;
-use crate::print::plain;
 use anyhow::Result;
-use serde::Serialize;
-use shared::api::verdict::Verdict;
-use shared::ids::JobId;
-use shared::text::plural::counted;
-use submitter::reader::{MergeError, Wait};
-
-/// What a correction has added to a result: an item of the field `corrections` of a summary.
-#[derive(Debug, Serialize)]
-pub(super) struct Correction {
-    job_id: JobId,
-    /// The program as `name@version`.
-    program: String,
-    /// The original job's tasks whose output it has computed.
-    pub(super) tasks: Vec<u32>,
-    verdict: Verdict,
-}
+use std::path::Path;
+use std::sync::Arc;
+use submitter::exported::Exported;
 
 impl ResultCollector<'_> {
     /// Like [`read`](Self::read), and then reads and merges the job's corrections, oldest first.
@@ -33,79 +17,77 @@ impl ResultCollector<'_> {
         session: &Session,
         sample: fn() -> SamplePlan,
     ) -> Result<()> {
-        let view = session.client.job(self.job.id()).await?;
-        if view.corrections.is_empty() {
-            return Box::pin(self.read(Some(session), &session.console)).await;
+        let console = &session.console;
+        let ids = session.client.job(self.job.id()).await?.corrections;
+        if !ids.is_empty() {
+            self.expect_corrections();
         }
+        Box::pin(self.read(Some(session), console)).await?;
+
+        let (args, wait) = (self.args.for_correction(), self.job.reader.options().wait);
+        for id in ids {
+            let view = session.client.job(id).await?;
+            if !self.job.needs_correction(&view, console) {
+                continue;
+            }
+            let mut correction = ResultCollector::begin(session, id, &args, sample(), wait).await?;
+            correction.reruns.kept.clone_from(&self.reruns.kept);
+            Box::pin(correction.read(Some(session), console)).await?;
+            Box::pin(self.job.merge(&mut correction.job, view.program)).await?;
+        }
+        self.end_corrections()
+    }
+
+    /// The same for the job in an export. `data` is the data directory.
+    pub(in crate::job) async fn read_exported_with_corrections(
+        &mut self,
+        exported: &Exported,
+        data: &Path,
+        console: &Console,
+    ) -> Result<()> {
+        let listed = exported.corrections()?;
+        if !listed.is_empty() {
+            self.expect_corrections();
+        }
+        Box::pin(self.read(None, console)).await?;
+
+        let args = self.args.for_correction();
+        for one in listed {
+            let export = exported.correction(one.job_id)?;
+            let job = Arc::new(export.job(Some(one.job_id))?);
+            let sample = SamplePlan::default();
+            let opening = ResultCollector::offline(export, job, &args, sample, (data, console));
+            let mut correction = Box::pin(opening).await?;
+            Box::pin(correction.read(None, console)).await?;
+            Box::pin(self.job.merge(&mut correction.job, one.program)).await?;
+        }
+        self.end_corrections()
+    }
+
+    const fn expect_corrections(&mut self) {
         // Otherwise the reader would not check a result that lacks outputs.
         self.job.reader.allow_partial();
         self.reruns.is_enabled = false;
-        Box::pin(self.read(Some(session), &session.console)).await?;
-        for id in view.corrections {
-            if self.job.collection().incomplete().is_some() {
-                Box::pin(self.merge(session, id, sample())).await?;
-            }
-        }
+    }
+
+    fn end_corrections(&mut self) -> Result<()> {
+        self.has_read_corrections = true;
         if !self.args.partial {
             self.job.reader.require_whole();
         }
-        Ok(())
+        self.job.check_corrections()
     }
 
-    async fn merge(&mut self, session: &Session, id: JobId, sample: SamplePlan) -> Result<()> {
-        let view = session.client.job(id).await?;
-        let is_open = self.job.reader.options().wait != Wait::No && !view.state.has_ended();
-        if !is_open && view.tasks.stored + view.tasks.failed == 0 {
-            return Ok(());
+    /// The command that adds the outputs of corrections. `None` if there are none, or if this
+    /// command has read them.
+    pub(super) fn command_with_corrections(&self) -> Option<String> {
+        if self.has_read_corrections {
+            return None;
         }
-        if view.outputs_expired {
-            let words = format!("The outputs of the correction {id} were deleted.");
-            session.console.say(&words);
-            return Ok(());
-        }
-        let (args, wait) = (self.args.for_correction(), self.job.reader.options().wait);
-        let mut correction = ResultCollector::begin(session, id, &args, sample, wait).await?;
-        correction.reruns.kept.clone_from(&self.reruns.kept);
-        Box::pin(correction.read(Some(session), &session.console)).await?;
-        let mut outputs = correction.job.outputs()?;
-        let tasks = match self.job.reader.merge_correction(&mut outputs).await {
-            Err(MergeError::Mismatch(why)) => {
-                let original = self.job.id();
-                let words = format!("job {id} is no correction of job {original}: {why}");
-                return Err(with_exit(Exit::VerificationFailed, words));
-            }
-            merged => merged?,
+        let has_corrections = match (&self.exported, self.job.view()) {
+            (Some(exported), _) => exported.corrections().is_ok_and(|all| !all.is_empty()),
+            (None, view) => view.is_some_and(|view| !view.corrections.is_empty()),
         };
-        if !tasks.is_empty() {
-            self.corrections.push(Correction {
-                job_id: id,
-                program: view.program,
-                tasks,
-                verdict: outputs.verdict().clone(),
-            });
-        }
-        Ok(())
-    }
-
-    /// Says which version of the program has computed which tasks.
-    pub(super) fn tell_corrections(&self, say: impl Fn(&str)) {
-        for one in &self.corrections {
-            let (program, id) = (plain(&one.program), one.job_id);
-            let tasks = verdict::listed(&one.tasks.iter().copied().collect());
-            let count = counted(one.tasks.len(), "task");
-            say(&format!(
-                "{program} has computed {count} in job {id}: {tasks}"
-            ));
-            if one.verdict.is_doubted() {
-                let advice = verdict::advice(id, &one.verdict, &std::collections::BTreeSet::new());
-                say(&format!("Warning: job {id}: {advice}"));
-            }
-        }
-        if let Some(view) = self.job.view().filter(|_| !self.corrections.is_empty()) {
-            say(&format!(
-                "{} has computed the other outputs.",
-                plain(&view.program)
-            ));
-        }
+        has_corrections.then(|| format!("{} --with-corrections", self.again))
     }
 }
