@@ -88,7 +88,7 @@ const EXIT_CODES: &str = "Exit codes:\n  \
     3  a file, job, program or other item was not found\n  \
     4  the key or token is missing or not allowed to do this\n  \
     5  the item already exists, or has already ended\n  \
-    6  the coordinator cannot be reached, or cannot do this now\n  \
+    6  the coordinator cannot be reached or cannot do this now, or evidence is missing\n  \
     7  verification failed\n  \
     8  the server has lost data that this needs\n  \
     130  interrupted by Ctrl-C\n\n\

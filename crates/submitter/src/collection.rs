@@ -375,7 +375,7 @@ impl<H: Host> Collection<H> {
         let (_, own) = parts.next().expect("the job itself is the first part");
         let merged = merge_by_leaf(&own, parts).into_iter().zip(0..);
         let outputs = merged.filter_map(|(fate, task)| match (self.computed.get(&task), fate) {
-            (Some(own), _) => own.output.clone(),
+            (Some(own), _) => own.output.as_ref().or(self.corrected.get(&task)).cloned(),
             (None, TaskFate::Ok(output)) => Some(StoredOutput { task, ..output }),
             (None, _) => self.corrected.get(&task).cloned(),
         });

@@ -34,10 +34,11 @@ fn the_result_on_a_page_becomes_whole_with_a_correction() {
 
     cluster.add_volunteers(&HONEST);
     browser.until_text("#corrections", "adds the output of 1 task");
-    assert_eq!(browser.result_of(&job), RESULT);
+    assert_eq!(browser.result_as(&job, "txt"), RESULT);
     browser.until_text("#signatures", "3 of 3 tasks");
     assert!(!browser.has("#failures"));
     browser.assert_is_in_order_in_both_languages("job-corrected");
+    browser.opens_until_text("#results-line", "--with-corrections");
 
     browser.press("unit@1.0.1");
     browser.until_text("#corrects", "This job is a correction");
@@ -67,5 +68,5 @@ fn a_page_withholds_a_wrong_correction_until_it_is_repaired() {
     browser.assert_is_in_order_in_both_languages("job-wrong-correction");
 
     cluster.add_volunteers(&HONEST);
-    assert_eq!(browser.result_of(&job), RESULT);
+    assert_eq!(browser.result_as(&job, "txt"), RESULT);
 }

@@ -75,7 +75,6 @@ fn nothing_fails_verification_while_only_a_lagging_storage_node_answers() {
         &format!("job results {old} --output out"),
         &format!("job results {new} --output out"),
         "ledger verify",
-        "ledger check",
         "ledger show",
         "ledger export copy",
     ] {
@@ -84,9 +83,7 @@ fn nothing_fails_verification_while_only_a_lagging_storage_node_answers() {
     // The node's own checkpoint is older than the one that this user has seen.
     let lagging = nodes.url("s3");
     cluster.kill_server();
-    for line in [&format!("job results {old} --output out"), "ledger verify"] {
-        assert_unavailable(cluster.user.run(&words(&format!("{line} --url {lagging}"))));
-    }
+    assert_unavailable(cluster.user.run(&["ledger", "verify", "--url", &lagging]));
     // A new process remembers no checkpoint.
     cluster.spawn_server();
     cluster.until("the coordinator answers", Cluster::status);

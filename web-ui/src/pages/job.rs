@@ -249,7 +249,6 @@ fn job(
                 <Notify job={state.job.clone()} {title} />
             }
             { late_result }
-            <Corrections update={update.clone()} />
             { policy_programs(update) }
             if let Some(facts) = card.key.clone().filter(|_| is_own && !is_at_storage_node) {
                 <KeyNotice {facts} />
@@ -258,6 +257,7 @@ fn job(
                 <CheckedHere update={update.clone()} />
             }
             { below }
+            <Corrections update={update.clone()} />
             // A storage node only serves what is on the ledger. It cannot rerun or change a job.
             if !is_at_storage_node {
                 <Reruns update={update.clone()} />
@@ -328,10 +328,14 @@ fn on_command_line(texts: &Texts, id: JobId, state: &JobPageState, link: Option<
     // The result of a rerun is part of its parent's.
     let whole = update.view.parent.unwrap_or(id);
     let link = link.filter(|_| update.reader == JobReader::Link);
+    let mut command = results_line(&browser::origin(), whole, link);
+    if !update.corrections.is_empty() {
+        command.push_str(" --with-corrections");
+    }
     html! {
         <details>
             <summary>{ texts.say("job-line") }</summary>
-            <Command id="results-line" line={results_line(&browser::origin(), whole, link)} />
+            <Command id="results-line" line={command} />
         </details>
     }
 }

@@ -12,7 +12,7 @@ use crate::submitter::api::Api;
 use crate::submitter::pieces::Outputs;
 use crate::submitter::result_error::ResultError;
 use page_protocol::submit::{CorrectionUpdate, Fault, JobReader};
-use shared::api::verdict::Verdict;
+use shared::api::verdict::{Evidence, Verdict};
 use shared::ids::{Digest, JobId, UnixMs};
 use shared::submitter::verified_job::VerifiedJob;
 use std::rc::Rc;
@@ -101,7 +101,11 @@ impl Corrections {
                 program: one.program.clone(),
                 tasks: u32::try_from(tasks).unwrap_or(u32::MAX),
                 is_pending: one.is_pending(),
-                verdict: one.reader.verdict().clone(),
+                // As on the correction's own page.
+                verdict: Verdict::of(Evidence {
+                    is_partial: false,
+                    ..one.reader.verdict().evidence.clone()
+                }),
             }
         });
         updates.collect()

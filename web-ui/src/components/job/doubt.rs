@@ -29,6 +29,11 @@ pub(crate) fn DoubtNotice(JobUpdateProps { update }: &JobUpdateProps) -> Html {
         .as_ref()
         .filter(|_| remedy == Remedy::RenewInput);
     let has_tasks = evidence.in_doubt > 0 || evidence.void > 0;
+    // This page computes with the job's own program, which has failed on the tasks of a correction.
+    let is_of_correction = update
+        .corrections
+        .iter()
+        .any(|one| one.verdict.is_doubted());
     let is_rerunning = update.subsets.iter().any(|job| !job.state.has_ended());
     let may_rerun = update.reader == JobReader::Owner && update.view.parent.is_none();
     html! {
@@ -55,7 +60,7 @@ pub(crate) fn DoubtNotice(JobUpdateProps { update }: &JobUpdateProps) -> Html {
                     <RerunButton key={update.subsets.len()} />
                 }
             }
-            <ComputeHere update={update.clone()} is_needed={has_tasks && input.is_none()} />
+            <ComputeHere update={update.clone()} is_needed={has_tasks && input.is_none() && !is_of_correction} />
         </section>
     }
 }
