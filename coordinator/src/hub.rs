@@ -144,6 +144,13 @@ impl HubContext {
         })
     }
 
+    /// Admits no further node, and waits until all sockets are closed.
+    async fn sockets_closed(&self) {
+        let all = u32::try_from(self.config.max_nodes).unwrap_or(u32::MAX);
+        // This cannot fail, as the semaphore is never closed.
+        let _ = self.seats.acquire_many(all).await;
+    }
+
     fn next_node(&self) -> NodeId {
         NodeId(self.last_node.fetch_add(1, Ordering::Relaxed) + 1)
     }
@@ -335,7 +342,7 @@ impl Hub {
             hub.devices_joined(keys).await?;
         }
         // Seats come first, because a contradiction that is settled loads its jobs.
-        let restored = hub.resume_long_tasks(&context).await?;
+        let restored = hub.restore_tasks(&context).await?;
         hub.resume_contradictions(&store).await?;
         hub.resume_jobs(&store, &lease).await?;
         let _ = tokio::time::timeout(RESTORE_WAIT, restored).await;

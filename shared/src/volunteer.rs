@@ -9,8 +9,8 @@
 //! wait doubles with each failure. Only a stop, a final refusal or a false ledger ends the
 //! volunteer. Each assignment (`Stage`) goes from `Waiting` through `Preparing`, `Ready` and
 //! `Running` to `Signing`, and its vote is kept until the coordinator settles it. A lost connection
-//! drops the assignments, except for long tasks, which continue in case the connection can be
-//! resumed. All state is in memory: after a crash the leases expire, and the coordinator
+//! drops the assignments, except for long and running tasks, which continue in case the connection
+//! can be resumed. All state is in memory: after a crash the leases expire, and the coordinator
 //! assigns the tasks again.
 
 use crate::ids::{Digest, NodeKey, UnixMs};

@@ -74,6 +74,16 @@ impl Assigned {
         all.any(|open| !open.is_over && open.job.needs().is_long())
     }
 
+    /// Whether the node runs any task, or waits for the verdict on one.
+    pub(super) fn has_live(&self) -> bool {
+        self.open.values().any(|open| !open.is_over)
+    }
+
+    /// Whether the assignment is live or has recently ended.
+    pub(super) fn knows(&self, nonce: SeatNonce) -> bool {
+        self.open.contains_key(&nonce)
+    }
+
     /// The live assignments without a vote, in those jobs for which `is_meant` holds.
     pub(super) fn running(&self, is_meant: impl Fn(&JobContext) -> bool) -> Vec<SeatNonce> {
         let all = self.open.iter();

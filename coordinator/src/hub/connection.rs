@@ -5,7 +5,7 @@
 //! A connection is serving a socket or waiting for a new one. It waits only if the node has long
 //! tasks, for at most [`RESUME_MS`], and then sends the messages that the node has missed. In every
 //! other case the end of the socket ends the connection, and the engine takes the node's seats
-//! back. A connection that was restored after a restart begins by waiting.
+//! back. A connection that was restored after a restart begins by waiting, also for short tasks.
 
 use super::assigned::Assigned;
 use super::handover::{Handover, SeatedSocket, next_socket};
@@ -15,6 +15,7 @@ use super::{HubContext, engine::ToEngine};
 use axum::extract::ws::{CloseFrame, Message, WebSocket, close_code};
 use scheduler::NodeId;
 use shared::ids::{Digest, NodeKey, SeatNonce};
+use shared::volunteer::LAST_RETRY_MS;
 use shared::volunteer::protocol::{
     FrameError, IdleReason, PING_MS, RESUME_MS, RefuseReason, Settlement, ToCoordinator, ToNode,
     decode, encode,
@@ -32,6 +33,8 @@ pub(super) const QUEUE: usize = 2 * shared::volunteer::MAX_UNSETTLED + 2048;
 const WRITE_TIMEOUT: Duration = Duration::from_secs(20);
 /// How often a connection without a socket checks whether the engine has dropped its node.
 const AWAY_CHECK: Duration = Duration::from_secs(1);
+/// How long short tasks wait for their node after a restart, ms: two of its attempts to connect.
+const RETURN_MS: u64 = 2 * LAST_RETRY_MS;
 
 /// Messages from the engine to a node.
 #[derive(Debug)]
@@ -67,7 +70,7 @@ pub(super) struct Connection {
     pub(super) node_key: NodeKey,
     pub(super) outgoing: mpsc::Receiver<Outgoing>,
     pub(super) assigned: Assigned,
-    /// Set with its first long task.
+    /// Set with its first long task, or when it is restored.
     pub(super) handover: Option<Handover>,
 }
 
@@ -77,6 +80,8 @@ enum End {
     Left,
     /// The socket broke, or the node is silent.
     Lost,
+    /// It belonged to the last coordinator.
+    Restarted,
     /// The node has opened this socket instead.
     Replaced(Box<SeatedSocket>),
     /// The node is told this reason.
@@ -107,33 +112,37 @@ impl Connection {
         let mut incoming = Incoming::new(self.hub.clone(), self.node, self.node_key);
         let mut end = match &mut seated {
             Some(seated) => self.serve(&mut seated.socket, &mut incoming).await,
-            None => End::Lost,
+            None => End::Restarted,
         };
         loop {
             let next = match end {
                 End::Lost if self.assigned.has_long() => {
                     // The node may need this seat to come back.
                     drop(seated.take());
-                    let Some(next) = self.wait_for_node(&mut incoming).await else {
-                        break;
-                    };
-                    next
+                    let given_back = incoming.give_back_short_tasks(&mut self.assigned).await;
+                    match given_back {
+                        Ok(()) => self.wait_for_node(&incoming).await,
+                        Err(_) => None,
+                    }
                 }
-                End::Replaced(next) => next,
+                End::Restarted if self.assigned.has_live() => self.wait_for_node(&incoming).await,
+                End::Replaced(next) => Some(next),
                 End::Refused(reason) => {
                     if let Some(seated) = &mut seated {
-                        // A node that is refused gives up its long tasks, although the next
+                        // A node that is refused gives up its tasks, although the next
                         // coordinator can continue them.
-                        if reason == RefuseReason::ShuttingDown && self.assigned.has_long() {
+                        if reason == RefuseReason::ShuttingDown && self.assigned.has_live() {
                             close(&mut seated.socket, close_code::AWAY, "it is stopping").await;
                         } else {
                             refuse(&mut seated.socket, reason).await;
                         }
                     }
-                    break;
+                    None
                 }
-                End::Left | End::Lost => break,
+                End::Left | End::Lost | End::Restarted => None,
             };
+            let Some(next) = next else { break };
+
             let socket = &mut seated.insert(next).socket;
             end = match self.resume(socket, &mut incoming).await {
                 Ok(()) => self.serve(socket, &mut incoming).await,
@@ -146,10 +155,16 @@ impl Connection {
         }
     }
 
-    /// Waits for the new socket of a node with long tasks. Messages for it stay in their queue.
-    async fn wait_for_node(&mut self, incoming: &mut Incoming) -> Option<Box<SeatedSocket>> {
-        incoming.suspend(&mut self.assigned).await.ok()?;
-        let deadline = Instant::now() + Duration::from_millis(RESUME_MS);
+    /// Waits for the new socket of a node. Messages for it stay in their queue.
+    async fn wait_for_node(&mut self, incoming: &Incoming) -> Option<Box<SeatedSocket>> {
+        incoming.take_no_work().await.ok()?;
+        let wait_ms = if self.assigned.has_long() {
+            RESUME_MS
+        } else {
+            RETURN_MS
+        };
+        let deadline = Instant::now() + Duration::from_millis(wait_ms);
+
         // The engine closes the queue when the node's key has joined anew or is banned.
         while !self.outgoing.is_closed() && Instant::now() < deadline {
             let next = timeout(AWAY_CHECK, next_socket(self.handover.as_mut()));

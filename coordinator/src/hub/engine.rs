@@ -5,9 +5,9 @@
 //! submitters hear of a decision only after its commit.
 //!
 //! At most one commit runs at a time. While the database fails, the batch grows up to a limit, and
-//! then the engine takes no more messages. On shutdown it commits the batch and tells the nodes. A
-//! crash loses the uncommitted batch, and the seats and votes of all tasks but long ones and those
-//! with lone votes: they run again.
+//! then the engine takes no more messages. On shutdown it commits the batch, saves all seats and
+//! votes, and tells the nodes. A crash loses the uncommitted batch, and the seats and votes that
+//! were not saved: those tasks run again.
 
 mod contradictions;
 mod effects;
@@ -19,10 +19,13 @@ mod pace;
 mod referee_questions;
 mod repairs;
 mod requests;
+mod returning;
 mod reviews;
 mod stored;
 #[cfg(test)]
 mod tests;
+
+pub(super) use returning::{EarlierVote, RepeatedVotes};
 
 use super::commit::{Batch, CommitDone};
 use super::connection::{AssignedSeat, Outgoing};
@@ -43,17 +46,18 @@ use jobs::RunningJob;
 use long_tasks::Restoring;
 use nodes::NewBan;
 use repairs::Repairs;
+use returning::MissedResults;
 use scheduler::{CaseId, Effect, Event, Network, NodeFact, NodeId, Reputation, Scheduler, bug};
 use server::blob_store::BlobStore;
 use shared::api::jobs::Priority;
-use shared::ids::{Digest, JobId, NodeKey, SeatNonce};
+use shared::ids::{Digest, JobId, NodeKey};
 use shared::volunteer::protocol::RefuseReason;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 use stored::Unsealed;
 use tokio::sync::mpsc::error::TrySendError;
-use tokio::sync::{mpsc, oneshot, watch};
+use tokio::sync::{mpsc, watch};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
@@ -70,6 +74,8 @@ const COMMIT_EVERY: Duration = Duration::from_millis(40);
 const TICK: Duration = Duration::from_millis(500);
 /// A commit that takes this long shows an outage of the store.
 const STALLED: Duration = Duration::from_secs(3);
+/// How long nodes get at a shutdown to read the results of their votes, and to close their sockets.
+const FAREWELL: Duration = Duration::from_secs(2);
 
 /// Messages to the engine.
 pub(super) enum ToEngine {
@@ -82,8 +88,7 @@ pub(super) enum ToEngine {
     UnknownVote {
         node_key: NodeKey,
     },
-    /// A node repeats votes from an earlier connection. The answer lists those that still count.
-    VoterReturned(NodeId, NodeKey, oneshot::Sender<Vec<SeatNonce>>),
+    Repeated(RepeatedVotes),
     Verified(Vec<Verified>),
     /// A job was read from the store. `None` if it does not run.
     Loaded {
@@ -143,7 +148,7 @@ struct Node {
     invalid_votes: u8,
     /// Assignments of this round, sent as one message at its end.
     unsent: Vec<AssignedSeat>,
-    /// Saved with each of its long tasks.
+    /// Saved with its seats.
     saved: Option<Box<SavedConnection>>,
 }
 
@@ -189,6 +194,7 @@ pub(super) struct Engine {
     contradictions: Contradictions,
     repairs: Repairs,
     restoring: Restoring,
+    missed: MissedResults,
     event_file: Option<EventFile>,
 }
 
@@ -230,6 +236,7 @@ impl Engine {
             contradictions: Contradictions::default(),
             repairs: Repairs::default(),
             restoring: Restoring::default(),
+            missed: MissedResults::default(),
             event_file,
         }
     }
@@ -274,21 +281,29 @@ impl Engine {
                 self.start_commit();
             }
         }
-        self.stop(&mut committed).await;
+        self.stop(&mut inbox, &mut committed).await;
     }
 
-    /// Commits what is already decided and tells every node that the coordinator shuts down.
-    async fn stop(&mut self, committed: &mut mpsc::Receiver<CommitDone>) {
+    /// Commits what is decided, saves what is not, and tells every node that the coordinator shuts
+    /// down.
+    async fn stop(
+        &mut self,
+        inbox: &mut mpsc::Receiver<ToEngine>,
+        committed: &mut mpsc::Receiver<CommitDone>,
+    ) {
         self.draining = true;
-        self.save_long_tasks();
-        while self.committing.is_some() || !self.batch.is_empty() {
-            self.start_commit();
-            let Some(done) = committed.recv().await else {
-                break;
-            };
-            self.on_committed(done);
-            self.apply_effects();
+        // A node that has left will not repeat its last votes.
+        for _ in 0..inbox.len() {
+            if let Ok(message) = inbox.try_recv() {
+                self.on_message(message);
+            }
         }
+
+        // The decisions come first, in case there is no time for the rest.
+        self.commit_all(committed).await;
+        self.scheduler.save_all();
+        self.commit_all(committed).await;
+
         if let Some(file) = self.event_file.take() {
             file.end();
         }
@@ -297,6 +312,27 @@ impl Engine {
             let _ = node
                 .outgoing
                 .try_send(Outgoing::Refuse(RefuseReason::ShuttingDown));
+        }
+        // Connections must not wait for room in the inbox. The nodes repeat what is dropped here.
+        let dropping = async { while inbox.recv().await.is_some() {} };
+        tokio::select! {
+            () = self.hub.sockets_closed() => {}
+            () = dropping => {}
+            () = tokio::time::sleep(FAREWELL) => {}
+        }
+    }
+
+    /// Commits until nothing is left, or the committer has ended.
+    async fn commit_all(&mut self, committed: &mut mpsc::Receiver<CommitDone>) {
+        self.save_tasks();
+        while self.committing.is_some() || !self.batch.is_empty() {
+            self.start_commit();
+            let Some(done) = committed.recv().await else {
+                return;
+            };
+            self.on_committed(done);
+            self.apply_effects();
+            self.save_tasks();
         }
     }
 
@@ -322,11 +358,7 @@ impl Engine {
             ToEngine::Left { node } => self.on_left(node),
             ToEngine::Event(event) => self.event(*event),
             ToEngine::UnknownVote { node_key } => self.record(node_key, &NodeFact::Superseded),
-            ToEngine::VoterReturned(node, key, answer) => {
-                self.event(Event::VoterReturned { node });
-                // The connection may have ended.
-                let _ = answer.send(self.scheduler.unconfirmed_votes(&[key]));
-            }
+            ToEngine::Repeated(votes) => self.on_repeated_votes(votes),
             ToEngine::Verified(votes) => {
                 for vote in votes {
                     self.on_vote(vote);
@@ -376,10 +408,12 @@ impl Engine {
         self.apply_effects();
         self.expire_jobs();
         self.poll_due_reviews();
-        self.tend_repairs();
+        if self.restoring.has_begun {
+            self.tend_repairs();
+        }
         self.note_pace();
         // A vote that decides nothing causes no commit by itself.
-        self.save_long_tasks();
+        self.save_tasks();
     }
 
     fn record(&mut self, key: NodeKey, fact: &NodeFact) {
@@ -393,7 +427,7 @@ impl Engine {
         if self.committing.is_some() || self.batch.is_empty() {
             return;
         }
-        self.save_long_tasks();
+        self.save_tasks();
         let batch = std::mem::take(&mut self.batch);
         self.is_committing_reviews = batch.has_reviews();
         self.next_commit = tokio::time::Instant::now() + COMMIT_EVERY;

@@ -3,9 +3,9 @@
 
 use super::HubContext;
 use super::assigned::Assigned;
-use super::connection::WantedOutput;
+use super::connection::{AssignedSeat, WantedOutput};
 use super::control_budget::ControlBudget;
-use super::engine::ToEngine;
+use super::engine::{EarlierVote, RepeatedVotes, ToEngine};
 use super::verify::Unverified;
 use crate::store::{BlobError, BlobWriter};
 use scheduler::{Event, NodeId, ProjectId};
@@ -14,7 +14,7 @@ use shared::volunteer::protocol::{
     MAX_FILE_LISTS, MAX_STDERR_BYTES, OUTPUT_PIECE_BYTES, RefuseReason, Settlement, SignedVote,
     ToCoordinator, ToNode, UnableReason,
 };
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::oneshot;
@@ -41,8 +41,6 @@ pub(super) struct Incoming {
     next_capacity: Instant,
     /// The [`Event::ProjectChosen`] that goes with the next capacity.
     project: Option<Box<Event>>,
-    /// Earlier lone votes that the node may repeat. Read at its first unknown vote.
-    lone_votes: Option<BTreeSet<SeatNonce>>,
     /// After a resume, until the first Alive: the assignments that the node may no longer hold.
     unconfirmed: Option<Vec<SeatNonce>>,
 }
@@ -70,7 +68,6 @@ impl Incoming {
             capacity: None,
             next_capacity: Instant::now(),
             project: None,
-            lone_votes: None,
             unconfirmed: None,
         }
     }
@@ -104,10 +101,19 @@ impl Incoming {
         Ok(())
     }
 
-    /// Handles the loss of the socket: the node gets no more work, and keeps only its long tasks.
-    pub(super) async fn suspend(&mut self, assigned: &mut Assigned) -> Result<(), Refusal> {
+    /// Tells the scheduler that the node has no free slot, as it is away.
+    pub(super) async fn take_no_work(&self) -> Result<(), Refusal> {
         let node = self.node;
-        self.pass_on(Event::Slots { node, free: 0 }).await?;
+        self.pass_on(Event::Slots { node, free: 0 }).await
+    }
+
+    /// Handles the loss of the socket: the node keeps only its long tasks.
+    pub(super) async fn give_back_short_tasks(
+        &self,
+        assigned: &mut Assigned,
+    ) -> Result<(), Refusal> {
+        // Otherwise the same node could get them again.
+        self.take_no_work().await?;
         for nonce in assigned.running(|job| !job.needs().is_long()) {
             self.give_back(assigned, nonce, UnableReason::Stopped)
                 .await?;
@@ -119,7 +125,6 @@ impl Incoming {
     pub(super) fn resume(&mut self, assigned: &Assigned) -> Vec<ToNode> {
         self.unconfirmed = Some(assigned.running(|_| true));
         self.receiving = None;
-        self.lone_votes = None;
         let wanted = self.wanted.keys().copied();
         wanted.map(|sha256| ToNode::NeedOutput { sha256 }).collect()
     }
@@ -229,15 +234,27 @@ impl Incoming {
         assigned: &mut Assigned,
         votes: Vec<SignedVote>,
     ) -> Result<Vec<ToNode>, Refusal> {
+        let mut earlier = self.earlier_votes(assigned, &votes).await?;
         let mut answers = Vec::new();
         for vote in votes {
             if vote.stderr_tail.len() > MAX_STDERR_BYTES {
                 return Err(Some(RefuseReason::Protocol));
             }
-            let Some((open, is_first)) = assigned.vote_on(vote.assignment) else {
-                if self.repeats_lone_vote(vote.assignment).await? {
+            match earlier.remove(&vote.assignment) {
+                Some(EarlierVote::Waiting(AssignedSeat { job, seat })) => {
+                    assigned.insert(job, seat, false);
+                }
+                Some(EarlierVote::Settled(verdict)) => {
+                    answers.push(ToNode::Settled {
+                        assignment: vote.assignment,
+                        verdict,
+                    });
                     continue;
                 }
+                None => {}
+            }
+
+            let Some((open, is_first)) = assigned.vote_on(vote.assignment) else {
                 self.spend_control()?;
                 let verdict = Settlement::Superseded;
                 answers.push(ToNode::Settled {
@@ -269,19 +286,27 @@ impl Incoming {
         Ok(answers)
     }
 
-    /// Whether a vote from an earlier connection still counts. Its result then comes on this one.
-    async fn repeats_lone_vote(&mut self, nonce: SeatNonce) -> Result<bool, Refusal> {
-        if self.lone_votes.is_none() {
-            let (answer, answered) = oneshot::channel();
-            self.tell_engine(ToEngine::VoterReturned(self.node, self.node_key, answer))
-                .await?;
-            let nonces = answered.await.map_err(|_| None)?;
-            self.lone_votes = Some(nonces.into_iter().collect());
+    /// What has become of those votes that the node cast on earlier connections.
+    async fn earlier_votes(
+        &self,
+        assigned: &Assigned,
+        votes: &[SignedVote],
+    ) -> Result<HashMap<SeatNonce, EarlierVote>, Refusal> {
+        let nonces = votes.iter().map(|vote| vote.assignment);
+        let nonces: Vec<SeatNonce> = nonces.filter(|nonce| !assigned.knows(*nonce)).collect();
+        if nonces.is_empty() {
+            return Ok(HashMap::new());
         }
-        Ok(self
-            .lone_votes
-            .as_mut()
-            .is_some_and(|nonces| nonces.remove(&nonce)))
+
+        let (answer, answered) = oneshot::channel();
+        let repeated = RepeatedVotes {
+            node: self.node,
+            key: self.node_key,
+            nonces,
+            answer,
+        };
+        self.tell_engine(ToEngine::Repeated(repeated)).await?;
+        answered.await.map_err(|_| None)
     }
 
     /// Stores one piece of a requested output. A piece that was not requested, or is out of order,

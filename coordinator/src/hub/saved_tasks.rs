@@ -1,19 +1,23 @@
-//! Saved long tasks as the store keeps them: as JSON, with the connections that hold their seats.
+//! Saved tasks as the store keeps them: as JSON, with the connections that hold their seats.
 
 use super::{HubContext, reputation_record};
-use crate::store::StoreError;
+use crate::store::{LongTaskRecord, StoreError};
 use scheduler::{Network, NodeId, Reputation, SavedTask};
 use serde::{Deserialize, Serialize};
+use shared::api::disputes::KeptOutput;
 use shared::ids::{Digest, JobId, NodeKey, SubmitterKey};
 use shared::volunteer::protocol::{Capabilities, Capacity};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The text of one row. Later versions read it, so new fields need a default.
 #[derive(Debug, Serialize, Deserialize)]
-struct Row {
-    task: SavedTask,
-    /// A voter that has left has none.
-    connections: Vec<(NodeId, SavedConnection)>,
+pub(super) struct Row {
+    pub(super) task: SavedTask,
+    /// Those that are resumed.
+    pub(super) connections: Vec<(NodeId, SavedConnection)>,
+    /// The bytes of the task's output, unless they are in the store.
+    #[serde(default)]
+    pub(super) output: Option<KeptOutput>,
 }
 
 /// What the next coordinator needs to continue a connection.
@@ -31,7 +35,11 @@ pub(super) struct Saved {
     /// Their seats name the connections in `nodes`.
     pub(super) tasks: BTreeMap<JobId, Vec<SavedTask>>,
     pub(super) nodes: BTreeMap<NodeKey, SavedNode>,
-    /// Rows to delete: their job has ended, or they cannot be read.
+    /// Small outputs, by job and task.
+    pub(super) outputs: BTreeMap<(JobId, u32), KeptOutput>,
+    /// Jobs that have ended, and whose results were being checked.
+    pub(super) ended_jobs: BTreeSet<JobId>,
+    /// Rows to delete: their seats are no longer needed, or they cannot be read.
     pub(super) obsolete: Vec<(JobId, u32)>,
 }
 
@@ -43,14 +51,14 @@ pub(super) struct SavedNode {
     pub(super) network: Network,
     pub(super) reputation: Reputation,
     pub(super) pools: Vec<String>,
-    /// `None` if it has voted and left.
+    /// `None` if its connection is not resumed.
     pub(super) connection: Option<SavedConnection>,
 }
 
-/// Encodes a task for the store.
-pub(super) fn write(task: SavedTask, connections: Vec<(NodeId, SavedConnection)>) -> String {
-    let row = Row { task, connections };
-    serde_json::to_string(&row).expect("a saved task has no type that cannot serialise")
+impl Row {
+    pub(super) fn encode(&self) -> String {
+        serde_json::to_string(self).expect("a saved task has no type that cannot serialise")
+    }
 }
 
 /// Reads all saved tasks, without the seats of nodes that are banned or unknown.
@@ -58,15 +66,20 @@ pub(super) async fn read(hub: &HubContext) -> Result<Saved, StoreError> {
     let mut saved = Saved::default();
     let mut rows = Vec::new();
     for record in hub.store.long_tasks().await? {
-        match serde_json::from_str::<Row>(&record.body) {
-            Ok(row) if record.is_job_running => rows.push((record.job, row)),
-            Ok(_) => saved.obsolete.push((record.job, record.task)),
-            Err(error) => {
-                tracing::warn!(job.id = %record.job, task.id = record.task, %error, "the saved seats of a task cannot be read: it starts over");
-                saved.obsolete.push((record.job, record.task));
+        let row = serde_json::from_str::<Row>(&record.body).inspect_err(|error| {
+            tracing::warn!(job.id = %record.job, task.id = record.task, %error, "the saved seats of a task cannot be read: it starts over");
+        });
+        match row {
+            Ok(row) if is_needed(hub, &record, &row.task).await? => {
+                if !record.is_job_running {
+                    saved.ended_jobs.insert(record.job);
+                }
+                rows.push((record.job, row));
             }
+            _ => saved.obsolete.push((record.job, record.task)),
         }
     }
+
     for (key, (network, connection)) in newest_connections(&rows) {
         let stored = hub.store.node_get(key).await?;
         let reputation = stored.and_then(|node| reputation_record::read(&node).ok());
@@ -82,7 +95,16 @@ pub(super) async fn read(hub: &HubContext) -> Result<Saved, StoreError> {
         };
         saved.nodes.insert(key, node);
     }
-    for (job, Row { mut task, .. }) in rows {
+
+    for (job, row) in rows {
+        let mut task = row.task;
+        if let Some(output) = row.output {
+            saved.outputs.insert((job, task.task), output);
+        } else if let Some(sha256) = task.output
+            && hub.store.blob_info(sha256).await?.is_none()
+        {
+            task.output = None;
+        }
         task.seats.retain_mut(|seat| {
             let Some(node) = saved.nodes.get(&seat.key) else {
                 return false;
@@ -95,20 +117,36 @@ pub(super) async fn read(hub: &HubContext) -> Result<Saved, StoreError> {
     Ok(saved)
 }
 
+/// A task is needed while its job runs, and a check while the result that it checks counts. That
+/// may have changed if the database comes from a backup.
+async fn is_needed(
+    hub: &HubContext,
+    record: &LongTaskRecord,
+    task: &SavedTask,
+) -> Result<bool, StoreError> {
+    let Some(checked) = task.checked_outcome() else {
+        return Ok(record.is_job_running);
+    };
+    let decision = hub.store.decision_get(record.job, record.task).await?;
+    Ok(decision.is_some_and(|decision| decision.outcome == Some(checked)))
+}
+
 /// One connection for each key. A row with a vote may name an older connection than other rows do.
 fn newest_connections(
     rows: &[(JobId, Row)],
 ) -> BTreeMap<NodeKey, (Network, Option<SavedConnection>)> {
     let mut seats = Vec::new();
     for (_, row) in rows {
-        seats.extend(row.task.seats.iter().map(|seat| (seat, row)));
+        for seat in &row.task.seats {
+            let found = row.connections.iter().find(|(node, _)| *node == seat.node);
+            seats.push((seat, found.map(|(_, connection)| connection)));
+        }
     }
-    seats.sort_by_key(|(seat, _)| (!seat.has_vote(), seat.node));
+    seats.sort_by_key(|(seat, connection)| (!seat.has_vote(), connection.is_some(), seat.node));
+
     let mut newest = BTreeMap::new();
-    for (seat, row) in seats {
-        let found = row.connections.iter().find(|(node, _)| *node == seat.node);
-        let connection = found.map(|(_, connection)| connection.clone());
-        newest.insert(seat.key, (seat.network, connection));
+    for (seat, connection) in seats {
+        newest.insert(seat.key, (seat.network, connection.cloned()));
     }
     newest
 }

@@ -13,12 +13,13 @@ use super::reputation::Source;
 use super::timeouts::has_volunteer_left;
 use super::{Scheduler, bug};
 use crate::index::{JobIndex, TaskRef};
+use serde::{Deserialize, Serialize};
 use shared::ids::{JobId, SubmitterKey};
 use shared::volunteer::protocol::Settlement;
 use shared::vote::cert::chosen_seats;
 
-/// A [`Check`] that has begun.
-#[derive(Debug)]
+/// A [`Check`] that has begun. It is part of a saved task, so new fields need a default.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct OpenCheck {
     pub(crate) sealed: Sealed,
     pub(crate) missing: u8,
@@ -37,6 +38,12 @@ impl Scheduler {
             && let Some(job) = self.jobs.get_mut(job_at)
         {
             for check in checks {
+                if job
+                    .task(check.task)
+                    .is_some_and(|task| task.check.is_some())
+                {
+                    continue; // it was restored, and its end answers this request
+                }
                 if check.missing > 0 {
                     job.checks.push_front(check);
                 } else {

@@ -188,8 +188,8 @@ pub enum Event {
     },
     /// These are all keys of one person, connected or not. A single key has left its group.
     DevicesJoined { keys: Vec<NodeKey> },
-    /// This connection waits for the results of the lone votes that its key cast on earlier ones.
-    VoterReturned { node: NodeId },
+    /// This connection waits for the results of these votes, which its key cast on earlier ones.
+    VoterReturned { node: NodeId, votes: Vec<SeatNonce> },
 }
 
 /// The committed result of a task.

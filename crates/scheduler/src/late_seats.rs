@@ -20,6 +20,11 @@ impl Scheduler {
             let node = self.roster.get(at);
             let is_proven = node.is_some_and(|node| node.proven);
             for held in node.map(|node| node.in_flight.clone()).unwrap_or_default() {
+                // A node needs a moment to return after a restart, and may have the result by then.
+                let lease = self.assignments.lease(held.nonce);
+                if !held.is_long && lease.is_some_and(|lease| !lease.is_timed) {
+                    continue;
+                }
                 let since = held.begun.unwrap_or(held.given_at);
                 if is_proven {
                     self.time_proven_nodes(held.task_at, since);

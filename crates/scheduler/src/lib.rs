@@ -1,7 +1,7 @@
 //! Scheduler: decides which node gets which seat of a task, and tallies the votes (TRUST.md).
 //!
 //! A state machine without sockets, clock or database: events in, effects out. Work in flight is
-//! kept only here, except that of long tasks (`saved`). Decisions are stored before any node is
+//! kept only here, except what a restart needs (`saved`). Decisions are stored before any node is
 //! told.
 //!
 //! The files follow the road of a task. A node gets its first seat (`seats`) and votes (`votes`).
@@ -239,7 +239,7 @@ impl Scheduler {
                 helps_others,
             } => self.choose_project(node, project, helps_others),
             Event::DevicesJoined { keys } => self.devices_joined(&keys),
-            Event::VoterReturned { node } => self.voter_returned(node).unwrap_or_default(),
+            Event::VoterReturned { node, votes } => self.voter_returned(node, &votes),
             Event::JobPrioritised { job, priority } => self.jobs.set_priority(job, priority),
             Event::PolicyRun { job, weights } => self.policy_run(job, weights),
             Event::StoreFailed => self.store_failed_at = Some(now),

@@ -5,7 +5,7 @@
 
 use super::Scheduler;
 use super::config::Diversity;
-use super::event::{Network, NodeId};
+use super::event::Network;
 use super::jobs::{Job, SeatState, Task};
 use super::votes::CountedVote;
 use crate::index::TaskRef;
@@ -121,16 +121,6 @@ impl Scheduler {
         let votes = self.jobs.iter().flat_map(Job::unconfirmed_votes);
         let own = votes.filter(|(_, vote)| keys.contains(&vote.holder.key));
         own.map(|(_, vote)| vote.holder.nonce).collect()
-    }
-
-    /// Has the results of a node's unconfirmed votes sent to its new connection.
-    pub(super) fn voter_returned(&mut self, node: NodeId) -> Option<()> {
-        for nonce in self.unconfirmed_votes(&[self.roster.by_id(node)?.key]) {
-            let assignment = self.assignments.get(nonce)?;
-            let task = self.jobs.task_mut(assignment.task_at())?;
-            task.counted_mut(&assignment.seat)?.holder.node = node;
-        }
-        Some(())
     }
 
     /// Has the unconfirmed votes of a key tallied again, which strikes those that must not count.

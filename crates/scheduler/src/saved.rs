@@ -1,23 +1,26 @@
-//! Saved tasks: the seats and votes of long tasks, and lone votes, which the next coordinator
-//! restores (DESIGN.md section 5, Restart).
+//! Saved tasks: the seats and votes that the next coordinator restores (DESIGN.md section 5,
+//! Restart). Long tasks and lone votes are saved as they change, and all other tasks and checks when
+//! the coordinator stops.
 //!
-//! Saving only reads the scheduler, so it has no events or effects. A restored task begins in the
+//! Saving changes no decision, so it has no events or effects. A restored task begins in the
 //! voting phase. Its tally then asks again for whatever it waited for: seats, output, referee.
 
+use super::checks::OpenCheck;
 use super::event::{Network, NodeId, SeatRef};
-use super::jobs::{Job, Seat, SeatState, Seating, Task};
+use super::jobs::{Job, Phase, Seat, SeatState, Seating, Task};
 use super::seats::{Assignment, AssignmentState};
 use super::votes::{CountedVote, Holder, Vote};
 use super::{Scheduler, bug};
 use crate::index::{JobIndex, TaskRef};
 use serde::{Deserialize, Serialize};
-use shared::ids::{JobId, NodeKey, SeatNonce, Signature, UnixMs};
+use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, UnixMs};
 use shared::volunteer::protocol::Capacity;
 use shared::vote::cert::chosen_seats;
 use shared::vote::outcome::Outcome;
-use std::collections::HashMap;
+use shared::vote::tally::majority;
+use std::collections::{BTreeSet, HashMap};
 
-/// An undecided task on which a node runs or has voted. Later versions read it from the
+/// An undecided task or a check on which a node runs or has voted. Later versions read it from the
 /// database, so new fields need a default.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SavedTask {
@@ -28,6 +31,12 @@ pub struct SavedTask {
     /// The votes and runs. Several of them can have the same seat.
     pub seats: Vec<SavedSeat>,
     shadow_draw: Option<usize>,
+    #[serde(default)]
+    check: Option<OpenCheck>,
+    /// Hash of the output, if it is in hand and has a majority: no further voter will bring it. The
+    /// hub keeps its bytes, and clears this before a restore if it has lost them.
+    #[serde(default)]
+    pub output: Option<Digest>,
 }
 
 /// A seat, and its node as it was when it got the seat.
@@ -49,7 +58,7 @@ enum SavedState {
     Running {
         given_at: UnixMs,
     },
-    /// The output is not saved. The node keeps it until its vote is settled.
+    /// The node keeps the output until its vote is settled.
     Voted {
         outcome: Outcome,
         signature: Signature,
@@ -62,6 +71,13 @@ enum SavedState {
     },
 }
 
+/// What shows cheaply that the seats of a task have changed.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct SeatCounts {
+    votes: usize,
+    runs: usize,
+}
+
 /// Saved tasks of jobs that are not scheduled.
 #[derive(Debug, Default)]
 pub(super) struct Unscheduled {
@@ -72,6 +88,20 @@ pub(super) struct Unscheduled {
 }
 
 impl Scheduler {
+    /// Has all seats and votes saved, as the coordinator is about to stop.
+    pub fn save_all(&mut self) {
+        for (_, job) in self.jobs.iter_mut() {
+            for number in job.open_tasks() {
+                if let Some(task) = job.task_mut(number)
+                    && task.seat_counts() != SeatCounts::default()
+                {
+                    task.saved_as = Some(task.seat_counts());
+                    job.unsaved.insert(number);
+                }
+            }
+        }
+    }
+
     /// The tasks that have changed since the last call. `None` means that the task has nothing
     /// to save any more. If a task is listed twice, its last entry counts.
     #[must_use]
@@ -101,22 +131,26 @@ impl Scheduler {
 
     fn save_task(&self, job: &Job, number: u32) -> Option<SavedTask> {
         let task = job.task(number)?;
+        let is_whole = job.needs.is_long() || task.saved_as.is_some();
         let mut seats: Vec<SavedSeat> = Vec::new();
-        if job.needs.is_long() || job.lone.tasks.contains_key(&number) {
+        if is_whole || job.lone.tasks.contains_key(&number) {
             seats.extend(task.counted_votes().filter_map(|vote| self.save_vote(vote)));
         }
-        if job.needs.is_long() {
+        if is_whole {
             seats.extend(task.runs().filter_map(|holder| self.save_run(holder)));
         }
-        if seats.is_empty() || !task.is_undecided() {
+        if seats.is_empty() || matches!(task.phase, Phase::Decided(_)) {
             return None;
         }
+
         Some(SavedTask {
             task: number,
             attempt: task.attempt,
             opened_in: task.seats.iter().map(|seat| seat.attempt).collect(),
             seats,
             shadow_draw: task.shadow_draw,
+            check: task.check.as_deref().cloned(),
+            output: task.output_of_majority(),
         })
     }
 
@@ -169,11 +203,15 @@ impl Scheduler {
     /// Has all saved tasks of a job deleted. Call this before the job is removed.
     pub(super) fn delete_saved(&mut self, id: JobId) {
         let waiting = self.unscheduled.to_restore.remove(&id).unwrap_or_default();
-        let mut numbers: Vec<u32> = waiting.iter().map(|saved| saved.task).collect();
+        let mut numbers: BTreeSet<u32> = waiting.iter().map(|saved| saved.task).collect();
         if let Some(job) = self.jobs.by_id(id) {
-            if job.needs.is_long() {
-                numbers.extend(job.open_tasks());
-            }
+            let is_saved = |number: &u32| {
+                job.needs.is_long()
+                    || job
+                        .task(*number)
+                        .is_some_and(|task| task.saved_as.is_some())
+            };
+            numbers.extend(job.open_tasks().into_iter().filter(is_saved));
             numbers.extend(job.lone.tasks.keys());
             numbers.extend(&job.unsaved);
         }
@@ -195,12 +233,19 @@ impl Scheduler {
         for saved in tasks {
             opened.extend(self.restore_task(job_at, saved));
         }
+
+        // Disputes come first, because they hold back the other tasks of their voters.
+        opened.sort_by_key(|number| {
+            let task = self.jobs.task(job_at.task(*number));
+            !task.is_some_and(Task::is_contested)
+        });
         for number in opened {
             self.tally_votes(job_at.task(number));
         }
     }
 
-    /// Returns the number of the task; `None` if it is decided or has no seat left.
+    /// Returns the number of the task; `None` if it has no seat left, or is no longer in the state
+    /// in which it was saved.
     fn restore_task(&mut self, job_at: JobIndex, mut saved: SavedTask) -> Option<u32> {
         // A vote counts without its node, but a running seat is free once its node has left.
         let is_kept = |seat: &SavedSeat| seat.has_vote() || self.roster.find(seat.node).is_some();
@@ -211,9 +256,15 @@ impl Scheduler {
             .retain(|seat| !self.has_left_group(&seat.key, policy));
         let job = self.jobs.get_mut(job_at)?;
         let task = saved.without_holders(job.trust)?;
-        if !job.open_restored(saved.task, task) {
+        if task.check.is_some() {
+            if !job.is_at_rest(saved.task) {
+                return None;
+            }
+            job.insert_check(saved.task, task);
+        } else if !job.open_restored(saved.task, task) {
             return None;
         }
+
         // Votes come first, so that they cancel no run.
         saved.seats.sort_by_key(|seat| !seat.has_vote());
         for seat in &saved.seats {
@@ -300,7 +351,45 @@ impl Scheduler {
     }
 }
 
+impl Task {
+    /// Notes a change of a task that is saved because of a restart. Returns whether it must be
+    /// saved again.
+    pub(crate) fn update_saved(&mut self) -> bool {
+        let Some(before) = self.saved_as else {
+            return false;
+        };
+        let now = self.seat_counts();
+        self.saved_as = Some(now);
+        now != before
+    }
+
+    fn seat_counts(&self) -> SeatCounts {
+        if matches!(self.phase, Phase::Decided(_)) {
+            return SeatCounts::default();
+        }
+        SeatCounts {
+            votes: self.counted_votes().count(),
+            runs: self.runs().count(),
+        }
+    }
+
+    fn output_of_majority(&self) -> Option<Digest> {
+        let mut outcomes = self.counted_votes().map(|vote| vote.outcome);
+        let outcome = outcomes.find(|outcome| {
+            let agreeing = self.counted_votes().filter(|vote| vote.outcome == *outcome);
+            agreeing.count() >= usize::from(majority(self.chosen))
+        })?;
+        let is_needed = self.check.is_none() && outcome.output_len > 0;
+        (is_needed && self.has_output(&outcome)).then_some(outcome.output_sha256)
+    }
+}
+
 impl SavedTask {
+    /// The committed outcome, if the seats only check it.
+    pub fn checked_outcome(&self) -> Option<Outcome> {
+        self.check.as_ref().map(|check| check.sealed.outcome)
+    }
+
     /// `None` if it has no seats, or seats that a task of this trust level cannot have.
     fn without_holders(&self, trust: u8) -> Option<Task> {
         let chosen = chosen_seats(trust, self.attempt)?;
@@ -314,6 +403,14 @@ impl SavedTask {
         let mut task = Task::new(chosen, Seating::Together);
         task.attempt = self.attempt;
         task.shadow_draw = self.shadow_draw;
+        task.saved_as = Some(SeatCounts::default());
+        if let Some(check) = &self.check {
+            task.seating = Seating::ByLot;
+            task.check = Some(Box::new(check.clone()));
+        }
+        if let Some(sha256) = self.output {
+            task.output_arrived(sha256);
+        }
         let empty = |attempt: &u16| Seat::new(*attempt, SeatState::Empty);
         task.seats = self.opened_in.iter().map(empty).collect();
         Some(task)

@@ -29,6 +29,7 @@ mod revocation;
 mod room;
 mod seat_rules;
 mod settling;
+mod stops;
 mod timeouts;
 mod waiting;
 mod world;

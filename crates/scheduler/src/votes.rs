@@ -67,6 +67,29 @@ impl Scheduler {
         }
     }
 
+    /// The seat of this key's vote, if that is counted and waits for its verdict.
+    pub fn waiting_vote(&self, key: &NodeKey, nonce: SeatNonce) -> Option<SeatRef> {
+        let assignment = self.assignments.get(nonce)?;
+        let is_waiting = matches!(assignment.state, AssignmentState::Voted);
+        (is_waiting && assignment.key == *key).then_some(assignment.seat)
+    }
+
+    /// Has the results of a node's earlier votes sent to its new connection.
+    pub(super) fn voter_returned(&mut self, node: NodeId, votes: &[SeatNonce]) {
+        let Some(key) = self.roster.by_id(node).map(|node| node.key) else {
+            return; // it has left again
+        };
+        for nonce in votes {
+            if let Some(seat) = self.waiting_vote(&key, *nonce)
+                && let Some(job_at) = self.jobs.find(seat.job)
+                && let Some(task) = self.jobs.task_mut(job_at.task(seat.task))
+                && let Some(counted) = task.counted_mut(&seat)
+            {
+                counted.holder.node = node;
+            }
+        }
+    }
+
     pub(super) fn voted(&mut self, id: NodeId, nonce: SeatNonce, vote: Vote) {
         self.cancel_if_outrun(nonce);
         let Some(node) = self.roster.by_id(id) else {

@@ -51,7 +51,7 @@ impl Volunteer {
     }
 
     /// Closes the socket and gives up the assignments, which the coordinator assigns to others. Long
-    /// tasks go on if the connection may be resumed.
+    /// and running tasks go on if the connection may be resumed.
     pub(super) fn close(&mut self, then: AfterClose) {
         if matches!(
             self.link,

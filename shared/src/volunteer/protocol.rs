@@ -23,7 +23,7 @@
 //!
 //! ```text
 //!   Extended ────────────────────▶            before the Challenge
-//!            ◀─────────────────── Resume, before the Join, if it still holds long tasks
+//!            ◀─────────────────── Resume, before the Join, if it still holds tasks or votes
 //!            ◀─────────────────── Capacity, before the first Slots and after each change
 //!   AssignWithFiles ─────────────▶            only to a node that has sent Capacity
 //! ```

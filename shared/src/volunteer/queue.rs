@@ -52,6 +52,13 @@ pub(super) enum Stage {
     },
 }
 
+impl Stage {
+    /// Whether the guest is running or has finished.
+    pub(super) const fn has_begun(&self) -> bool {
+        matches!(self, Self::Running { .. } | Self::Signing { .. })
+    }
+}
+
 impl Queue {
     pub(super) fn new(slots: u16) -> Self {
         Self {
@@ -114,10 +121,6 @@ impl Queue {
                 .is_some_and(|held| !held.assignment.is_long())
         });
         nonces
-    }
-
-    pub(super) fn has_long(&self) -> bool {
-        self.held.values().any(|held| held.assignment.is_long())
     }
 
     pub(super) fn is_empty(&self) -> bool {

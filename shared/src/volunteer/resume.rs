@@ -1,4 +1,4 @@
-//! Resuming a lost connection: long tasks go on while the volunteer reconnects.
+//! Resuming a lost connection: tasks go on while the volunteer reconnects.
 //!
 //! There is no time limit. A volunteer cannot tell whether its network or the coordinator is down,
 //! and in the second case its seats are kept however long that takes. At worst it finishes the
@@ -6,21 +6,26 @@
 
 use super::link::Link;
 use super::protocol::ToCoordinator;
+use super::queue::Stage;
 use super::{Effect, Volunteer};
 
 impl Volunteer {
-    /// Gives up the assignments of a connection that is being lost, except for long tasks.
+    /// Gives up the short tasks that have not begun, as the connection is being lost. Those that
+    /// have begun still count if the coordinator is only restarting.
     pub(super) fn suspend(&mut self) {
         if !matches!(self.link, Link::Joined(_)) {
             return;
         }
-        // A vote may have been sent into a socket that was already dead.
-        let has_work = self.queue.has_long() || self.votes.unsettled() > 0;
-        if !has_work || self.resumable.is_none() {
-            return self.drop_all();
-        }
         for nonce in self.queue.short_nonces() {
-            self.let_go(nonce);
+            if !self.stage_is(nonce, Stage::has_begun) {
+                self.let_go(nonce);
+            }
+        }
+
+        // A vote may have been sent into a socket that was already dead.
+        let has_work = !self.queue.is_empty() || self.votes.unsettled() > 0;
+        if !has_work || self.resumable.is_none() {
+            self.drop_all();
         }
     }
 

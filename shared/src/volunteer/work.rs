@@ -48,12 +48,8 @@ impl Volunteer {
             let is_long = held.is_some_and(|held| held.assignment.is_long());
             let is_kept = self.stage_is(nonce, |stage| match mode {
                 WorkMode::Active => true,
-                WorkMode::Draining => {
-                    matches!(stage, Stage::Running { .. } | Stage::Signing { .. })
-                }
-                WorkMode::Suspended if is_long => {
-                    matches!(stage, Stage::Running { .. } | Stage::Signing { .. })
-                }
+                WorkMode::Draining => stage.has_begun(),
+                WorkMode::Suspended if is_long => stage.has_begun(),
                 WorkMode::Paused | WorkMode::Suspended => matches!(stage, Stage::Signing { .. }),
             });
             if !is_kept {
@@ -380,7 +376,7 @@ impl Volunteer {
         }
     }
 
-    fn stage_is(&self, nonce: SeatNonce, is_wanted: impl Fn(&Stage) -> bool) -> bool {
+    pub(super) fn stage_is(&self, nonce: SeatNonce, is_wanted: impl Fn(&Stage) -> bool) -> bool {
         let held = self.queue.get(nonce);
         held.is_some_and(|held| is_wanted(&held.stage))
     }

@@ -164,6 +164,34 @@ fn browsers_go_on_by_themselves_after_the_coordinator_was_killed() {
 }
 
 #[test]
+fn results_that_wait_for_confirmation_are_verified_after_a_planned_restart() {
+    let mut cluster = Cluster::start_with_volunteers(&["ann"], 5_000);
+    let browser = Browser::start_volunteering(&cluster.url());
+    expects_restart(&browser);
+    let mut tasks = 0;
+    cluster.while_paused(&["ann"], |cluster| {
+        let job = cluster.count_words("lines:2KiB", &[tests::cluster::SEATS_TOGETHER]);
+        tasks = cluster.job(&job).task_count;
+        browser.until("all its results wait", |browser| {
+            (browser.number("#pending") == tasks).then_some(())
+        });
+
+        cluster.coordinator.terminate();
+        assert!(cluster.coordinator.until_ended().success());
+        browser.until_text("#node-status", "Keep this page open");
+        browser.assert_state_is_in_order("volunteer-offline");
+        cluster.start_server();
+        browser.until_connected();
+    });
+
+    browser.until("all are verified", |browser| {
+        (browser.verified() == tasks).then_some(())
+    });
+    let record = cluster.node_of_key(browser.node_key()).unwrap().record;
+    assert_eq!((record.assigned, record.superseded), (tasks.into(), 0));
+}
+
+#[test]
 fn one_volunteer_too_many_of_a_network_reads_why_it_waits_and_joins_when_another_leaves() {
     let mut cluster = Cluster::start(&["--max-per-network", "1"]);
     cluster.volunteer_at("ann", "127.0.0.2", &[]);

@@ -61,7 +61,7 @@ struct Played {
 }
 
 /// Joins with a key, and asks to resume the connection of a token if there is one.
-async fn join(cluster: &Cluster, key: &SecretKey, blob_token: Option<&str>) -> Peer {
+pub(super) async fn join(cluster: &Cluster, key: &SecretKey, blob_token: Option<&str>) -> Peer {
     let peer = Peer::connect(cluster.address(), Ipv4Addr::LOCALHOST).await;
     let mut peer = peer.unwrap();
     peer.key = key.clone();

@@ -31,6 +31,15 @@ impl LongTask {
 
     /// Posts the job, and waits until the coordinator has stored both seats.
     pub fn begin(cluster: &Cluster) -> Self {
+        Self::begin_with_limit(cluster, "--limit=wall=3600")
+    }
+
+    /// The same with the longest time limit under which the coordinator calls a task short.
+    pub fn begin_as_short(cluster: &Cluster) -> Self {
+        Self::begin_with_limit(cluster, "--limit=wall=120")
+    }
+
+    fn begin_with_limit(cluster: &Cluster, limit: &str) -> Self {
         cluster.user.file("long.txt", "a long task\n");
         // A guest process must have loaded the program before it is paused.
         cluster.result(&cluster.submit(&[&JOB[..], &[SEATS_TOGETHER]].concat()));
@@ -40,7 +49,7 @@ impl LongTask {
             paused: NAMES.map(|name| cluster.guest_processes(name)).concat(),
         };
         signal(&task.paused, Signal::SIGSTOP);
-        let long = ["--limit=wall=3600", "--title=Long"];
+        let long = [limit, "--title=Long"];
         task.job = cluster.submit(&[&JOB[..], &long].concat());
         // The second seat opens only after the first vote.
         let (voter, runner) = cluster.until("the first seat is taken", |cluster| {
@@ -66,18 +75,31 @@ impl LongTask {
         let node = cluster.until("the runner is listed", |cluster| cluster.node(self.runner));
         let seats = (node.record.assigned, node.running);
         assert_eq!(seats, (2, 1), "it has kept its seat: {node:?}");
+        self.let_run();
+        self.assert_ran_once(cluster);
+    }
+
+    /// Continues the paused guest process.
+    pub fn let_run(&self) {
         signal(&self.paused, Signal::SIGCONT);
+    }
+
+    /// Waits for the result. Each volunteer must have run the task once, and earned its credit.
+    pub fn assert_ran_once(&self, cluster: &Cluster) {
         let expected = cluster.local("wordcount", "long.txt");
         assert_eq!(cluster.result(&self.job), expected);
         for name in NAMES {
             assert_eq!(runs(cluster, name), 1, "{name}");
+            cluster.until(&format!("{name} has its credit"), |cluster| {
+                (cluster.node(name)?.record.accepted == 2).then_some(())
+            });
         }
     }
 }
 
 impl Drop for LongTask {
     fn drop(&mut self) {
-        signal(&self.paused, Signal::SIGCONT);
+        self.let_run();
     }
 }
 

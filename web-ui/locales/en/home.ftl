@@ -135,8 +135,8 @@ home-reason-distributing = Paused while your own job is open in this browser.
 home-reason-frozen = Your browser suspended this page for { $seconds } s, so its tasks went to others. To prevent this, keep the tab visible, or set your browser to keep this site active.
 home-reason-offline =
     { $seconds ->
-        [one] Can’t reach the server. Trying again in { $seconds } second. Your finished work is safe.
-       *[other] Can’t reach the server. Trying again in { $seconds } seconds. Your finished work is safe.
+        [one] Can’t reach the server. Trying again in { $seconds } second. Keep this page open to deliver your results.
+       *[other] Can’t reach the server. Trying again in { $seconds } seconds. Keep this page open to deliver your results.
     }
 home-reason-full = The server is full. Trying again in { $seconds } s.
 home-reason-crowded = Too many volunteers from your network are connected. Trying again in { $seconds } s.

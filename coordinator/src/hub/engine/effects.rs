@@ -68,12 +68,10 @@ impl Engine {
             }
             Effect::Settled {
                 node,
+                key,
                 nonce,
                 settlement,
-                ..
-            } => {
-                self.tell(node, Outgoing::Settled(nonce, settlement));
-            }
+            } => self.settle(node, key, nonce, settlement),
             Effect::Idle { node, reason } => self.tell(node, Outgoing::Idle(reason)),
             Effect::Record { key, what } => self.record(key, &what),
             Effect::Reputation { key, reputation } => self.on_reputation(key, *reputation),

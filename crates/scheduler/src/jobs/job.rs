@@ -57,7 +57,7 @@ pub(crate) struct Job {
     stuck: BTreeSet<u32>,
     /// Open tasks that have timed out, and since when no volunteer is left to try them.
     pub(crate) timed_out: BTreeMap<u32, Option<UnixMs>>,
-    /// Long tasks, and tasks with lone votes, that have changed since they were last saved.
+    /// Tasks that are saved for a restart, and have changed since they last were.
     pub(crate) unsaved: BTreeSet<u32>,
     /// Whether the seats of its tasks begin together.
     pub(crate) is_together: bool,
@@ -383,7 +383,8 @@ impl Job {
         let Some(task) = self.open.get_mut(&number) else {
             return bug("a task is refiled that is not open");
         };
-        if (task.had_lone_vote && self.lone.update(number, task)) || self.needs.is_long() {
+        let have_lone_votes_changed = task.had_lone_vote && self.lone.update(number, task);
+        if task.update_saved() || have_lone_votes_changed || self.needs.is_long() {
             self.unsaved.insert(number);
         }
         let is_running = task.is_running() && task.check.is_none();

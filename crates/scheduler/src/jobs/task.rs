@@ -5,6 +5,7 @@ use crate::bug;
 use crate::checks::OpenCheck;
 use crate::disputes::Answer;
 use crate::event::SeatRef;
+use crate::saved::SeatCounts;
 use crate::seal_order::FirstVote;
 use crate::seats::Former;
 use crate::votes::{CountedVote, Holder, SeatedVote};
@@ -61,6 +62,8 @@ pub(crate) struct Task {
     pub(crate) is_beyond_referee: bool,
     /// Assignments that were cancelled at the verdict.
     pub(crate) cancelled: Vec<SeatNonce>,
+    /// `Some` if it was saved at a stop or restored. It is then saved again when this changes.
+    pub(crate) saved_as: Option<SeatCounts>,
 }
 
 /// How the next seats of a task find their nodes (TRUST.md section 3).

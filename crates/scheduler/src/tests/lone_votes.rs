@@ -208,7 +208,9 @@ fn lone_votes_and_their_rule_outlast_a_restart_and_are_deleted_in_the_end() {
         ],
         1,
     );
-    world.tell(Event::VoterReturned { node: NodeId(11) });
+    let votes = world.scheduler.unconfirmed_votes(&[visitor(1, 1).key]);
+    let node = NodeId(11);
+    world.tell(Event::VoterReturned { node, votes });
     world.vote(world.running[0], truth());
     world.commit(accepted(&world.decisions()).task);
     assert_eq!(world.settlements()[0].0, NodeId(11));

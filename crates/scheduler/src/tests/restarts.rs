@@ -457,7 +457,7 @@ fn a_log_with_a_restore_in_several_events_gives_the_same_schedule_again() {
 }
 
 #[test]
-fn short_tasks_are_never_saved() {
+fn short_tasks_are_not_saved_before_a_stop() {
     let mut world = World::new();
     world.join_capable((1..=2).map(node), 1);
     world.submit(job(3));

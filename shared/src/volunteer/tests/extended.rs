@@ -107,14 +107,35 @@ fn a_long_task_is_suspended_for_at_most_its_wall_clock_limit_in_all() {
 #[test]
 fn a_long_task_goes_on_while_the_volunteer_reconnects() {
     let mut shell = running();
+    shell.handle(Event::Received(ToNode::Cancel {
+        assignment: nonce(2),
+    }));
     let mut effects = shell.lose_connection();
-    assert!(effects.contains(&Effect::Halt(nonce(2))));
     effects.extend(shell.after(RESUME_MS));
     effects.extend(shell.join_extended("first"));
     let blob_token = "first".into();
     assert!(effects.contains(&sent(ToCoordinator::Resume { blob_token })));
     assert!(effects.contains(&alive(vec![nonce(1)])));
     assert!(!effects.contains(&Effect::Halt(nonce(1))));
+}
+
+#[test]
+fn a_short_task_that_has_begun_is_finished_while_the_coordinator_restarts() {
+    let mut shell = Shell::new(settings());
+    shell.join_extended("first");
+    shell.handle(assign([1, 2]));
+    shell.handle(Event::Prepared(nonce(1)));
+
+    let effects = shell.lose_connection();
+    assert!(!effects.contains(&Effect::Halt(nonce(1))));
+    assert!(effects.contains(&Effect::Discard(nonce(2))));
+
+    shell.handle(Event::Ran(nonce(1), done(b"one")));
+    shell.handle(Event::Signed(nonce(1), Signature([3; 64])));
+    let effects = shell.join_extended("first");
+    let blob_token = "first".into();
+    assert!(effects.contains(&sent(ToCoordinator::Resume { blob_token })));
+    assert_eq!(votes(&effects), [nonce(1)]);
 }
 
 #[test]
@@ -129,7 +150,7 @@ fn a_vote_that_was_signed_offline_is_sent_before_the_list_of_what_is_held() {
     let effects = shell.join_extended("first");
     let list = effects
         .iter()
-        .position(|effect| *effect == alive(Vec::new()));
+        .position(|effect| *effect == alive(vec![nonce(2)]));
     assert_eq!(votes(&effects[..list.unwrap()]), [nonce(1)]);
 }
 
