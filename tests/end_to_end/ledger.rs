@@ -18,6 +18,7 @@ mod outages;
 mod policy;
 mod quorum;
 mod recovery;
+mod recovery_guide;
 mod refused;
 mod restoring;
 mod source_copies;

@@ -76,7 +76,7 @@ fn run_as_newcomer(cluster: &Cluster, split: &str) -> String {
 }
 
 /// The value of `--accept-restored` that the error message names.
-fn offered(refused: &Ran) -> String {
+pub(super) fn offered(refused: &Ran) -> String {
     let (_, after) = refused
         .stderr
         .split_once("--accept-restored ")

@@ -22,7 +22,7 @@ use shared::source::difference::added;
 use shared::source::{Grant, Source};
 use shared::submitter::subset;
 use std::sync::Arc;
-use storage_node::{LedgerVerifier, RemoteAccess};
+use storage_node::{LedgerVerifier, Link, RemoteAccess};
 
 async fn take_lease(store: &Store) -> Lease {
     let lease = store.lease_take("leader", "test", BEGAN, 60_000).await;
@@ -31,6 +31,10 @@ async fn take_lease(store: &Store) -> Lease {
 
 /// A rebuilding of another database from the storage nodes, which has not read any block yet.
 pub(super) async fn rebuilding(world: &World, store: &Store) -> Rebuilding {
+    rebuilding_from(world, store, world.links()).await
+}
+
+pub(super) async fn rebuilding_from(world: &World, store: &Store, links: Vec<Link>) -> Rebuilding {
     let lease = take_lease(store).await;
     let log = keys().log_vkey(ORIGIN).unwrap();
     let (chain, key) = (fixture::chain(), fixture::leader());
@@ -41,7 +45,7 @@ pub(super) async fn rebuilding(world: &World, store: &Store) -> Rebuilding {
         key,
         other_keys: Vec::new(),
     };
-    let (clock, links) = (world.clock.clone(), world.links());
+    let clock = world.clock.clone();
     let with_ban: ReputationWithBan = |_, ban| Ok(ban.reason.clone());
     let store = store.clone();
     Rebuilding::new(store, lease, clock, verifier, reach, links, with_ban)

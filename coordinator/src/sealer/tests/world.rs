@@ -24,7 +24,7 @@ use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
 /// Timeout of each step: far more than it needs, and less than a storage node may be silent.
-const TIMEOUT: Duration = Duration::from_secs(45);
+pub(super) const TIMEOUT: Duration = Duration::from_secs(45);
 /// Block timeout for entries that must not wait for others.
 pub(super) const AT_ONCE: Duration = Duration::ZERO;
 /// Block timeout for entries that must not be cut because of the time.
