@@ -360,7 +360,7 @@ fn the_result_waits_for_the_sample_and_a_withheld_input_is_not_passed_over() {
     browser.click("#skip-sample");
     browser.until_has("#download");
     browser.until_text("#verdict", "Nothing was recomputed here.");
-    browser.until_text("#sample-unfinished", "stopped at 0 of 1");
+    browser.until_text("#sample-unfinished", "You stopped the sample");
     assert!(!browser.has(".shielded"));
 }
 

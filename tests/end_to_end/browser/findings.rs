@@ -128,7 +128,7 @@ fn a_sample_that_runs_out_of_time_says_so_and_goes_on_after_a_click() {
     let browser = Browser::start();
     browser.watches_for("main:has(#recomputing) .shielded");
     browser.open_job(&format!("{url}/jobs/{job}"), &cluster.user);
-    browser.until_text("#sample-unfinished", "ran out of time at 1 of 2");
+    browser.until_text("#sample-unfinished", "Time ran out before the sample");
     browser.until_has("#download");
     browser.assert_is_in_order_in_both_languages("job-sample-timed-out");
 

@@ -104,6 +104,18 @@ fn exports_later_stages_and_jobs_that_reuse_a_disproved_result_are_refused() {
 }
 
 #[test]
+fn a_projects_follower_leaves_out_a_result_that_this_machine_has_disproved() {
+    let cluster = start("", "--misbehave wrong-output");
+    let _ = run(&cluster, "project create owls --title Owls --purpose Count").ended(0);
+    let job = finished_job(&cluster, "--project owls");
+    disprove_unheard(&cluster, &job);
+
+    let follow = "project follow owls --into results --once --recompute 0";
+    let followed = without_appeals(&cluster)(&cluster, follow).ended(7);
+    assert_eq!(followed.text(), "");
+}
+
+#[test]
 fn a_command_says_so_if_it_cannot_save_a_difference() {
     let cluster = start("", "--misbehave wrong-output");
     let job = finished_job(&cluster, "");

@@ -10,10 +10,10 @@ use tests::command_line::{Ran, words};
 use tests::programs::{echo, hard_working};
 
 /// Each task prints its line, so the right result is the input.
-pub(super) const JOB: &str =
+pub(crate) const JOB: &str =
     "--program echo.wasm --input lines.txt --split lines:count=1 --no-trial";
-pub(super) const LINES: &str = "one\ntwo\nthree\nfour\n";
-pub(super) const LIARS: [&str; 2] = ["eve", "mallory"];
+pub(crate) const LINES: &str = "one\ntwo\nthree\nfour\n";
+pub(crate) const LIARS: [&str; 2] = ["eve", "mallory"];
 
 pub(super) fn start(serve_args: &str, volunteer_args: &str) -> Cluster {
     let mut cluster = Cluster::start(&serve_args.split_whitespace().collect::<Vec<_>>());
@@ -22,7 +22,7 @@ pub(super) fn start(serve_args: &str, volunteer_args: &str) -> Cluster {
 }
 
 /// Writes the files of [`JOB`], and starts the two volunteers.
-pub(super) fn prepare(cluster: &mut Cluster, volunteer_args: &str) {
+pub(crate) fn prepare(cluster: &mut Cluster, volunteer_args: &str) {
     cluster.user.file("echo.wasm", hard_working());
     cluster.user.file("lines.txt", LINES);
     cluster.add_volunteers_with(
@@ -31,7 +31,7 @@ pub(super) fn prepare(cluster: &mut Cluster, volunteer_args: &str) {
     );
 }
 
-pub(super) fn run(cluster: &Cluster, line: &str) -> Ran {
+pub(crate) fn run(cluster: &Cluster, line: &str) -> Ran {
     cluster.run(&words(line))
 }
 
@@ -101,6 +101,9 @@ fn a_server_that_signs_wrong_results_with_its_own_keys_is_found_out() {
         "difference",
         &[0, 1, 2, 3],
     );
+
+    assert_refused(results("--wait"), "difference", &[0, 1, 2, 3]);
+    std::fs::remove_dir_all(cluster.user.data().join("findings")).unwrap();
 
     // Signatures and the ledger alone show nothing, and the summary admits that.
     let blind = results("--wait").ended(0);

@@ -226,6 +226,7 @@ job-checked-only-signatures =
        *[other] Only signatures and the ledger were checked, for { $good } of { $count } tasks. That doesn’t show that the result is correct.
     }
 job-checked-no-result = No task has produced a result.
+job-checked-sampling = The signatures and the ledger are in order. Your browser is now recomputing a sample.
 job-checked-nothing = Your browser checks every result as it arrives.
 job-checked-what = What was checked
 job-checked-votes =
@@ -562,8 +563,8 @@ job-sample-differs = Tasks recomputed at random: { $done } of { $count }. This b
 job-sample-problem = A task of the sample could not run here.
 job-sample-progress = Recomputing a random sample: { $done } of { $count }
 job-sample-skip = Skip the rest
-job-sample-timed-out = The sample ran out of time at { $done } of { $count }.
-job-sample-skipped = The sample was stopped at { $done } of { $count }.
+job-sample-timed-out = Time ran out before the sample was finished ({ $done } of { $count }).
+job-sample-skipped = You stopped the sample before it was finished ({ $done } of { $count }).
 job-sample-continue = Continue recomputing
 job-sample-failed-too =
     { $count ->

@@ -154,6 +154,7 @@ job-checked = 在您的浏览器中检查
 job-checked-signatures = 已检查签名和账本：{ $count } 个任务中的 { $good } 个。
 job-checked-only-signatures = 只检查了签名和账本（{ $count } 个任务中的 { $good } 个）。这并不说明结果正确。
 job-checked-no-result = 没有任何任务产生结果。
+job-checked-sampling = 签名和账本没有问题。您的浏览器正在重算样本。
 job-checked-nothing = 您的浏览器会检查收到的每个结果。
 job-checked-what = 检查了什么
 job-checked-votes = { $agree } 个签名结果一致，每个任务至少 { $least } 个。不同的密钥：{ $keys } 把。

@@ -43,6 +43,8 @@ enum Assurance {
     /// All decided tasks have failed.
     NoResult,
     Doubted,
+    /// The sample is being recomputed.
+    Sampling,
     /// Only the signatures and the ledger were checked.
     Signed,
     /// Tasks were recomputed as well. Only this gets the shield.
@@ -57,6 +59,8 @@ impl Assurance {
             Self::Doubted
         } else if decided == 0 || (ledger.good == 0 && ledger.open > 0) {
             Self::Unchecked
+        } else if matches!(update.result, ResultState::Recomputing { .. }) {
+            Self::Sampling
         } else if checked.good == 0 {
             Self::NoResult
         } else if update.verdict.level == Level::Sampled {
@@ -78,14 +82,14 @@ pub(crate) fn CheckedHere(JobUpdateProps { update }: &JobUpdateProps) -> Html {
     let (icon, class) = match assurance {
         Assurance::Doubted => (IconName::Disputed, "doubted"),
         Assurance::Recomputed => (IconName::Shield, "shielded"),
-        Assurance::Unchecked | Assurance::NoResult | Assurance::Signed => (IconName::Waiting, ""),
+        _ => (IconName::Waiting, ""),
     };
     html! {
         <section class={classes!("proof", class)} aria-label={texts.say("job-checked")}>
             <Icon name={icon} />
             <div>
                 { summary(&texts, update, assurance) }
-                if update.view.parent.is_none() && decided > 0 {
+                if update.view.parent.is_none() && decided > 0 && assurance != Assurance::Sampling {
                     { sample(&texts, update, assurance) }
                     <UnfinishedSample update={update.clone()} />
                 }
@@ -114,6 +118,7 @@ fn summary(texts: &Texts, update: &JobUpdate, assurance: Assurance) -> Html {
     ];
     let signatures = match assurance {
         Assurance::Unchecked => return html! { <p>{ texts.say("job-checked-nothing") }</p> },
+        Assurance::Sampling => return html! { <p>{ texts.say("job-checked-sampling") }</p> },
         Assurance::NoResult => {
             return html! { <p id="verdict">{ texts.say("job-checked-no-result") }</p> };
         }
