@@ -41,6 +41,8 @@ pub(crate) struct ExportArgs {
 /// A job that is being written to its directory.
 struct Export {
     job: OpenJob,
+    /// `NAME@VERSION`.
+    program: String,
     writer: ExportWriter,
 }
 
@@ -70,18 +72,26 @@ impl ExportArgs {
         console.set(format!(
             "{directory} is incomplete; remove it and export again."
         ));
+        let mut corrections = Vec::new();
         let reading = async {
             let recomputed = export.read(session).await?;
-            Box::pin(self.add_corrections(session, &mut export)).await?;
+            Box::pin(self.read_corrections(session, &mut export.job, &mut corrections)).await?;
             anyhow::Ok(recomputed)
         };
         let recomputed = match Box::pin(reading).await {
             Ok(recomputed) => recomputed,
             Err(error) => {
+                corrections.into_iter().for_each(Export::discard);
                 export.discard();
                 return Err(error);
             }
         };
+
+        let listed: Vec<_> = corrections.iter().map(Export::as_correction).collect();
+        for correction in corrections {
+            Box::pin(correction.finish(session)).await?;
+        }
+        export.writer.add_corrections(&listed)?;
         let (job, policies) = Box::pin(export.finish(session)).await?;
 
         verdict::tell(&job.reader, console);
@@ -114,28 +124,31 @@ impl ExportArgs {
         })
     }
 
-    /// Exports the corrections that give the job outputs, each into a subdirectory.
-    async fn add_corrections(&self, session: &Session, export: &mut Export) -> Result<()> {
-        let ids = export.job.view().map(|view| view.corrections.clone());
-        let mut exported = Vec::new();
-        for job_id in ids.unwrap_or_default() {
-            let view = session.client.job(job_id).await?;
-            if !export.job.needs_correction(&view, &session.console) {
+    /// Reads the corrections that `job` needs, each into a subdirectory, and merges them. They are
+    /// added to `begun` even if that fails.
+    async fn read_corrections(
+        &self,
+        session: &Session,
+        job: &mut OpenJob,
+        begun: &mut Vec<Export>,
+    ) -> Result<()> {
+        let ids = job.view().map(|view| view.corrections.clone());
+        for id in ids.unwrap_or_default() {
+            let view = session.client.job(id).await?;
+            if !job.needs_correction(&view, &session.console) {
                 continue;
             }
-            let program = view.program.clone();
-            let place = correction_place(&self.output, job_id);
-            let mut correction = Box::pin(self.begin(session, view, &place)).await?;
+            let place = correction_place(&self.output, id);
+            let correction = begun.push_mut(Box::pin(self.begin(session, view, &place)).await?);
             Box::pin(correction.read(session)).await?;
-            let (mut job, _) = Box::pin(correction.finish(session)).await?;
-            Box::pin(export.job.merge(&mut job, program.clone())).await?;
-            exported.push(ExportedCorrection { job_id, program });
+            Box::pin(job.merge(&mut correction.job, correction.program.clone())).await?;
         }
-        Ok(export.writer.add_corrections(&exported)?)
+        Ok(())
     }
 
     async fn begin(&self, session: &Session, view: JobView, directory: &Path) -> Result<Export> {
         let id = view.job_id;
+        let program = view.program.clone();
         let plan = Plan {
             is_partial: true,
             needs_module: true,
@@ -152,7 +165,11 @@ impl ExportArgs {
             ));
         }
         let writer = ExportWriter::begin(directory, &mut job.reader, &job.program)?;
-        Ok(Export { job, writer })
+        Ok(Export {
+            job,
+            program,
+            writer,
+        })
     }
 }
 
@@ -162,6 +179,13 @@ impl Export {
         self.job.check()
     }
 
+    fn as_correction(&self) -> ExportedCorrection {
+        ExportedCorrection {
+            job_id: self.job.id(),
+            program: self.program.clone(),
+        }
+    }
+
     fn discard(self) {
         let reruns = self.job.collection().jobs().skip(1);
         self.writer.discard(reruns.map(|rerun| rerun.id()));
@@ -169,7 +193,9 @@ impl Export {
 
     /// Adds the job's policies and files, and makes the export readable.
     async fn finish(self, session: &Session) -> Result<(OpenJob, Vec<ShownPolicy>)> {
-        let Self { mut job, writer } = self;
+        let Self {
+            mut job, writer, ..
+        } = self;
         let client = &session.client;
         let signed = shown::programs_of(job.collection().jobs().map(|job| job.job()));
         let policies = Box::pin(shown::look_up(client, signed, job.view())).await?;

@@ -160,7 +160,7 @@ impl ExportWriter {
             let _ = fs::remove_dir(place);
         }
         let _ = fs::remove_dir(self.directory.join("subsets"));
-        let _ = fs::remove_dir_all(self.directory.join(CORRECTIONS));
+        let _ = fs::remove_dir(self.directory.join(CORRECTIONS));
         let _ = remove_tasks(&self.directory);
         for name in ["manifest.json", "module.wasm", "common.bin", NOTES] {
             let _ = fs::remove_file(self.directory.join(name));
