@@ -5,6 +5,7 @@ import csv
 import os
 import random
 import signal
+import socket
 import subprocess
 import sys
 import time
@@ -216,3 +217,17 @@ def test_notices_say_that_a_job_waits_and_how_it_ends():
     assert [(one["event"], one["job_id"]) for one in notices] == [("cancelled", job.id)]
     with pytest.raises(manyhands.Error, match="not a duration"):
         next(pool.notices(waiting_after="soon"))
+
+
+@pytest.mark.server
+def test_a_server_that_does_not_answer_is_unavailable(tmp_path: Path) -> None:
+    # The port is ours, and nothing listens on it.
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        url = f"http://127.0.0.1:{closed.getsockname()[1]}"
+        args = ["ledger", "verify", "--json", "--url", url, "--data", str(tmp_path)]
+        with pytest.raises(manyhands.ServerUnavailable) as raised:
+            Command(args).answer()
+
+    assert isinstance(raised.value, manyhands.Error)
+    assert not isinstance(raised.value, manyhands.VerificationFailed)
