@@ -19,6 +19,7 @@ mod opening;
 mod postgres;
 mod programs;
 mod reuse;
+mod rulings;
 mod sharing;
 mod sources;
 mod standing_jobs;

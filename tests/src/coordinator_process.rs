@@ -67,6 +67,20 @@ impl Coordinator {
         self.process = Some(process.expect("the coordinator starts"));
     }
 
+    /// Deletes its SQLite database. It must not run.
+    pub fn lose_database(&self) {
+        for file in [
+            "manyhands.sqlite",
+            "manyhands.sqlite-wal",
+            "manyhands.sqlite-shm",
+        ] {
+            let path = self.directory().join(file);
+            if path.exists() {
+                std::fs::remove_file(path).expect("it can be deleted");
+            }
+        }
+    }
+
     /// Kills it with signal 9.
     pub fn kill(&mut self) {
         let mut process = self.process.take().expect("it runs");

@@ -129,6 +129,11 @@ impl StorageNodes {
         self.start_with(user, name, &["--aggregator"]);
     }
 
+    /// Whether a storage node was started since it was last killed or stopped.
+    pub fn is_running(&self, name: &str) -> bool {
+        self.node(name).process.is_some()
+    }
+
     /// Kills a storage node with signal 9.
     pub fn kill(&mut self, name: &str) {
         let mut process = self.node_mut(name).process.take().expect("it runs");

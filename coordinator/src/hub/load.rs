@@ -41,6 +41,11 @@ pub(super) enum Purpose {
     Repair,
 }
 
+/// A job cannot be repaired until its owner uploads its inputs again.
+#[derive(Debug, thiserror::Error)]
+#[error("some of its inputs are not stored")]
+pub(super) struct InputsGone;
+
 /// Loads a job whose Job entry is stored. `None` if the job is unknown, not stored yet or ending,
 /// or if it has ended and is not to be repaired.
 pub(super) async fn load(
@@ -62,6 +67,11 @@ pub(super) async fn load(
     if !may_load {
         return Ok(None);
     }
+    // A rebuilt database lacks the inputs that the storage nodes have deleted.
+    if has_ended && !store.job_has_all_inputs(id).await? {
+        return Err(InputsGone.into());
+    }
+
     let context = context(store, hub.config.chain, &record).await?;
     if context.job.reuse == ReuseMode::Full && purpose == Purpose::Run {
         let is_first = record.reuse.is_none();

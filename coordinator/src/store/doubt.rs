@@ -83,7 +83,8 @@ pub enum ReviewChange {
     },
     /// The referee has computed this outcome.
     Refereed(Outcome),
-    /// An admin has unbanned a key whose vote is in the dispute.
+    /// An admin has unbanned a key whose vote is in the dispute. Equal votes go too: the referee
+    /// would run the task for them, and refute the key's next vote.
     VoteWithdrawn(NodeKey),
     /// An admin has unbanned a signer of the void certificate that this one repeats.
     Pardoned,
@@ -249,7 +250,9 @@ impl Review {
                 self.is_upheld = true;
             }
             ReviewChange::VoteWithdrawn(key) => {
-                self.dissent.retain(|one| one.vote.node_key != *key);
+                let own = self.dissent.iter().filter(|one| one.vote.node_key == *key);
+                let outcomes: Vec<Outcome> = own.map(|one| one.outcome).collect();
+                self.dissent.retain(|one| !outcomes.contains(&one.outcome));
                 self.end_if_groundless();
             }
             ReviewChange::Pardoned => {

@@ -1,6 +1,7 @@
 //! Volunteers that lie are found, contradicted and banned. Jobs choose which volunteers they trust.
 
 mod disputes;
+mod ended_jobs;
 mod event_log;
 mod lying_majority;
 mod mishaps;

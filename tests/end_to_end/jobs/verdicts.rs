@@ -1,11 +1,11 @@
 //! Every way in which a result leaves, against every state in which it can be.
 //!
 //! `ways` has the table of commands and routes. Each test here brings about one state, and
-//! [`Scene::assert_verdicts`] tries the whole table on it.
+//! [`Scene::assert_verdicts`] tries the whole table on it. `cluster::bad_days` has more states.
 
 mod inputs;
-mod scene;
-mod ways;
+pub(crate) mod scene;
+pub(crate) mod ways;
 
 use super::reading_doubts::{catch, finished};
 use super::recompute::{JOB, LIARS, LINES, assert_refused, run};
@@ -14,10 +14,10 @@ use shared::api::verdict::{Level, Reason};
 use tests::cluster::Cluster;
 use ways::{Expected, WAYS};
 
-const LIE: &str = "--misbehave wrong-output";
+pub(crate) const LIE: &str = "--misbehave wrong-output";
 
 /// Later stages run `stage.wasm`. Their input may be any bytes, and `echo.wasm` never ends for some.
-fn start(serve_args: &str, volunteer_args: &str) -> Cluster {
+pub(crate) fn start(serve_args: &str, volunteer_args: &str) -> Cluster {
     let cluster = super::recompute::start(serve_args, volunteer_args);
     cluster.user.file("stage.wasm", tests::programs::echo());
     cluster
@@ -59,13 +59,7 @@ fn a_result_that_the_referee_has_refuted_is_wrong() {
     for name in LIARS {
         scene.cluster.kill_volunteer(name);
     }
-    let _ = scene.run("job results {job} --recompute 1").ended(7);
-    scene
-        .cluster
-        .until("the appealed result is void", |cluster| {
-            cluster.entries().find(|entry| entry.kind == "Void")?;
-            (cluster.job(&scene.job).verdict().evidence.void == 1).then_some(())
-        });
+    scene.refute();
     let expected = Expected::because(Level::Wrong, Reason::OnlyLiars).being_repaired();
     scene.assert_verdicts(expected, expected);
 }

@@ -7,7 +7,7 @@ use coordinator::store::{
     RefutationChange, RefutedKey, ReviewChange, ReviewState,
 };
 use shared::api::deletions::Target;
-use shared::api::doubts::Obstacle;
+use shared::api::doubts::{Obstacle, TaskReview};
 use shared::api::jobs::EarlierResult;
 use shared::api::nodes::NodeRecord;
 use shared::crypto::SecretKey;
@@ -18,11 +18,11 @@ use shared::vote::cert::{Dissent, SeatVote};
 use shared::vote::outcome::Outcome;
 use std::collections::HashSet;
 
-fn key(number: u8) -> NodeKey {
+pub(super) fn key(number: u8) -> NodeKey {
     SecretKey::from_seed(&[number; 32]).node_key()
 }
 
-fn vote(number: u8) -> SeatVote {
+pub(super) fn vote(number: u8) -> SeatVote {
     SeatVote {
         node_key: key(number),
         attempt: 1,
@@ -41,7 +41,7 @@ fn checked(number: u8, output: &[u8]) -> ReviewChange {
 }
 
 /// A complete job in which the nodes 1 and 2 have signed `output` for every task.
-async fn finished(db: &Database, number: u8, tasks: u32, output: &[u8]) -> JobId {
+pub(super) async fn finished(db: &Database, number: u8, tasks: u32, output: &[u8]) -> JobId {
     let job = sharing(number, tasks, ReuseMode::Fresh);
     let id = db.submit(&job).await;
     db.store_all().await;
@@ -77,7 +77,7 @@ async fn refutation(db: &Database, change: RefutationChange) {
         .unwrap();
 }
 
-async fn change(db: &Database, job: JobId, task: u32, change: ReviewChange) {
+pub(super) async fn change(db: &Database, job: JobId, task: u32, change: ReviewChange) {
     let mut commit = Commit::default();
     commit.reviews.push((job, task, change));
     db.store
@@ -87,7 +87,7 @@ async fn change(db: &Database, job: JobId, task: u32, change: ReviewChange) {
 }
 
 /// Results in doubt once all searches are finished, and those that only liars have signed.
-async fn doubts(db: &Database, job: JobId) -> (u32, u32) {
+pub(super) async fn doubts(db: &Database, job: JobId) -> (u32, u32) {
     assert!(
         db.store
             .search_votes(&db.lease().await, None, 10)
@@ -100,7 +100,7 @@ async fn doubts(db: &Database, job: JobId) -> (u32, u32) {
     })
 }
 
-async fn open(db: &Database, job: JobId) -> Vec<(u32, ReviewState)> {
+pub(super) async fn open(db: &Database, job: JobId) -> Vec<(u32, ReviewState)> {
     let open = db
         .store
         .open_reviews(job, ReviewState::InRound, &HashSet::new())
@@ -109,7 +109,7 @@ async fn open(db: &Database, job: JobId) -> Vec<(u32, ReviewState)> {
     open.iter().map(|one| (one.task, one.state)).collect()
 }
 
-async fn void(db: &Database, job: JobId, task: u32) {
+pub(super) async fn void(db: &Database, job: JobId, task: u32) {
     let cert = db
         .store
         .decision_get(job, task)
@@ -126,6 +126,22 @@ async fn void(db: &Database, job: JobId, task: u32) {
         .certificate_void(&db.lease().await, contradicted, |_| b"void".to_vec(), NOW)
         .await
         .unwrap();
+}
+
+pub(super) async fn review(db: &Database, job: JobId, task: u32) -> TaskReview {
+    let page = db.store.reviews_page(job, task, 1).await.unwrap();
+    page.items.into_iter().next().unwrap()
+}
+
+/// The referee settles a dispute by computing `x`.
+pub(super) async fn uphold(db: &Database, job: JobId, task: u32) {
+    for step in [
+        ReviewChange::Disputed(Vec::new()),
+        ReviewChange::Refereed(Outcome::ok(b"x", 5)),
+        ReviewChange::Resolved,
+    ] {
+        change(db, job, task, step).await;
+    }
 }
 
 on_both_databases! {
@@ -180,8 +196,14 @@ on_both_databases! {
             assert_eq!(db.store.disproved_counts(job).await.unwrap(), [(first, 2)]);
         }
         change(&db, first, 0, ReviewChange::Disputed(Vec::new())).await;
+        change(&db, first, 0, ReviewChange::Refereed(Outcome::ok(b"y", 5))).await;
         change(&db, first, 0, ReviewChange::Resolved).await;
+        assert_eq!(db.store.disproved_counts(first).await.unwrap(), [(first, 2)]);
+        assert!(!review(&db, taker, 0).await.upheld);
+
+        uphold(&db, first, 0).await;
         assert_eq!(db.store.disproved_counts(first).await.unwrap(), [(first, 1)]);
+        assert!(review(&db, taker, 0).await.upheld);
         void(&db, first, 1).await;
         assert_eq!(db.store.disproved_counts(first).await.unwrap(), []);
         let num = db.store.job_get(first).await.unwrap().unwrap().num;
@@ -413,6 +435,7 @@ on_both_databases! {
             };
             db.store.nodes_apply(&[ban], NOW).await.unwrap();
         }
+        super::rulings::take_back_migration(&db).await;
         for sql in [
             "DROP TABLE caught_keys",
             "DROP TABLE vote_searches",

@@ -5,7 +5,7 @@ use super::super::{Api, ApiError};
 use super::survey::{Survey, SurveyKey};
 use crate::store::JobRecord;
 use shared::api::doubts::{Doubts, Obstacle};
-use shared::api::jobs::EarlierResult;
+use shared::api::jobs::{EarlierResult, JobReason};
 use shared::api::verdict::{Check, Evidence};
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{JobId, NodeKey};
@@ -202,8 +202,9 @@ impl JobResults {
 }
 
 /// Why a job that has ended does not replace its void results.
-const fn obstacle_of_ended(record: &JobRecord) -> Obstacle {
-    if record.blobs_deleted {
+fn obstacle_of_ended(record: &JobRecord) -> Obstacle {
+    let reason = record.reason.as_deref().and_then(JobReason::from_words);
+    if record.blobs_deleted || reason == Some(JobReason::Lost) {
         Obstacle::InputsDeleted
     } else {
         Obstacle::JobEnded

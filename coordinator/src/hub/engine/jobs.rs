@@ -6,7 +6,7 @@ use super::reviews::Reviews;
 use crate::hub::commit::{CommitDone, CommittedTask};
 use crate::hub::engine::ToEngine;
 use crate::hub::job_context::JobContext;
-use crate::hub::load::{self, LoadedJob, Purpose};
+use crate::hub::load::{self, InputsGone, LoadedJob, Purpose};
 use crate::hub::policy_runs::feed_scheduler;
 use crate::hub::program_speed::Work;
 use crate::store::{Committed, ContradictionRecord, JobEnd, ProjectPlace, TaskLogRecord};
@@ -84,14 +84,20 @@ impl Engine {
         let hub = self.hub.clone();
         tokio::spawn(async move {
             let job = outage::retry("load a job", || load::load(&hub, id, purpose)).await;
-            if job.is_err() {
-                let block = move |engine: &mut Self| engine.repairs.block(id, Obstacle::Other);
-                let _ = hub.engine.send(ToEngine::Request(Box::new(block))).await;
-            }
-            let job = job.unwrap_or_else(|error| {
-                tracing::error!(job.id = %id, error = format!("{error:#}"), "a job cannot be taken up");
-                None
-            });
+            let job = match job {
+                Ok(job) => job,
+                Err(error) => {
+                    let obstacle = if error.is::<InputsGone>() {
+                        Obstacle::InputsDeleted
+                    } else {
+                        tracing::error!(job.id = %id, error = format!("{error:#}"), "a job cannot be taken up");
+                        Obstacle::Other
+                    };
+                    let block = move |engine: &mut Self| engine.repairs.block(id, obstacle);
+                    let _ = hub.engine.send(ToEngine::Request(Box::new(block))).await;
+                    None
+                }
+            };
             let job = job.map(Box::new);
             // If the engine has stopped, it no longer needs the job.
             let _ = hub.engine.send(ToEngine::Loaded { id, number, job }).await;

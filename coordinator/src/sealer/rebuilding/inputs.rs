@@ -13,17 +13,30 @@ const PAGE: u32 = 1024;
 impl Rebuilding {
     /// Fetches the inputs that unfinished jobs lack. Fails if some are missing while not all
     /// storage nodes answer, and otherwise stops their jobs. Fetches the common files of standing
-    /// jobs too.
+    /// jobs too, and what the storage nodes still have of the inputs of jobs that need a repair.
     pub async fn fetch_inputs(&self) -> Result<(), RebuildError> {
         for job in self.store.jobs_unfinished().await? {
             if job.stage != JobStage::Uploading {
                 self.inputs_of(&job).await?;
             }
         }
+
+        self.store.search_votes(&self.lease, None, u32::MAX).await?;
+        for id in self.store.repairs_due(self.clock.now()).await? {
+            if let Some(job) = self
+                .store
+                .job_get(id)
+                .await?
+                .filter(|job| !job.blobs_deleted)
+            {
+                self.fetch_missing(&job).await?;
+            }
+        }
         self.fetch_common_files().await
     }
 
-    async fn inputs_of(&self, job: &JobRecord) -> Result<(), RebuildError> {
+    /// Returns how many of the job's inputs no storage node has.
+    async fn fetch_missing(&self, job: &JobRecord) -> Result<u64, RebuildError> {
         let (id, owner) = (job.job.id, job.job.submitter_key);
         let listed = async {
             self.list_files_of(job).await?;
@@ -49,9 +62,14 @@ impl Rebuilding {
             }
             match page.next {
                 Some(last) => after = Some(last),
-                None => break,
+                None => return Ok(gone),
             }
         }
+    }
+
+    async fn inputs_of(&self, job: &JobRecord) -> Result<(), RebuildError> {
+        let id = job.job.id;
+        let gone = self.fetch_missing(job).await?;
         if gone > 0 && self.sources.has_errors() {
             let errors = self.sources.errors();
             return Err(RebuildError::InputsGone { job: id, errors });

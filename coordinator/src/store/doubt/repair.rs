@@ -72,9 +72,9 @@ macro_rules! has_input {
     };
 }
 
-/// An ended job's obstacle at the time `$1`, or NULL. A job that was stopped for its failures or its
-/// deletion is like a cancelled one. A deletion names its target in JSON, so all jobs of its owner
-/// wait until it is carried out.
+/// An ended job's obstacle at the time `$1`, or NULL. A job that was stopped for its failures, its
+/// deletion or lost data is like a cancelled one. A deletion names its target in JSON, so all jobs
+/// of its owner wait until it is carried out.
 macro_rules! obstacle {
     () => {
         concat!(
@@ -92,7 +92,8 @@ macro_rules! obstacle {
             is_policy_offered!(),
             " THEN {Obstacle::ProgramWithdrawn} \
              WHEN jobs.state = 'stopped' AND COALESCE(jobs.reason, '') \
-             NOT IN ('too many of its tasks have failed', 'its data was deleted') THEN {Obstacle::JobStopped} \
+             NOT IN ('too many of its tasks have failed', 'its data was deleted', \
+             'the server has lost data that it needs; post it again') THEN {Obstacle::JobStopped} \
              WHEN jobs.submitter_key IN (SELECT owner_key FROM deletions \
              WHERE log_size IS NULL) THEN {Obstacle::Held} END"
         )
@@ -297,7 +298,11 @@ mod tests {
 
     #[test]
     fn the_reasons_that_allow_a_repair_are_those_that_jobs_have() {
-        for reason in [JobReason::TooManyFailures, JobReason::Deleted] {
+        for reason in [
+            JobReason::TooManyFailures,
+            JobReason::Deleted,
+            JobReason::Lost,
+        ] {
             assert!(GET.contains(&format!("'{}'", reason.words())));
         }
     }

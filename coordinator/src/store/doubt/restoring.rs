@@ -19,9 +19,10 @@ pub struct VoidVotes {
     pub votes: Vec<Dissent>,
 }
 
-/// `is_open`: no other outcome has taken the place of the void one.
+/// `is_open`: no other outcome has taken the place of the void one, and no unban has cleared it.
 const VOID: &str = concat!(
-    "SELECT j.submitter_key, v.task, CASE WHEN d.task IS NULL OR r.is_disproved = 1 THEN 1 ELSE 0 END AS is_open \
+    "SELECT j.submitter_key, v.task, \
+     CASE WHEN v.is_pardoned = 0 AND (d.task IS NULL OR r.is_disproved = 1) THEN 1 ELSE 0 END AS is_open \
      FROM jobs j JOIN void_certificates v ON v.job = j.num \
      LEFT JOIN decisions d ON d.job = v.job AND d.task = v.task \
      LEFT JOIN reviews r ON r.job = v.job AND r.task = v.task WHERE j.id = $1 AND v.idx = $2 AND NOT ",

@@ -110,8 +110,8 @@ macro_rules! select_queued {
     ($($which:tt)*) => {
         concat!(
             "SELECT q.num, q.kind, q.task, j.id AS job, d.output_len, d.output_sha256, d.output, \
-             CASE q.kind WHEN 0 THEN j.signed WHEN 1 THEN d.entry WHEN 2 THEN d.entry WHEN 4 THEN p.signed \
-             ELSE q.body END \
+             CASE q.kind WHEN {EntryKind::Job} THEN j.signed WHEN {EntryKind::Cert} THEN d.entry \
+             WHEN {EntryKind::Fail} THEN d.entry WHEN {EntryKind::Prog} THEN p.signed ELSE q.body END \
              AS entry FROM ledger_queue q \
              LEFT JOIN decisions d ON q.kind IN ({EntryKind::Cert}, {EntryKind::Fail}) AND d.job = q.job \
              AND d.task = q.task \

@@ -1,7 +1,7 @@
 //! A finished job with everything that was made of it, and the checks of one way out.
 
 use super::super::reading_doubts::{catch, finished};
-use super::super::recompute::{LIARS, run};
+use super::super::recompute::LIARS;
 use super::ways::{Expected, Kind, PICTURE_ROUTE, Place, ROUTES, Subject, WAYS, Way};
 use reqwest::Method;
 use serde_json::Value;
@@ -11,24 +11,25 @@ use std::cell::Cell;
 use tests::asked::{Answer, Who};
 use tests::cluster::Cluster;
 use tests::command_line::Ran;
+use tests::running::Running;
 
-pub(super) struct Scene {
-    pub(super) cluster: Cluster,
-    pub(super) job: String,
+pub(crate) struct Scene {
+    pub(crate) cluster: Cluster,
+    pub(crate) job: String,
     link: String,
     /// How many commands have run. Each gets another name for what it creates.
     commands: Cell<u32>,
 }
 
 /// Only the liars have voted so far. From now on only honest volunteers do.
-pub(super) fn replace_liars(cluster: &mut Cluster) {
+pub(crate) fn replace_liars(cluster: &mut Cluster) {
     for name in LIARS {
         cluster.kill_volunteer(name);
     }
     cluster.add_volunteers(&["ann", "bob"]);
 }
 
-pub(super) fn get(cluster: &Cluster, who: &Who, path: &str) -> Answer {
+pub(crate) fn get(cluster: &Cluster, who: &Who, path: &str) -> Answer {
     let (client, target) = (cluster.client(), format!("/api/v1/{path}"));
     let asking = client.ask(cluster.address(), who, Method::GET, &target);
     let mut builder = tokio::runtime::Builder::new_current_thread();
@@ -39,28 +40,26 @@ pub(super) fn get(cluster: &Cluster, who: &Who, path: &str) -> Answer {
         .block_on(asking.send())
 }
 
+/// The same command of the owner on a second machine. What it proves there does not change what the
+/// other commands say.
+pub(crate) fn elsewhere(line: &str) -> String {
+    format!("{line} --data elsewhere --key .local/share/manyhands/submitter.key")
+}
+
 fn borrowed(words: &[String]) -> Vec<&str> {
     words.iter().map(String::as_str).collect()
 }
 
 impl Scene {
-    pub(super) fn new(cluster: Cluster) -> Self {
+    pub(crate) fn new(cluster: Cluster) -> Self {
         let job = finished(&cluster);
         Self::of(cluster, job)
     }
 
     /// Shares, publishes and exports a finished job, without looking for lies.
-    pub(super) fn of(cluster: Cluster, job: String) -> Self {
-        let shared = run(&cluster, &format!("job share {job}")).ended(0).json();
-        let scene = Self {
-            link: shared["url"].as_str().expect("a link").to_owned(),
-            cluster,
-            job,
-            commands: Cell::new(0),
-        };
+    pub(crate) fn of(cluster: Cluster, job: String) -> Self {
+        let scene = Self::without_copies(cluster, job);
         for line in [
-            "project create {source} --title Lines --purpose Test",
-            "job publish {job} --show result --project {source}",
             "source publish {source} --outputs-of {job} --recompute 0",
             "job export {job} --output {export} --recompute 0",
             "job results {job} --proof {proof} --recompute 0",
@@ -70,8 +69,57 @@ impl Scene {
         scene
     }
 
+    /// Only shares a job, which need not have a whole result.
+    pub(crate) fn without_copies(cluster: Cluster, job: String) -> Self {
+        let mut scene = Self {
+            cluster,
+            job,
+            link: String::new(),
+            commands: Cell::new(0),
+        };
+        scene.share();
+        scene
+    }
+
+    /// Gives the job a link, a listing and a project. The ledger has none of these.
+    pub(crate) fn share(&mut self) {
+        let shared = self.run("job share {job}").ended(0).json();
+        self.link = shared["url"].as_str().expect("a link").to_owned();
+        for line in [
+            "project create {source} --title Lines --purpose Test",
+            "job publish {job} --show result --project {source}",
+        ] {
+            let _ = self.run(line).ended(0);
+        }
+    }
+
+    /// Has the owner disprove one result elsewhere, and waits for its Void.
+    pub(crate) fn refute(&self) {
+        let _ = self
+            .run(&elsewhere("job results {job} --recompute 1"))
+            .ended(7);
+        self.until_void();
+    }
+
+    pub(crate) fn until_void(&self) {
+        self.cluster
+            .until("the appealed result is void", |cluster| {
+                cluster.entries().find(|entry| entry.kind == "Void")?;
+                (cluster.job(&self.job).verdict().evidence.void > 0).then_some(())
+            });
+    }
+
+    /// Starts a command with `--json`. Returns it with the name of what it may create.
+    pub(crate) fn start(&self, line: &str) -> (Running, String) {
+        let words = self.words(&format!("{line} --json --url {}", self.cluster.url()));
+        let new = self.new_name();
+        let (log, out) = (format!("{new}.log"), format!("{new}.out"));
+        let user = &self.cluster.user;
+        (user.start_with_output(&borrowed(&words), &log, &out), new)
+    }
+
     /// Bans the liars, and waits until their results in a job are replaced.
-    pub(super) fn repair(&self, job: &str) {
+    pub(crate) fn repair(&self, job: &str) {
         for name in LIARS {
             catch(&self.cluster, name);
         }
@@ -84,13 +132,13 @@ impl Scene {
     }
 
     /// Runs a command with `--json`.
-    pub(super) fn run(&self, line: &str) -> Ran {
+    pub(crate) fn run(&self, line: &str) -> Ran {
         let words = self.words(line);
         self.cluster.run(&borrowed(&words))
     }
 
     /// Tries every command and route. `job` and `version` are the verdicts on these subjects.
-    pub(super) fn assert_verdicts(&self, job: Expected, version: Expected) {
+    pub(crate) fn assert_verdicts(&self, job: Expected, version: Expected) {
         let mut messages = Vec::new();
         for (subject, expected) in [(Subject::Job, job), (Subject::Version, version)] {
             let verdict = self.cluster.until("the state is reached", |_| {
@@ -120,7 +168,7 @@ impl Scene {
     }
 
     /// Fails if the last command has left a file, a folder or a source, or has run the user's command.
-    pub(super) fn assert_nothing_left(&self, way: &Way) {
+    pub(crate) fn assert_nothing_left(&self, way: &Way) {
         let new = self.new_name();
         assert!(
             !self.cluster.user.home().join(&new).exists(),
@@ -196,9 +244,13 @@ impl Scene {
         (code, printed + &running.messages())
     }
 
-    fn assert_routes(&self, subject: Subject, verdict: &Verdict) {
-        let source: SourceView = self.get("sources/{source}").ok();
-        let list = source.version.leaves_sha256.to_string();
+    pub(crate) fn assert_routes(&self, subject: Subject, verdict: &Verdict) {
+        let list = if subject == Subject::Version {
+            let source: SourceView = self.get("sources/{source}").ok();
+            source.version.leaves_sha256.to_string()
+        } else {
+            String::new()
+        };
         for (_, place, path, query) in ROUTES.iter().filter(|route| route.0 == subject) {
             let path = format!("{path}{query}").replace("{id}", "{job}");
             let path = path.replace("{task}", "0").replace("{sha256}", &list);

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 /// What a way serves.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Subject {
+pub(crate) enum Subject {
     Job,
     /// The version `{version}` of the source `{source}`, which has the job's outputs.
     Version,
@@ -15,7 +15,7 @@ pub(super) enum Subject {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(crate) enum Kind {
     /// It writes or passes on outputs, and takes `--recompute` and `--accept-doubt`.
     Reads,
     /// The same, but it waits while a repair is under way.
@@ -30,14 +30,14 @@ pub(super) enum Kind {
 
 /// A command. It may create the file, folder or source `{new}`.
 #[derive(Debug)]
-pub(super) struct Way {
-    pub(super) line: &'static str,
-    pub(super) subject: Subject,
-    pub(super) kind: Kind,
+pub(crate) struct Way {
+    pub(crate) line: &'static str,
+    pub(crate) subject: Subject,
+    pub(crate) kind: Kind,
 }
 
 #[rustfmt::skip]
-pub(super) const WAYS: &[Way] = &[
+pub(crate) const WAYS: &[Way] = &[
     way(Subject::Job, Kind::Reads, "job results {job} --output {new}"),
     way(Subject::Job, Kind::Reads, "job results {job} --proof {new}"),
     way(Subject::Job, Kind::Reads, "job results --link {link} --output {new}"),
@@ -62,7 +62,7 @@ pub(super) const WAYS: &[Way] = &[
 
 /// Where the answer of a route has the verdict.
 #[derive(Debug, Clone, Copy)]
-pub(super) enum Place {
+pub(crate) enum Place {
     Header,
     /// In the object with this JSON pointer.
     Body(&'static str),
@@ -72,7 +72,7 @@ pub(super) enum Place {
 
 /// The path in the OpenAPI document, and a query.
 #[rustfmt::skip]
-pub(super) const ROUTES: &[(Subject, Place, &str, &str)] = &[
+pub(crate) const ROUTES: &[(Subject, Place, &str, &str)] = &[
     (Subject::Job, Place::List, "jobs", ""),
     (Subject::Job, Place::List, "jobs/public", ""),
     (Subject::Job, Place::Body(""), "jobs/{id}", ""),
@@ -87,7 +87,7 @@ pub(super) const ROUTES: &[(Subject, Place, &str, &str)] = &[
 ];
 
 /// It needs a program that draws, so it has a test of its own.
-pub(super) const PICTURE_ROUTE: &str = "jobs/{id}/picture";
+pub(crate) const PICTURE_ROUTE: &str = "jobs/{id}/picture";
 
 /// Commands that serve no outputs of a job. `job share` and `job publish` show their owner the
 /// first lines, as a warning about privacy. `source check` cannot repair a file of outputs, and
@@ -139,23 +139,23 @@ const OTHER_ROUTES: &str = "
 
 /// The verdict that a state should get.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Expected {
-    pub(super) level: Level,
-    pub(super) reason: Option<Reason>,
+pub(crate) struct Expected {
+    pub(crate) level: Level,
+    pub(crate) reason: Option<Reason>,
     /// A sentence of its message.
-    pub(super) words: &'static str,
-    pub(super) is_being_repaired: bool,
+    pub(crate) words: &'static str,
+    pub(crate) is_being_repaired: bool,
 }
 
 impl Expected {
-    pub(super) const AGREED: Self = Self {
+    pub(crate) const AGREED: Self = Self {
         level: Level::Agreed,
         reason: None,
         words: "Agreed by volunteers. Nothing was recomputed here.",
         is_being_repaired: false,
     };
 
-    pub(super) const fn because(level: Level, reason: Reason) -> Self {
+    pub(crate) const fn because(level: Level, reason: Reason) -> Self {
         Self {
             level,
             reason: Some(reason),
@@ -167,7 +167,7 @@ impl Expected {
         }
     }
 
-    pub(super) const fn being_repaired(self) -> Self {
+    pub(crate) const fn being_repaired(self) -> Self {
         Self {
             is_being_repaired: true,
             ..self
@@ -176,12 +176,12 @@ impl Expected {
 }
 
 impl Way {
-    pub(super) const fn reads(&self) -> bool {
+    pub(crate) const fn reads(&self) -> bool {
         matches!(self.kind, Kind::Reads | Kind::ReadsRepaired)
     }
 
     /// An export has no inputs, and the holder of a link gets none.
-    pub(super) fn can_sample(&self) -> bool {
+    pub(crate) fn can_sample(&self) -> bool {
         self.reads() && self.subject != Subject::Export && !self.line.contains("{link}")
     }
 }

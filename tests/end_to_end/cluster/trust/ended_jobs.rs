@@ -1,0 +1,86 @@
+//! Liars in jobs that were cancelled, deleted or stopped.
+
+use super::scene::{LIARS, assert_verified, cluster_with_liars, post, results};
+use shared::api::doubts::Obstacle;
+use shared::api::jobs::JobState;
+use shared::api::verdict::Remedy;
+use tests::cluster::Cluster;
+
+/// A finished job of the liars that runs again, because the referee has contradicted one result.
+fn being_repaired(cluster: &Cluster) -> String {
+    let (job, _) = post(cluster, "whale", 2, &[]);
+    let _ = cluster.voted_result(&job);
+    let appeal = ["job", "results", &job, "--recompute=1", "--output=result"];
+    let _ = cluster.run(&appeal).ended(7);
+    cluster.until("the job runs again", |cluster| {
+        let view = cluster.job(&job);
+        (view.verdict().evidence.void == 1 && !view.state.has_ended()).then_some(())
+    });
+    job
+}
+
+fn until_ended(cluster: &Cluster, job: &str) -> JobState {
+    cluster.until("the job ends", |cluster| {
+        Some(cluster.job(job).state).filter(|state| state.has_ended())
+    })
+}
+
+#[test]
+fn a_job_that_is_cancelled_during_its_repair_says_so_and_its_liars_are_still_banned() {
+    let mut cluster = cluster_with_liars();
+    let job = being_repaired(&cluster);
+    let _ = cluster.run(&["job", "cancel", &job]).ended(0);
+
+    assert_eq!(until_ended(&cluster, &job), JobState::Cancelled);
+    let verdict = cluster.job(&job).verdict();
+    assert_eq!(verdict.evidence.obstacle, Some(Obstacle::JobEnded));
+    assert_eq!(verdict.remedy, Some(Remedy::Rerun));
+
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.until_banned(&LIARS);
+    assert_eq!(cluster.job(&job).state, JobState::Cancelled);
+}
+
+#[test]
+fn a_job_that_an_admin_stops_during_its_repair_never_runs_again() {
+    let mut cluster = cluster_with_liars();
+    let job = being_repaired(&cluster);
+    let stop = ["job", "cancel", &job, "--data", "admin"];
+    let _ = cluster.run_as_admin(&stop).ended(0);
+    assert_eq!(until_ended(&cluster, &job), JobState::Stopped);
+
+    cluster.restart_server();
+    cluster.add_volunteers(&["ann", "bob"]);
+    let (next, right) = post(&cluster, "orca", 1, &[]);
+    assert_verified(&cluster, &next, &right);
+
+    assert_eq!(cluster.node("ann").unwrap().record.assigned, 1);
+    assert_eq!(cluster.job(&job).state, JobState::Stopped);
+}
+
+#[test]
+fn results_that_were_taken_from_a_deleted_job_are_repaired() {
+    let mut cluster = cluster_with_liars();
+    cluster.until_results_are_shared();
+    let (deleted, _) = post(&cluster, "whale", 4, &[]);
+    let _ = cluster.voted_result(&deleted);
+    let (taker, right) = post(&cluster, "whale", 3, &[]);
+    let _ = cluster.voted_result(&taker);
+    let _ = cluster.run(&["job", "delete", &deleted]).ended(0);
+
+    let appeal = ["job", "results", &taker, "--recompute=1", "--output=result"];
+    let _ = cluster.run(&appeal).ended(7);
+    cluster.until("the referee refutes the liars", |cluster| {
+        (cluster.node("eve")?.reputation.refutations == 1).then_some(())
+    });
+    let _ = results(&cluster, &taker, &[]).ended(7);
+
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.until_banned(&LIARS);
+    assert_verified(&cluster, &taker, &right);
+    let voids = super::scene::voids(&cluster);
+    assert_eq!(
+        voids, 3,
+        "the task that no job has taken does not run again"
+    );
+}
