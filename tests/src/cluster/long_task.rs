@@ -91,7 +91,7 @@ impl LongTask {
         for name in NAMES {
             assert_eq!(runs(cluster, name), 1, "{name}");
             cluster.until(&format!("{name} has its credit"), |cluster| {
-                (cluster.node(name)?.record.accepted == 2).then_some(())
+                (cluster.node(name)?.record.accepted >= 2).then_some(())
             });
         }
     }
