@@ -112,10 +112,8 @@ pub(crate) fn CheckedHere(JobUpdateProps { update }: &JobUpdateProps) -> Html {
 fn summary(texts: &Texts, update: &JobUpdate, assurance: Assurance) -> Html {
     let verdict = &update.verdict;
     let headline = html! { <strong>{ headline_sentence(texts, verdict) }</strong> };
-    let counts = [
-        ("good", update.ledger.good.into()),
-        ("count", update.view.task_count.into()),
-    ];
+    let good = update.ledger.good.into();
+    let count = update.view.task_count.into();
     let signatures = match assurance {
         Assurance::Unchecked => return html! { <p>{ texts.say("job-checked-nothing") }</p> },
         Assurance::Sampling => return html! { <p>{ texts.say("job-checked-sampling") }</p> },
@@ -124,8 +122,13 @@ fn summary(texts: &Texts, update: &JobUpdate, assurance: Assurance) -> Html {
         }
         // The notice at the top of the page has the explanation.
         Assurance::Doubted => return html! { <p id="verdict">{ headline }</p> },
-        Assurance::Signed => texts.say_with("job-checked-only-signatures", counts),
-        Assurance::Recomputed => texts.say_with("job-checked-signatures", counts),
+        Assurance::Signed => texts.say_with(
+            "job-checked-only-signatures",
+            [("good", good), ("count", count)],
+        ),
+        Assurance::Recomputed => {
+            texts.say_with("job-checked-signatures", [("good", good), ("count", count)])
+        }
     };
     html! {
         <>
