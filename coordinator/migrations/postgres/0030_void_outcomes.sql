@@ -11,6 +11,9 @@ CREATE INDEX jobs_taken_back ON jobs (submitter_key) WHERE taken_back > 0;
 
 ALTER TABLE nodes ADD COLUMN unbanned_at_ms BIGINT;
 
+-- A deleted job is repaired with the inputs of the tasks that have taken its results.
+CREATE INDEX lost_of ON lost (of_job, of_task);
+
 -- Earlier unbans are known from the audit log.
 UPDATE void_certificates SET is_pardoned = 1 WHERE EXISTS (
     SELECT 1 FROM audit a WHERE a.action = 'node.ban' AND substr(a.detail, 65, 13) = ' banned=false'

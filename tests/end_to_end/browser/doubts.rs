@@ -396,3 +396,28 @@ fn a_job_says_that_it_waits_because_the_referee_has_contradicted_its_only_volunt
     browser.until_text("#waiting", "Some volunteers are left out");
     browser.assert_is_in_order_in_both_languages("job-waits-refuted");
 }
+
+#[test]
+fn a_job_that_is_cancelled_during_its_repair_says_so_and_the_admin_can_overrule_the_referee() {
+    let mut cluster = Cluster::start(&[]);
+    add_liars(&mut cluster, "wrong-output");
+    let browser = Browser::start();
+    let _ = post(&cluster, &browser, &cluster.url(), "1");
+    browser.until_text("main", "contradicted by the server");
+    browser.click("#cancel");
+    browser.click("#cancel-yes");
+    browser.until_text("main", "Cancelled");
+    browser.until_text("#repair", "the job has ended");
+    browser.assert_is_in_order_in_both_languages("job-cancelled-in-repair");
+
+    browser.open(&format!("{}/admin", cluster.url()));
+    let token = cluster.coordinator.directory().join("admin.token");
+    browser.upload("#token-file", &token);
+    browser.click("#admin-volunteers");
+    browser.until_count("#volunteers .overrule", 2);
+    browser.assert_is_in_order_in_both_languages("admin-refuted");
+    browser.click("#volunteers .overrule");
+    browser.click("#admin-yes");
+    browser.until_count("#volunteers .overrule", 1);
+    browser.until_text("#volunteers", "Unbanned");
+}

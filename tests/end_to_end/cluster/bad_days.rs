@@ -1,11 +1,13 @@
 //! The table of `jobs::verdicts`, during outages and after losses.
 
-use crate::jobs::recompute::{JOB, LIARS, LINES, prepare, run};
+use super::trust::scene::{join, vote_after_first_task};
+use crate::jobs::recompute::{JOB, LINES, prepare, run};
 use crate::jobs::verdicts::scene::{Scene, elsewhere};
 use crate::jobs::verdicts::ways::{Expected, Kind, Subject, WAYS, Way};
 use crate::jobs::verdicts::{LIE, start};
 use shared::api::jobs::JobState;
 use shared::api::verdict::{Level, Reason};
+use shared::vote::outcome::{Outcome, Status};
 use tests::cluster::Cluster;
 use tests::command_line::words;
 use tests::running::Running;
@@ -206,11 +208,13 @@ fn a_result_stays_wrong_after_a_backup_from_before_its_appeal_is_restored() {
 
 #[test]
 fn false_crashes_that_have_stopped_a_job_at_its_limit_are_refuted_and_replaced() {
-    let cluster = start("", "--misbehave wrong-status");
-    // The last task never ends, so the job cannot end before the limit is noticed.
-    cluster.user.file("lines.txt", format!("{LINES}z\n"));
-    let job = format!("{JOB} --max-failures 1 --limit fuel=1000000000000");
-    let job = cluster.submit(&words(&job));
+    let mut cluster = start("", "--misbehave wrong-status");
+    cluster.kill_volunteer("mallory");
+    let job = cluster.submit(&words(&format!("{JOB} --max-failures 3")));
+    tokio::runtime::Runtime::new().unwrap().block_on(async {
+        let mut accomplice = join(&cluster, 1).await;
+        vote_after_first_task(&mut accomplice, 4, Outcome::failed(Status::Trap, 0)).await;
+    });
     cluster.until("the job stops", |cluster| {
         (cluster.job(&job).state == JobState::Stopped).then_some(())
     });
@@ -232,7 +236,7 @@ fn false_crashes_that_have_stopped_a_job_at_its_limit_are_refuted_and_replaced()
     }
 
     scene.cluster.add_volunteers(&["ann", "bob"]);
-    scene.cluster.until_banned(&LIARS);
+    scene.cluster.until_banned(&["eve"]);
     let rerun = "job submit --rerun {job} --tasks 0-3 --no-trial";
     let rerun = scene.run(rerun).ended(0).json();
     let rerun = rerun["job_id"].as_str().unwrap();
@@ -240,8 +244,8 @@ fn false_crashes_that_have_stopped_a_job_at_its_limit_are_refuted_and_replaced()
         .cluster
         .until("the rerun ends", |cluster| cluster.job(rerun).ended_at_ms);
 
-    let read = "job results {job} --partial --output partial";
+    let read = "job results {job} --output whole";
     let summary = scene.run(read).ended(0).json();
     assert_eq!(summary["verdict"]["level"], "sampled");
-    assert_eq!(scene.cluster.user.read_text("partial"), LINES);
+    assert_eq!(scene.cluster.user.read_text("whole"), LINES);
 }

@@ -6,7 +6,7 @@ mod event_log;
 mod lying_majority;
 mod mishaps;
 mod refutations;
-mod scene;
+pub(super) mod scene;
 
 use shared::api::jobs::WaitingReason;
 use shared::api::ledger::{EntryView, Found};

@@ -9,7 +9,7 @@ pub(crate) mod ways;
 
 use super::reading_doubts::{catch, finished};
 use super::recompute::{JOB, LIARS, LINES, assert_refused, run};
-use scene::{Scene, replace_liars};
+use scene::{Scene, elsewhere, replace_liars};
 use shared::api::verdict::{Level, Reason};
 use tests::cluster::Cluster;
 use ways::{Expected, WAYS};
@@ -67,7 +67,8 @@ fn a_result_that_the_referee_has_refuted_is_wrong() {
 #[test]
 fn a_result_that_its_owner_has_disproved_stays_wrong_without_a_referee_and_after_a_restart() {
     let mut scene = Scene::new(start("--referee off", LIE));
-    let _ = scene.run("job results {job} --recompute 1").ended(7);
+    let appeal = elsewhere("job results {job} --recompute 1");
+    let _ = scene.run(&appeal).ended(7);
     scene.cluster.restart_server();
     let expected = Expected::because(Level::Wrong, Reason::Disproved);
     scene.assert_verdicts(expected, expected);

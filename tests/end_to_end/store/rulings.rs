@@ -83,6 +83,7 @@ pub(super) async fn take_back_migration(db: &Database) {
         "DROP INDEX reviews_repeated",
         "DROP INDEX void_certificates_input",
         "DROP INDEX jobs_taken_back",
+        "DROP INDEX lost_of",
         "ALTER TABLE reviews DROP COLUMN void_index",
         "ALTER TABLE reviews DROP COLUMN is_upheld",
         "ALTER TABLE void_certificates DROP COLUMN is_pardoned",

@@ -277,11 +277,14 @@ impl<H: Host, M: Machine> Reader<H, M> {
         }
     }
 
-    /// What keeps the results in doubt, or else the void ones, from being repaired.
+    /// What keeps the results in doubt and the void ones from being repaired.
     pub(super) fn obstacle(&self, reported: &Evidence, has_doubt: bool) -> Option<Obstacle> {
         let Reviewing { review, .. } = &self.reviewing;
+        let is_final = reported.obstacle.is_some_and(|one| !one.is_temporary());
         match self.appealed() {
             Some(Ok(obstacle)) if self.is_behind_appeal() => *obstacle,
+            // No check makes the result whole again.
+            _ if reported.void > 0 && is_final => reported.obstacle,
             _ if has_doubt && !review.in_doubt.is_empty() => review.obstacle,
             _ => reported.obstacle,
         }

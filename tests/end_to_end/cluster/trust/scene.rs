@@ -67,7 +67,7 @@ pub(super) fn voids(cluster: &Cluster) -> usize {
 }
 
 /// A volunteer that the test plays, with a slot for every task.
-pub(super) async fn join(cluster: &Cluster, network: u8) -> Peer {
+pub(crate) async fn join(cluster: &Cluster, network: u8) -> Peer {
     let from = Ipv4Addr::new(127, 1, network, 1);
     let mut peer = Peer::connect(cluster.address(), from).await.unwrap();
     let free = peer.join(16).await.unwrap().window;
@@ -78,13 +78,18 @@ pub(super) async fn join(cluster: &Cluster, network: u8) -> Peer {
 /// Votes like the [`LIARS`] until its lies on all tasks but the first are accepted. It holds the
 /// first task, so that the job goes on.
 pub(super) async fn lie_after_first_task(peer: &mut Peer, tasks: usize) {
+    vote_after_first_task(peer, tasks, Outcome::ok(b"", 0)).await;
+}
+
+/// The same with any outcome that has no output.
+pub(crate) async fn vote_after_first_task(peer: &mut Peer, tasks: usize, lie: Outcome) {
     let (mut voted, mut accepted) = (BTreeMap::new(), BTreeSet::new());
     while accepted.len() + 1 < tasks {
         match next(peer, Some).await {
             ToNode::Assign(seats) => {
                 for seat in seats.iter().filter(|seat| seat.task > 0) {
                     voted.insert(seat.nonce, seat.task);
-                    peer.vote(seat, Outcome::ok(b"", 0), b"").await.unwrap();
+                    peer.vote(seat, lie, b"").await.unwrap();
                 }
             }
             ToNode::Settled {
