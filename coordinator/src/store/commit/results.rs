@@ -52,6 +52,7 @@ struct Found<'a> {
     job: &'a SharingJob,
 }
 
+/// A result that is only being compared keeps its place. Its rival is noted beside it.
 static KNOWN: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
         "WITH wanted (input_sha256, computation) AS (",
@@ -60,7 +61,8 @@ static KNOWN: LazyLock<Batch> = LazyLock::new(|| {
             ") SELECT r.input_sha256, r.computation, r.job AS num, r.task, r.trust, j.id AS job, j.signed, \
              CASE WHEN r.problem IS NULL AND d.task IS NOT NULL THEN 1 ELSE 0 END AS is_good, \
              (SELECT COUNT(*) FROM reviews v \
-             WHERE v.job = r.job AND v.task = r.task AND v.state IN ({ReviewState::IN_DOUBT})) AS is_in_doubt, \
+             WHERE v.job = r.job AND v.task = r.task AND v.state IN ({ReviewState::IN_DOUBT}) \
+             AND v.state <> {ReviewState::Comparing}) AS is_in_doubt, \
              d.status, d.code, d.fuel, d.output_len, d.output_sha256 \
              FROM wanted w CROSS JOIN results r JOIN jobs j ON j.num = r.job \
              LEFT JOIN decisions d ON d.job = r.job AND d.task = r.task \
