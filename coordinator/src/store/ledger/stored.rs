@@ -3,7 +3,7 @@
 
 use super::{EntryKind, policy, reuse, taken, void};
 use crate::store::column::text;
-use crate::store::job::{ended_state, JobStage, record_job_state, returning_job_state};
+use crate::store::job::{JobStage, ended_state, record_job_state, returning_job_state};
 use crate::store::names::named;
 use crate::store::numbers::Numbered as _;
 use crate::store::{Lease, Result, Store, StoreError, Tx, event, hour, source, standing_job, sum};
