@@ -22,6 +22,6 @@ fn two_visitors_who_never_overlap_complete_a_job() {
     // At another port the browser has another key.
     let elsewhere = Relay::from_address([127, 0, 9, 1].into(), cluster.address());
     browser.volunteers(&elsewhere.url());
-    browser.until_text("#signatures", "8");
+    browser.until_text("#verified", "8");
     assert!(!cluster.result(&job).is_empty());
 }

@@ -154,14 +154,12 @@ fn UnfinishedSample(JobUpdateProps { update }: &JobUpdateProps) -> Html {
         return Html::default();
     }
 
-    let counts = [
-        ("done", sample.tasks.into()),
-        ("count", sample.drawn.into()),
-    ];
+    let done = sample.tasks.into();
+    let count = sample.drawn.into();
     let words = if sample.has_timed_out {
-        texts.say_with("job-sample-timed-out", counts)
+        texts.say_with("job-sample-timed-out", [("done", done), ("count", count)])
     } else {
-        texts.say_with("job-sample-skipped", counts)
+        texts.say_with("job-sample-skipped", [("done", done), ("count", count)])
     };
     html! {
         <div class="row">
