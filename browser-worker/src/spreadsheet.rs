@@ -5,10 +5,10 @@ use js_sys::{Array, Uint8Array};
 use page_protocol::submit::{ErrorCode, PageError, SheetAnswer};
 use page_protocol::wire;
 use serde::{Deserialize, Serialize};
-use shared::job::input::{HiddenCells, SheetReport};
-use shared::submitter::rows::Layout;
 use submitter::input::workbook::{self as reader, read_sheet};
 use submitter::spreadsheet::workbook;
+use submitter_core::input::{HiddenCells, SheetReport};
+use submitter_core::rows::Layout;
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::Blob;
 

@@ -24,7 +24,7 @@ const AS_IT_IS: &str = "MANYHANDS_EMBED_AS_IT_IS";
 const HAS_PAGES: bool = cfg!(feature = "pages");
 
 /// What pages and programs are made of, as paths in the workspace.
-const SOURCES: [&str; 11] = [
+const SOURCES: [&str; 12] = [
     "Cargo.lock",
     "Cargo.toml",
     "browser-worker",
@@ -33,6 +33,7 @@ const SOURCES: [&str; 11] = [
     "programs",
     "shared",
     "crates/submitter",
+    "crates/submitter-core",
     "crates/private-sums",
     "web-ui",
     "xtask",

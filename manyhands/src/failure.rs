@@ -5,8 +5,7 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use serde_json::json;
 use shared::api::problem::{Problem, ProblemCode};
 use shared::api::verdict::{Reason, Verdict};
-use shared::job::input::InputProblem;
-use shared::submitter::verified_job::VerifyError;
+use shared::job::verified_job::VerifyError;
 use std::process::ExitCode;
 use submitter::collection::CollectError;
 use submitter::error::ClientError;
@@ -16,6 +15,7 @@ use submitter::program_of::ProgramError;
 use submitter::publication::PublishError;
 use submitter::reduction::ReduceError;
 use submitter::submission::SubmitError;
+use submitter_core::input::InputProblem;
 use terminal::failure::CliError;
 pub(super) use terminal::failure::{Exit, in_words, unreadable, usage, with_exit};
 

@@ -8,14 +8,14 @@ use crate::read_files::ReadFiles;
 use anyhow::{Context as _, Result};
 use platform::output_folder::OutputFolder;
 use platform::paths::check_folder_names;
-use shared::submitter::folding::joining::Joining;
-use shared::submitter::output_tree::{Destination, OutputFile, StoredOutput, lay_out};
 use shared::text::plural::{counted, counted_as};
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 use submitter::input_files::is_same_file;
 use submitter::spool::{Piece, Spool};
+use submitter_core::folding::joining::Joining;
+use submitter_core::output_tree::{Destination, OutputFile, StoredOutput, lay_out};
 use terminal::progress::byte_bar;
 
 /// Checks that `folder` can be made or written to, before anything is computed.

@@ -15,13 +15,15 @@ use clap::Args;
 use guest_runner::local_run::GuestFailed;
 use python::PythonNeeds;
 use shared::api::problem::ProblemCode;
-use shared::job::input::{ChunkPlace, InputCutter, InputNotes, InputProblem, QUOTED_LINE, Remark};
 use shared::job::split::SplitSpec;
 use shared::program::{JAVASCRIPT, PYTHON};
 use shared::vote::outcome::Status;
 use std::path::{Path, PathBuf};
 use submitter::error::ClientError;
 use submitter::input_files::InputError;
+use submitter_core::input::{
+    ChunkPlace, InputCutter, InputNotes, InputProblem, QUOTED_LINE, Remark,
+};
 
 #[derive(Debug, Clone, Args)]
 pub(super) struct FunctionArgs {

@@ -15,19 +15,20 @@ use anyhow::Result;
 use clap::Args;
 use platform::files::STANDARD_OUTPUT;
 use shared::job::ArgvMode;
-use shared::job::input::{ChunkPlace, InputNotes, TypeChoice, note_unchanged};
 use shared::job::leaf::RangeInput;
 use shared::job::split::SplitSpec;
-use shared::program::function::{FunctionInput, FunctionNeeds, runs_functions};
+use shared::program::function::runs_functions;
 use shared::program::manifest::{DefaultSplit, Manifest, SplitKind};
 use shared::program::notes::{Notes, check_range, whole_range_end};
-use shared::submitter::job_request::{NamedArg, RangeArg};
 use std::fs::File;
 use std::io::Read as _;
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 use submitter::input::{ChoiceError, choose_range, choose_split};
 use submitter::input_files::{InputEncoding, InputFiles, STANDARD_INPUT, WorkbookFile};
+use submitter_core::function::{FunctionInput, FunctionNeeds};
+use submitter_core::input::{ChunkPlace, InputNotes, TypeChoice, note_unchanged};
+use submitter_core::job_request::{NamedArg, RangeArg};
 
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Input")]

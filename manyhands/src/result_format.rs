@@ -6,12 +6,12 @@ use crate::console::Console;
 use crate::failure::usage;
 use anyhow::Result;
 use clap::{Args, ValueEnum};
-use shared::job::sweep::TableFormat;
-use shared::submitter::rows::{BEGINNING_BYTES, Layout, Rows};
 use std::fmt;
 use std::io::{self, IsTerminal as _, Write};
 use submitter::output_file::{Output, Written};
 use submitter::spreadsheet::{workbook, workbook_with_warnings};
+use submitter_core::rows::{BEGINNING_BYTES, Layout, Rows};
+use submitter_core::sweep::TableFormat;
 use values::ValuesAs;
 
 /// Largest result that is converted, bytes. It is kept in memory meanwhile.

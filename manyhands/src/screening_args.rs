@@ -4,10 +4,10 @@ use crate::console::Console;
 use crate::wildcards;
 use anyhow::Result;
 use clap::Args;
-use shared::job::input::HiddenCells;
 use shared::job::split::SplitSpec;
 use std::path::PathBuf;
 use submitter::input_files::{Destination, Screening, reads_sheets};
+use submitter_core::input::HiddenCells;
 
 #[derive(Debug, Clone, Default, Args)]
 pub(crate) struct ScreeningArgs {

@@ -3,10 +3,10 @@
 use crate::console::Console;
 use guest_runner::local_run::GuestFailed;
 use shared::job::split::Counts;
-use shared::submitter::sizing::{TaskFuel, TaskSize};
 use shared::text::fuel_words::instructions;
 use submitter::local_trial::{LocalTrial, blocking};
 use submitter::trial::{InputCut, Sizing};
+use submitter_core::sizing::{TaskFuel, TaskSize};
 
 /// Measures the tasks, and says if they should be cut otherwise. Blocks. Without `max_tasks` they
 /// stay as they are.

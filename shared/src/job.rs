@@ -1,15 +1,22 @@
 //! The signed job: everything that a submitter asks for, fixed before any task runs (LEDGER.md
 //! section 2, Job).
 
+pub mod backing;
 mod cancel;
-pub mod input;
+pub mod correction;
+pub mod duration;
 pub mod leaf;
 mod listing;
 mod policy;
+pub mod precedence;
+pub mod results;
 mod reuse;
 mod signed;
 pub mod split;
-pub mod sweep;
+pub mod subset;
+pub mod task_path;
+pub mod verified_job;
+pub mod whole_lines;
 
 pub use cancel::Cancel;
 pub use listing::{Listing, MAX_BY_CHARS, MAX_PURPOSE_CHARS, Shown};

@@ -16,7 +16,6 @@ pub mod program;
 pub mod selection;
 pub mod source;
 pub mod standing_job;
-pub mod submitter;
 pub mod sum;
 pub mod text;
 pub mod volunteer;

@@ -6,6 +6,7 @@ mod invitation;
 mod question;
 mod report;
 mod study;
+mod table_text;
 mod total;
 
 pub use figure::{Figure, FileNote, FileProblem, Statistic, rounded};
@@ -13,6 +14,7 @@ pub use invitation::Invitation;
 pub use question::{MAX_OPEN_MS, OpenQuestion, Opening, Question};
 pub use report::{Admission, Report};
 pub use study::{Epsilon, Helper, Rules, Study};
+pub use table_text::TableText;
 pub use total::Total;
 
 use crate::crypto::codec::Canonical;

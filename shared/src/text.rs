@@ -4,6 +4,7 @@ pub mod cell;
 pub mod fuel_words;
 pub mod json;
 pub mod links;
+pub mod number;
 pub mod plain;
 pub mod plural;
 pub mod qr;

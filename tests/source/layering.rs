@@ -10,19 +10,27 @@ const CRATES: &[(&str, &[&str])] = &[
     ("guest-abi", &[]),
     ("linker", &["guest-abi"]),
     ("shared", &["guest-abi"]),
-    ("private-sums", &["shared"]),
-    ("page-protocol", &["shared"]),
+    ("submitter-core", &["shared"]),
+    // Only its tests use `submitter-core`.
+    ("private-sums", &["submitter-core", "shared"]),
+    ("page-protocol", &["submitter-core", "shared"]),
     // Never the scheduler: logs must outlive its types.
     ("event-log", &["shared"]),
     ("scheduler", &["event-log", "shared"]),
     ("platform", &["shared"]),
     ("server", &["platform", "shared"]),
     ("bundle", &["server", "shared", "guest-abi"]),
-    ("guest-runner", &["platform", "shared"]),
+    ("guest-runner", &["submitter-core", "platform", "shared"]),
     ("volunteer", &["guest-runner", "platform", "shared"]),
     (
         "submitter",
-        &["private-sums", "guest-runner", "platform", "shared"],
+        &[
+            "submitter-core",
+            "private-sums",
+            "guest-runner",
+            "platform",
+            "shared",
+        ],
     ),
     (
         "storage-node",
@@ -65,6 +73,7 @@ const CRATES: &[(&str, &[&str])] = &[
             "event-log",
             "storage-node",
             "submitter",
+            "submitter-core",
             "volunteer",
             "guest-runner",
             "bundle",
@@ -79,9 +88,15 @@ const CRATES: &[(&str, &[&str])] = &[
     ),
     (
         "browser-worker",
-        &["page-protocol", "private-sums", "submitter", "shared"],
+        &[
+            "page-protocol",
+            "private-sums",
+            "submitter",
+            "submitter-core",
+            "shared",
+        ],
     ),
-    ("web-ui", &["page-protocol", "shared"]),
+    ("web-ui", &["page-protocol", "submitter-core", "shared"]),
     // What the end-to-end tests share. They are tests of the package `manyhands`.
     (
         "tests",
@@ -104,6 +119,7 @@ const CRATES: &[(&str, &[&str])] = &[
             "storage-node",
             "guest-runner",
             "submitter",
+            "submitter-core",
             "platform",
             "browser-worker",
             "shared",

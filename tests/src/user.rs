@@ -23,10 +23,10 @@ use shared::ids::{
     ChainId, Digest, JobId, JobNonce, JobSeed, RequestNonce, SourceId, SubmitterKey, UnixMs,
 };
 use shared::job::leaf::{Leaf, RangeInput, encode_list, input_root};
+use shared::job::subset;
 use shared::job::{Input, Job, Listing, MAX_TASKS, Shown, SignedJob};
 use shared::program::notes::NotesStatement;
 use shared::source::{Grant, Source};
-use shared::submitter::subset;
 use std::time::Duration;
 
 /// Sends requests with the credentials of one user.

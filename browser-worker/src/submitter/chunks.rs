@@ -4,13 +4,13 @@ use crate::fetch::words;
 use js_sys::{Array, Uint8Array};
 use page_protocol::submit::{Cause, Draft, ErrorCode, PageError, TEXT_FILE};
 use shared::job::MAX_TASKS;
-use shared::job::input::{
-    InputCutter, InputProblem, LegacyDecoder, PASTED_TEXT, Remark, is_system_file,
-};
 use shared::job::split::{MAX_CHUNK_LIMIT, SplitError, SplitSpec};
 use std::io::{self, BufReader, Read};
 use std::num::NonZeroU32;
 use submitter::input::{InputFile, ReadError, TaskReader};
+use submitter_core::input::{
+    InputCutter, InputProblem, LegacyDecoder, PASTED_TEXT, Remark, is_system_file,
+};
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, File, FileReaderSync, TextDecodeOptions, TextDecoder};

@@ -4,11 +4,11 @@ use super::chunks::{self, BlobReader};
 use super::task_files::{not_kept, refused};
 use page_protocol::submit::{Cause, Draft, ErrorCode, InputDraft, PageError};
 use shared::guest::files::check_path;
-use shared::job::sweep::{Axis, Sweep, SweepError};
 use shared::program::function::runs_functions;
 use shared::program::manifest::Manifest;
 use std::num::NonZeroU32;
 use submitter::input::Labels;
+use submitter_core::sweep::{Axis, Sweep, SweepError};
 use web_sys::Blob;
 
 #[derive(Debug, Clone, PartialEq)]

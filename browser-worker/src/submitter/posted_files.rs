@@ -7,7 +7,7 @@ use super::task_files::{TaskFiles, refused};
 use page_protocol::submit::{Cause, ErrorCode, PageError};
 use shared::guest::files::{COMMON_PATH, FileList, MAX_LIST_BYTES};
 use shared::ids::{Digest, JobId};
-use shared::submitter::verified_job::VerifiedJob;
+use shared::job::verified_job::VerifiedJob;
 use std::ops::Range;
 use std::rc::Rc;
 

@@ -22,21 +22,20 @@ use page_protocol::submit::{
 use shared::api::jobs::EarlierResult;
 use shared::api::status::Status;
 use shared::ids::{Digest, JobId, JobNonce, SubmitterKey, UnixMs};
-use shared::job::input::{InputNotes, Remark, SHARED_FILE, note_unchanged};
 use shared::job::split::SplitSpec;
 use shared::job::{ArgvMode, Job, ReuseMode};
-use shared::program::function::{
-    FunctionError, FunctionInput, FunctionNeeds, TABLE_SPLIT, runs_functions,
-};
+use shared::program::function::{TABLE_SPLIT, runs_functions};
 use shared::program::manifest::{AcceptedSplits, ArgError, DefaultSplit, Manifest};
-use shared::submitter::job_request::{self, JobRequest, LimitArg, Tasks};
-use shared::submitter::rows::reads_table;
-use shared::submitter::sizing::TaskSize;
-use shared::submitter::time_estimate::{Cut, TrialRun, volunteer_ms};
 use shared::vote::outcome::{self, Outcome};
 use std::rc::Rc;
 use submitter::input::default_split;
 use submitter::trial::TrialInput;
+use submitter_core::function::{FunctionError, FunctionInput, FunctionNeeds};
+use submitter_core::input::{InputNotes, Remark, SHARED_FILE, note_unchanged};
+use submitter_core::job_request::{self, JobRequest, LimitArg, Tasks};
+use submitter_core::rows::reads_table;
+use submitter_core::sizing::TaskSize;
+use submitter_core::time_estimate::{Cut, TrialRun, volunteer_ms};
 use web_sys::Blob;
 
 /// A draft that can be submitted.

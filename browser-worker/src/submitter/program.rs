@@ -22,10 +22,10 @@ use shared::program::manifest::{ArgKind, ArgSpec, DefaultSplit, ExampleInput, Ma
 use shared::program::notes::Notes;
 use shared::program::notes::PictureNotes;
 use shared::program::picture::PictureShape;
-use shared::submitter::job_files::{Unsupported, check_server};
 use std::borrow::Cow;
 use std::cell::OnceCell;
 use submitter::publication::{publish, publish_for_files};
+use submitter_core::job_files::{Unsupported, check_server};
 
 /// Text args that may be longer than this get a field with several lines, bytes. A field with one
 /// line would remove the line breaks of what is pasted.

@@ -7,7 +7,6 @@ use super::split_cache::{FilesOrText, SplitCache};
 use page_protocol::requests::data::Published;
 use page_protocol::submit::{Cause, Consent, ErrorCode, PageError, VersionDraft};
 use shared::api::status::ServerLimits;
-use shared::job::input::begins_with_header;
 use shared::job::split::SplitSpec;
 use shared::program::function::TABLE_SPLIT;
 use shared::source::next_version::{Changes, Earlier, next_version};
@@ -16,6 +15,7 @@ use shared::source::split::{has_table_name, next_split, parse_split};
 use shared::source::{Reach, Source, empty_chunk};
 use submitter::sources::SourceUpload;
 use submitter::upload::SubmitError;
+use submitter_core::input::begins_with_header;
 use web_sys::Blob;
 
 /// Cuts the files, uploads the chunks that the server is missing, and waits until the version is on

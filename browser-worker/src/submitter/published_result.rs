@@ -25,8 +25,6 @@ use shared::job::leaf::Leaf;
 use shared::program::function::has_values;
 use shared::program::manifest::Manifest;
 use shared::program::notes::Notes;
-use shared::submitter::folding::joining::Joining;
-use shared::submitter::values::ValueFormat;
 use std::cell::OnceCell;
 use std::pin::pin;
 use submitter::collection::Host as _;
@@ -34,6 +32,8 @@ use submitter::error::ClientError;
 use submitter::log::entry_check::{check_under, newest_with};
 use submitter::reader::{Accept, AcceptedVersion};
 use submitter::reduction::Reduction;
+use submitter_core::folding::joining::Joining;
+use submitter_core::values::ValueFormat;
 use web_sys::Blob;
 
 /// Parallel downloads.

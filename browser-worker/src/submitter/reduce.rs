@@ -6,10 +6,10 @@ use super::posted_files::PostedFiles;
 use super::stop::Stop;
 use page_protocol::submit::{Cause, ErrorCode, PageError};
 use shared::guest::exit_codes::SuccessCodes;
-use shared::submitter::folding::joining::Joining;
 use std::cell::OnceCell;
 use submitter::error::ClientError;
 use submitter::reduction::{ReduceError, Reducer};
+use submitter_core::folding::joining::Joining;
 
 #[derive(Debug)]
 pub(super) struct SandboxReducer {

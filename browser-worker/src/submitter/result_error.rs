@@ -1,8 +1,8 @@
 //! Why a result is not accepted.
 
 use page_protocol::submit::{ErrorCode, Fault, PageError};
+use shared::job::verified_job::VerifyError;
 use shared::ledger::bundle::BundleFault;
-use shared::submitter::verified_job::VerifyError;
 use submitter::collection::CollectError;
 use submitter::error::ClientError;
 use submitter::log::error::LedgerError;

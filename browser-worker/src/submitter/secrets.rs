@@ -8,9 +8,10 @@ use crate::spreadsheet;
 use js_sys::WeakSet;
 use page_protocol::requests::secrets::{DecideSecrets, FoundSecret, RemainingFiles};
 use page_protocol::submit::{Draft, InputDraft, PageError};
-use shared::job::input::{Secret, has_workbook_name};
+use shared::source::split::has_workbook_name;
 use submitter::input::secrets::{HEAD_BYTES, credentials_in};
 use submitter::input::workbook::{MAX_FILE_BYTES, begins_like_workbook};
+use submitter_core::input::Secret;
 use web_sys::Blob;
 
 /// The files that may be sent, because they are harmless or the user has included them. It knows

@@ -8,10 +8,10 @@ use futures_util::FutureExt as _;
 use futures_util::future::{LocalBoxFuture, Shared};
 use page_protocol::submit::{Draft, ErrorCode, InputDraft, PageError, TaskSizing};
 use shared::job::split::Counts;
-use shared::submitter::job_request::JobRequest;
 use std::cell::RefCell;
 use std::rc::Rc;
 use submitter::trial::can_measure;
+use submitter_core::job_request::JobRequest;
 
 /// The size of tasks, and the counts of smaller ones.
 type Measured = (TaskSizing, Option<Counts>);

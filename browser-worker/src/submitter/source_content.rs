@@ -13,9 +13,9 @@ use shared::ids::{Digest, SourceId};
 use shared::job::leaf::Leaf;
 use shared::job::split::SplitSpec;
 use shared::source::assembly::Assembly;
-use shared::submitter::folding::joining::Joining;
-use shared::submitter::output_tree::OutputFile;
 use submitter::collection::Host as _;
+use submitter_core::folding::joining::Joining;
+use submitter_core::output_tree::OutputFile;
 use web_sys::Blob;
 
 #[derive(Debug)]

@@ -10,12 +10,12 @@ use js_sys::Array;
 use page_protocol::submit::{ErrorCode, PageError, PreviewTask, SplitFacts};
 use shared::api::status::ServerLimits;
 use shared::job::split::SplitSpec;
-use shared::submitter::output_tree::label_text;
 use std::cell::RefCell;
 use std::num::NonZeroU32;
 use std::rc::Rc;
 use submitter::input::{TaskInput, leaf_of};
 use submitter::trial::TrialInput;
+use submitter_core::output_tree::label_text;
 use web_sys::Blob;
 
 /// Let other work run after hashing this many bytes.

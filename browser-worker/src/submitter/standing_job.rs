@@ -14,8 +14,8 @@ use shared::source::next_version::Changes;
 use shared::source::readership::NextReaders;
 use shared::source::{Reach, Source};
 use shared::standing_job::PublishedAs;
-use shared::submitter::job_request::JobRequest;
 use submitter::standing_jobs::{Bounds, RenewError, Renewal, RunOptions, request_of};
+use submitter_core::job_request::JobRequest;
 
 /// Begins a standing job that repeats a job of this key.
 pub(super) async fn begin(api: &Api, draft: &StandingJobDraft) -> Result<(), PageError> {

@@ -6,14 +6,14 @@ use crate::spreadsheet;
 use page_protocol::submit::{
     ErrorCode, MAX_TABLE_BYTES, PageError, ResultTable, RowsPage, RowsQuery, TableExport,
 };
-use shared::job::sweep::{TableFormat, TextParameters};
 use shared::program::notes::ChartNotes;
-use shared::submitter::output_tree::StoredOutput;
-use shared::submitter::rows::{Layout, Rows};
-use shared::submitter::values::ValueFormat;
 use std::cell::OnceCell;
 use submitter::collection::Host as _;
 use submitter::reduction::sweep_table;
+use submitter_core::output_tree::StoredOutput;
+use submitter_core::rows::{Layout, Rows};
+use submitter_core::sweep::{TableFormat, TextParameters};
+use submitter_core::values::ValueFormat;
 use web_sys::Blob;
 
 /// Media type of a table for the next stage whose header may be a row of data. The type is kept

@@ -11,15 +11,15 @@ use page_protocol::requests::form::TrialOutput;
 use page_protocol::submit::{Findings, PageError, TryReport};
 use shared::guest::argv::Stage;
 use shared::ids::{Digest, JobSeed, UnixMs};
-use shared::job::input::PASTED_TEXT;
 use shared::job::{Limits, ReuseMode, seed_for_input};
 use shared::program::manifest::Reduce;
-use shared::submitter::lost_files::LostByStage;
-use shared::submitter::time_estimate::USUAL_FUEL_PER_SECOND;
 use shared::vote::outcome::Status;
 use std::cell::{Cell, OnceCell, RefCell};
 use submitter::input::TaskInput;
 use submitter::trial::{Run, Sandbox, Trial};
+use submitter_core::input::PASTED_TEXT;
+use submitter_core::lost_files::LostByStage;
+use submitter_core::time_estimate::USUAL_FUEL_PER_SECOND;
 
 /// What messages call data that is no file.
 pub(super) const DATA: &str = "your data";

@@ -9,10 +9,10 @@ use gloo_timers::future::TimeoutFuture;
 use page_protocol::submit::{ErrorCode, PageError};
 use rawzip::time::UtcDateTime;
 use rawzip::{CompressionMethod, ZipArchiveWriter};
-use shared::submitter::folding::joining::Joining;
-use shared::submitter::output_tree::OutputFile;
 use std::fmt::Display;
 use std::io::{self, Write};
+use submitter_core::folding::joining::Joining;
+use submitter_core::output_tree::OutputFile;
 use web_sys::Blob;
 
 /// The zip leaves this worker's memory in parts of this size, bytes.

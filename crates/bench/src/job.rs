@@ -13,7 +13,6 @@ use shared::ids::{Digest, JobId, JobSeed, UnixMs};
 use shared::job::leaf::RangeInput;
 use shared::job::{ArgvMode, Limits, Policy, ReuseMode};
 use shared::program::local::LocalProgram;
-use shared::submitter::job_request::JobRequest;
 use std::fmt::{self, Display, Formatter};
 use std::path::Path;
 use std::sync::Arc;
@@ -23,6 +22,7 @@ use submitter::ledger::known::KnownLedgers;
 use submitter::publication::publish as publish_program;
 use submitter::sources::VerifiedSource;
 use submitter::submission::{PreparedJob, Progress, Submission, SubmissionInput};
+use submitter_core::job_request::JobRequest;
 
 /// Pause between two checks of the job. It is long enough to cost the coordinator almost nothing.
 const LOOK_EVERY: Duration = Duration::from_millis(100);

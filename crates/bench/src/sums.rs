@@ -236,7 +236,7 @@ async fn contribute(
     sum: &PrivateSum,
     invitations: &[Invitation],
 ) -> Result<Vec<Bare>> {
-    let Step::Measured(measurement) = sum.plan.read(FILE.as_bytes())? else {
+    let Step::Measured(measurement) = sum.plan.read(FILE.into())? else {
         bail!("the question has a function");
     };
     let sending = stream::iter(invitations.iter().enumerate()).map(async |(number, invitation)| {

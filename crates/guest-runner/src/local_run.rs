@@ -18,8 +18,6 @@ use shared::ids::{Digest, JobSeed};
 use shared::job::leaf::{RangeInput, range_line};
 use shared::job::{ArgvMode, Limits, seed_for_input};
 use shared::program::manifest::{Manifest, Reduce};
-use shared::submitter::folding::joining::Joining;
-use shared::submitter::lost_files::LostByStage;
 use shared::text::plain::plain_lines;
 use shared::volunteer::MAX_WALL_FACTOR;
 use shared::volunteer::protocol::UnableReason;
@@ -31,6 +29,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
+use submitter_core::folding::joining::Joining;
+use submitter_core::lost_files::LostByStage;
 
 /// A job to run on this machine.
 #[derive(Debug)]

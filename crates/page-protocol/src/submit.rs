@@ -34,14 +34,14 @@ pub use output_files::{FILES_PER_PAGE, FilePreview, FilesPage, ListedFile};
 pub use policy::{CheckedPolicy, PolicyFacts, PolicyLine, PolicySource};
 pub use repair::{Recomputed, Repair};
 pub use reuse::TaskRun;
-pub use shared::submitter::cause::Cause;
-pub use shared::submitter::page_error::{ErrorCode, PageError};
-pub use shared::submitter::reports::{
-    Checked, DissentLine, FileFacts, FunctionReport, InputList, LikelyFault,
-};
 pub use sheet::SheetAnswer;
 pub use source::{Beginning, Consent, Permission, SourceRights, VersionDraft};
 pub use standing_job::{OutputsDraft, StandingJobBounds, StandingJobDraft};
+pub use submitter_core::cause::Cause;
+pub use submitter_core::page_error::{ErrorCode, PageError};
+pub use submitter_core::reports::{
+    Checked, DissentLine, FileFacts, FunctionReport, InputList, LikelyFault,
+};
 pub use table::{ColumnKind, ResultTable, RowsPage, RowsQuery, TableExport};
 pub use tool_command::{ShellError, ToolCommand, tool_name};
 pub use trial::{ErrorPlace, Findings, TryReport, function_file};

@@ -96,7 +96,7 @@ pub(crate) fn wide(text: &std::ffi::OsStr) -> io::Result<Vec<u16>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use shared::submitter::job_files::task_path;
+    use shared::job::task_path::task_path;
 
     #[test]
     fn tasks_see_a_file_of_windows_under_the_path_that_it_has_on_linux() {

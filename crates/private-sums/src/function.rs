@@ -6,9 +6,6 @@ use crate::form::Units;
 use crate::repairs::Repairs;
 use crate::table::{Cell, Table};
 use shared::job::{BASE_MEMORY_PAGES, Limits, MAX_FUEL};
-use shared::program::function::{FunctionNeeds, VALUES_ARG, has_values};
-use shared::program::manifest::Manifest;
-use shared::submitter::values::ValueFormat;
 use shared::sum::form::{Column, Function, Values};
 use shared::sum::{Figure, FileNote, FileProblem, Statistic};
 use shared::text::json::object_fields;
@@ -38,30 +35,6 @@ impl FunctionRun {
         output_bytes: 256 << 20,
         wall_ms: 300_000,
     };
-
-    /// The args with which the program `javascript` runs `script` on an `input` with these columns.
-    /// The stage `reduce` needs neither.
-    pub fn args(
-        manifest: &Manifest,
-        script: &str,
-        (columns, input): (&[Column], &[u8]),
-    ) -> Result<Vec<Vec<u8>>, FileProblem> {
-        let mut named = vec![("table".to_owned(), "true".to_owned())];
-        let args = manifest.args_from_named(&named);
-        let args = args.map_err(|error| FileProblem::Function(error.to_string()))?;
-        if !FunctionNeeds::of(manifest, &args, Some(script.as_bytes())).gets_values() {
-            return Ok(args);
-        }
-        named.push((VALUES_ARG.to_owned(), schema(columns, input).to_string()));
-        let args = manifest.args_from_named(&named);
-        args.map_err(|error| FileProblem::Function(error.to_string()))
-    }
-
-    /// What a function's reduce stage has returned, as text.
-    pub fn result_text(args: &[Vec<u8>], output: &[u8]) -> String {
-        let text = has_values(args).then(|| ValueFormat::Text.convert(output).ok());
-        String::from_utf8_lossy(text.flatten().as_deref().unwrap_or(output)).into_owned()
-    }
 
     /// An input with one row that the rules allow. An owner tries functions on it before the rules
     /// go on the ledger.
@@ -111,23 +84,23 @@ impl FunctionRun {
             repairs: Box::new(repairs),
         }
     }
-}
 
-/// The study's rules decide the types, so that they are the same for all contributors.
-fn schema(columns: &[Column], input: &[u8]) -> Schema {
-    let header = input
-        .split(|byte| *byte == b'\n')
-        .next()
-        .unwrap_or_default();
-    let header = String::from_utf8_lossy(header);
-    let table = tables::Table::with_separator(&header, b',');
-    let column_type = |at: usize| match columns.get(at).map(|column| &column.values) {
-        Some(Values::Numbers(_)) => Some(ColumnType::Number),
-        Some(Values::Choices(_)) | None => Some(ColumnType::Text),
-    };
-    Schema {
-        header: HeaderKey::of(&table),
-        types: (0..table.names.len()).map(column_type).collect(),
+    /// The study's rules decide the types, so that they are the same for all contributors.
+    pub fn schema(columns: &[Column], input: &[u8]) -> Schema {
+        let header = input
+            .split(|byte| *byte == b'\n')
+            .next()
+            .unwrap_or_default();
+        let header = String::from_utf8_lossy(header);
+        let table = tables::Table::with_separator(&header, b',');
+        let column_type = |at: usize| match columns.get(at).map(|column| &column.values) {
+            Some(Values::Numbers(_)) => Some(ColumnType::Number),
+            Some(Values::Choices(_)) | None => Some(ColumnType::Text),
+        };
+        Schema {
+            header: HeaderKey::of(&table),
+            types: (0..table.names.len()).map(column_type).collect(),
+        }
     }
 }
 

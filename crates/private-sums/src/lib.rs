@@ -27,4 +27,3 @@ pub use form::{RulesError, check_new_study, read_form};
 pub use function::FunctionRun;
 pub use plan::{Measurement, Plan, Step};
 pub use sum::{OutgoingReport, PrivateSum, TotalError, report_hash};
-pub use table::MAX_FILE_BYTES;

@@ -10,9 +10,8 @@ use crate::table::Table;
 use crate::vdaf::{Bound, Vdaf};
 use shared::ids::{Digest, StudyId};
 use shared::sum::form::{Asked, Bins, Column, Form, Function, Statistics};
-use shared::sum::{Epsilon, Figure, FileNote, FileProblem, Question, Statistic, Study};
+use shared::sum::{Epsilon, Figure, FileNote, FileProblem, Question, Statistic, Study, TableText};
 use shared::text::plain::plain_lines;
-use std::io::Read;
 
 #[derive(Debug, Clone)]
 pub struct Plan {
@@ -190,12 +189,12 @@ impl Plan {
     }
 
     /// Reads and checks a contributor's file.
-    pub fn read(&self, file: impl Read) -> Result<Step, FileProblem> {
+    pub fn read(&self, file: TableText) -> Result<Step, FileProblem> {
         self.read_with(file, None)
     }
 
     /// Like [`read`](Self::read), with the file's decimal mark if the user has named it.
-    pub fn read_with(&self, file: impl Read, mark: Option<char>) -> Result<Step, FileProblem> {
+    pub fn read_with(&self, file: TableText, mark: Option<char>) -> Result<Step, FileProblem> {
         let table = Table::read(file, self.columns(), &self.form, mark)?;
         self.step(table, Repairs::default())
     }
@@ -204,7 +203,7 @@ impl Plan {
     /// surplus rows are left out. It fails only if the file is no table with the needed columns.
     pub fn read_and_repair(
         &self,
-        file: impl Read,
+        file: TableText,
         mark: Option<char>,
     ) -> Result<Step, FileProblem> {
         let mut repairs = Repairs::allowed();

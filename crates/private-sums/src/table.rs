@@ -7,20 +7,12 @@ use crate::decimal;
 use crate::form::Units;
 use crate::normalize::{fold, half_width};
 use crate::repairs::Repairs;
-use shared::job::input::{InputCutter, Remark};
-use shared::program::function::TABLE_SPLIT;
 use shared::sum::form::{Column, Form, Values};
-use shared::sum::{FileNote, FileProblem};
+use shared::sum::{FileNote, FileProblem, TableText};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::Read;
 use tables::{Mark, Records, Summary};
 
-const MAX_FILE_MIB: u32 = 256;
-/// Most text of a file, bytes. It is held in memory.
-pub const MAX_FILE_BYTES: u32 = MAX_FILE_MIB << 20;
-/// `InputCutter` reads 256 KiB at a time, and then finds the end.
-const MAX_PIECES: u32 = MAX_FILE_MIB * 4 + 1;
 /// The header is looked for in so many rows: titles may stand above it.
 const HEADER_ROWS: usize = 20;
 /// Most characters of a file that a message quotes.
@@ -40,7 +32,7 @@ pub(crate) struct Table {
 impl Table {
     /// `columns` are one or more of the form's. `stated` is the decimal mark, if the user has named one.
     pub(crate) fn read(
-        file: impl Read,
+        file: TableText,
         columns: &[Column],
         form: &Form,
         stated: Option<char>,
@@ -50,13 +42,17 @@ impl Table {
 
     /// Like [`read`](Self::read). `repairs` decides whether a row that breaks the rules is an error.
     pub(crate) fn read_with(
-        file: impl Read,
+        file: TableText,
         columns: &[Column],
         form: &Form,
         stated: Option<char>,
         repairs: &mut Repairs,
     ) -> Result<Self, FileProblem> {
-        let (text, lines_above, has_row_names) = text_of(file)?;
+        let TableText {
+            text,
+            lines_above,
+            has_row_names,
+        } = file;
         let header = Header::find(&text, lines_above, columns)?;
         let body = || {
             let rows = rows(&text, header.separator, lines_above);
@@ -153,33 +149,6 @@ impl Table {
     pub(crate) fn rows(&self) -> impl ExactSizeIterator<Item = &[Cell]> {
         self.cells.chunks(self.width)
     }
-}
-
-/// The text as UTF-8, the number of lines that were left out above it, and whether its header got
-/// a cell for a first column of row names.
-fn text_of(file: impl Read) -> Result<(String, u64, bool), FileProblem> {
-    fn unreadable(error: impl std::fmt::Display) -> FileProblem {
-        FileProblem::Unreadable(error.to_string())
-    }
-    let mut cutter = InputCutter::whole(&TABLE_SPLIT).map_err(unreadable)?;
-    cutter.open("", file).map_err(unreadable)?;
-    let (mut bytes, mut pieces) = (Vec::new(), 0);
-    while cutter.read_on(|text| bytes = text).map_err(unreadable)? {
-        pieces += 1;
-        if pieces > MAX_PIECES {
-            return Err(FileProblem::TooLarge(MAX_FILE_MIB));
-        }
-    }
-    let lines_above = cutter
-        .take_places()
-        .first()
-        .map_or(0, |place| place.lines_above);
-    let text = String::from_utf8(bytes)
-        .unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into_owned());
-    let notes = cutter.notes().list();
-    let mut remarks = notes.iter().flat_map(|note| &note.remarks);
-    let has_row_names = remarks.any(|(remark, _)| *remark == Remark::RowNames);
-    Ok((text, lines_above, has_row_names))
 }
 
 fn marks_of_all_columns(rows: impl Iterator<Item = Row>, width: usize) -> tables::Marks {

@@ -130,7 +130,7 @@ impl World {
     }
 
     fn measure(&self, file: &str) -> Measurement {
-        match self.sum.plan.read(file.as_bytes()).unwrap() {
+        match self.sum.plan.read(file.into()).unwrap() {
             Step::Measured(measurement) => measurement,
             Step::Run(_) => panic!("a function"),
         }
@@ -312,7 +312,7 @@ fn a_function_gets_a_row_of_empty_cells_too() {
         ..form()
     };
     let plan = Plan::new(&study_of(&form), Asked::Function("squares".to_owned())).unwrap();
-    let Ok(Step::Run(run)) = plan.read(b"name,age\nAnn,\n".as_slice()) else {
+    let Ok(Step::Run(run)) = plan.read("name,age\nAnn,\n".into()) else {
         panic!("no run")
     };
     assert_eq!(run.input, b"\"age\",\"(row)\"\n\"\",\"(row)\"\n");
@@ -346,7 +346,7 @@ fn the_numbers_of_a_function_are_added_up_then_rounded_and_checked() {
     let mut world = World::new(&study_of(&form()), Asked::Function("squares".to_owned()));
     let plan = world.sum.plan.clone();
     let measure = |output: &str| {
-        let Ok(Step::Run(run)) = plan.read("name;ward;change;age\nAnn;A;-1,5;\n".as_bytes()) else {
+        let Ok(Step::Run(run)) = plan.read("name;ward;change;age\nAnn;A;-1,5;\n".into()) else {
             panic!("no run")
         };
         assert_eq!(

@@ -20,16 +20,11 @@ use shared::crypto::codec::Canonical as _;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::guest::files::TaskOutput;
 use shared::ids::{Digest, JobId};
-use shared::submitter::backing::Backing;
-use shared::submitter::equal_runs::Answer;
-use shared::submitter::folding::Piece;
-use shared::submitter::job_results::{Decisions, Incomplete, TaskFate, Votes, incomplete};
-use shared::submitter::output_tree::{StoredOutput, is_plain_text};
-use shared::submitter::precedence::Rank;
-use shared::submitter::raising::Overruns;
-use shared::submitter::reports::Checked;
-use shared::submitter::subset::{FailureCounts, MAX_SUBSETS, failed, merge_by_leaf};
-use shared::submitter::verified_job::{
+use shared::job::backing::Backing;
+use shared::job::precedence::Rank;
+use shared::job::results::{Decisions, Incomplete, TaskFate, Votes, incomplete};
+use shared::job::subset::{MAX_SUBSETS, failed, merge_by_leaf};
+use shared::job::verified_job::{
     Decision, VerifiedJob, VerifyError, check_received, must_fetch_output,
 };
 use shared::vote::cert::Cert;
@@ -37,6 +32,12 @@ use shared::vote::outcome::Outcome;
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::sync::Arc;
+use submitter_core::equal_runs::Answer;
+use submitter_core::failure_counts::FailureCounts;
+use submitter_core::folding::Piece;
+use submitter_core::output_tree::{StoredOutput, is_plain_text};
+use submitter_core::raising::Overruns;
+use submitter_core::reports::Checked;
 
 /// Parallel downloads of large outputs.
 const FETCHES_AT_ONCE: usize = 6;

@@ -10,8 +10,8 @@ use shared::api::programs::ProgramView;
 use shared::ids::Digest;
 use shared::job::Job;
 use shared::job::leaf::{Leaf, encode_list};
-use shared::submitter::verified_job::VerifiedJob;
-use shared::submitter::{correction, subset};
+use shared::job::verified_job::VerifiedJob;
+use shared::job::{correction, subset};
 
 /// Signs and submits a job that runs `tasks` of `original` with `program`. `view` describes the
 /// original. Fails with [`SubmitError::InputsGone`] if the coordinator no longer has their inputs.

@@ -8,8 +8,8 @@ use http::StatusCode;
 use shared::api::problem::{Problem, ProblemCode};
 use shared::guest::files::FilesError;
 use shared::ids::{ChainId, Digest};
-use shared::submitter::page_error::{ErrorCode, PageError};
 use std::path::PathBuf;
+use submitter_core::page_error::{ErrorCode, PageError};
 
 /// What every release says about a path that it does not know.
 pub(crate) const NO_ROUTE: &str = "no such route";

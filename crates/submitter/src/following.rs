@@ -25,8 +25,9 @@ use crate::collection::{CollectError, Collection, Host};
 use crate::transport::Transport;
 use shared::api::jobs::{JobReason, JobState, JobView};
 use shared::ids::JobId;
-use shared::submitter::time_taken::{TimeTaken, TimedRun, alone_ms, took_ms};
+use shared::job::duration::took_ms;
 use std::time::Duration;
+use submitter_core::time_taken::{TimeTaken, TimedRun, alone_ms};
 
 /// Time between two questions about a job.
 const EVERY: Duration = Duration::from_secs(2);

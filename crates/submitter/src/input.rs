@@ -20,9 +20,9 @@ pub use survey::{first_lines, survey_source, survey_split};
 
 use shared::guest::files::TaskLabel;
 use shared::ids::Digest;
-use shared::job::input::{ChunkPlace, InputProblem};
 use shared::job::leaf::Leaf;
 use std::io::{self, Read};
+use submitter_core::input::{ChunkPlace, InputProblem};
 
 /// A file on a disk, a pipe, or a file that a browser's user has chosen.
 pub trait InputFile {

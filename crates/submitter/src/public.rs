@@ -21,7 +21,7 @@ use shared::guest::files::{COMMON_PATH, FileList, MAX_LIST_BYTES};
 use shared::ids::{ChainId, JobId, NodeKey, SubmitterKey};
 use shared::job::leaf::{Leaf, decode_chunk_list};
 use shared::job::{Input, SignedJob, read_job};
-use shared::submitter::reports::{FileFacts, InputList};
+use submitter_core::reports::{FileFacts, InputList};
 
 /// Maximum number of files that an [`InputList`] names.
 const LISTED_FILES: usize = 20;

@@ -11,8 +11,8 @@ use shared::ids::Digest;
 use shared::program::Prog;
 use shared::program::local::{LocalProgram, LocalProgramError};
 use shared::program::notes::{Notes, NotesError, NotesStatement};
-use shared::submitter::page_error::{ErrorCode, PageError};
 use std::borrow::Cow;
+use submitter_core::page_error::{ErrorCode, PageError};
 
 /// Section 0 with a length of 6 bytes, which are its name.
 const EMPTY_CUSTOM_SECTION: &[u8] = b"\0\x06\x05files";

@@ -52,12 +52,12 @@ use shared::api::jobs::JobView;
 use shared::api::public::JobProgress;
 use shared::api::verdict::{Evidence, Verdict};
 use shared::guest::exit_codes::SuccessCodes;
+use shared::job::verified_job::VerifiedJob;
 use shared::ledger::bundle::VOID_CERT_RULE;
-use shared::submitter::sample::Budget;
-use shared::submitter::verified_job::VerifiedJob;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
+use submitter_core::sample::Budget;
 
 /// Time between two steps while the reader waits for something else than new results.
 const PAUSE: Duration = Duration::from_millis(500);

@@ -9,9 +9,9 @@ mod tests;
 
 use bytes::Bytes;
 use shared::guest::files::TaskLabel;
-use shared::job::input::{InputCutter, InputProblem};
 use shared::job::split::{Counts, MAX_CHUNK_LIMIT, SplitSpec};
-use shared::job::sweep::TextParameters;
+use submitter_core::input::{InputCutter, InputProblem};
+use submitter_core::sweep::TextParameters;
 
 /// Name of the recovered table of parameters.
 pub const TABLE_FILE: &str = "parameters.csv";

@@ -5,14 +5,14 @@ use crate::collection::{Collection, Host};
 use crate::error::ClientError;
 use shared::guest::files::TaskOutput;
 use shared::ids::Digest;
-use shared::job::sweep::{SweepTable, TableFormat, TextParameters, write_value_rows};
+use shared::job::results::{Incomplete, incomplete};
 use shared::program::function::has_values;
 use shared::program::manifest::Reduce;
-use shared::submitter::folding::joining::Joining;
-use shared::submitter::folding::{Folding, Piece};
-use shared::submitter::job_results::{Incomplete, incomplete};
-use shared::submitter::output_tree::StoredOutput;
-use shared::submitter::page_error::{ErrorCode, PageError};
+use submitter_core::folding::joining::Joining;
+use submitter_core::folding::{Folding, Piece};
+use submitter_core::output_tree::StoredOutput;
+use submitter_core::page_error::{ErrorCode, PageError};
+use submitter_core::sweep::{SweepTable, TableFormat, TextParameters, write_value_rows};
 
 #[derive(Debug, thiserror::Error)]
 pub enum ReduceError {

@@ -6,9 +6,9 @@ use crate::upload::{SubmitError, sign_job, submit};
 use shared::api::jobs::{JobView, Priority, SubmitJob};
 use shared::ids::{JobNonce, UnixMs};
 use shared::job::leaf::encode_list;
+use shared::job::subset;
+use shared::job::verified_job::VerifiedJob;
 use shared::job::{Job, Limits, Policy, latest_deadline};
-use shared::submitter::subset;
-use shared::submitter::verified_job::VerifiedJob;
 use std::num::NonZeroU32;
 use std::sync::Arc;
 

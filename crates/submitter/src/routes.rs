@@ -32,7 +32,7 @@ use shared::api::tokens::{CreateToken, RevokeToken, TokenCreated, TokenRevocatio
 use shared::ids::{Digest, InvitationId, JobId, NodeKey, SubmitterKey};
 use shared::job::leaf::Leaf;
 use shared::job::split::MAX_CHUNK_LIMIT;
-use shared::submitter::verified_job::VerifiedJob;
+use shared::job::verified_job::VerifiedJob;
 use std::fmt::Write as _;
 use std::ops::Range;
 use std::time::Duration;

@@ -1,9 +1,9 @@
 //! A result as a workbook (`.xlsx`). Its cells are numbers, dates, booleans or texts, never formulas.
 
 use rust_xlsxwriter::{ExcelDateTime, Format, Workbook, Worksheet, XlsxError};
-use shared::job::input::is_gap;
-use shared::submitter::rows::{Layout, Rows};
 use shared::text::cell::{Cell, SheetValue};
+use submitter_core::input::is_gap;
+use submitter_core::rows::{Layout, Rows};
 
 /// Most cells that are kept in memory, where each takes about 150 bytes. Native programs write a
 /// larger sheet through a temporary file. Browsers have none, and refuse it.

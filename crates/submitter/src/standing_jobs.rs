@@ -30,8 +30,8 @@ use shared::job::{Cancel, Job, ReuseMode, SignedJob};
 use shared::source::next_version::{Changes, next_version};
 use shared::source::{MAX_TITLE_BYTES, Source};
 use shared::standing_job::{PublishedAs, SignedStandingJob, StandingJob};
-use shared::submitter::job_request::{JobRequest, Tasks};
 use std::collections::BTreeSet;
+use submitter_core::job_request::{JobRequest, Tasks};
 
 /// Limits of a standing job that its submitter signs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -2,6 +2,7 @@
 //! verified here. Callers check that a question or a total is on the ledger that they have pinned.
 
 mod contributor;
+pub mod function;
 
 pub use contributor::AsContributor;
 

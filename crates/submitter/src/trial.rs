@@ -17,8 +17,8 @@ pub use sizing::{Sizing, can_measure};
 
 use shared::guest::argv::Stage;
 use shared::guest::files::TaskOutput;
-use shared::submitter::reports::FunctionReport;
 use shared::vote::outcome::{Outcome, Status};
+use submitter_core::reports::FunctionReport;
 
 /// Runs the program of one job, with its arguments, seed and files.
 pub trait Sandbox {

@@ -13,13 +13,13 @@ use shared::crypto::codec::{Canonical as _, DecodeError};
 use shared::guest::files::{FileList, FilesError};
 use shared::ids::{Digest, JobId, JobNonce, SubmitterKey, UnixMs};
 use shared::job::leaf::{Leaf, decode_chunk_list, encode_list};
+use shared::job::verified_job::VerifyError;
 use shared::job::{Job, SignedError, SignedJob};
-use shared::submitter::page_error::{ErrorCode, PageError};
-use shared::submitter::upload_list::Missing;
-use shared::submitter::verified_job::VerifyError;
 use std::collections::BTreeSet;
 use std::future::ready;
 use std::num::NonZeroU32;
+use submitter_core::page_error::{ErrorCode, PageError};
+use submitter_core::upload_list::Missing;
 
 /// Parallel uploads.
 pub(crate) const UPLOADS_AT_ONCE: usize = 6;

@@ -18,8 +18,8 @@ use crate::verbosity_args::VerbosityArgs;
 use anyhow::Result;
 use clap::Args;
 use shared::ids::JobSeed;
-use shared::submitter::job_request;
 use std::path::PathBuf;
+use submitter_core::job_request;
 
 pub(crate) const EXAMPLES: &str = "Examples:\n  \
     manyhands call wordcount < book.txt > counts.tsv\n  \

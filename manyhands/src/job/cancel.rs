@@ -10,10 +10,10 @@ use shared::api::jobs::{CancelJob, JobState, JobView};
 use shared::api::problem::ProblemCode;
 use shared::ids::JobId;
 use shared::job::{Cancel, SignedJob};
-use shared::submitter::raising::is_automatic;
 use shared::text::plural::counted_as;
 use submitter::connection::ApiClient;
 use submitter::error::ClientError;
+use submitter_core::raising::is_automatic;
 
 impl JobArgs {
     pub(super) async fn cancel(&self, console: &Console) -> Result<()> {

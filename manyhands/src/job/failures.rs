@@ -13,11 +13,11 @@ use shared::api::public::FailureGroup;
 use shared::guest::files::{JobFiles, TaskLabel};
 use shared::ids::JobId;
 use shared::job::Input;
-use shared::submitter::output_tree::label_text;
 use std::sync::Arc;
 use submitter::connection::ApiClient;
 use submitter::input_files::InputFiles;
 use submitter::submission::{PreparedJob, SubmissionInput};
+use submitter_core::output_tree::label_text;
 
 /// Groups in a message of another command.
 const MESSAGE_GROUPS: usize = 3;

@@ -14,8 +14,8 @@ use shared::program::ad_hoc_name;
 use shared::program::local::LocalProgram;
 use shared::program::manifest::Manifest;
 use shared::program::python::trusted_pythons;
-use shared::submitter::job_files::check_support;
 use submitter::publication::publish;
+use submitter_core::job_files::check_support;
 use terminal::event::Code;
 use tokio::task::spawn_blocking;
 

@@ -12,10 +12,11 @@ use clap::Args;
 use shared::api::jobs::{EarlierResult, MAX_EARLIER_RESULTS};
 use shared::api::programs::ProgramView;
 use shared::ids::JobId;
-use shared::program::function::{FunctionNeeds, runs_functions};
+use shared::program::function::runs_functions;
 use shared::program::manifest::Manifest;
-use shared::submitter::rows::reads_table;
 use std::path::PathBuf;
+use submitter_core::function::FunctionNeeds;
+use submitter_core::rows::reads_table;
 use tempfile::TempDir;
 
 #[derive(Debug, Default, Args)]

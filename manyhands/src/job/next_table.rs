@@ -4,12 +4,12 @@ use crate::console::Console;
 use crate::failure::usage;
 use crate::print::plain;
 use anyhow::Result;
-use shared::job::input::{InputNotes, Remark};
-use shared::submitter::rows::{BEGINNING_BYTES, Layout, Rows};
 use shared::text::plural::counted;
 use std::fs::{self, File};
 use std::io::{BufWriter, Read as _, Write as _};
 use std::path::Path;
+use submitter_core::input::{InputNotes, Remark};
+use submitter_core::rows::{BEGINNING_BYTES, Layout, Rows};
 
 /// Characters of the column names in a message.
 const SHOWN_CHARS: usize = 200;

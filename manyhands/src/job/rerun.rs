@@ -19,12 +19,12 @@ use serde_json::{Value, json};
 use shared::api::jobs::JobView;
 use shared::ids::{Digest, JobId};
 use shared::job::Job;
-use shared::submitter::correction;
-use shared::submitter::job_request::{self, TasksArg};
+use shared::job::correction;
 use shared::text::plural::counted;
 use submitter::following::FollowedJobs;
 use submitter::reader::Wait;
 use submitter::rerun::{RerunOptions, default_deadline, rerun};
+use submitter_core::job_request::{self, TasksArg};
 
 #[derive(Debug, Default, Args)]
 #[command(next_help_heading = "Rerun")]

@@ -29,13 +29,11 @@ use shared::api::status::ServerLimits;
 use shared::api::verdict::Level;
 use shared::ids::JobId;
 use shared::job::SignedJob;
+use shared::job::results::Incomplete;
+use shared::job::verified_job::VerifiedJob;
 use shared::program::function::has_values;
 use shared::program::function::runs_functions;
 use shared::program::manifest::{Manifest, Reduce};
-use shared::submitter::folding::joining::Joining;
-use shared::submitter::job_results::Incomplete;
-use shared::submitter::time_taken::TimeTaken;
-use shared::submitter::verified_job::VerifiedJob;
 use shared::text::plural::{counted, counted_as};
 use std::path::Path;
 use std::sync::Arc;
@@ -45,6 +43,8 @@ use submitter::guest_reducer::{SpooledCollection, SpooledReduction};
 use submitter::output_file::{Output, Written};
 use submitter::program_of::JobProgram;
 use submitter::reader::{Machine as _, Stage, Wait};
+use submitter_core::folding::joining::Joining;
+use submitter_core::time_taken::TimeTaken;
 use terminal::event::Code;
 
 /// Reads a job, and delivers its result as the user's options say.

@@ -18,13 +18,13 @@ use serde_json::{Value, json};
 use shared::api::jobs::EarlierResult;
 use shared::api::problem::ProblemCode;
 use shared::ids::JobId;
-use shared::submitter::raising::LimitKind;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 use submitter::error::ClientError;
 use submitter::exported::Exported;
 use submitter::reader::Wait;
+use submitter_core::raising::LimitKind;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands job results JOB --wait --output counts.tsv\n  \

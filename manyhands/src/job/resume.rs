@@ -8,13 +8,13 @@ use platform::private_file;
 use shared::api::jobs::{JobState, JobView};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{DAY_MS, Digest, JobNonce, UnixMs};
-use shared::job::sweep::TextParameters;
+use shared::job::whole_lines;
 use shared::job::{Job, ReuseMode};
-use shared::submitter::folding::joining;
-use shared::submitter::job_request::LimitArg;
 use std::path::PathBuf;
 use std::time::Duration;
 use submitter::submission::{PreparedJob, SubmissionInput};
+use submitter_core::job_request::LimitArg;
+use submitter_core::sweep::TextParameters;
 
 /// Nonces are kept for twice the default deadline of a job.
 const KEPT: Duration = Duration::from_hours(60 * 24);
@@ -88,7 +88,7 @@ fn nonce_fits_input(prepared: &PreparedJob) -> bool {
     }
     input
         .split()
-        .is_none_or(|split| joining::nonce(job.nonce, &split) == job.nonce)
+        .is_none_or(|split| whole_lines::nonce(job.nonce, &split) == job.nonce)
 }
 
 /// Jobs share a file if they differ only in their nonce, or in the default deadline of a project.

@@ -45,12 +45,9 @@ use shared::ids::{DAY_MS, Digest, JobId, JobSeed, UnixMs};
 use shared::job::{
     BASE_MEMORY_PAGES, Job, Limits, MAX_LASTS_MS, MIN_TRUST, Policy, latest_deadline,
 };
-use shared::program::function::{FunctionInput, FunctionNeeds};
 use shared::program::local::LocalProgram;
 use shared::program::manifest::Manifest;
 use shared::program::notes::Notes;
-use shared::submitter::job_files::{check_server, check_support};
-use shared::submitter::job_request::{self, JobRequest, LimitArg};
 use shared::text::plural::counted;
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
@@ -60,6 +57,9 @@ use submitter::publication::{annotate, publish, publish_for_files};
 use submitter::reader::Wait;
 use submitter::sources::VerifiedSource;
 use submitter::submission::{PreparedJob, Progress, Submission, SubmissionInput};
+use submitter_core::function::{FunctionInput, FunctionNeeds};
+use submitter_core::job_files::{check_server, check_support};
+use submitter_core::job_request::{self, JobRequest, LimitArg};
 
 pub(super) const EXAMPLES: &str = "Examples:
   \

@@ -7,14 +7,15 @@ use indicatif::HumanDuration;
 use shared::api::programs::ProgramView;
 use shared::job::split::SplitSpec;
 use shared::job::{Limits, Policy};
-use shared::submitter::sizing::TaskSize;
-use shared::submitter::time_estimate::{
-    Cut, VolunteerCapacity, is_faster, job_seconds, local_seconds, volunteer_ms,
-};
 use shared::text::plural::counted;
 use shared::vote::trust_odds::usual_runs;
 use std::time::Duration;
 use submitter::submission::{PreparedJob, SubmissionInput};
+use submitter_core::sizing::TaskSize;
+use submitter_core::time_estimate::{
+    Cut, VolunteerCapacity, fuel_range, is_faster, job_seconds, local_seconds, ms_for_fuel,
+    volunteer_ms,
+};
 
 /// Printed when a job's time cannot be estimated.
 pub(super) const NO_TIME: &str = "Time: not enough data yet.";
@@ -60,8 +61,8 @@ fn task_ms(
     }
     let speed = program.speed?;
     let (cut, _) = cut(session, prepared);
-    let fuel = speed.fuel(cut.parts(prepared.task_count()));
-    Some(fuel.map(|fuel| speed.ms(fuel)))
+    let fuel = fuel_range(&speed, cut.parts(prepared.task_count()));
+    Some(fuel.map(|fuel| ms_for_fuel(&speed, fuel)))
 }
 
 /// States how long the job takes with the connected volunteers, and with `program run`.

@@ -18,12 +18,9 @@ use shared::api::programs::ProgramView;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::Digest;
 use shared::job::split::Counts;
-use shared::program::function::FunctionInput;
 use shared::program::local::LocalProgram;
 use shared::program::manifest::{Manifest, Reduce};
 use shared::program::notes::Notes;
-use shared::submitter::raising::LimitKind;
-use shared::submitter::sizing::{Choice, PoolCalls, RangeList, TaskFuel, TaskSize};
 use shared::vote::outcome::Status;
 use std::num::NonZeroU64;
 use std::sync::Arc;
@@ -31,6 +28,9 @@ use submitter::input_files::InputFiles;
 use submitter::local_trial::{LocalTrial, blocking};
 use submitter::submission::{PreparedJob, Submission, SubmissionInput};
 use submitter::trial::can_measure;
+use submitter_core::function::FunctionInput;
+use submitter_core::raising::LimitKind;
+use submitter_core::sizing::{Choice, PoolCalls, RangeList, TaskFuel, TaskSize};
 use terminal::event::Code;
 
 #[derive(Debug, Default, Args)]

@@ -21,8 +21,6 @@ use shared::api::jobs::AttemptReason;
 use shared::api::problem::ProblemCode;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{JobId, StandingJobId};
-use shared::submitter::job_request;
-use shared::submitter::stall::LONG_STALL_MS;
 use shared::text::plural::counted_as;
 use shared::vote::cert::Cert;
 use shared::vote::outcome::Status;
@@ -30,6 +28,8 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 use submitter::connection::HttpTransport;
 use submitter::events::JobEvents;
+use submitter_core::job_request;
+use submitter_core::stall::LONG_STALL_MS;
 
 /// Retry an unreachable coordinator this long. Long enough to restart it.
 const RETRY_TIME: Duration = Duration::from_mins(10);

@@ -10,8 +10,8 @@ use clap::{ArgGroup, Args};
 use shared::api::keys::ApprovedKey;
 use shared::api::quotas::{KeyUsage, Limit, SetQuota};
 use shared::ids::{SubmitterKey, UnixMs};
-use shared::submitter::job_request;
 use shared::text::fuel_words::instructions;
+use submitter_core::job_request;
 
 const HEAD: [&str; 3] = ["STORED", "WAITING TASKS", "FUEL TODAY"];
 

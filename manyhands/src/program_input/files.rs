@@ -12,19 +12,21 @@ use platform::files::STANDARD_OUTPUT;
 use platform::paths::without_drive;
 use shared::guest::files::JobFiles;
 use shared::job::ArgvMode;
-use shared::job::input::{LegacyEncoding, has_workbook_name};
 use shared::job::split::SplitSpec;
-use shared::job::sweep::{Axis, Sweep, SweepError};
-use shared::program::function::{FunctionNeeds, runs_functions};
+use shared::job::task_path::task_path;
+use shared::program::function::runs_functions;
 use shared::program::manifest::Manifest;
 use shared::program::wheel::native_package;
-use shared::submitter::job_files::task_path;
-use shared::submitter::placeholders::foreign_placeholder;
+use shared::source::split::has_workbook_name;
 use std::fs::File;
 use std::io::Cursor;
 use std::path::{Component, Path, PathBuf};
 use submitter::input::{Labels, default_split};
 use submitter::input_files::{InputEncoding, InputFiles, LocalFiles, WorkbookFile};
+use submitter_core::function::FunctionNeeds;
+use submitter_core::input::LegacyEncoding;
+use submitter_core::placeholders::foreign_placeholder;
+use submitter_core::sweep::{Axis, Sweep, SweepError};
 use terminal::progress::byte_bar;
 
 /// Above this many bytes, the user hears that each point of a sweep has a copy of the input.

@@ -5,13 +5,13 @@ use crate::console::Console;
 use crate::coordinator_args::Session;
 use crate::failure::usage;
 use anyhow::{Context as _, Result};
-use shared::job::input::{InputSurvey, ValueInput};
 use shared::job::split::SplitSpec;
-use shared::program::function::FunctionNeeds;
 use std::sync::Arc;
 use submitter::input::survey_source;
 use submitter::input_files::InputFiles;
 use submitter::submission::SubmissionInput;
+use submitter_core::function::FunctionNeeds;
+use submitter_core::input::{InputSurvey, ValueInput};
 use terminal::progress::byte_bar;
 
 const READING: &str = "reading";

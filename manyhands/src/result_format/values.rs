@@ -2,10 +2,10 @@
 
 use super::{ResultFormat, ending};
 use crate::console::Console;
-use shared::submitter::values::ValueFormat;
 use shared::text::plain::plain_lines;
 use std::io::{self, BufReader, BufWriter, IsTerminal as _, Seek as _, Write};
 use submitter::output_file::Output;
+use submitter_core::values::ValueFormat;
 
 pub(super) enum ValuesAs {
     Exact,

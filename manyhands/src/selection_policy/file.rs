@@ -7,11 +7,11 @@ use crate::module_file::read_module;
 use crate::own_function::read_text;
 use anyhow::{Context as _, Result};
 use shared::api::programs::ProgramView;
-use shared::job::input::InputNotes;
 use shared::program::local::LocalProgram;
 use shared::selection::PolicyManifest;
 use std::path::{Path, PathBuf};
 use submitter::connection::ApiClient;
+use submitter_core::input::InputNotes;
 
 #[derive(Debug)]
 pub(crate) struct PolicyFile {

@@ -36,13 +36,13 @@ use shared::ids::from_hex;
 use shared::job::split::MAX_CHUNK_LIMIT;
 use shared::job::{MAX_MEMORY_PAGES, MAX_WALL_MS};
 use shared::ledger::log::restore_notice::MAX_REASON_BYTES;
-use shared::submitter::job_request;
 use shared::text::plain::is_plain;
 use shared::text::plural::counted_as;
 use std::io::{IsTerminal as _, stderr};
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
+use submitter_core::job_request;
 use tokio::sync::oneshot;
 use url::Url;
 

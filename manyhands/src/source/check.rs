@@ -12,7 +12,6 @@ use crate::screening_args::ScreeningArgs;
 use anyhow::Result;
 use clap::Args;
 use serde_json::json;
-use shared::job::input::Packing;
 use shared::job::split::SplitSpec;
 use shared::source::assembly::Assembly;
 use shared::source::difference::Difference;
@@ -26,6 +25,7 @@ use submitter::input_files::{InputEncoding, InputFiles};
 use submitter::reader::Accept;
 use submitter::source_data::{CutFile, JoinedFile, repair};
 use submitter::submission::Progress;
+use submitter_core::input::Packing;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands source check logs --input my-copy.log\n  \

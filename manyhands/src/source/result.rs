@@ -20,8 +20,6 @@ use shared::api::verdict::Verdict;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::program::function::has_values;
 use shared::program::notes::Notes;
-use shared::submitter::rows::Layout;
-use shared::submitter::sample::Recompute;
 use shared::text::plural::counted;
 use std::path::PathBuf;
 use submitter::output_file::Output;
@@ -30,6 +28,8 @@ use submitter::reader::Accept;
 use submitter::source_data::fetch_outputs;
 use submitter::sources::VerifiedSource;
 use submitter::spool::Spool;
+use submitter_core::rows::Layout;
+use submitter_core::sample::Recompute;
 use terminal::progress::byte_bar;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \

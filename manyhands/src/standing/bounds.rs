@@ -9,9 +9,9 @@ use shared::ids::{DAY_MS, UnixMs};
 use shared::job::MAX_TASKS;
 use shared::source::Source;
 use shared::standing_job::{MAX_LASTS_MS, MAX_RUNS, StandingJob};
-use shared::submitter::job_request::duration_ms;
 use std::str::FromStr;
 use submitter::standing_jobs::Bounds;
+use submitter_core::job_request::duration_ms;
 use time::{Date, Month};
 
 const DEFAULT_UNTIL: Until = Until::After(30 * DAY_MS);

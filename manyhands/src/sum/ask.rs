@@ -14,11 +14,11 @@ use clap::Args;
 use private_sums::Plan;
 use serde_json::json;
 use shared::api::sums::QuestionState;
-use shared::submitter::job_request::duration_ms;
 use shared::sum::MAX_OPEN_MS;
 use shared::sum::form::{Asked, Bins, Histogram, Statistics};
 use submitter::error::ClientError;
 use submitter::sums::VerifiedStudy;
+use submitter_core::job_request::duration_ms;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands sum ask wards --mean stay --by ward --purpose 'Planning beds for 2027'\n  \

@@ -21,7 +21,7 @@ use private_sums::{Measurement, Plan, PrivateSum, Step};
 use serde_json::{Value, json};
 use shared::api::sums::{QuestionState, QuestionView, ReportState};
 use shared::ids::QuestionId;
-use shared::job::input::HiddenCells;
+use shared::sum::TableText;
 use shared::sum::form::Bins;
 use shared::sum::{FileNote, FileProblem};
 use standing::StandingRule;
@@ -32,6 +32,8 @@ use submitter::client::Client;
 use submitter::connection::HttpTransport;
 use submitter::input_files::{Destination, Screening, WorkbookFile};
 use submitter::sums::{AsContributor, VerifiedStudy};
+use submitter_core::input::HiddenCells;
+use submitter_core::table_text;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands sum contribute wards --input patients.csv\n  \
@@ -278,9 +280,9 @@ impl Contribution<'_> {
     fn read(
         &self,
         plan: &Plan,
-        read: impl FnOnce(Box<dyn Read>) -> Result<Step, FileProblem>,
+        read: impl FnOnce(TableText) -> Result<Step, FileProblem>,
     ) -> Result<Result<Measurement, FileProblem>> {
-        Ok(match read(self.open()?) {
+        Ok(match table_text::read(self.open()?).and_then(read) {
             Ok(Step::Measured(measurement)) => Ok(measurement),
             Ok(Step::Run(mut run)) => {
                 let input = std::mem::take(&mut run.input);

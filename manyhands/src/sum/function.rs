@@ -22,7 +22,7 @@ fn job(engine: &EngineArgs, script: &str, table: (&[Column], &[u8])) -> Result<L
         engine,
         compiled,
         &program.manifest,
-        FunctionRun::args(&program.manifest, script, table)?,
+        submitter::sums::function::args(&program.manifest, script, table)?,
     );
     job.common = Some(Arc::from(script.as_bytes()));
     job.limits = FunctionRun::LIMITS;
@@ -69,9 +69,8 @@ pub(super) fn reduce(engine: &EngineArgs, script: &str, total: &[u8]) -> Result<
         job.limits.fuel,
     ));
     match run {
-        Ok(run) if run.is_success => {
-            Ok((run.output != total).then(|| FunctionRun::result_text(&job.args, &run.output)))
-        }
+        Ok(run) if run.is_success => Ok((run.output != total)
+            .then(|| submitter::sums::function::result_text(&job.args, &run.output))),
         Ok(run) if run.has_failed() => Err(problem(&run.into()).into()),
         _ => Err(FileProblem::Function("reduce takes too long".to_owned()).into()),
     }

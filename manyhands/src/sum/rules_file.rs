@@ -5,10 +5,10 @@ use crate::own_function::read_text;
 use anyhow::Result;
 use serde::Deserialize;
 use shared::ids::SubmitterKey;
-use shared::submitter::job_request::duration_ms;
 use shared::sum::form::{Column, Form, Function, Options, Range, Values};
 use shared::sum::{Epsilon, Rules};
 use std::path::{Path, PathBuf};
+use submitter_core::job_request::duration_ms;
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]

@@ -20,7 +20,7 @@ use private_sums::read_form;
 use serde_json::json;
 use shared::api::sums::{QuestionState, QuestionView};
 use shared::ids::QuestionId;
-use shared::sum::{Figure, Invitation, OpenQuestion, Signed, Study};
+use shared::sum::{Invitation, OpenQuestion, Signed, Study};
 use std::path::PathBuf;
 use std::time::Duration;
 use submitter::output_file::Output;
@@ -87,7 +87,9 @@ impl TotalOutput {
         let output = Output::of(self.output.as_deref(), true);
         if self.output.is_some() {
             warn_of_spreadsheet_name(&output, console);
-            let written = write_table(&output, |format| Figure::table(&figures, format));
+            let written = write_table(&output, |format| {
+                submitter_core::figures::table(&figures, format)
+            });
             written.map_err(|error| {
                 write_error("the total", &output, &error, "try another --output")
             })?;

@@ -1,6 +1,6 @@
 //! What a submitter key uses, and how much it may: `keys/{key}/usage` and `admin/keys/{key}/quota`.
 
-use crate::submitter::job_request::whole_number;
+use crate::text::number::whole_number;
 use serde::{Deserialize, Serialize};
 
 /// What a key uses now.

@@ -16,7 +16,7 @@ mod tests;
 
 pub use counts::Counts;
 pub use halves::halves;
-pub(crate) use halves::unit_bounds;
+pub use halves::unit_bounds;
 pub use spec::{MAX_SEPARATOR_BYTES, ParseSplitError, SplitSpec};
 
 use crate::job::MAX_TASKS;
@@ -41,9 +41,9 @@ pub struct Position {
 }
 
 impl Position {
-    pub(crate) const START: Self = Self { line: 1, offset: 0 };
+    pub const START: Self = Self { line: 1, offset: 0 };
 
-    pub(crate) fn advance(&mut self, bytes: &[u8]) {
+    pub fn advance(&mut self, bytes: &[u8]) {
         let line_feeds = bytes.split(|byte| *byte == b'\n').count() - 1;
         self.line = self.line.saturating_add(line_feeds as u64);
         self.offset = self.offset.saturating_add(bytes.len() as u64);
@@ -192,7 +192,7 @@ impl Sink<'_> {
 }
 
 /// Length of the header with which each chunk of a `csv` split begins.
-pub(crate) fn csv_header_len(chunk: &[u8]) -> usize {
+pub fn csv_header_len(chunk: &[u8]) -> usize {
     RecordEnd::of(chunk, csv::SEPARATORS)
         .len
         .unwrap_or(chunk.len())
@@ -279,12 +279,12 @@ impl Splitter {
     }
 
     /// Whether the current file has had any bytes.
-    pub(crate) const fn has_bytes(&self) -> bool {
+    pub const fn has_bytes(&self) -> bool {
         self.open
     }
 
     /// Unusual things in the FASTA files since the last call.
-    pub(crate) fn take_fasta_facts(&mut self) -> FastaFacts {
+    pub fn take_fasta_facts(&mut self) -> FastaFacts {
         match &mut self.kind {
             Kind::Fasta(fasta) => std::mem::take(&mut fasta.facts),
             Kind::Fixed(_) | Kind::Units(_) | Kind::WholeFile(_) => FastaFacts::default(),

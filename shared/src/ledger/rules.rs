@@ -22,7 +22,7 @@ use crate::crypto::Signatures;
 use crate::crypto::merkle::{TreeHasher, leaf_hash};
 use crate::ids::{Digest, LeaderKey, NodeKey, UnixMs};
 use crate::job::SignedError;
-use crate::submitter::subset::SubsetError;
+use crate::job::subset::SubsetError;
 use crate::vote::counted::BrokenRule;
 pub use sum::{QuestionFact, StudyFact, SumFacts};
 

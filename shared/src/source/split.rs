@@ -1,7 +1,6 @@
 //! How versions are cut into chunks unless their owner says otherwise. An edit of the data should
 //! change few chunks, as only these are uploaded and fetched again.
 
-use crate::job::input::has_workbook_name;
 use crate::job::split::SplitSpec;
 
 /// Split of a source's first version.
@@ -30,6 +29,12 @@ pub fn next_split(named: Option<SplitSpec>, last: Option<&str>) -> SplitSpec {
     let last = || last.and_then(|last| last.parse::<SplitSpec>().ok());
     let named = named.map(SplitSpec::with_steady_cuts);
     named.or_else(last).unwrap_or(DEFAULT_SPLIT)
+}
+
+/// Whether a file is named like a workbook.
+pub fn has_workbook_name(name: &str) -> bool {
+    let ending = name.rsplit_once('.').map_or("", |(_, ending)| ending);
+    ending.eq_ignore_ascii_case("xlsx") || ending.eq_ignore_ascii_case("xlsm")
 }
 
 /// Whether a file is named like a table, also a compressed one.

@@ -1,7 +1,5 @@
 //! What people see of a private sum: its numbers, and what is wrong with a contributor's file.
 
-use crate::job::sweep::TableFormat;
-use crate::text::cell::Cell;
 use serde::{Deserialize, Serialize};
 
 /// A report with more numbers is shown without those that are 0.
@@ -61,31 +59,6 @@ impl Figure {
     pub fn worth_showing(report: &[Self]) -> impl Iterator<Item = &Self> {
         let is_short = report.len() <= MAX_WITH_ZEROS;
         (report.iter()).filter(move |figure| is_short || figure.number() != 0.0)
-    }
-
-    /// Figures as a file for spreadsheets.
-    pub fn table(figures: &[Self], format: TableFormat) -> String {
-        let head = [
-            "group",
-            "statistic",
-            "column",
-            "bin",
-            "value",
-            "noise",
-            "max_shift",
-        ];
-        let line = |figure: &Self| {
-            format.row([
-                Cell::string(figure.group.as_deref().unwrap_or_default()),
-                Cell::string(figure.statistic.name()),
-                Cell::string(&figure.column),
-                Cell::string(figure.bin.as_deref().unwrap_or_default()),
-                Cell::plain(&figure.value),
-                Cell::plain(rounded(figure.noise)),
-                Cell::plain(figure.max_shift.map(rounded).unwrap_or_default()),
-            ])
-        };
-        format.line(head.iter()) + &figures.iter().map(line).collect::<String>()
     }
 }
 
@@ -200,27 +173,4 @@ pub enum FileNote {
         column: String,
         cell: String,
     },
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn names_stay_text_in_a_spreadsheet_and_numbers_stay_numbers() {
-        let figure = Figure {
-            group: Some("=1+1".to_owned()),
-            statistic: Statistic::Sum,
-            column: "pay, net".to_owned(),
-            bin: None,
-            value: "-2.50".to_owned(),
-            noise: 0.012_345,
-            max_shift: Some(12_000.0),
-        };
-        let table = Figure::table(&[figure], TableFormat::Csv);
-        assert_eq!(
-            table.lines().nth(1),
-            Some("'=1+1,sum,\"pay, net\",,-2.50,0.0123,12000")
-        );
-    }
 }

@@ -113,7 +113,7 @@ pub(super) fn admission(
 }
 
 fn report(sum: &PrivateSum, contributor: &TestUser) -> Vec<u8> {
-    let Ok(Step::Measured(measurement)) = sum.plan.read(b"score\n42\n".as_slice()) else {
+    let Ok(Step::Measured(measurement)) = sum.plan.read("score\n42\n".into()) else {
         panic!("the file is right");
     };
     let made = sum

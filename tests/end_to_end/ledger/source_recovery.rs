@@ -10,12 +10,12 @@ use shared::ids::{Digest, JobNonce, JobSeed, SubmitterKey, UnixMs};
 use shared::job::{MIN_TRUST, Policy, ReuseMode};
 use shared::program::manifest::Manifest;
 use shared::source::{Grant, Reach, Source};
-use shared::submitter::job_request::{JobRequest, Tasks};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use submitter::error::ClientError;
 use submitter::key_store;
 use submitter::upload::{JobUpload, SubmitError};
+use submitter_core::job_request::{JobRequest, Tasks};
 use tests::between::{Deed, before};
 use tests::cluster::Cluster;
 

@@ -3,7 +3,7 @@
 use super::fuel::instructions;
 use super::ledger::words::fail_reason;
 use crate::texts::Texts;
-use shared::submitter::job_results::NoOutput;
+use shared::job::results::NoOutput;
 use shared::vote::fail::FailReason;
 use shared::vote::outcome::{Outcome, Status};
 use yew::prelude::*;

@@ -14,7 +14,13 @@ use std::path::PathBuf;
 use std::process::Command;
 
 /// Packages whose unit tests also run as guests.
-const RULES: [&str; 4] = ["guest-abi", "page-protocol", "private-sums", "shared"];
+const RULES: [&str; 5] = [
+    "guest-abi",
+    "page-protocol",
+    "private-sums",
+    "shared",
+    "submitter-core",
+];
 /// Versions of Python, with the variables that name their environments.
 const OTHER_PYTHONS: [(&str, &str); 2] = [
     ("MANYHANDS_OLDEST_PYTHON", "3.10"),

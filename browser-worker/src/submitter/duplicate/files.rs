@@ -20,16 +20,17 @@ use shared::guest::files::COMMON_PATH;
 use shared::ids::{Digest, JobId};
 use shared::job::leaf::{Leaf, RangeInput, decode_chunk_list};
 use shared::job::split::{MAX_CHUNK_LIMIT, SplitSpec};
-use shared::job::sweep::TextParameters;
+use shared::job::verified_job::VerifiedJob;
+use shared::job::whole_lines;
 use shared::job::{Input, Job, read_job};
-use shared::program::function::{FunctionNeeds, gets_numbers, mistakes_header, runs_functions};
+use shared::program::function::{gets_numbers, mistakes_header, runs_functions};
 use shared::program::manifest::{DefaultSplit, Manifest};
-use shared::submitter::folding::joining;
-use shared::submitter::verified_job::VerifiedJob;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use submitter::input::default_split;
 use submitter::recovery::{RecoveredInput, Recovery, TABLE_FILE};
+use submitter_core::function::FunctionNeeds;
+use submitter_core::sweep::TextParameters;
 use web_sys::{Blob, File};
 
 const DOWNLOADS_AT_ONCE: usize = 6;
@@ -260,7 +261,7 @@ fn possible_splits(usual: Option<SplitSpec>, manifest: &Manifest, job: &Job) -> 
         .filter(|split| manifest.splits.takes(split) && !mistakes_header(manifest, job, split))
         .collect();
     // The nonce says whether the split has cut lines, which decides how outputs are joined.
-    splits.sort_by_key(|split| joining::nonce(job.nonce, split) != job.nonce);
+    splits.sort_by_key(|split| whole_lines::nonce(job.nonce, split) != job.nonce);
     splits
 }
 

@@ -14,7 +14,7 @@ use crate::submitter::result_error::ResultError;
 use page_protocol::submit::{CorrectionUpdate, Fault, JobReader};
 use shared::api::verdict::{Evidence, Verdict};
 use shared::ids::{Digest, JobId, UnixMs};
-use shared::submitter::verified_job::VerifiedJob;
+use shared::job::verified_job::VerifiedJob;
 use std::rc::Rc;
 use submitter::following::Polling;
 use submitter::reader::{MergeError, OwnRuns, Pace, Reader, Server, Stage};

@@ -20,15 +20,11 @@ use shared::api::jobs::{EarlierResult, JobView};
 use shared::api::status::ServerLimits;
 use shared::ids::{Digest, UnixMs};
 use shared::job::Input;
+use shared::job::verified_job::VerifiedJob;
 use shared::program::function::runs_functions;
 use shared::program::manifest::Manifest;
 use shared::program::notes::{ChartNotes, ColumnNames, Notes};
 use shared::program::picture::PictureShape;
-use shared::submitter::equal_runs::EqualRuns;
-use shared::submitter::folding::Piece as _;
-use shared::submitter::folding::joining::Joining;
-use shared::submitter::sample::{Recompute, order};
-use shared::submitter::verified_job::VerifiedJob;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -37,6 +33,10 @@ use submitter::following::{FollowedJobs, Polling};
 use submitter::reader::{Accept, LoadedJob, Options, OwnRuns, Reader, Setup, Wait};
 use submitter::reduction::Reduction;
 use submitter::transport::Transport as _;
+use submitter_core::equal_runs::EqualRuns;
+use submitter_core::folding::Piece as _;
+use submitter_core::folding::joining::Joining;
+use submitter_core::sample::{Recompute, order};
 
 /// How much of the first output the page gets, bytes.
 const FIRST_BYTES: u64 = 1 << 10;

@@ -13,7 +13,7 @@ use page_protocol::submit::PageError;
 use shared::api::public::JobProgress;
 use shared::ids::JobId;
 use shared::job::Limits;
-use shared::submitter::verified_job::VerifiedJob;
+use shared::job::verified_job::VerifiedJob;
 use shared::vote::outcome::Outcome;
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};

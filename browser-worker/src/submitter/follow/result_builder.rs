@@ -15,13 +15,8 @@ use crate::submitter::zip::OutputFiles;
 use page_protocol::call::Attachment;
 use page_protocol::submit::{ErrorCode, JobReader, PageError, ResultState};
 use shared::ids::Digest;
-use shared::job::sweep::TextParameters;
 use shared::program::function::has_values;
 use shared::program::notes::column_names;
-use shared::submitter::equal_runs::EqualRuns;
-use shared::submitter::output_tree::{Destination, StoredOutput, label_text, lay_out};
-use shared::submitter::rows::{Layout, Rows};
-use shared::submitter::values::{ValueColumns, ValueFormat};
 use std::cell::OnceCell;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -29,6 +24,11 @@ use submitter::following::Polling;
 use submitter::reader::Outputs as CheckedOutputs;
 use submitter::reader::Reader;
 use submitter::reader::{Refusal, Stage};
+use submitter_core::equal_runs::EqualRuns;
+use submitter_core::output_tree::{Destination, StoredOutput, label_text, lay_out};
+use submitter_core::rows::{Layout, Rows};
+use submitter_core::sweep::TextParameters;
+use submitter_core::values::{ValueColumns, ValueFormat};
 
 const TABLE: &str = "text/tab-separated-values";
 

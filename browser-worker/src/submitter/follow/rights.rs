@@ -6,8 +6,8 @@ use crate::submitter::result_error::ResultError;
 use page_protocol::submit::JobReader;
 use shared::api::jobs::JobView;
 use shared::ids::SubmitterKey;
+use shared::job::verified_job::VerifiedJob;
 use shared::job::{Input, Listing};
-use shared::submitter::verified_job::VerifiedJob;
 use submitter::following::Polling;
 
 #[derive(Debug)]

@@ -9,9 +9,9 @@ use page_protocol::submit::PageError;
 use shared::api::jobs::TaskView;
 use shared::guest::files::TaskLabel;
 use shared::job::Input;
-use shared::submitter::output_tree::label_text;
 use shared::text::plain::plain;
 use std::collections::BTreeMap;
+use submitter_core::output_tree::label_text;
 
 /// How much of the inputs is downloaded for one page of the list, bytes. An input can be checked
 /// against its hash only as a whole.

@@ -15,8 +15,7 @@ use gloo_timers::future::TimeoutFuture;
 use page_protocol::submit::{ErrorCode, PageError};
 use shared::ids::Digest;
 use shared::job::Limits;
-use shared::submitter::time_taken::TimedRun;
-use shared::submitter::verified_job::VerifiedJob;
+use shared::job::verified_job::VerifiedJob;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -24,6 +23,7 @@ use std::time::Duration;
 use submitter::error::ClientError;
 use submitter::reader::{Disproof, DisproofChanges, Machine, Run};
 use submitter::transport::Transport as _;
+use submitter_core::time_taken::TimedRun;
 use web_sys::Blob;
 
 /// Pause before a failed download is repeated, ms.

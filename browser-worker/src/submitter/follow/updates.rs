@@ -17,7 +17,7 @@ use shared::api::jobs::JobView;
 use shared::api::jobs::TaskCounts;
 use shared::api::public::{JobProgress, square};
 use shared::ids::Digest;
-use shared::submitter::job_results::TaskFate;
+use shared::job::results::TaskFate;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use submitter::reader::Reader;

@@ -16,11 +16,11 @@ use shared::job::leaf::{Leaf, RangeInput, range_line};
 use shared::job::split::{Counts, SplitSpec};
 use shared::program::manifest::AcceptedSplits;
 use shared::program::notes::check_range;
-use shared::submitter::sizing::RangeList;
 use std::num::NonZero;
 use std::rc::Rc;
 use submitter::input::{ChoiceError, choose_range, choose_split};
 use submitter::trial::TrialInput;
+use submitter_core::sizing::RangeList;
 use web_sys::Blob;
 
 /// Characters of each task in a preview.

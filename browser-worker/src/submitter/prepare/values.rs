@@ -8,12 +8,12 @@ use crate::submitter::version::Version;
 use gloo_timers::future::TimeoutFuture;
 use page_protocol::submit::{Cause, Draft, ErrorCode, InputDraft, PageError};
 use shared::ids::SourceId;
-use shared::job::input::{self, InputSurvey, PASTED_TEXT, TypeChoice, TypeError};
-use shared::program::function::FunctionNeeds;
 use std::cell::RefCell;
 use std::num::NonZeroU32;
 use std::rc::Rc;
 use submitter::input::{first_lines, survey_source, survey_split};
+use submitter_core::function::FunctionNeeds;
+use submitter_core::input::{self, InputSurvey, PASTED_TEXT, TypeChoice, TypeError};
 use web_sys::Blob;
 
 /// Let other work run after reading this many bytes.

@@ -26,13 +26,13 @@ use page_protocol::requests::secrets::DecideSecrets;
 use page_protocol::submit::{Draft, ErrorCode, PageError, ProgramChoice, ProgramLine, TaskSizing};
 use shared::api::programs::ProgramView;
 use shared::guest::custom_sections::MAX_FILE_BYTES;
-use shared::job::input::is_system_file;
 use shared::program::is_ad_hoc_name;
 use shared::program::manifest::{MAX_MANIFEST_BYTES, Manifest};
 use shared::program::notes::{Notes, PythonSet};
 use shared::program::python::trusted_sets;
 use std::cell::RefCell;
 use std::rc::Rc;
+use submitter_core::input::is_system_file;
 use web_sys::Blob;
 
 /// Time without a change of the draft after which its tasks are sized, ms.

@@ -18,7 +18,7 @@ use page_protocol::sum::{
     Estimate, MAX_LISTED, OpenedTotal, Overview, Preview, ShownQuestion, StudyPage,
 };
 use private_sums::encryption::HpkeSecret;
-use private_sums::{FunctionRun, MAX_FILE_BYTES, Measurement, Plan, PrivateSum, Step, read_form};
+use private_sums::{FunctionRun, Measurement, Plan, PrivateSum, Step, read_form};
 use shared::guest::argv::Stage;
 use shared::ids::{Digest, JobSeed, QuestionId, SubmitterKey};
 use shared::program::manifest::Manifest;
@@ -33,6 +33,7 @@ use std::rc::Rc;
 use submitter::error::ClientError;
 use submitter::sums::VerifiedStudy;
 use submitter::transport::Transport as _;
+use submitter_core::table_text::{self, MAX_FILE_BYTES};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Blob;
 
@@ -200,7 +201,8 @@ impl SumPage {
         let sum = api.private_sum(&study.rules, &view)?;
         check_on_ledger(&self.pinned, &view.entry, view.index).await?;
         let bytes = read(&request.file.0).await;
-        let measurement = match bytes.and_then(|bytes| sum.plan.read(bytes.as_slice())) {
+        let text = bytes.and_then(|bytes| table_text::read(bytes.as_slice()));
+        let measurement = match text.and_then(|text| sum.plan.read(text)) {
             Ok(Step::Measured(measurement)) => Ok(measurement),
             Ok(Step::Run(run)) => {
                 let output =
@@ -359,7 +361,7 @@ async fn run_function(
         sandbox_code,
         program,
         argv_mode: manifest.argv_mode,
-        args: FunctionRun::args(&manifest, script, (columns, input))
+        args: submitter::sums::function::args(&manifest, script, (columns, input))
             .map_err(|error| unusable(error.to_string()))?,
         seed: JobSeed([0; 32]),
         common: Some(script.as_bytes().to_vec()),
@@ -371,9 +373,9 @@ async fn run_function(
         .await?;
     Ok(match run.outcome.status {
         // Without a reduce function, the output is the input.
-        Status::Ok if stage == Stage::Reduce && run.output.to_vec() != input => {
-            Ok(FunctionRun::result_text(&runner.args, &run.output.to_vec()).into_bytes())
-        }
+        Status::Ok if stage == Stage::Reduce && run.output.to_vec() != input => Ok(
+            submitter::sums::function::result_text(&runner.args, &run.output.to_vec()).into_bytes(),
+        ),
         Status::Ok => Ok(run.output.to_vec()),
         Status::Exit => Err(FileProblem::Function(run.stderr.trim().to_owned())),
         status => Err(FileProblem::Function(format!(

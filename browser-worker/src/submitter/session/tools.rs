@@ -8,9 +8,9 @@ use page_protocol::call::Attachment;
 use page_protocol::requests::secrets::FindSecrets;
 use page_protocol::requests::tools::{DrawQrCode, LinkDevice, QrCode, ReadSheet};
 use page_protocol::submit::{ErrorCode, PageError, SheetAnswer};
-use shared::job::input::{SheetProblem, SheetReport};
 use shared::text::qr;
 use submitter::input::workbook::{HEAD_BYTES, MAX_FILE_BYTES, begins_like_workbook};
+use submitter_core::input::{SheetProblem, SheetReport};
 
 pub(super) fn add_handlers(router: &mut Router) {
     router.on_stateless(read_sheet);

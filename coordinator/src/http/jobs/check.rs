@@ -6,8 +6,8 @@ use shared::api::problem::ProblemCode;
 use shared::api::status::ServerLimits;
 use shared::ids::{ChainId, Digest, JobId, SourceId, UnixMs};
 use shared::job::leaf::{Leaf, decode_chunk_list, decode_subset_list, input_root};
+use shared::job::subset;
 use shared::job::{Input, Job, MAX_LASTS_MS, SignedJob};
-use shared::submitter::subset;
 use shared::text::plain::hidden_in;
 
 /// Maximum size of all inputs of a job together, bytes. Each is stored four times.

@@ -6,9 +6,9 @@ use super::decode;
 use shared::api::jobs::CorrectedTasks;
 use shared::api::problem::ProblemCode;
 use shared::job::Job;
+use shared::job::correction::{self, MAX_CORRECTIONS};
 use shared::job::leaf::decode_subset_list;
-use shared::submitter::correction::{self, MAX_CORRECTIONS};
-use shared::submitter::subset::check_order;
+use shared::job::subset::check_order;
 
 pub(super) async fn check_correction(
     api: &Api,

@@ -6,11 +6,11 @@ use super::check::invalid;
 use crate::store::ProgramRecord;
 use shared::api::problem::ProblemCode;
 use shared::guest::rewrite::{WITH_FILE_SYSTEM, WITH_HIGH_LIMITS};
+use shared::job::whole_lines::has_whole_lines;
 use shared::job::{ArgvMode, BASE_MEMORY_PAGES, Input, Job};
 use shared::program::function::{mistakes_header, runs_functions};
 use shared::program::manifest::Manifest;
 use shared::source::Source;
-use shared::submitter::folding::joining::has_whole_lines;
 
 /// Checks the job against the program's published manifest.
 pub(super) fn check_against_manifest(program: &ProgramRecord, job: &Job) -> Result<(), ApiError> {

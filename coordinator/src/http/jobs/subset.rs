@@ -11,7 +11,7 @@ use shared::crypto::codec::Reader;
 use shared::ids::{Digest, JobId, SourceId};
 use shared::job::Job;
 use shared::job::leaf::Leaf;
-use shared::submitter::subset::{self, MAX_SUBSETS, SubsetError};
+use shared::job::subset::{self, MAX_SUBSETS, SubsetError};
 
 /// What a subset job uses of its parent.
 #[derive(Debug, Default)]

@@ -11,8 +11,8 @@ use crate::store::JobRecord;
 use shared::api::jobs::JobState;
 use shared::guest::exit_codes::ExitCodes;
 use shared::ids::{Digest, JobId, JobSeed};
+use shared::job::precedence::Rank;
 use shared::job::{NotReused, read_job};
-use shared::submitter::precedence::Rank;
 use std::collections::BTreeMap;
 use std::iter::once;
 

@@ -6,10 +6,10 @@ use crate::store::{BlobRole, BlobUse};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{ChainId, Digest, JobId, SourceId};
 use shared::job::leaf::{decode_chunk_list, decode_subset_list, input_root};
+use shared::job::subset;
 use shared::job::{Input, Job, SignedError, SignedJob};
 use shared::source::{SignedSource, Source};
 use shared::standing_job::{PublishedOutputs, Run};
-use shared::submitter::subset;
 use std::collections::BTreeMap;
 use storage_node::Proven;
 

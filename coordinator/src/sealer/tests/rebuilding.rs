@@ -16,11 +16,11 @@ use shared::api::jobs::Priority;
 use shared::crypto::SecretKey;
 use shared::ids::{Digest, JobId, JobNonce, UnixMs};
 use shared::job::leaf::{Leaf, encode_list, input_root};
+use shared::job::subset;
 use shared::job::{Input, Job, SignedJob};
 use shared::ledger::fixture::{self, BEGAN, ORIGIN};
 use shared::source::difference::added;
 use shared::source::{Grant, Source};
-use shared::submitter::subset;
 use std::sync::Arc;
 use storage_node::{LedgerVerifier, Link, RemoteAccess};
 

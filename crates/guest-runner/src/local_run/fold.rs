@@ -2,9 +2,9 @@
 
 use super::{GuestFailed, LocalJob, LocalRunError};
 use shared::program::manifest::Reduce;
-use shared::submitter::folding::Piece;
-use shared::submitter::folding::joining::{LineFeedTracker, is_open_text};
 use std::io::Write;
+use submitter_core::folding::Piece;
+use submitter_core::folding::joining::{LineFeedTracker, is_open_text};
 
 /// Size of a group of outputs, in bytes. Groups are reduced while other tasks still run, if the
 /// program allows it.

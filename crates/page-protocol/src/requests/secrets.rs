@@ -4,7 +4,7 @@
 use crate::call::{Attachment, request};
 use crate::submit::FileFacts;
 use serde::{Deserialize, Serialize};
-use shared::job::input::Secret;
+use submitter_core::input::Secret;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FoundSecret {

@@ -5,7 +5,7 @@ use crate::call::{Attachment, request};
 use crate::submit::SheetAnswer;
 use serde::{Deserialize, Serialize};
 use shared::ids::{AccountSecret, NodeKey};
-use shared::job::input::HiddenCells;
+use submitter_core::input::HiddenCells;
 
 /// Reads a sheet of a workbook. If that succeeds, the sheet comes with the answer, as CSV.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,8 +3,8 @@
 use super::table::{ColumnKind, shown};
 use serde::{Deserialize, Serialize};
 use shared::program::notes::ChartNotes;
-use shared::submitter::rows::{Cell, Rows};
 use std::collections::{BTreeMap, BTreeSet};
+use submitter_core::rows::{Cell, Rows};
 
 const MAX_BARS: usize = 14;
 const MAX_LINES: usize = 6;
@@ -263,7 +263,7 @@ impl<'a> Axis<'a> {
 mod tests {
     use super::super::table::{ResultTable, RowsQuery};
     use super::*;
-    use shared::submitter::rows::Layout;
+    use submitter_core::rows::Layout;
 
     fn chart(text: &str) -> Option<Chart> {
         ResultTable::new(text.into(), &Layout::Sweep, None)

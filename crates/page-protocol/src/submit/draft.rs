@@ -6,18 +6,18 @@ use shared::api::jobs::Priority;
 use shared::api::programs::ProgramSpeed;
 use shared::guest::rewrite::Changes;
 use shared::ids::{Digest, JobId};
-use shared::job::input::{HiddenCells, InputNote, ValueReport};
 use shared::job::{Limits, Policy, PolicyProgram, Shown};
 use shared::program::caveat::Caveat;
 use shared::program::notes::{PythonSet, Translation, whole_range_end};
 use shared::program::{JAVASCRIPT, is_python};
-use shared::submitter::job_request::{self, LimitArg};
-use shared::submitter::sample::Recompute;
-use shared::submitter::sizing::{TaskFuel, TaskSize};
-use shared::submitter::time_estimate::SplitAdvice;
 use shared::text::shell::quoted;
 use shared::text::size_words;
 use std::collections::BTreeMap;
+use submitter_core::input::{HiddenCells, InputNote, ValueReport};
+use submitter_core::job_request::{self, LimitArg};
+use submitter_core::sample::Recompute;
+use submitter_core::sizing::{TaskFuel, TaskSize};
+use submitter_core::time_estimate::SplitAdvice;
 
 /// Names the draft of one tab in the browser's storage. It never leaves the browser.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -8,13 +8,13 @@ use shared::api::status::ServerLimits;
 use shared::api::verdict::Verdict;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{Digest, JobId, UnixMs};
+use shared::job::results::NoOutput;
 use shared::job::{Limits, Listing, PolicyProgram};
 use shared::program::notes::{ChartNotes, ColumnNames, column_names};
 use shared::program::picture::PictureShape;
-use shared::submitter::equal_runs::EqualRuns;
-use shared::submitter::job_results::NoOutput;
-use shared::submitter::subset::FailureCounts;
 use std::collections::{BTreeMap, BTreeSet};
+use submitter_core::equal_runs::EqualRuns;
+use submitter_core::failure_counts::FailureCounts;
 
 /// With which rights this browser reads the open job.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

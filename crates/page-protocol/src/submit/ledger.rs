@@ -4,10 +4,10 @@ use super::PageError;
 use serde::{Deserialize, Serialize};
 use shared::ids::{JobId, UnixMs};
 use shared::job::PolicyProgram;
+use shared::job::verified_job::Decision;
 use shared::ledger::bundle::VerifiedBundle;
 use shared::ledger::entry::done::DoneReason;
 use shared::ledger::rules::LedgerRule;
-use shared::submitter::verified_job::Decision;
 use std::collections::BTreeSet;
 
 /// A broken rule, with details.

@@ -2,7 +2,7 @@
 
 use super::PageError;
 use serde::{Deserialize, Serialize};
-use shared::submitter::time_taken::TimeTaken;
+use submitter_core::time_taken::TimeTaken;
 
 /// What comes of the open job's results in doubt.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,7 +2,7 @@
 
 use super::PageError;
 use serde::{Deserialize, Serialize};
-use shared::job::input::{SheetProblem, SheetReport};
+use submitter_core::input::{SheetProblem, SheetReport};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SheetAnswer {

@@ -2,9 +2,9 @@
 
 use super::chart::{Chart, ChartChoice};
 use serde::{Deserialize, Serialize};
-use shared::submitter::rows::{Cell, Layout, Rows};
 use std::cmp::Ordering;
 use std::ops::RangeInclusive;
+use submitter_core::rows::{Cell, Layout, Rows};
 
 /// Rows of a page.
 const ROWS: usize = 100;

@@ -3,7 +3,7 @@
 use super::*;
 use shared::api::jobs::Priority;
 use shared::job::{Limits, Shown};
-use shared::submitter::job_request::{self, LimitArg};
+use submitter_core::job_request::{self, LimitArg};
 
 #[test]
 fn a_function_is_part_of_the_job_only_with_the_program_that_runs_it() {

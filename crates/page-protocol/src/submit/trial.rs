@@ -3,9 +3,9 @@
 use super::{FunctionReport, TaskEstimate};
 use serde::{Deserialize, Serialize};
 use shared::program::is_python;
-use shared::submitter::hint::Hint;
-use shared::submitter::lost_files::LostByStage;
 use shared::vote::outcome::Outcome;
+use submitter_core::hint::Hint;
+use submitter_core::lost_files::LostByStage;
 
 /// Result of a trial run in this browser.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

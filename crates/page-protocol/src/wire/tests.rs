@@ -28,15 +28,15 @@ use shared::api::status::ServerLimits;
 use shared::api::verdict::{Evidence, Verdict};
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{Digest, JobId, LeaderKey, NodeKey, StandingJobId, SubmitterKey, UnixMs};
-use shared::job::input::{InputNote, Remark, RemarkedFiles};
 use shared::job::{Listing, NotReused, Shown};
 use shared::program::notes::ChartNotes;
 use shared::program::picture::PictureShape;
-use shared::submitter::equal_runs::EqualRuns;
-use shared::submitter::subset::FailureCounts;
-use shared::submitter::time_estimate::SplitAdvice;
 use shared::vote::outcome::Outcome;
 use std::fmt::Debug;
+use submitter_core::equal_runs::EqualRuns;
+use submitter_core::failure_counts::FailureCounts;
+use submitter_core::input::{InputNote, Remark, RemarkedFiles};
+use submitter_core::time_estimate::SplitAdvice;
 
 fn assert_read_back<T: Serialize + DeserializeOwned + PartialEq + Debug>(message: &T) {
     let bytes = to_bytes(message);
@@ -283,7 +283,7 @@ fn the_tasks_of_a_draft_are_read_back_with_notes_and_advice() {
         split: "lines:64KiB".into(),
         source: None,
         notes: vec![note],
-        values: Some(shared::job::input::ValueReport::Text(None)),
+        values: Some(submitter_core::input::ValueReport::Text(None)),
         pace: TaskEstimate {
             task_ms: Some([4, 6]),
             advice: Some(advice),

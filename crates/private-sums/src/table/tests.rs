@@ -40,7 +40,7 @@ fn read_of(file: &[u8], asked: &[Column], mark: Option<char>) -> Result<Table, F
         columns: [columns().as_slice(), &[kind]].concat(),
         ..Form::default()
     };
-    Table::read(file, asked, &form, mark)
+    Table::read(submitter_core::table_text::read(file)?, asked, &form, mark)
 }
 
 #[test]

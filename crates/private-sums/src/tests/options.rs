@@ -120,7 +120,7 @@ fn with_exactly_one_row_the_reports_are_the_count() {
     );
     let plan = &world.sum.plan;
     assert_eq!(
-        plan.read(b"sleep,cold\n".as_slice()).unwrap_err(),
+        plan.read("sleep,cold\n".into()).unwrap_err(),
         FileProblem::RowMissing
     );
     assert_eq!(

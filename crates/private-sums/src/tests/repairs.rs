@@ -3,6 +3,7 @@
 use super::{World, form, lines, sums, with_noise};
 use crate::{Measurement, Plan, Step};
 use shared::sum::form::{Asked, Form, Statistics};
+use submitter_core::table_text;
 
 fn by_ward(max_rows: u32) -> World {
     let asked = Statistics {
@@ -14,7 +15,10 @@ fn by_ward(max_rows: u32) -> World {
 }
 
 pub(super) fn repaired(plan: &Plan, file: &[u8]) -> Measurement {
-    match plan.read_and_repair(file, None).unwrap() {
+    match plan
+        .read_and_repair(table_text::read(file).unwrap(), None)
+        .unwrap()
+    {
         Step::Measured(measurement) => measurement,
         Step::Run(_) => panic!("a function"),
     }
@@ -57,7 +61,10 @@ fn each_kind_of_bad_row_is_left_out_and_takes_no_place_of_a_good_one() {
         b"\xf6,1",
     ] {
         let file = [b"ward,change\n", bad, b"\na,1\n", bad, b"\na,2\n"].concat();
-        assert!(plan.read(file.as_slice()).is_err());
+        assert!(
+            plan.read(table_text::read(file.as_slice()).unwrap())
+                .is_err()
+        );
         let Measurement {
             figures, repairs, ..
         } = repaired(&plan, &file);
@@ -97,8 +104,7 @@ fn a_table_of_only_bad_rows_gives_a_report_of_no_rows() {
 #[test]
 fn the_sums_of_a_function_are_moved_into_their_range() {
     let plan = Plan::new(&with_noise(&form()), Asked::Function("squares".to_owned())).unwrap();
-    let Ok(Step::Run(run)) = plan.read_and_repair(b"ward,change,age\na,99,1\n".as_slice(), None)
-    else {
+    let Ok(Step::Run(run)) = plan.read_and_repair("ward,change,age\na,99,1\n".into(), None) else {
         panic!("no run")
     };
     assert!(run.input.ends_with(b"\"a\",\"50.5\",\"1\"\n"));

@@ -8,9 +8,9 @@ use shared::crypto::codec::Canonical as _;
 use shared::ids::{DAY_MS, Digest};
 use shared::job::Job;
 use shared::job::leaf::encode_list;
+use shared::job::subset;
 use shared::ledger::entry::done::DoneReason;
 use shared::ledger::fixture;
-use shared::submitter::subset;
 
 pub(super) fn done(job: &Job, accepted: u32) -> Vec<u8> {
     fixture::done_of(fixture::id_of(job), accepted, 0, DoneReason::Stopped).encode(chain())

@@ -9,8 +9,8 @@ use crate::wire::{Append, AppendAnswer, LeafList};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, JobNonce};
 use shared::job::leaf::encode_list;
+use shared::job::subset;
 use shared::ledger::fixture::{cert_of, id_of, job_entry};
-use shared::submitter::subset;
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -105,7 +105,7 @@ impl WithStudy {
 /// A new report of an admitted contributor, after the leader's first step.
 fn report(leader: &Aggregator, contributor: u8, is_forged: bool) -> Waiting {
     let (sum, key) = (&leader.sum, fixture::node(contributor));
-    let Ok(Step::Measured(measurement)) = sum.plan.read(b"score\n42\n".as_slice()) else {
+    let Ok(Step::Measured(measurement)) = sum.plan.read("score\n42\n".into()) else {
         panic!("the file is right");
     };
     let shard = if is_forged {

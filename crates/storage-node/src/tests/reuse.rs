@@ -13,10 +13,10 @@ use shared::crypto::codec::Canonical as _;
 use shared::crypto::http_auth::{Credentials, Http};
 use shared::ids::{DAY_MS, Digest, RequestNonce};
 use shared::job::leaf::{Leaf, input_root};
+use shared::job::verified_job::{Decision, VerifiedJob};
 use shared::job::{Input, Job, ReuseMode};
 use shared::ledger::entry::reuse::{Reuse, ReuseRange};
 use shared::ledger::fixture::{self, RANGE, id_of, job_entry, reuse_entry, sharing};
-use shared::submitter::verified_job::{Decision, VerifiedJob};
 use tower::ServiceExt as _;
 
 pub(super) fn lender() -> Job {

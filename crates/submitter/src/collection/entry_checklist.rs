@@ -1,8 +1,8 @@
 //! Ledger entries that a result depends on, and which of them were found. Only results whose
 //! entries were found are verified.
 
+use shared::job::verified_job::{Decision, VerifiedJob};
 use shared::ledger::bundle::UsedEntries;
-use shared::submitter::verified_job::{Decision, VerifiedJob};
 use shared::vote::outcome::{Outcome, Status};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;

@@ -2,17 +2,17 @@
 
 use shared::guest::files::TaskLabel;
 use shared::ids::NodeKey;
-use shared::submitter::backing::Backing;
-use shared::submitter::equal_runs::Answer;
-use shared::submitter::job_results::{JobResults, TaskFate};
-use shared::submitter::output_tree::StoredOutput;
-use shared::submitter::reports::{Checked, DissentLine, MAX_DISSENTS};
-use shared::submitter::verified_job::{Decision, VerifiedJob};
+use shared::job::backing::Backing;
+use shared::job::results::{JobResults, TaskFate};
+use shared::job::verified_job::{Decision, VerifiedJob};
 use shared::vote::cert::{Cert, Relaxed};
 use shared::vote::fail::Fail;
 use shared::vote::outcome::Status;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use submitter_core::equal_runs::Answer;
+use submitter_core::output_tree::StoredOutput;
+use submitter_core::reports::{Checked, DissentLine, MAX_DISSENTS};
 
 #[derive(Debug)]
 pub(super) struct Part<P> {

@@ -3,7 +3,7 @@
 //! Its absence proves nothing: an honest storage node that was away lacks the same records as a
 //! server that hides them. So the check neither passes nor fails. Evidence that contradicts is a
 //! [`LedgerError::Broken`](crate::log::error::LedgerError::Broken), a contradiction of two
-//! checkpoints, a [`VerifyError`](shared::submitter::verified_job::VerifyError) or a wrong hash.
+//! checkpoints, a [`VerifyError`](shared::job::verified_job::VerifyError) or a wrong hash.
 
 use std::path::PathBuf;
 

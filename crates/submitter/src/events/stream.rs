@@ -4,8 +4,8 @@ use crate::call::{Call, Caller};
 use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::{Answer as _, Transport};
-use shared::submitter::event_stream::{EventParser, StreamEvent};
 use std::time::Duration;
+use submitter_core::event_stream::{EventParser, StreamEvent};
 
 /// Pause before a stream is opened again after it broke or was refused.
 const PAUSE: Duration = Duration::from_secs(1);

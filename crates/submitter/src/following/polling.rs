@@ -17,8 +17,8 @@ use shared::api::public::JobProgress;
 use shared::api::verdict::Verdict;
 use shared::ids::JobId;
 use shared::job::Shown;
-use shared::submitter::page_error::ErrorCode;
 use std::time::Duration;
+use submitter_core::page_error::ErrorCode;
 
 /// Time between two questions while nobody looks.
 const HIDDEN_EVERY: Duration = Duration::from_secs(10);

@@ -2,7 +2,7 @@
 //! section once all of it is done, so the coordinator makes its results and its proof only once.
 
 use shared::api::jobs::MAX_SHARED_BUNDLE_TASKS;
-use shared::submitter::job_results::TaskFate;
+use shared::job::results::TaskFate;
 use std::ops::Range;
 
 /// Lengths of sections, longest first.

@@ -3,9 +3,9 @@
 use shared::job::ArgvMode;
 use shared::job::leaf::RangeInput;
 use shared::job::split::SplitSpec;
-use shared::program::function::FunctionNeeds;
 use shared::program::manifest::{AcceptedSplits, DefaultSplit, Manifest};
-use shared::submitter::job_request::RangeArg;
+use submitter_core::function::FunctionNeeds;
+use submitter_core::job_request::RangeArg;
 
 /// Why a program cannot run on an input that is cut like this.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

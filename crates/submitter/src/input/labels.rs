@@ -3,9 +3,9 @@
 
 use super::ReadError;
 use shared::job::MAX_TASKS;
-use shared::job::input::InputNote;
-use shared::job::sweep::{Point, Sweep};
 use std::sync::Arc;
+use submitter_core::input::InputNote;
+use submitter_core::sweep::{Point, Sweep};
 
 /// Makes a task of a chunk for each point of the sweep. Without a sweep there is one point, which
 /// has no parameters.

@@ -1,11 +1,11 @@
 //! Reads files as a stream, and returns the input of one task after another.
 
 use super::{InputFile, Labels, ReadError, TaskInput};
-use shared::job::input::{InputCutter, InputNotes};
 use std::cell::Cell;
 use std::collections::VecDeque;
 use std::io::{self, Read};
 use std::rc::Rc;
+use submitter_core::input::{InputCutter, InputNotes};
 
 /// Iterator over the inputs of tasks. It holds only the chunks of one piece of a file in memory,
 /// however large the files are. It ends after an error.

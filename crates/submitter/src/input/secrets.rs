@@ -9,7 +9,7 @@ mod settings;
 mod tests;
 mod tokens;
 
-use shared::job::input::Secret;
+use submitter_core::input::Secret;
 
 /// Bytes at the beginning of a file that [`credentials_in`] needs. A key may follow a chain of
 /// certificates.

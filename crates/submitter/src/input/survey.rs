@@ -6,11 +6,11 @@ use crate::error::ClientError;
 use crate::transport::Transport;
 use futures_util::{StreamExt as _, stream};
 use shared::ids::SourceId;
-use shared::job::input::{InputCutter, InputSurvey};
 use shared::job::leaf::Leaf;
 use shared::job::split::SplitSpec;
 use shared::program::function::TABLE_SPLIT;
 use std::pin::pin;
+use submitter_core::input::{InputCutter, InputSurvey};
 
 /// Enough for the header and the first rows of a table.
 const HEAD_BYTES: u64 = 256 << 10;

@@ -1,10 +1,10 @@
 //! The inputs of tasks, from files in memory.
 
 use super::*;
-use shared::job::input::InputCutter;
-use shared::job::sweep::Sweep;
 use shared::program::manifest::{AcceptedSplits, DefaultSplit, SplitKind};
-use shared::submitter::output_tree::label_text;
+use submitter_core::input::InputCutter;
+use submitter_core::output_tree::label_text;
+use submitter_core::sweep::Sweep;
 
 /// Name and content of a file. One without a name never ends.
 pub(crate) type TestFile = (&'static str, &'static str);

@@ -14,10 +14,10 @@ use calamine::{Reader as _, SheetType, SheetVisible, Xlsx};
 use grid::Grid;
 use hidden::Hidden;
 use parts::SheetPaths;
-use shared::job::input::{
+use std::io::Cursor;
+use submitter_core::input::{
     CellDoubt, HiddenCells, MAX_UNPACKED_WORKBOOK_MIB, MAX_WORKBOOK_MIB, SheetProblem, SheetReport,
 };
-use std::io::Cursor;
 use zip::ZipArchive;
 
 /// Largest workbook, bytes.

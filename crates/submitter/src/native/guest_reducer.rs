@@ -10,9 +10,9 @@ use shared::guest::exit_codes::SuccessCodes;
 use shared::guest::files::JobFiles;
 use shared::guest::wasi::Stdin;
 use shared::job::Job;
-use shared::submitter::folding::joining::Joining;
 use shared::volunteer::protocol::UnableReason;
 use std::sync::{Arc, OnceLock};
+use submitter_core::folding::joining::Joining;
 
 /// A collection whose outputs are in a temporary file.
 pub type SpooledCollection = Collection<Spool>;

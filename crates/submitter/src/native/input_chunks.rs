@@ -4,12 +4,12 @@ use crate::input::leaf_of;
 use crate::input_files::{InputError, InputFiles};
 use crate::submission::Progress;
 use crate::upload::{Chunk, SubmitError};
-use shared::job::input::InputProblem;
 use shared::job::leaf::Leaf;
 use shared::job::split::SplitError;
 use shared::source::empty_chunk;
 use std::ops::ControlFlow;
 use std::sync::Arc;
+use submitter_core::input::InputProblem;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 

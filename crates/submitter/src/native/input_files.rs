@@ -23,10 +23,9 @@ use pipe::Pipe;
 use platform::files::identity;
 use platform::paths::{sort_key, without_drive};
 use shared::job::MAX_TASKS;
-use shared::job::input::{ChunkPlace, InputCutter, InputNotes, InputProblem};
 use shared::job::split::{Counts, SplitError, SplitSpec, Splitter};
+use shared::job::task_path::task_path;
 use shared::source::assembly::Assembly;
-use shared::submitter::job_files::task_path;
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{self, Read};
@@ -34,6 +33,7 @@ use std::num::NonZeroU32;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use submitter_core::input::{ChunkPlace, InputCutter, InputNotes, InputProblem};
 
 /// Path that stands for standard input.
 pub const STANDARD_INPUT: &str = "-";

@@ -9,11 +9,11 @@ use platform::entropy::random_bytes;
 use platform::files::FileExt as _;
 use shared::guest::files::{ChunkReader, FileList, JobFiles, Unreadable};
 use shared::ids::Digest;
-use shared::submitter::sample::{MAX_DEFAULT_TASKS, order};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::io::{self, Write as _};
 use std::sync::Arc;
+use submitter_core::sample::{MAX_DEFAULT_TASKS, order};
 
 #[derive(Debug)]
 pub struct KeptSample {

@@ -5,10 +5,10 @@ use platform::links::{self, folder_of};
 use platform::private_file;
 use sha2::{Digest as _, Sha256};
 use shared::ids::Digest;
-use shared::job::sweep::TableFormat;
 use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
+use submitter_core::sweep::TableFormat;
 use tempfile::{Builder, TempPath};
 
 /// Paths that mean stdout. They are not opened, because that would empty the file to which a shell

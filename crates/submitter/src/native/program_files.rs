@@ -11,9 +11,9 @@ use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::JobId;
 use shared::job::Job;
 use shared::program::manifest::{Manifest, Reduce};
-use shared::submitter::folding::joining::Joining;
 use std::path::PathBuf;
 use std::sync::Arc;
+use submitter_core::folding::joining::Joining;
 
 impl JobProgram {
     /// Fetches the module and the common file of the job `id`, and checks their hashes. `cache` is

@@ -7,12 +7,12 @@ use platform::files::FileExt as _;
 use platform::private_file;
 use shared::api::jobs::TaskResult;
 use shared::ids::Digest;
-use shared::submitter::folding::joining::{Joining, Part, is_open_text};
-use shared::submitter::verified_job::{Decision, VerifiedJob, VerifyError};
+use shared::job::verified_job::{Decision, VerifiedJob, VerifyError};
 use std::fs::File;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use submitter_core::folding::joining::{Joining, Part, is_open_text};
 
 /// An append-only temporary file.
 #[derive(Debug)]
@@ -34,7 +34,7 @@ pub struct Piece {
     pub(crate) sha256: Option<Digest>,
 }
 
-impl shared::submitter::folding::Piece for Piece {
+impl submitter_core::folding::Piece for Piece {
     fn len_bytes(&self) -> u64 {
         self.len
     }

@@ -17,9 +17,9 @@ use shared::job::leaf::RangeInput;
 use shared::job::split::SplitSpec;
 use shared::source::Source;
 use shared::standing_job::StandingJob;
-use shared::submitter::job_request::{JobRequest, Tasks};
 use std::num::NonZeroU32;
 use std::sync::Arc;
+use submitter_core::job_request::{JobRequest, Tasks};
 use tokio::sync::mpsc;
 
 pub use crate::upload::SubmitError;

@@ -21,8 +21,7 @@ use shared::guest::files::JobFiles;
 use shared::ids::Digest;
 use shared::job::Limits;
 use shared::job::split::MAX_CHUNK_LIMIT;
-use shared::submitter::time_taken::TimedRun;
-use shared::submitter::verified_job::VerifiedJob;
+use shared::job::verified_job::VerifiedJob;
 use shared::volunteer::MAX_WALL_FACTOR;
 use shared::volunteer::protocol::UnableReason;
 use shared::vote::outcome::Outcome;
@@ -32,6 +31,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
+use submitter_core::time_taken::TimedRun;
 use tokio::sync::OnceCell;
 use tokio::task::spawn_blocking;
 

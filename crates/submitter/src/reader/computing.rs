@@ -7,7 +7,7 @@ use crate::collection::{Host, OwnResult, store_output};
 use crate::error::ClientError;
 use crate::following::FollowedJobs;
 use shared::api::jobs::JobView;
-use shared::submitter::job_results::TaskFate;
+use shared::job::results::TaskFate;
 
 impl<H: Host, M: Machine> Reader<H, M> {
     /// Starts or stops computing. The results so far stay.

@@ -8,10 +8,10 @@ use crate::error::ClientError;
 use shared::api::jobs::JobView;
 use shared::api::verdict::{Evidence, Verdict};
 use shared::ids::{Digest, JobId};
-use shared::submitter::correction::{self, CorrectionError};
-use shared::submitter::job_results::TaskFate;
-use shared::submitter::output_tree::StoredOutput;
+use shared::job::correction::{self, CorrectionError};
+use shared::job::results::TaskFate;
 use std::collections::{BTreeMap, BTreeSet};
+use submitter_core::output_tree::StoredOutput;
 
 #[derive(Debug, thiserror::Error)]
 pub enum MergeError {

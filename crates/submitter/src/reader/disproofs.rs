@@ -13,8 +13,8 @@ use crate::error::ClientError;
 use serde::{Deserialize, Serialize};
 use shared::guest::argv::{Stage, argv};
 use shared::ids::{Digest, JobId};
+use shared::job::verified_job::VerifiedJob;
 use shared::job::{Limits, ReuseMode};
-use shared::submitter::verified_job::VerifiedJob;
 use shared::vote::outcome::{Outcome, Status};
 use std::collections::{BTreeMap, BTreeSet};
 

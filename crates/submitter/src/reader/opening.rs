@@ -10,8 +10,8 @@ use crate::program_of::{JobProgram, ProgramError};
 use crate::transport::Transport;
 use shared::api::jobs::JobView;
 use shared::guest::exit_codes::SuccessCodes;
+use shared::job::verified_job::{VerifiedJob, VerifyError};
 use shared::program::notes::Notes;
-use shared::submitter::verified_job::{VerifiedJob, VerifyError};
 use std::sync::Arc;
 
 /// A job with its program, both checked against what the submitter has signed.

@@ -7,8 +7,8 @@ use shared::api::jobs::{EarlierResult, outputs_root};
 use shared::api::verdict::{InputState, Verdict};
 use shared::ids::Digest;
 use shared::ledger::bundle::ProofBundle;
-use shared::submitter::output_tree::StoredOutput;
 use std::collections::BTreeSet;
+use submitter_core::output_tree::StoredOutput;
 
 /// Why a reader hands out no outputs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]

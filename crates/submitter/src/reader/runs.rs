@@ -9,7 +9,6 @@ use futures_util::FutureExt as _;
 use futures_util::future::LocalBoxFuture;
 use shared::ids::Digest;
 use shared::job::Limits;
-use shared::submitter::time_taken::TimedRun;
 use shared::vote::outcome::Outcome;
 use std::cell::{Ref, RefCell};
 use std::collections::{BTreeMap, VecDeque};
@@ -19,6 +18,7 @@ use std::pin::pin;
 use std::rc::Rc;
 use std::task::{Context, Poll};
 use std::time::Duration;
+use submitter_core::time_taken::TimedRun;
 
 /// Outputs that may wait in memory for the next step, bytes.
 const MAX_UNSTORED_BYTES: usize = 32 << 20;

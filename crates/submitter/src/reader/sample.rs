@@ -9,9 +9,9 @@ use crate::collection::Host;
 use crate::error::ClientError;
 use crate::following::FollowedJobs;
 use shared::job::Limits;
-use shared::submitter::sample::{Budget, order};
-use shared::submitter::time_taken::TimeTaken;
 use std::time::Duration;
+use submitter_core::sample::{Budget, order};
+use submitter_core::time_taken::TimeTaken;
 
 /// A sample that has ended.
 #[derive(Debug)]

@@ -5,7 +5,7 @@ use crate::collection::CollectError;
 use crate::transport::Transport;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;
-use shared::submitter::verified_job::{Decision, VerifiedJob};
+use shared::job::verified_job::{Decision, VerifiedJob};
 use shared::vote::cert::Cert;
 use shared::vote::outcome::Outcome;
 

@@ -7,9 +7,9 @@ use crate::sources::VerifiedSource;
 use crate::transport::Transport;
 use shared::api::sources::SourceView;
 use shared::api::verdict::{Check, Verdict};
-use shared::submitter::page_error::{ErrorCode, PageError};
 use std::ops::Deref;
 use std::time::Duration;
+use submitter_core::page_error::{ErrorCode, PageError};
 
 /// Time between two questions while the server searches for a liar's votes.
 const SEARCH_PAUSE: Duration = Duration::from_millis(300);

@@ -1,8 +1,8 @@
 //! Writes the points of a sweep as a user would: typed where that is possible, else as a table.
 
 use super::{Recovery, TABLE_FILE, Task};
-use shared::job::sweep::{Axis, Sweep, SweepError, TableFormat};
 use std::collections::BTreeSet;
+use submitter_core::sweep::{Axis, Sweep, SweepError, TableFormat};
 
 /// So many whole numbers in a row are written as a range.
 const SHORTEST_RANGE: usize = 4;

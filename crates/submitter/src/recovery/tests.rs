@@ -1,5 +1,5 @@
 use super::*;
-use shared::job::sweep::{Axis, Sweep};
+use submitter_core::sweep::{Axis, Sweep};
 
 fn split(text: &str) -> SplitSpec {
     text.parse().unwrap()
@@ -40,7 +40,7 @@ fn sweep(typed: &[&str], table: Option<&str>) -> Sweep {
 fn of_function(sweep: &Sweep) -> (String, Option<String>) {
     let inputs = sweep
         .points()
-        .map(shared::job::sweep::Point::function_input);
+        .map(submitter_core::sweep::Point::function_input);
     let found = recover_with(inputs.collect(), &[], |recovery| {
         recovery.texts = sweep.text_parameters();
         (recovery.is_for_function, recovery.is_labelled) = (true, true);

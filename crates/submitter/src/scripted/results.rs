@@ -5,12 +5,12 @@ use crate::error::ClientError;
 use shared::api::jobs::{JobState, JobView, Priority, TaskCounts, TaskResult};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, UnixMs};
+use shared::job::verified_job::{Decision, VerifiedJob, VerifyError};
 use shared::ledger::fixture::{add_votes, cert, chain, id_of, job, job_entry};
-use shared::submitter::folding::Piece;
-use shared::submitter::folding::joining::is_open_text;
-use shared::submitter::verified_job::{Decision, VerifiedJob, VerifyError};
 use shared::vote::outcome::Outcome;
 use std::sync::Arc;
+use submitter_core::folding::Piece;
+use submitter_core::folding::joining::is_open_text;
 
 #[derive(Debug)]
 pub(crate) struct Memory;

@@ -13,7 +13,7 @@ use shared::crypto::codec::Canonical as _;
 use shared::ids::SourceId;
 use shared::job::leaf::{Leaf, encode_list};
 use shared::source::Source;
-use shared::submitter::upload_list::Missing;
+use submitter_core::upload_list::Missing;
 
 /// A signed version and what is uploaded for it, without its chunks.
 #[derive(Debug, Clone)]

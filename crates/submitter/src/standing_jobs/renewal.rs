@@ -13,10 +13,10 @@ use shared::api::standing_jobs::{StandingJobPosted, StandingJobState, StandingJo
 use shared::guest::files::MAX_LIST_BYTES;
 use shared::ids::{Digest, StandingJobId};
 use shared::job::{ArgvMode, Policy};
-use shared::program::function::{FunctionError, FunctionNeeds};
 use shared::program::manifest::{ArgError, Manifest, ManifestError};
 use shared::standing_job::{PublishedAs, StandingJob};
-use shared::submitter::job_request::JobRequest;
+use submitter_core::function::{FunctionError, FunctionNeeds};
+use submitter_core::job_request::JobRequest;
 
 /// Why a standing job is not renewed. `program` is `name@version`.
 #[derive(Debug, thiserror::Error)]

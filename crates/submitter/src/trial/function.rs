@@ -7,9 +7,9 @@ use super::rounding::differs_beyond_rounding;
 use super::{Findings, Run, Sandbox, Trial};
 use shared::guest::argv::Stage;
 use shared::job::MAX_FUEL;
-use shared::submitter::folding::joining::is_open_text;
-use shared::submitter::reports::LikelyFault;
-use shared::submitter::sizing::QUICK_FUEL;
+use submitter_core::folding::joining::is_open_text;
+use submitter_core::reports::LikelyFault;
+use submitter_core::sizing::QUICK_FUEL;
 
 /// Functions that get all lines of a task at once, in JavaScript and in Python.
 const OF_MANY_LINES: [&str; 6] = [

@@ -1,10 +1,10 @@
 //! The parts of a job's input, on which its program is tried.
 
 use crate::input::TaskInput;
-use shared::job::input::ChunkPlace;
 use shared::job::leaf::RangeInput;
 use shared::job::split::{SplitSpec, Splitter, halves};
-use shared::submitter::sizing::{QUICK_BYTES, RangeList, TaskUnits};
+use submitter_core::input::ChunkPlace;
+use submitter_core::sizing::{QUICK_BYTES, RangeList, TaskUnits};
 
 /// A quick check of a function uses so many numbers of a range.
 const QUICK_NUMBERS: u64 = 1024;

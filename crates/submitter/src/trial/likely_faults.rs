@@ -1,7 +1,7 @@
 //! Finds signs of typical mistakes in what the user's own function returned.
 
 use shared::program::is_python;
-use shared::submitter::reports::LikelyFault;
+use submitter_core::reports::LikelyFault;
 
 /// Texts that JavaScript makes of values that are neither text nor number.
 const ODD_IN_JAVASCRIPT: &[(&str, LikelyFault)] = &[

@@ -3,7 +3,7 @@
 use super::{InputCut, Run, Sandbox, Trial};
 use shared::guest::argv::Stage;
 use shared::guest::rewrite::FIRST_REWRITER;
-use shared::submitter::sizing::{Choice, PoolCalls, Sizer, TrialEnd};
+use submitter_core::sizing::{Choice, PoolCalls, Sizer, TrialEnd};
 
 /// What trial runs say about the size of tasks. `E` is the error of the sandbox.
 #[derive(Debug)]

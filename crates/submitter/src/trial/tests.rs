@@ -7,9 +7,9 @@ use shared::ids::Digest;
 use shared::job::MAX_FUEL;
 use shared::job::leaf::RangeInput;
 use shared::program::JAVASCRIPT;
-use shared::submitter::reports::LikelyFault;
-use shared::submitter::sizing::QUICK_FUEL;
 use std::convert::Infallible;
+use submitter_core::reports::LikelyFault;
+use submitter_core::sizing::QUICK_FUEL;
 
 /// Each stage returns its output and its fuel, or `None` if it fails.
 #[derive(Clone, Copy)]

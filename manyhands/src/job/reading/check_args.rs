@@ -2,8 +2,8 @@
 
 use crate::engine_args::EngineArgs;
 use clap::Args;
-use shared::submitter::sample::Recompute;
 use submitter::reader::Accept;
+use submitter_core::sample::Recompute;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct CheckArgs {

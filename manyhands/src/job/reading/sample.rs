@@ -7,13 +7,13 @@ use anyhow::Result;
 use clap::Args;
 use serde::Serialize;
 use shared::api::verdict::Evidence;
-use shared::submitter::sample::{Budget, Recompute, detectable};
 use shared::text::plural::counted;
 use std::path::PathBuf;
 use std::time::Duration;
 use submitter::error::ClientError;
 use submitter::kept_sample::KeptSample;
 use submitter::this_machine::RunError;
+use submitter_core::sample::{Budget, Recompute, detectable};
 
 const TIMED_OUT: &str = "time ran out";
 

@@ -4,9 +4,9 @@ use shared::api::jobs::{JobState, JobView};
 use shared::api::status::ServerLimits;
 use shared::ids::JobId;
 use shared::job::Limits;
-use shared::submitter::job_results::TaskFate;
-use shared::submitter::raising::{Overrun, highest, options, raise};
+use shared::job::results::TaskFate;
 use shared::vote::outcome::Status;
+use submitter_core::raising::{Overrun, highest, options, raise};
 
 /// Advice for job `id`, some of whose tasks have no output. `first` is the first of them. `view` is
 /// the job as the coordinator reports it.
@@ -95,8 +95,8 @@ pub(super) fn more(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use shared::submitter::raising::LimitKind;
     use shared::vote::outcome::Outcome;
+    use submitter_core::raising::LimitKind;
 
     fn advice_for(outcome: Outcome, limits: Limits) -> String {
         let tasks: [TaskFate<()>; 2] = [TaskFate::Ok(()), TaskFate::NotOk(outcome)];

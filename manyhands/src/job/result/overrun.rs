@@ -8,19 +8,19 @@ use crate::print::{excerpt, plain};
 use shared::guest::files::TaskLabel;
 use shared::job::Input;
 use shared::job::leaf::RangeInput;
+use shared::job::results::TaskFate;
 use shared::job::split::SplitSpec;
 use shared::program::function::{TABLE_SPLIT, gets_numbers, mistakes_header, runs_functions};
 use shared::program::manifest::{DefaultSplit, Manifest};
-use shared::submitter::job_results::TaskFate;
-use shared::submitter::output_tree::label_text;
-use shared::submitter::raising::{LimitKind, Overrun};
-use shared::submitter::sizing::{QUICK_FUEL, TaskUnits};
-use shared::submitter::time_estimate::USUAL_FUEL_PER_SECOND;
 use shared::text::fuel_words::instructions;
 use shared::vote::outcome::Outcome;
 use std::ops::Range;
 use std::time::Duration;
 use submitter::this_machine::ThisMachine;
+use submitter_core::output_tree::label_text;
+use submitter_core::raising::{LimitKind, Overrun};
+use submitter_core::sizing::{QUICK_FUEL, TaskUnits};
+use submitter_core::time_estimate::USUAL_FUEL_PER_SECOND;
 use terminal::event::Code;
 
 /// The search for a slow call stops at one that takes longer than a whole task should, seconds.

@@ -8,11 +8,11 @@ use platform::clock::Clock;
 use shared::api::jobs::{CancelJob, JobView, SubmitJob, WaitingReason};
 use shared::job::{Cancel, Limits};
 use shared::program::manifest::Manifest;
-use shared::submitter::raising::{LimitKind, Overruns, Rerun, is_automatic, options};
 use shared::text::plural::counted;
 use std::time::{Duration, Instant};
 use submitter::reader::Stage;
 use submitter::rerun::post_subset;
+use submitter_core::raising::{LimitKind, Overruns, Rerun, is_automatic, options};
 use terminal::event::Code;
 
 /// How long a rerun waits for volunteers who offer its limits.

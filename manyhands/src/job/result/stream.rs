@@ -13,18 +13,18 @@ use shared::api::bytes64;
 use shared::guest::files::TaskLabel;
 use shared::ids::{Digest, NodeKey};
 use shared::job::Input;
-use shared::submitter::backing::Backing;
-use shared::submitter::folding::joining::Joining;
-use shared::submitter::job_results::{NoOutput, TaskFate};
-use shared::submitter::output_tree::StoredOutput;
-use shared::submitter::raising::{LimitKind, Overrun, options, raise};
-use shared::submitter::verified_job::VerifiedJob;
+use shared::job::backing::Backing;
+use shared::job::results::{NoOutput, TaskFate};
+use shared::job::verified_job::VerifiedJob;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use submitter::connection::ApiClient;
 use submitter::guest_reducer::SpooledCollection;
 use submitter::reader::Stage;
 use submitter::spool::{Piece, Spool};
+use submitter_core::folding::joining::Joining;
+use submitter_core::output_tree::StoredOutput;
+use submitter_core::raising::{LimitKind, Overrun, options, raise};
 
 /// Prints tasks, and remembers them. It outlives a collection that is read again after a Void.
 #[derive(Debug)]

@@ -7,12 +7,12 @@ use crate::output_check::write_error;
 use crate::output_dir::{check_spares_possible_input, write_output_dir};
 use crate::result_format::FormatArgs;
 use anyhow::Result;
-use shared::job::sweep::TableFormat;
-use shared::submitter::equal_runs::EqualRuns;
-use shared::submitter::rows::Layout;
 use std::sync::Arc;
 use submitter::job_files::FilesSource;
 use submitter::output_file::{Output, Written};
+use submitter_core::equal_runs::EqualRuns;
+use submitter_core::rows::Layout;
+use submitter_core::sweep::TableFormat;
 use terminal::progress::byte_bar;
 
 impl ResultCollector<'_> {

@@ -10,7 +10,7 @@ use clap::ValueEnum;
 use serde_json::json;
 use shared::api::public::{InputReaders, ShareInputs};
 use shared::ids::JobId;
-use shared::submitter::reports::InputList;
+use submitter_core::reports::InputList;
 
 // The variants have no doc comments, so that the help stays short.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]

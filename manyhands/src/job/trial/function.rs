@@ -8,10 +8,10 @@ use crate::job::shared_outputs::say_first_lines;
 use crate::own_function::OwnFunction;
 use anyhow::Result;
 use guest_runner::local_run::GuestFailed;
-use shared::submitter::reports::LikelyFault;
-use shared::submitter::sizing::TaskFuel;
 use submitter::local_trial::{LocalTrial, blocking};
 use submitter::trial::Run;
+use submitter_core::reports::LikelyFault;
+use submitter_core::sizing::TaskFuel;
 
 /// Of a long log, this many lines from the beginning and from the end are shown. The warnings of
 /// a function, at most five, are the last ones.

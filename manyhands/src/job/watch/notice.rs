@@ -14,8 +14,8 @@ use shared::api::standing_jobs::{
 };
 use shared::api::verdict::Level;
 use shared::ids::{JobId, StandingJobId, UnixMs};
-use shared::submitter::stall::is_stalled;
 use std::collections::{BTreeMap, BTreeSet};
+use submitter_core::stall::is_stalled;
 
 /// What has happened, as the coordinator reports it. The fields are the keys of `--json`, and name
 /// the environment variables of `--run`. docs/notices.md lists them.

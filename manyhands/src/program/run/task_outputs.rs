@@ -7,15 +7,15 @@ use crate::read_files::ReadFiles;
 use anyhow::Result;
 use shared::guest::files::{TaskLabel, TaskOutput};
 use shared::ids::Digest;
-use shared::job::sweep::{SweepTable, TableFormat, TextParameters, write_value_rows};
 use shared::program::function::has_values;
-use shared::submitter::equal_runs::{Answer, EqualRuns};
-use shared::submitter::folding::joining::Joining;
-use shared::submitter::output_tree::StoredOutput;
 use std::io::{self, Write};
 use std::path::Path;
 use submitter::collection::store_output;
 use submitter::spool::{Piece, Spool};
+use submitter_core::equal_runs::{Answer, EqualRuns};
+use submitter_core::folding::joining::Joining;
+use submitter_core::output_tree::StoredOutput;
+use submitter_core::sweep::{SweepTable, TableFormat, TextParameters, write_value_rows};
 
 #[derive(Debug)]
 pub(super) struct TaskOutputs<'a> {

@@ -4,11 +4,11 @@ use crate::failure::{unreadable, usage};
 use anyhow::Result;
 use clap::Args;
 use shared::api::status::Operator;
-use shared::job::input::InputCutter;
 use shared::job::split::SplitSpec;
 use shared::text::plain::{hidden_in, plain_lines};
 use std::fs::File;
 use std::path::{Path, PathBuf};
+use submitter_core::input::InputCutter;
 
 const MAX_LINE_CHARS: usize = 200;
 const MAX_PRIVACY_BYTES: usize = 256 * 1024;

@@ -10,12 +10,12 @@ use clap::Args;
 use private_sums::{Measurement, Plan, PrivateSum, read_form};
 use shared::api::sums::QuestionView;
 use shared::ids::{Digest, QuestionId, SubmitterKey, UnixMs};
-use shared::submitter::job_request::duration_ms;
 use shared::sum::form::{Asked, Statistics};
 use shared::sum::{Epsilon, Study};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::time::{Duration, SystemTime};
+use submitter_core::job_request::duration_ms;
 
 const POLL: Duration = Duration::from_secs(5);
 

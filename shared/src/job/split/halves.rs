@@ -26,7 +26,7 @@ pub fn halves(chunk: &[u8], split: &SplitSpec) -> Option<[Vec<u8>; 2]> {
 
 /// Where each line or row of a chunk begins, and where the last one ends. A chunk of another split
 /// is one unit.
-pub(crate) fn unit_bounds(chunk: &[u8], split: &SplitSpec) -> Vec<usize> {
+pub fn unit_bounds(chunk: &[u8], split: &SplitSpec) -> Vec<usize> {
     let (mut scanner, mut at) = match split {
         SplitSpec::Lines { .. } => (Scanner::lines(), 0),
         SplitSpec::Csv { .. } => below_header(chunk),

@@ -8,11 +8,11 @@ mod text;
 use super::*;
 use crate::crypto::codec::Canonical as _;
 use crate::ids::{JobNonce, NodeKey};
+use crate::job::subset;
+use crate::job::verified_job::Decision;
 use crate::job::{Input, Job};
 use crate::ledger::entry::done::DoneReason;
 use crate::ledger::fixture::*;
-use crate::submitter::subset;
-use crate::submitter::verified_job::Decision;
 
 fn bundle(parts: BundleParts) -> ProofBundle {
     ProofBundle::new(parts).unwrap()

@@ -3,11 +3,11 @@
 use super::{BundleFault, BundlePlace};
 use crate::ids::{Digest, JobId, NodeKey};
 use crate::job::SignedJob;
+use crate::job::verified_job::Decision;
 use crate::ledger::entry::done::Done;
 use crate::ledger::entry::header::Header;
 use crate::ledger::entry::policy::PolicyEntry;
 use crate::ledger::log::policy_text::CertifiedCheckpoint;
-use crate::submitter::verified_job::Decision;
 use crate::vote::outcome::Outcome;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -4,10 +4,10 @@ use super::{At, LedgerRule, broken};
 use crate::crypto::Signatures;
 use crate::ids::{ChainId, JobId, SubmitterKey};
 use crate::job::leaf::input_root;
+use crate::job::subset;
 use crate::job::{Cancel, DEFAULT_DEADLINE_MS, Input, Job, SignedJob};
 use crate::ledger::entry::done::{Done, DoneReason};
 use crate::ledger::facts::JobFact;
-use crate::submitter::subset;
 
 impl<S: Signatures> At<'_, S> {
     pub(super) fn job(mut self, signed: &SignedJob) -> Result<(), LedgerRule> {

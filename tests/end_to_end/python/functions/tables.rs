@@ -4,11 +4,11 @@
 use super::{map_once, run, table_jobs};
 use crate::programs::job::{Job, assert_refused};
 use private_sums::{Plan, Step};
-use shared::job::input::InputCutter;
-use shared::job::sweep::{Axis, Sweep};
 use shared::program::function::TABLE_SPLIT;
 use shared::sum::form::{Asked, Column, Form, Range, Statistics, Values};
 use shared::sum::{FileNote, Statistic, Study};
+use submitter_core::input::InputCutter;
+use submitter_core::sweep::{Axis, Sweep};
 
 /// Files whose column `rain…` has the numbers 3.5 and 2.5, and what every reader warns of.
 const FILES: [(&str, &str); 16] = [
@@ -145,7 +145,10 @@ fn private_sums_read_the_common_tables() {
             ..Statistics::default()
         };
         let plan = Plan::new(&study, Asked::Statistics(asked)).unwrap();
-        let Step::Measured(read) = plan.read(file.as_bytes()).unwrap() else {
+        let Step::Measured(read) = plan
+            .read(submitter_core::table_text::read(file.as_bytes()).unwrap())
+            .unwrap()
+        else {
             panic!("statistics run no function");
         };
         let sum = read

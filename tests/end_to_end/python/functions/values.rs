@@ -5,8 +5,8 @@ mod random;
 use super::{python, run};
 use crate::programs::javascript;
 use crate::programs::job::{Job, assert_refused};
-use shared::job::input::InputSurvey;
 use shared::program::function::TABLE_SPLIT;
+use submitter_core::input::InputSurvey;
 
 /// Gives a job the args of a function on values.
 fn with_args(mut job: Job, args: &[&str]) -> Job {

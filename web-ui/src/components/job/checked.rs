@@ -16,7 +16,7 @@ use crate::texts::{Texts, use_texts};
 use page_protocol::requests::job::ContinueSample;
 use page_protocol::submit::{JobUpdate, ResultState};
 use shared::api::verdict::Level;
-use shared::submitter::sample::detectable;
+use submitter_core::sample::detectable;
 use yew::prelude::*;
 
 /// The rule that is broken. Nothing else of the job can be believed.

@@ -7,8 +7,8 @@ use shared::api::public::JobProgress;
 use shared::api::verdict::Verdict;
 use shared::job::Shown;
 use shared::pixels::Pixels;
-use shared::submitter::time_taken::TimeTaken;
 use std::rc::Rc;
+use submitter_core::time_taken::TimeTaken;
 use yew::prelude::*;
 
 /// Everything is missing until the first message of the worker.

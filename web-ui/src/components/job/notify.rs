@@ -8,7 +8,7 @@ use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Timeout;
 use js_sys::{Array, Function, Object, Promise, Reflect};
 use shared::api::jobs::Headline;
-use shared::submitter::stall::{LONG_STALL_MS, is_stalled};
+use submitter_core::stall::{LONG_STALL_MS, is_stalled};
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use yew::prelude::*;

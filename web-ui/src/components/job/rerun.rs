@@ -17,8 +17,8 @@ use page_protocol::submit::{JobReader, LimitsDraft, SubsetUpdate};
 use shared::api::status::ServerLimits;
 use shared::ids::JobId;
 use shared::job::Limits;
-use shared::submitter::raising::LimitKind;
-use shared::submitter::subset::FailureCounts;
+use submitter_core::failure_counts::FailureCounts;
+use submitter_core::raising::LimitKind;
 use yew::prelude::*;
 
 /// Shows nothing if no task has failed, there are no reruns, and this job is none itself.

@@ -22,9 +22,9 @@ use page_protocol::requests::job::{
 use page_protocol::submit::{ErrorCode, JobUpdate, MAX_TABLE_BYTES, ResultState, TableExport};
 use shared::api::jobs::Warning;
 use shared::program::function::has_values;
-use shared::submitter::equal_runs::EqualRuns;
 use shared::text::plain::plain;
 use std::rc::Rc;
+use submitter_core::equal_runs::EqualRuns;
 use web_sys::Blob;
 use yew::prelude::*;
 

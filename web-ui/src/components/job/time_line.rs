@@ -5,8 +5,8 @@ use crate::components::time_range::time_range;
 use crate::components::waiting::waiting_sentence;
 use crate::texts::Texts;
 use shared::api::jobs::Activity;
-use shared::submitter::time_taken::TimeTaken;
 use shared::text::time_words::{Unit, rounded};
+use submitter_core::time_taken::TimeTaken;
 use yew::prelude::*;
 
 pub(crate) fn time_line(texts: &Texts, job: &KnownJob) -> Html {

@@ -17,8 +17,8 @@ use page_protocol::call::Attachment;
 use page_protocol::requests::sums::{Measure, SendReport};
 use page_protocol::sum::{Preview, StudyPage};
 use shared::api::sums::ReportState;
-use shared::job::sweep::TableFormat;
 use shared::sum::form::{Bins, Column, Values};
+use submitter_core::sweep::TableFormat;
 use web_sys::{Blob, File, HtmlInputElement};
 use yew::prelude::*;
 

@@ -7,8 +7,7 @@ use crate::browser;
 use crate::texts::use_texts;
 use page_protocol::requests::sums::OpenTotal;
 use shared::ids::{Digest, QuestionId};
-use shared::job::sweep::TableFormat;
-use shared::sum::Figure;
+use submitter_core::sweep::TableFormat;
 use yew::prelude::*;
 
 /// Key in localStorage of the seed from which this browser derives its key for totals. That cannot
@@ -76,7 +75,10 @@ pub(super) fn Total(TotalProps { study, id }: &TotalProps) -> Html {
         Callback::from(move |_| {
             browser::download_text(
                 &name,
-                &format!("\u{feff}{}", Figure::table(&figures, TableFormat::Csv)),
+                &format!(
+                    "\u{feff}{}",
+                    submitter_core::figures::table(&figures, TableFormat::Csv)
+                ),
             );
         })
     };

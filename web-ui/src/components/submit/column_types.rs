@@ -4,10 +4,10 @@ use super::PartProps;
 use super::select::Select;
 use crate::texts::{Texts, use_texts};
 use page_protocol::submit::{Cause, Draft};
-use shared::job::input::{
+use shared::text::plain::plain;
+use submitter_core::input::{
     Ambiguity, ColumnReport, ColumnType, Example, PASTED_TEXT, TypeError, ValueReport,
 };
-use shared::text::plain::plain;
 use yew::prelude::*;
 
 /// Columns that are listed, besides as many ambiguous ones.

@@ -9,7 +9,7 @@ use crate::submitter::use_action;
 use crate::texts::use_texts;
 use page_protocol::requests::form::ConvertInput;
 use page_protocol::submit::InputDraft;
-use shared::job::input::{LegacyEncoding, Remark};
+use submitter_core::input::{LegacyEncoding, Remark};
 use yew::prelude::*;
 
 #[component]

@@ -17,7 +17,7 @@ use js_sys::Array;
 use page_protocol::call::Attachment;
 use page_protocol::requests::form::UseInputFiles;
 use page_protocol::submit::{ErrorCode, FileFacts, InputDraft};
-use shared::job::input::is_system_file;
+use submitter_core::input::is_system_file;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{File, HtmlInputElement};
 use yew::prelude::*;

@@ -1,7 +1,7 @@
 //! The pages' texts for the hints of programs. They name the form's controls.
 
 use crate::texts::Texts;
-use shared::submitter::hint::Hint;
+use submitter_core::hint::Hint;
 
 /// A message, with its hints in the reader's language.
 pub(crate) fn with_hints(texts: &Texts, mut message: &str) -> String {

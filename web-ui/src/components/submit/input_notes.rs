@@ -2,7 +2,9 @@
 
 use crate::components::ledger::joined;
 use crate::texts::{Language, Texts};
-use shared::job::input::{InputNote, PASTED_TEXT, Remark, RemarkedFiles, SHARED_FILE, TableDoubt};
+use submitter_core::input::{
+    InputNote, PASTED_TEXT, Remark, RemarkedFiles, SHARED_FILE, TableDoubt,
+};
 
 /// A warning stands out from the notes about harmless changes.
 pub(super) fn note_class(note: &InputNote) -> &'static str {
@@ -166,7 +168,7 @@ fn file_names(texts: &Texts, about: &RemarkedFiles) -> String {
 mod tests {
     use super::note_words;
     use crate::texts::{Language, Texts};
-    use shared::job::input::{
+    use submitter_core::input::{
         Encoding, InputNotes, LegacyEncoding, PASTED_TEXT, Packing, Remark, SHARED_FILE, TableDoubt,
     };
 

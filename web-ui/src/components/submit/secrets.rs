@@ -9,7 +9,7 @@ use crate::texts::{Texts, use_texts};
 use page_protocol::call::Attachment;
 use page_protocol::requests::secrets::{DecideSecrets, FindSecrets, FoundSecret};
 use page_protocol::submit::PageError;
-use shared::job::input::Secret;
+use submitter_core::input::Secret;
 use web_sys::File;
 use yew::prelude::*;
 

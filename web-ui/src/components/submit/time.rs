@@ -6,8 +6,8 @@ use crate::compute::cores;
 use crate::submitter::form::Form;
 use crate::texts::Texts;
 use page_protocol::submit::{SplitFacts, TaskSizing};
-use shared::submitter::sizing::TaskSize;
-use shared::submitter::time_estimate::{VolunteerCapacity, is_faster, job_seconds, local_seconds};
+use submitter_core::sizing::TaskSize;
+use submitter_core::time_estimate::{VolunteerCapacity, is_faster, job_seconds, local_seconds};
 use yew::prelude::*;
 
 /// Shows nothing for light work.

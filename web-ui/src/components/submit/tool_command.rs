@@ -5,7 +5,7 @@ use crate::components::icon::{IconName, state_mark};
 use crate::texts::{Texts, use_texts};
 use page_protocol::submit::{Draft, ShellError, tool_name};
 use shared::program::is_ad_hoc_name;
-use shared::submitter::placeholders::foreign_placeholder;
+use submitter_core::placeholders::foreign_placeholder;
 use yew::prelude::*;
 
 #[component]

@@ -16,7 +16,7 @@ use shared::api::keys::{ApproveKey, ApprovedKey, PostingRequest};
 use shared::api::quotas::{Limit, SetQuota, Used};
 use shared::api::routes::{self, Request};
 use shared::ids::SubmitterKey;
-use shared::submitter::job_request;
+use submitter_core::job_request;
 use yew::prelude::*;
 
 #[component]

@@ -2,7 +2,7 @@
 
 use super::FunctionLanguage;
 use page_protocol::submit::{Draft, InputDraft};
-use shared::program::function::FunctionInput;
+use submitter_core::function::FunctionInput;
 
 /// A function that the form offers to begin with. Its texts have no comments, because they are the
 /// same in all languages of the pages.

@@ -153,8 +153,8 @@ fn package_names<'a>(modules: impl Iterator<Item = &'a str>) -> Vec<String> {
 mod tests {
     use super::*;
     use page_protocol::submit::{FileFacts, Findings};
-    use shared::submitter::hint::Hint;
     use std::collections::BTreeMap;
+    use submitter_core::hint::Hint;
 
     const PLAIN: &str = "python@2.0.0";
     const NUMPY: &str = "python-numpy@2.0.0";

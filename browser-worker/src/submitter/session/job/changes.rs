@@ -16,11 +16,11 @@ use shared::api::jobs;
 use shared::api::public::ShareJob;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::JobId;
+use shared::job::verified_job::VerifiedJob;
 use shared::job::{Cancel, Input};
-use shared::submitter::job_request;
-use shared::submitter::verified_job::VerifiedJob;
 use std::rc::Rc;
 use submitter::rerun::{RerunOptions, default_deadline, rerun};
+use submitter_core::job_request;
 
 /// Pause before the first question about how far a deletion is, ms. It doubles each time.
 const DELETION_WAIT_MS: u32 = 250;

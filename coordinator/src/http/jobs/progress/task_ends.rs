@@ -8,7 +8,7 @@ use shared::api::public::MAX_SQUARES;
 use shared::guest::exit_codes::{ExitCodes, SuccessCodes};
 use shared::ids::{Digest, JobId};
 use shared::job::leaf::{Leaf, decode_subset_list};
-use shared::submitter::precedence::Rank;
+use shared::job::precedence::Rank;
 use shared::vote::outcome::{Outcome, Status};
 use std::collections::BTreeMap;
 

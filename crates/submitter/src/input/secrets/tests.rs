@@ -3,7 +3,7 @@
 use super::credentials_in;
 use shared::crypto::SecretKey;
 use shared::crypto::key_file::{self, KeyRole};
-use shared::job::input::Secret;
+use submitter_core::input::Secret;
 
 const RANDOM: &str = "q7Lw2Zr9Xc4Vb8Nm3Kj6Hg1Fd5Sa0PoIuYtR";
 

@@ -1,7 +1,7 @@
 //! A cell of a workbook as a cell of CSV.
 
 use calamine::{DataRef, ExcelDateTime, Style};
-use shared::job::input::CellDoubt;
+use submitter_core::input::CellDoubt;
 
 /// Serial number of the day after 9999-12-31, in the 1900 and in the 1904 date system. Beyond it,
 /// and below 0, `ExcelDateTime::to_ymd_hms_milli` returns the nearest day.

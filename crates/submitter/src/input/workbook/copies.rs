@@ -4,9 +4,9 @@
 //! estimates need no parser, and err upwards.
 
 use super::damaged;
-use shared::job::input::SheetProblem;
 use std::collections::BTreeSet;
 use std::io::{Cursor, Read as _};
+use submitter_core::input::SheetProblem;
 use zip::ZipArchive;
 
 /// Generous for the 65,490 cell formats of Microsoft's "Excel specifications and limits".

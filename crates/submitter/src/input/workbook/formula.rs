@@ -3,7 +3,7 @@
 use super::cell;
 use super::copies::{Archive, file_name, unpack};
 use calamine::{DataRef, XlsxCellFormulaMetadataRecord, XlsxFormulaMetadata};
-use shared::job::input::{CellDoubt, SheetProblem};
+use submitter_core::input::{CellDoubt, SheetProblem};
 
 /// Libraries that cannot compute formulas save 0 as each result, and set `fullCalcOnLoad` (see
 /// `workbook.rs` in `rust_xlsxwriter`). calamine does not read that flag.

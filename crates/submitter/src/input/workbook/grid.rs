@@ -3,8 +3,8 @@
 
 use super::cell::address;
 use super::damaged;
-use shared::job::input::{MAX_SHEET_CSV_MIB, SheetProblem};
 use std::iter::repeat_n;
+use submitter_core::input::{MAX_SHEET_CSV_MIB, SheetProblem};
 
 const MAX_CSV_BYTES: u64 = (MAX_SHEET_CSV_MIB as u64) << 20;
 /// From Microsoft's "Excel specifications and limits".

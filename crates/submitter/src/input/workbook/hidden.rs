@@ -8,8 +8,8 @@ use super::copies::Archive;
 use super::damaged;
 use super::parts::{attribute, each_element};
 use quick_xml::events::BytesStart;
-use shared::job::input::{HiddenParts, SheetProblem};
 use std::collections::BTreeSet;
+use submitter_core::input::{HiddenParts, SheetProblem};
 
 /// From Microsoft's "Excel specifications and limits".
 const MAX_COLUMNS: u32 = 16_384;

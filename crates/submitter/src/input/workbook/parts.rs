@@ -5,9 +5,9 @@ use super::copies::Archive;
 use super::damaged;
 use quick_xml::events::{BytesStart, Event};
 use quick_xml::{Reader, XmlVersion};
-use shared::job::input::SheetProblem;
 use std::collections::BTreeMap;
 use std::io::BufReader;
+use submitter_core::input::SheetProblem;
 
 /// Where the sheets are in the archive.
 #[derive(Debug)]

@@ -2,8 +2,8 @@
 //! system nor faults.
 
 use super::{damaged, has_hidden_cells, read_sheet};
-use shared::job::input::{CellDoubt, HiddenCells, SheetProblem, SheetReport};
 use std::io::{Cursor, Write as _};
+use submitter_core::input::{CellDoubt, HiddenCells, SheetProblem, SheetReport};
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipWriter};
 

@@ -9,9 +9,9 @@ use shared::guest::rewrite::rewrite;
 use shared::ids::{ChainId, Digest, JobSeed};
 use shared::job::Input;
 use shared::job::leaf::{RangeInput, input_root, range_line};
+use shared::job::verified_job::VerifiedJob;
 use shared::ledger::fixture;
 use shared::program::manifest::Reduce;
-use shared::submitter::verified_job::VerifiedJob;
 use shared::vote::cert::{Cert, Relaxed};
 use shared::vote::outcome::{Outcome, Status};
 

@@ -2,9 +2,9 @@
 
 use super::pipe::Pipe;
 use super::{FoundFile, InputError, STANDARD_INPUT, Screening, unreadable};
-use shared::job::input::{InputNotes, Remark, is_system_file};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use submitter_core::input::{InputNotes, Remark, is_system_file};
 
 /// The files of an input, unsorted.
 #[derive(Debug, Default)]

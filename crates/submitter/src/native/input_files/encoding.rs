@@ -1,8 +1,8 @@
 //! Legacy encodings of input files, by their labels in the WHATWG Encoding Standard. Browsers
 //! decode by the same standard.
 
-use shared::job::input::{LegacyDecoder, NewDecoder};
 use std::str::FromStr;
+use submitter_core::input::{LegacyDecoder, NewDecoder};
 
 /// Names that Python has for encodings (its module `encodings.aliases`), without `-` and `_`, and
 /// their labels. The standard's Shift_JIS, GBK, EUC-KR and Big5 cover the code pages of Windows.

@@ -10,12 +10,12 @@ use shared::guest::files::{
     chunk_lengths,
 };
 use shared::ids::Digest;
-use shared::job::input::InputNotes;
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use submitter_core::input::InputNotes;
 
 /// Files that are found, and not hashed yet.
 #[derive(Debug, Default)]

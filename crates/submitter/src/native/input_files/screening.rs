@@ -5,11 +5,11 @@ use super::collecting::FoundFiles;
 use super::workbook_file::read_start;
 use super::{FoundFile, InputError, WorkbookFile, unreadable};
 use crate::input::secrets::{HEAD_BYTES, credentials_in};
-use shared::job::input::{HiddenCells, Secret};
 use shared::text::shell::quoted;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{MAIN_SEPARATOR, Path, PathBuf};
+use submitter_core::input::{HiddenCells, Secret};
 
 /// Number of files that messages name. The others are only counted.
 const MOST_NAMES: usize = 20;

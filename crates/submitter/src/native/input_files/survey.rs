@@ -2,9 +2,9 @@
 
 use super::{InputError, InputFiles, WHOLE_INPUT};
 use crate::input::{InputFile, first_lines, survey_split};
-use shared::job::input::{InputCutter, InputSurvey, is_table};
 use shared::job::split::SplitSpec;
 use shared::program::function::TABLE_SPLIT;
+use submitter_core::input::{InputCutter, InputSurvey, is_table};
 
 impl InputFiles {
     /// Whether the files are tables, by their names or else by their first lines. Blocks.

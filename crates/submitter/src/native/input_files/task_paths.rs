@@ -5,9 +5,9 @@ use super::{
 };
 use crate::input::Labels;
 use shared::guest::files::check_path;
-use shared::job::sweep::Sweep;
 use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
+use submitter_core::sweep::Sweep;
 
 impl InputFiles {
     /// Makes this the input of a job with the files `beside`, whose tasks have labels.

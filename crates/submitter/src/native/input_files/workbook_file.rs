@@ -5,12 +5,13 @@ use super::{InputError, Screening, unreadable};
 use crate::input::workbook::{
     HEAD_BYTES, MAX_FILE_BYTES, begins_like_workbook, has_hidden_cells, read_sheet,
 };
-use shared::job::input::{HiddenCells, SheetReport, has_workbook_name};
 use shared::job::split::SplitSpec;
+use shared::source::split::has_workbook_name;
 use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
+use submitter_core::input::{HiddenCells, SheetReport};
 
 /// A workbook, and the sheet to read.
 #[derive(Debug, Clone)]

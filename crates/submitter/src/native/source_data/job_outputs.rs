@@ -5,8 +5,8 @@ use crate::input_chunks::{ChunkStream, stream_of};
 use crate::reader::Outputs;
 use crate::spool::{Piece, Spool};
 use shared::job::leaf::Leaf;
-use shared::submitter::folding::joining::Joining;
 use std::sync::Arc;
+use submitter_core::folding::joining::Joining;
 
 /// Outputs that are not empty, in the order of the tasks.
 #[derive(Debug, Clone)]

@@ -11,10 +11,10 @@ use shared::api::doubts::Doubts;
 use shared::api::problem::ProblemCode;
 use shared::api::verdict::Reason;
 use shared::ledger::fixture::{job, outcome};
-use shared::submitter::sample::Recompute;
 use std::cell::RefCell;
 use std::rc::Rc;
 use std::time::Duration;
+use submitter_core::sample::Recompute;
 
 /// Clones share the storage.
 #[derive(Debug, Clone, Default)]

@@ -2,9 +2,9 @@
 
 use super::*;
 use crate::ids::{JobNonce, UnixMs};
+use crate::job::subset;
 use crate::job::{Cancel, DEFAULT_DEADLINE_MS, Job};
 use crate::ledger::entry::done::{Done, DoneReason};
-use crate::submitter::subset;
 
 fn with(change: impl FnOnce(&mut Job)) -> Vec<u8> {
     let mut other = job();

@@ -2,10 +2,10 @@
 
 use super::*;
 use crate::ids::JobNonce;
+use crate::job::subset;
 use crate::job::{Job, ReuseMode};
 use crate::ledger::entry::Entry;
 use crate::ledger::facts;
-use crate::submitter::subset;
 
 fn with_careful() -> TestLedger {
     let mut book = TestLedger::with_job();

@@ -3,9 +3,9 @@
 use super::*;
 use crate::ids::{JobNonce, SubmitterKey, UnixMs};
 use crate::job::Job;
+use crate::job::subset;
 use crate::ledger::entry::done::DoneReason;
 use crate::source::{Grant, KEEP_ALL, Reach, Source};
-use crate::submitter::subset;
 
 fn with_source() -> TestLedger {
     let mut book = TestLedger::with_job();

@@ -8,11 +8,11 @@ use crate::programs::job::Job;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
-use shared::submitter::rows::Layout;
-use shared::submitter::values::ValueFormat;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use submitter::spreadsheet::workbook;
+use submitter_core::rows::Layout;
+use submitter_core::values::ValueFormat;
 use tests::spreadsheet;
 
 const COUNT: usize = 150;

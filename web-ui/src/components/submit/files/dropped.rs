@@ -4,7 +4,7 @@
 use super::{Chosen, with_path};
 use crate::browser::property;
 use js_sys::{Array, Function, Promise};
-use shared::job::input::is_system_file;
+use submitter_core::input::is_system_file;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{DataTransfer, File};

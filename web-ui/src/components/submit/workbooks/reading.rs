@@ -6,7 +6,8 @@ use js_sys::Array;
 use page_protocol::call::Attachment;
 use page_protocol::requests::tools::ReadSheet;
 use page_protocol::submit::SheetAnswer;
-use shared::job::input::{HiddenCells, HiddenParts, SheetProblem, SheetReport, has_workbook_name};
+use shared::source::split::has_workbook_name;
+use submitter_core::input::{HiddenCells, HiddenParts, SheetProblem, SheetReport};
 use web_sys::File;
 
 #[derive(Default)]

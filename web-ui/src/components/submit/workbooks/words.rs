@@ -4,7 +4,7 @@ use super::reading::Reading;
 use crate::components::error::{ErrorBox, english_details};
 use crate::texts::Texts;
 use page_protocol::submit::SheetAnswer;
-use shared::job::input::{
+use submitter_core::input::{
     CellDoubt, HiddenCells, HiddenParts, MAX_SHEET_CSV_MIB, MAX_UNPACKED_WORKBOOK_MIB,
     MAX_WORKBOOK_MIB, SheetProblem, SheetReport,
 };

@@ -1,0 +1,264 @@
+//! Input files as people save them, cut into the chunks that tasks read (GUEST.md section 1, "Input
+//! files").
+//!
+//! [`InputCutter`] unpacks, decodes and splits files as a stream, for the command line and the
+//! browser. [`InputNotes`] tell the submitter what was changed or left out.
+
+mod encoding;
+mod header;
+mod json;
+mod legacy;
+mod line_ends;
+mod non_text;
+mod notes;
+mod open_file;
+mod packing;
+mod place;
+mod secret;
+mod sheet;
+mod survey;
+mod system_files;
+mod table_doubt;
+#[cfg(test)]
+mod tests;
+mod utf8;
+
+pub use encoding::Encoding;
+pub use legacy::{LegacyDecoder, LegacyEncoding, NewDecoder};
+pub use notes::{InputNote, InputNotes, PASTED_TEXT, Remark, RemarkedFiles, SHARED_FILE};
+pub use open_file::note_unchanged;
+pub use packing::Packing;
+pub use place::{ChunkPlace, QUOTED_LINE};
+pub use secret::Secret;
+pub use sheet::{
+    CellDoubt, HiddenCells, HiddenParts, MAX_SHEET_CSV_MIB, MAX_UNPACKED_WORKBOOK_MIB,
+    MAX_WORKBOOK_MIB, SheetProblem, SheetReport,
+};
+pub use survey::{
+    Ambiguity, ColumnReport, Example, InputSurvey, TypeChoice, TypeError, ValueInput, ValueReport,
+    is_table,
+};
+pub use system_files::is_system_file;
+pub use table_doubt::TableDoubt;
+pub use tables::{ColumnType, is_gap};
+
+use open_file::OpenFile;
+use shared::job::split::{SplitError, SplitSpec, Splitter};
+use std::io::{self, Read};
+use std::num::NonZeroU32;
+
+/// Number of bytes read at once. The first piece also shows what kind of file it is.
+const PIECE_BYTES: usize = 256 << 10;
+
+/// Why a file cannot be cut into tasks.
+#[derive(Debug, thiserror::Error)]
+pub enum InputProblem {
+    #[error("it cannot be read: {0}")]
+    Unreadable(io::Error),
+    #[error(
+        "it is compressed ({packing}) and cannot be unpacked: {reason}; if it is whole, unpack it first"
+    )]
+    Damaged {
+        packing: Packing,
+        /// Message of the decoder.
+        reason: String,
+    },
+    #[error("it is {what}, and the split needs text: {way_out}")]
+    NotText {
+        what: &'static str,
+        /// What the user can do about it.
+        way_out: &'static str,
+    },
+    #[error(
+        "it is JSON or JSON Lines, and a table is needed: convert it to CSV, or read JSON Lines with a function mapValue and without options for tables"
+    )]
+    Json,
+    #[error(
+        "row {0} cannot be the header: it is empty, or not within the first 256 KiB of the file"
+    )]
+    NoHeader(NonZeroU32),
+    #[error(transparent)]
+    Split(#[from] SplitError),
+}
+
+/// How files are changed before they are split.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Rules {
+    /// Text becomes UTF-8 without a byte-order mark.
+    Text(TextKind),
+    /// The bytes stay as they are.
+    Bytes,
+}
+
+/// How text is split.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum TextKind {
+    Lines,
+    Csv,
+    Fasta,
+}
+
+impl Rules {
+    const fn of(split: &SplitSpec) -> Self {
+        match split {
+            SplitSpec::Lines { .. } => Self::Text(TextKind::Lines),
+            SplitSpec::Csv { .. } => Self::Text(TextKind::Csv),
+            SplitSpec::Fasta { .. } => Self::Text(TextKind::Fasta),
+            SplitSpec::Bytes { .. } | SplitSpec::Records { .. } | SplitSpec::Files => Self::Bytes,
+        }
+    }
+}
+
+/// Cuts files into chunks.
+///
+/// For each file call [`open`](Self::open), then [`read_on`](Self::read_on) until it returns
+/// `false`. Call [`finish`](Self::finish) at the end. Pass the files in the order of their paths,
+/// compared as bytes. At most one piece of a file and one chunk are in memory, however large a
+/// compressed file becomes. Do not use the cutter after an error.
+///
+/// - Splits `lines`, `csv` and `fasta`: files compressed with gzip, zstd, xz or bzip2 are unpacked,
+///   with all their members. UTF-16 and UTF-32 become UTF-8. A byte-order mark is removed. If lines
+///   end with CR alone, CR becomes LF. For `lines`, CR LF becomes LF too; CSV and FASTA allow it,
+///   so there it stays. Titles and comments above a CSV header are left out. A file with NUL
+///   bytes is not text, and nothing in it is changed. Archives, office documents and images are
+///   refused, and so is JSON for `csv`.
+/// - All other splits: the bytes stay as they are.
+/// - An empty file makes no chunk.
+pub struct InputCutter<'a> {
+    splitter: Splitter,
+    rules: Rules,
+    legacy: Option<NewDecoder<'a>>,
+    header_row: Option<NonZeroU32>,
+    notes: InputNotes,
+    file: Option<OpenFile<'a>>,
+    /// Whether each file is a chunk.
+    is_by_file: bool,
+    places: Vec<ChunkPlace>,
+}
+
+impl<'a> InputCutter<'a> {
+    /// Creates a cutter whose chunks have at most `chunk_limit` bytes.
+    pub fn new(split: &SplitSpec, chunk_limit: usize) -> Result<Self, SplitError> {
+        Ok(Self {
+            splitter: Splitter::new(split, chunk_limit)?,
+            rules: Rules::of(split),
+            legacy: None,
+            header_row: None,
+            notes: InputNotes::default(),
+            file: None,
+            is_by_file: *split == SplitSpec::Files,
+            places: Vec::new(),
+        })
+    }
+
+    /// Like [`new`](Self::new), but all bytes stay as they are.
+    pub fn unchanged(split: &SplitSpec, chunk_limit: usize) -> Result<Self, SplitError> {
+        let mut cutter = Self::new(split, chunk_limit)?;
+        cutter.rules = Rules::Bytes;
+        Ok(cutter)
+    }
+
+    /// Creates a cutter that makes each file one chunk of any length. Files are changed as for
+    /// `split`.
+    pub fn whole(split: &SplitSpec) -> Result<Self, SplitError> {
+        let mut cutter = Self::new(&SplitSpec::Files, usize::MAX)?;
+        cutter.rules = Rules::of(split);
+        Ok(cutter)
+    }
+
+    /// Whether files are changed as text.
+    pub const fn is_for_text(&self) -> bool {
+        matches!(self.rules, Rules::Text(_))
+    }
+
+    /// Converts the texts that are opened from now on, except those that are in Unicode already.
+    pub fn convert_with(&mut self, legacy: NewDecoder<'a>) {
+        self.legacy = Some(legacy);
+    }
+
+    /// Takes this row of each table as its header, instead of guessing. Rows count from 1, as in a
+    /// spreadsheet: empty rows count, and a quoted cell with several lines is in one row.
+    pub const fn set_header_row(&mut self, row: Option<NonZeroU32>) {
+        self.header_row = row;
+    }
+
+    /// Notes that a system file in a folder was left out.
+    pub fn leave_out(&mut self, name: &str) {
+        self.notes.add(Remark::SystemFile, name);
+    }
+
+    /// Starts the next file. `name` is used in notes.
+    pub fn open(&mut self, name: &str, source: impl Read + 'a) -> Result<(), InputProblem> {
+        let legacy = self.legacy.as_ref();
+        let file = OpenFile::new(name, Box::new(source), self.rules, legacy, &mut self.notes)?;
+        self.file = Some(file);
+        Ok(())
+    }
+
+    /// Reads the next piece of the open file and emits the chunks that it completes. Returns
+    /// whether there is more to read. After an error, discard the chunks emitted before.
+    pub fn read_on(&mut self, mut emit: impl FnMut(Vec<u8>)) -> Result<bool, InputProblem> {
+        let Some(file) = &mut self.file else {
+            return Ok(false);
+        };
+        let has_more = file.read_piece(self.header_row, &mut self.notes)?;
+        let mut emit = |chunk: Vec<u8>| {
+            if self.is_by_file {
+                self.places.push(file.place.clone());
+            } else if let Rules::Text(kind @ (TextKind::Lines | TextKind::Csv)) = self.rules {
+                self.places.push(file.place.pass(&chunk, kind));
+            }
+            emit(chunk);
+        };
+        self.splitter.push(&file.piece, &mut emit)?;
+        if has_more {
+            return Ok(true);
+        }
+        if self.is_by_file && !self.splitter.has_bytes() {
+            self.notes.add(Remark::EmptyFile, &file.name);
+        } else {
+            self.splitter.end_file(emit)?;
+        }
+        file.tell(&mut self.notes);
+        let fasta = self.splitter.take_fasta_facts();
+        if fasta.comment_lines > 0 {
+            self.notes.add(Remark::CommentsLeftOut, &file.name);
+        }
+        if let Some((_, at)) = fasta.odd_residue {
+            self.notes
+                .add_at(Remark::OddResidues, &file.name, Some(at.line));
+        }
+        self.file = None;
+        Ok(false)
+    }
+
+    /// Places of the chunks since the last call. Only `lines`, `csv` and `files` have any.
+    pub fn take_places(&mut self) -> Vec<ChunkPlace> {
+        std::mem::take(&mut self.places)
+    }
+
+    /// Changes, omissions and warnings so far.
+    pub const fn notes(&self) -> &InputNotes {
+        &self.notes
+    }
+
+    /// Ends the input and returns the number of chunks. An input without chunks is an error.
+    pub fn finish(self) -> Result<u32, SplitError> {
+        self.splitter.finish(|_| ())
+    }
+}
+
+impl std::fmt::Debug for InputCutter<'_> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("InputCutter")
+            .field("splitter", &self.splitter)
+            .field("rules", &self.rules)
+            .field("notes", &self.notes)
+            .finish_non_exhaustive()
+    }
+}
+
+/// Whether the first record of a table can be its header: it has no number.
+pub fn begins_with_header(head: &[u8]) -> bool {
+    tables::begins_with_header(&String::from_utf8_lossy(head))
+}

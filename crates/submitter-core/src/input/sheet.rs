@@ -1,0 +1,177 @@
+//! What users are told about a workbook (`.xlsx`) whose sheet is read as CSV. The reader is in
+//! `submitter`, because servers and volunteers need none.
+
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use std::str::FromStr;
+
+/// Largest workbook, and the most that its parts and its sheet as CSV may take, MiB.
+pub const MAX_WORKBOOK_MIB: u32 = 64;
+pub const MAX_UNPACKED_WORKBOOK_MIB: u32 = 512;
+pub const MAX_SHEET_CSV_MIB: u32 = 256;
+
+/// Which sheet was read, and what is doubtful in it.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SheetReport {
+    pub sheet: String,
+    /// All sheets that have cells rather than a chart. Empty if the file cannot be opened.
+    pub sheets: Vec<String>,
+    /// Each doubt, and the first cell that causes it, such as `B7`.
+    pub doubts: Vec<(CellDoubt, String)>,
+    /// The sheet's hidden rows and columns, and what was done with them.
+    pub hidden: Option<(HiddenParts, HiddenCells)>,
+}
+
+/// What to do with the cells in hidden rows and columns.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum HiddenCells {
+    Include,
+    Exclude,
+}
+
+/// The hidden rows and columns that are not empty. Each is a list such as `C, E:G`, or empty.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HiddenParts {
+    pub columns: String,
+    pub rows: String,
+}
+
+/// Why a cell may not be read as its author expects.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CellDoubt {
+    /// It shows an error such as `#DIV/0!`.
+    Error,
+    /// It has a formula whose result was not saved.
+    NotComputed,
+    /// It has the format of a date, but there is no such date.
+    NoDate,
+    /// It spans several rows.
+    Merged,
+    /// Its number is so large that its last digits may be lost.
+    Rounded,
+    /// Its formula has the result 0, in a workbook that asks to be recalculated.
+    SavedZero,
+    /// Its formula combines other cells of its column.
+    Total,
+    /// Its number differs from a short one only after the 15 digits that Excel shows.
+    HiddenDigits,
+    /// Its time has milliseconds, which no format of the workbook shows.
+    HiddenMilliseconds,
+}
+
+/// Why a workbook gives no table.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+pub enum SheetProblem {
+    #[error("it has a password, or is in the old format .xls: save it as .xlsx without a password")]
+    Locked,
+    #[error("it is damaged, or is not a workbook ({0}): save it again as .xlsx or as CSV")]
+    Damaged(String),
+    #[error(
+        "it is too large: a workbook may have {MAX_WORKBOOK_MIB} MiB, unpack to 200 times its size up to {MAX_UNPACKED_WORKBOOK_MIB} MiB, and give {MAX_SHEET_CSV_MIB} MiB of CSV; save the sheet as CSV"
+    )]
+    TooLarge,
+    #[error("its cell {0} is so far from the others that the table is too large: delete that cell")]
+    DistantCell(String),
+    #[error("it has no sheet {0:?}")]
+    NoSheet(String),
+    #[error("its sheet {0:?} is empty")]
+    Empty(String),
+    /// The user has not said what to do with hidden cells.
+    #[error(
+        "nothing was sent, because its sheet has hidden cells in {0}. To leave them out, add --hidden-cells exclude. To send them, add --hidden-cells include"
+    )]
+    Hidden(HiddenParts),
+}
+
+impl HiddenCells {
+    /// The value of `--hidden-cells`.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Include => "include",
+            Self::Exclude => "exclude",
+        }
+    }
+}
+
+impl FromStr for HiddenCells {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let mut choices = [Self::Include, Self::Exclude].into_iter();
+        let choice = choices.find(|choice| choice.as_str() == text);
+        choice.ok_or("it is include or exclude")
+    }
+}
+
+impl fmt::Display for HiddenParts {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let lists = [("column", &self.columns), ("row", &self.rows)];
+        let lists = lists.into_iter().filter(|(_, list)| !list.is_empty());
+        let words = lists.map(|(kind, list)| {
+            let plural = if list.contains([',', ':']) { "s" } else { "" };
+            format!("{kind}{plural} {list}")
+        });
+        f.write_str(&words.collect::<Vec<_>>().join(" and "))
+    }
+}
+
+impl CellDoubt {
+    const fn warning(self) -> &'static str {
+        match self {
+            Self::Error => "errors such as #DIV/0! are read as text",
+            Self::NotComputed => {
+                "formulas without a saved result are read as empty; open and save the file in a spreadsheet program"
+            }
+            Self::SavedZero => {
+                "formulas that were never computed are read as 0; recalculate and save the file in a spreadsheet program"
+            }
+            Self::Total => {
+                "formulas over their own column may be totals, but their rows are read as data"
+            }
+            Self::HiddenDigits => {
+                "numbers keep digits that Excel hides, as in 1.2000000000000002; use ROUND to remove them"
+            }
+            Self::HiddenMilliseconds => {
+                "times keep milliseconds that Excel hides, so midnight may be read as 23:59:59.995 of the day before"
+            }
+            Self::NoDate => "dates that do not exist are read as numbers",
+            Self::Merged => "merged cells have their value only in their first row",
+            Self::Rounded => {
+                "numbers with 16 or more digits may be rounded; store long IDs as text"
+            }
+        }
+    }
+}
+
+impl SheetReport {
+    /// Notes for the command line, one per line.
+    pub fn lines(&self, file: &str) -> Vec<String> {
+        let (sheet, choice) = (&self.sheet, self.choice());
+        let read = format!(
+            "Input: sheet {sheet:?} read as CSV, with unformatted numbers and dates as YYYY-MM-DD: {file}{choice}"
+        );
+        let warnings = self.doubts.iter().map(|(doubt, cell)| {
+            format!(
+                "Warning: {file} (first in cell {cell}): {}",
+                doubt.warning()
+            )
+        });
+        let hidden = self.hidden.iter().map(|(parts, choice)| match choice {
+            HiddenCells::Include => format!("Input: hidden cells in {parts} are read too: {file}"),
+            HiddenCells::Exclude => format!("Input: hidden cells in {parts} left out: {file}"),
+        });
+        let notes = std::iter::once(read).chain(hidden);
+        notes.chain(warnings).collect()
+    }
+
+    /// The end of a message on the command line. Empty unless there is another sheet to choose.
+    pub fn choice(&self) -> String {
+        let others = self.sheets.iter().filter(|name| **name != self.sheet);
+        let others: Vec<_> = others.map(|name| format!("{name:?}")).collect();
+        if others.is_empty() {
+            return String::new();
+        }
+        format!("; --sheet can choose {}", others.join(", "))
+    }
+}

@@ -1,0 +1,213 @@
+//! Writes the result of a function on values as text, CSV, TSV, JSON or JSON Lines.
+//!
+//! The exact result has one value in each line (GUEST.md section 1, "Functions on values"). Only
+//! one line is in memory at a time, so a table is read twice: first for the names of its columns.
+
+mod columns;
+#[cfg(test)]
+mod tests;
+
+pub use columns::ValueColumns;
+
+use crate::sweep::is_formula;
+use shared::text::json;
+use std::io::{self, BufRead, Write};
+use tables::{ColumnType, Reading};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ValueFormat {
+    /// One line for each value: a string as it is, and any other value as JSON.
+    Text,
+    Csv,
+    Tsv,
+    /// An array, or the single value that `reduceValues` has returned.
+    Json,
+    JsonLines,
+}
+
+/// What a format could not keep as it was.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Changes {
+    /// Strings that got an apostrophe, because a spreadsheet would run them as formulas.
+    pub marked_formulas: u64,
+    /// Values with `NaN` or an infinity, which are not standard JSON.
+    pub non_finite: u64,
+}
+
+impl ValueFormat {
+    /// The format for a terminal, and for a file whose name says nothing.
+    pub const fn usual(is_sweep: bool) -> Self {
+        if is_sweep { Self::Tsv } else { Self::Text }
+    }
+
+    /// `open` returns the exact result from its beginning.
+    pub fn write<R: BufRead>(
+        self,
+        mut open: impl FnMut() -> io::Result<R>,
+        out: &mut dyn Write,
+    ) -> io::Result<Changes> {
+        let mut changes = Changes::default();
+        match self {
+            Self::Text => each_value(open()?, |value, _| write_text(value, out))?,
+            Self::Csv => changes.marked_formulas = write_table(open, ',', out)?,
+            Self::Tsv => changes.marked_formulas = write_table(open, '\t', out)?,
+            Self::Json => changes.non_finite = write_json(open()?, out)?,
+            Self::JsonLines => each_value(open()?, |value, _| {
+                changes.non_finite += u64::from(json::has_non_finite(value));
+                writeln!(out, "{value}")
+            })?,
+        }
+        Ok(changes)
+    }
+
+    /// Like [`write`](Self::write), for a result that is in memory.
+    pub fn convert(self, exact: &[u8]) -> io::Result<Vec<u8>> {
+        let mut converted = Vec::new();
+        self.write(|| Ok(exact), &mut converted)?;
+        Ok(converted)
+    }
+}
+
+impl Changes {
+    /// Notes for the command line, one per line.
+    pub fn lines(self) -> Vec<String> {
+        let Self {
+            marked_formulas,
+            non_finite,
+        } = self;
+        let formulas = (marked_formulas > 0).then(|| {
+            format!(
+                "Strings that a spreadsheet would run as formulas got an apostrophe: {marked_formulas}. The formats .xlsx and .jsonl keep them unchanged."
+            )
+        });
+        let numbers = (non_finite > 0).then(|| {
+            "Warning: the result has NaN or Infinity. Python and DuckDB read these, but strict JSON readers do not.".to_owned()
+        });
+        formulas.into_iter().chain(numbers).collect()
+    }
+}
+
+/// Calls `take` with each value, and with whether a line end follows it.
+fn each_value(
+    mut exact: impl BufRead,
+    mut take: impl FnMut(&str, bool) -> io::Result<()>,
+) -> io::Result<()> {
+    let mut line = String::new();
+    while exact.read_line(&mut line)? > 0 {
+        let value = json::without_bigint_marks(line.trim_end());
+        take(&value, line.ends_with('\n'))?;
+        line.clear();
+    }
+    Ok(())
+}
+
+fn write_text(value: &str, out: &mut dyn Write) -> io::Result<()> {
+    if !value.starts_with('"') {
+        return writeln!(out, "{value}");
+    }
+    let text = json::text_of(value);
+    writeln!(out, "{}", text.strip_suffix('\n').unwrap_or(&text))
+}
+
+/// Returns the number of values with numbers that are not finite.
+fn write_json(exact: impl BufRead, out: &mut dyn Write) -> io::Result<u64> {
+    let (mut non_finite, mut is_first, mut end) = (0, true, "[]\n");
+    each_value(exact, |value, has_line_end| {
+        non_finite += u64::from(json::has_non_finite(value));
+        let before;
+        (before, end) = match (std::mem::take(&mut is_first), has_line_end) {
+            (true, false) => ("", "\n"),
+            (true, true) => ("[\n  ", "\n]\n"),
+            (false, _) => (",\n  ", end),
+        };
+        write!(out, "{before}{value}")
+    })?;
+    out.write_all(end.as_bytes())?;
+    Ok(non_finite)
+}
+
+/// Returns the number of strings that got an apostrophe.
+fn write_table<R: BufRead>(
+    mut open: impl FnMut() -> io::Result<R>,
+    separator: char,
+    out: &mut dyn Write,
+) -> io::Result<u64> {
+    let mut columns = ValueColumns::default();
+    each_value(open()?, |value, _| {
+        columns.add(value);
+        Ok(())
+    })?;
+    if columns.is_mostly_empty() {
+        let words = "its objects share too few keys for a table: write it as .jsonl";
+        return Err(io::Error::other(words));
+    }
+    let mut table = TableWriter {
+        separator,
+        out,
+        marked_formulas: 0,
+    };
+    let names: Vec<String> = columns
+        .header()
+        .iter()
+        .map(|name| json::string(name))
+        .collect();
+    if !names.is_empty() {
+        table.write_row(names.iter().map(String::as_str))?;
+    }
+    each_value(open()?, |value, _| table.write_row(columns.cells(value)))?;
+    Ok(table.marked_formulas)
+}
+
+/// Writes rows with the quotes of RFC 4180. pandas, R and DuckDB read these in TSV too.
+struct TableWriter<'a> {
+    separator: char,
+    out: &'a mut dyn Write,
+    marked_formulas: u64,
+}
+
+impl TableWriter<'_> {
+    /// Each of the cells is a JSON value.
+    fn write_row<'a>(&mut self, cells: impl IntoIterator<Item = &'a str>) -> io::Result<()> {
+        let mut line = String::new();
+        for (at, value) in cells.into_iter().enumerate() {
+            if at > 0 {
+                line.push(self.separator);
+            }
+            match value.bytes().next() {
+                Some(b'"') => self.push_string(&json::text_of(value), &mut line),
+                Some(b'[' | b'{') => push_quoted(value, &mut line),
+                Some(b'n') => {}
+                _ => line.push_str(value),
+            }
+        }
+        if line.is_empty() {
+            // Readers skip an empty line.
+            line.push_str("\"\"");
+        }
+        writeln!(self.out, "{line}")
+    }
+
+    fn push_string(&mut self, text: &str, line: &mut String) {
+        if is_formula(text) {
+            self.marked_formulas += 1;
+            return self.push_string(&format!("'{text}"), line);
+        }
+        // Quotes also show that `007`, `true` and the empty string are text.
+        let may_be_other = Reading::of(text).is_number()
+            || ColumnType::Number.read(text).is_some()
+            || ["true", "false"]
+                .iter()
+                .any(|word| text.eq_ignore_ascii_case(word));
+        if may_be_other || text.trim() != text || text.contains([',', ';', '\t', '"', '\n', '\r']) {
+            push_quoted(text, line);
+        } else {
+            line.push_str(text);
+        }
+    }
+}
+
+fn push_quoted(text: &str, line: &mut String) {
+    line.push('"');
+    line.push_str(&text.replace('"', "\"\""));
+    line.push('"');
+}
