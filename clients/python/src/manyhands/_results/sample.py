@@ -14,7 +14,7 @@ from typing import Any, Literal
 Recompute = int | Literal["all"] | None
 Summary = dict[str, Any] | None
 
-# The command's default for one job (shared/src/submitter/sample.rs): one task in so many,
+# The command's default for one job (crates/submitter-core/src/sample.rs): one task in so many,
 # up to a limit, and the time that it may take after the last result.
 ONE_IN, MOST_TASKS, GRACE_MS = 20, 300, 2000
 
