@@ -1,9 +1,11 @@
 //! Input and arguments of a program, for `job submit` and `program run`.
 
+mod draft;
 mod files;
 mod secrets;
 mod values;
 
+pub(super) use draft::{CommandDraft, InputForm, PreparedCommand};
 pub(super) use files::FilesPlan;
 
 use super::console::Console;
@@ -24,9 +26,12 @@ use std::fs::File;
 use std::io::Read as _;
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use submitter::draft::InputPlan;
 use submitter::input::{ChoiceError, choose_range, choose_split};
 use submitter::input_files::{InputEncoding, InputFiles, STANDARD_INPUT, WorkbookFile};
-use submitter_core::function::{FunctionInput, FunctionNeeds};
+use submitter::submission::SubmissionInput;
+use submitter_core::function::FunctionInput;
 use submitter_core::input::{ChunkPlace, InputNotes, TypeChoice, note_unchanged};
 use submitter_core::job_request::{NamedArg, RangeArg};
 
@@ -108,6 +113,15 @@ impl ProgramInput {
         match self {
             Self::Files(files) => files.place(task),
             Self::Range(_) => None,
+        }
+    }
+}
+
+impl From<ProgramInput> for SubmissionInput {
+    fn from(input: ProgramInput) -> Self {
+        match input {
+            ProgramInput::Files(files) => Self::Files(Arc::new(files)),
+            ProgramInput::Range(range) => Self::Range(range),
         }
     }
 }
@@ -231,9 +245,9 @@ impl InputArgs {
     }
 
     /// Applies `--encoding`, `--sheet` and `--header-row`.
-    fn converted(&self, mut files: InputFiles, needs: FunctionNeeds) -> Result<ProgramInput> {
-        if needs.needs_survey() {
-            self.choose_rows_or_lines(&mut files);
+    fn converted(&self, mut files: InputFiles, plan: &InputPlan) -> Result<ProgramInput> {
+        if self.split.is_none() && plan.prefers_table(|| files.are_tables()) {
+            files.split_as_tables();
         }
         let is_for_input = files.has_workbook() || !self.sweeps_workbook();
         let sheet = self.sheet.as_deref().filter(|_| is_for_input);
@@ -254,43 +268,36 @@ impl InputArgs {
 
     /// Opens files for a task that reads all of them. They are converted as for the program's own
     /// split.
-    pub(super) fn open_whole(
-        &self,
-        manifest: &Manifest,
-        needs: FunctionNeeds,
-    ) -> Result<ProgramInput> {
-        let split = match &manifest.splits.default {
+    pub(super) fn open_whole(&self, plan: &InputPlan) -> Result<ProgramInput> {
+        let split = match &plan.manifest.splits.default {
             DefaultSplit::Data(split) => split.clone(),
             DefaultSplit::Range { .. } => SplitSpec::Files,
         };
         let files = self.open_files(split, u64::MAX)?;
-        self.converted(files, needs)
+        self.converted(files, plan)
     }
 
     /// Opens files for a job of one task, if they fit into a chunk. They are split in the program's
     /// own way.
-    pub(super) fn open_one_task(
-        &self,
-        (manifest, needs): (&Manifest, FunctionNeeds),
-        chunk_bytes: u64,
-    ) -> Result<ProgramInput> {
-        let DefaultSplit::Data(split) = &manifest.splits.default else {
-            let name = &manifest.name;
+    pub(super) fn open_one_task(&self, plan: &InputPlan, chunk_bytes: u64) -> Result<ProgramInput> {
+        let DefaultSplit::Data(split) = &plan.manifest.splits.default else {
+            let name = &plan.manifest.name;
             return Err(usage(format!(
                 "{name} computes a range of numbers: use manyhands job submit --program {name} --range START..END --wait"
             )));
         };
         let split = split.clone().with_size(chunk_bytes);
         let files = self.open_files(split, chunk_bytes)?;
-        self.converted(files, needs)
+        self.converted(files, plan)
     }
 
     pub(super) fn open(
         &self,
-        (manifest, needs): (&Manifest, FunctionNeeds),
+        plan: &InputPlan,
         chunk_bytes: u64,
         max_tasks: u32,
     ) -> Result<ProgramInput> {
+        let manifest = &plan.manifest;
         let refused = |error| refused_choice(error, manifest);
         if let Some(range) = self.range {
             let range = choose_range(&manifest.splits, range, self.chunk, max_tasks);
@@ -310,7 +317,7 @@ impl InputArgs {
         for (path, title) in &self.titles {
             files.set_title(path, title);
         }
-        self.converted(files, needs)
+        self.converted(files, plan)
     }
 }
 

@@ -13,6 +13,7 @@ use shared::api::public::SetListing;
 use shared::crypto::http_auth::MAX_SKEW_MS;
 use shared::ids::{HOUR_MS, JobNonce};
 use shared::job::{MAX_LASTS_MS, Policy, latest_deadline};
+use submitter::draft::UnsignedOptions;
 use submitter::error::ClientError;
 use submitter::transport::Transport as _;
 use submitter::upload::{JobUpload, SubmitError};
@@ -66,10 +67,13 @@ impl Posting {
             None => (prepared.common.clone(), Vec::new()),
         };
         let common = common.map(Into::into);
-        let signing = JobUpload::sign(api, job, leaves, prepared.title.clone(), common);
-        let priority = prepared.draft.priority.unless_normal();
-        let upload = signing.await?.with_priority(priority);
-        let upload = upload.with_origin(api, prepared.input_from().await?, false);
+        let options = UnsignedOptions {
+            title: prepared.title.clone(),
+            priority: prepared.draft.priority.unless_normal(),
+            input_from: prepared.input_from().await?,
+            ..UnsignedOptions::default()
+        };
+        let upload = JobUpload::sign(api, job, leaves, options, common).await?;
         let listing = if prepared.listing == ListingDraft::default() {
             None
         } else {

@@ -1,5 +1,6 @@
 //! Turns a draft into tasks: checks all fields, then splits and hashes the input.
 
+mod host;
 mod input;
 mod values;
 
@@ -12,9 +13,8 @@ use super::guest::Runner;
 use super::labels::DraftLabels;
 use super::listing;
 use super::program::ChosenProgram;
-use super::table::{GUESSED_HEADER, NAMED_HEADER, TYPED_CELLS};
 use super::task_files::{ChosenFiles, TaskFiles, refused};
-use input::DraftInput;
+use host::FormHost;
 use page_protocol::submit::{
     Cause, Draft, ErrorCode, InputDraft, LimitsDraft, ListingDraft, PageError, SplitFacts,
     TaskEstimate,
@@ -22,18 +22,16 @@ use page_protocol::submit::{
 use shared::api::jobs::EarlierResult;
 use shared::api::status::Status;
 use shared::ids::{Digest, JobId, JobNonce, SubmitterKey, UnixMs};
-use shared::job::split::SplitSpec;
 use shared::job::{ArgvMode, Job, ReuseMode};
-use shared::program::function::{TABLE_SPLIT, runs_functions};
-use shared::program::manifest::{AcceptedSplits, ArgError, DefaultSplit, Manifest};
+use shared::program::function::TABLE_SPLIT;
+use shared::program::manifest::ArgError;
 use shared::vote::outcome::{self, Outcome};
 use std::rc::Rc;
-use submitter::input::default_split;
+use submitter::draft::{DraftError, JobDraft};
 use submitter::trial::TrialInput;
-use submitter_core::function::{FunctionError, FunctionInput, FunctionNeeds};
-use submitter_core::input::{InputNotes, Remark, SHARED_FILE, note_unchanged};
+use submitter_core::function::{FunctionError, FunctionInput};
+use submitter_core::input::{InputNotes, SHARED_FILE, TypeError, note_unchanged};
 use submitter_core::job_request::{self, JobRequest, LimitArg, Tasks};
-use submitter_core::rows::reads_table;
 use submitter_core::sizing::TaskSize;
 use submitter_core::time_estimate::{Cut, TrialRun, volunteer_ms};
 use web_sys::Blob;
@@ -154,13 +152,6 @@ impl Prepared {
             .check_limits(&request.limits)
             .map_err(|error| PageError::new(ErrorCode::Limits, error.to_string()))?;
         let manifest = &program.manifest;
-        let needs = FunctionNeeds::of(manifest, &request.args, common.as_deref()).with_input(
-            match draft.input {
-                InputDraft::Range { .. } => FunctionInput::Range,
-                InputDraft::Parameters => FunctionInput::Sweep,
-                _ => FunctionInput::Data,
-            },
-        );
         let sweep_file = material.sweep_file.clone();
         let labels = DraftLabels::of_draft(draft, sweep_file, manifest, &request.args)?;
         let sweep_notes = labels.iter().flat_map(|draft| draft.labels.notes());
@@ -169,6 +160,7 @@ impl Prepared {
         if let Some(common) = &common {
             note_unchanged(SHARED_FILE, common, &mut notes);
         }
+        let script = common.clone();
         let (common, files) = if request.files {
             program.check_takes_files(api.status()).map_err(refused)?;
             let listed = material
@@ -180,22 +172,35 @@ impl Prepared {
         } else {
             (common, None)
         };
-        let data = input_files(draft, &material, (manifest, needs), &mut notes)?;
-        let mut default = default_split(manifest, needs, &request.args, labels.is_some());
-        if needs.needs_survey() && values::is_table(draft, &data) {
-            default = DefaultSplit::Data(TABLE_SPLIT);
-        }
-        let input = DraftInput {
-            draft,
-            program: &program,
-            splits: AcceptedSplits {
-                default,
-                ..manifest.splits.clone()
+
+        let job = JobDraft {
+            manifest,
+            args: request.args.clone(),
+            script: script.as_deref(),
+            seed: request.seed,
+            input: match draft.input {
+                InputDraft::Range { .. } => FunctionInput::Range,
+                InputDraft::Parameters => FunctionInput::Sweep,
+                _ => FunctionInput::Data,
             },
-            files: data,
-            labels,
+            has_paths: labels.is_some(),
+            options: values::input_options(draft)?,
         };
-        let (input, facts, trial_input) = input.cut(api, caches, &on_progress).await?;
+        let mut host = FormHost {
+            api,
+            draft,
+            material: &material,
+            program: &program,
+            caches,
+            labels,
+            notes: &mut notes,
+            on_progress,
+        };
+        let job = job.prepare(&mut host).await.map_err(of_draft)?;
+        request.args = job.args;
+        let (input, mut facts, trial_input) = job.input;
+        facts.values = job.values.map(|values| values.report);
+
         let mut prepared = Self {
             draft: draft.clone(),
             material,
@@ -209,10 +214,6 @@ impl Prepared {
             facts,
             trial_input,
         };
-        prepared.complete_args(needs)?;
-        prepared
-            .complete_values(api, needs, &caches.survey, on_progress)
-            .await?;
         prepared.check(api.status())?;
         prepared.facts.notes.extend(notes.list());
         prepared.facts.notes.extend(sweep_notes);
@@ -238,25 +239,6 @@ impl Prepared {
         self.facts.pace = self.pace(status, None);
         self.facts.limits = job.limits;
         Ok(())
-    }
-
-    /// How the data is cut, if there is some.
-    pub(super) fn split(&self) -> Option<&SplitSpec> {
-        match &self.input {
-            PreparedInput::Chunks(cut) => {
-                Some(&cut.files.split).filter(|_| !cut.files.blobs.is_empty())
-            }
-            PreparedInput::Source(version) => Some(&version.split),
-            PreparedInput::Range(_) => None,
-        }
-    }
-
-    /// Tells the program of a function about the seed and the split.
-    fn complete_args(&mut self, needs: FunctionNeeds) -> Result<(), PageError> {
-        let split = self.split().cloned();
-        let (args, seed) = (&mut self.request.args, self.request.seed);
-        let completed = needs.complete_args(&self.program.manifest, args, seed, split.as_ref());
-        completed.map_err(|error| of_function(&error))
     }
 
     /// The job to be signed.
@@ -326,40 +308,6 @@ impl Prepared {
     }
 }
 
-/// The user's files, or the result of a job in the form that this program reads.
-fn input_files(
-    draft: &Draft,
-    material: &Material,
-    (manifest, needs): (&Manifest, FunctionNeeds),
-    notes: &mut InputNotes,
-) -> Result<Vec<Blob>, PageError> {
-    let converted = match draft.input {
-        InputDraft::Files { .. } if needs.gets_values() => material.tables.get(1),
-        InputDraft::Files { .. } if reads_table(manifest, needs) => material.tables.first(),
-        _ => None,
-    };
-    let Some(converted) = converted else {
-        return Ok(material.files.clone());
-    };
-    let (media_type, name) = (converted.type_(), chunks::name(converted));
-    if media_type.starts_with(NAMED_HEADER) && !draft.header_row.trim().is_empty() {
-        let error = PageError::new(ErrorCode::Split, "the columns have names already");
-        return Err(error.caused_by(Cause::HeaderRow));
-    }
-    let is_unchanged = chunks::len(converted) == 0;
-    if (is_unchanged && !needs.gets_values()) || media_type.starts_with(GUESSED_HEADER) {
-        notes.add(Remark::ResultAsCsv, &name);
-    }
-    if media_type.ends_with(TYPED_CELLS) && runs_functions(manifest) {
-        notes.add(Remark::ValuesAsText, &name);
-    }
-    Ok(if is_unchanged {
-        material.files.clone()
-    } else {
-        vec![converted.clone()]
-    })
-}
-
 fn request_of(
     draft: &Draft,
     program: &ChosenProgram,
@@ -419,6 +367,15 @@ pub(super) fn of_arg(error: &ArgError) -> PageError {
     PageError {
         arg,
         ..PageError::new(code, error.to_string())
+    }
+}
+
+fn of_draft(error: DraftError<PageError>) -> PageError {
+    match error {
+        DraftError::Host(error) => error,
+        DraftError::Function(error) => of_function(&error),
+        DraftError::Types(error) => values::of_types(error),
+        DraftError::UnusedTypes => values::of_types(TypeError::NoTable),
     }
 }
 

@@ -102,7 +102,7 @@ const fn size_field(input: &mut InputDraft) -> Option<&mut String> {
 pub(super) fn with_units(prepared: &Prepared, units: Counts) -> Draft {
     let mut draft = prepared.draft.clone();
     if let Some(size) = size_field(&mut draft.input) {
-        *size = match prepared.split() {
+        *size = match prepared.input.split() {
             Some(split) => split.clone().with_count(units).to_string(),
             None => units.to_string(),
         };

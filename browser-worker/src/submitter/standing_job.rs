@@ -14,7 +14,8 @@ use shared::source::next_version::Changes;
 use shared::source::readership::NextReaders;
 use shared::source::{Reach, Source};
 use shared::standing_job::PublishedAs;
-use submitter::standing_jobs::{Bounds, RenewError, Renewal, RunOptions, request_of};
+use submitter::draft::UnsignedOptions;
+use submitter::standing_jobs::{Bounds, RenewError, Renewal, request_of};
 use submitter_core::job_request::JobRequest;
 
 /// Begins a standing job that repeats a job of this key.
@@ -35,10 +36,10 @@ pub(super) async fn begin(api: &Api, draft: &StandingJobDraft) -> Result<(), Pag
     let bounds = resolve(api, draft.bounds, &newest.source);
     let standing =
         api.standing_job_over(&request, (newest.id, &newest.source), bounds, publishes)?;
-    let options = RunOptions {
+    let options = UnsignedOptions {
         priority: view.priority.unless_normal(),
         title: view.title,
-        accepts_doubt: false,
+        ..UnsignedOptions::default()
     };
     api.post_standing(&standing, options, common.as_deref())
         .await?;

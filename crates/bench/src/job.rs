@@ -18,6 +18,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use submitter::connection::{ApiClient, Settings};
+use submitter::draft::UnsignedOptions;
 use submitter::ledger::known::KnownLedgers;
 use submitter::publication::publish as publish_program;
 use submitter::sources::VerifiedSource;
@@ -150,15 +151,14 @@ fn request(program: &ProgramView, trust: u8, reuse: ReuseMode) -> JobRequest {
 
 async fn post(client: &ApiClient, request: JobRequest, input: SubmissionInput) -> Result<JobId> {
     let submission = Submission {
-        max_failures: None,
-        input_from: Vec::new(),
-        accepts_doubt: false,
         request,
         common: None,
         files: None,
         input,
-        title: "measured".into(),
-        priority: None,
+        options: UnsignedOptions {
+            title: "measured".into(),
+            ..UnsignedOptions::default()
+        },
     };
     let prepared = PreparedJob::sign(client, submission, Arc::new(Unwatched)).await?;
     prepared.submit(client).await?;

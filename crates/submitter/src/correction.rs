@@ -38,11 +38,11 @@ pub async fn post<T: Transport>(
         job_id: original.id(),
         tasks: encode_list(&subset::leaves(tasks).collect::<Vec<_>>()),
     };
+    let mut unsigned = options.unsigned;
+    unsigned.priority = unsigned.priority.or(view.priority.unless_normal());
     // The coordinator has the common file and all other files already.
-    let upload = JobUpload::sign(client, job, chunks, options.title, None)
+    let upload = JobUpload::sign(client, job, chunks, unsigned, None)
         .await?
-        .with_priority(options.priority.or(view.priority.unless_normal()))
-        .with_max_failures(options.max_failures)
         .correcting(corrected);
     let submitted = upload.submit(client).await?;
     // It has the chunks of the original too, but a range has none.

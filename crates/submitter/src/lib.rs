@@ -14,6 +14,7 @@ pub mod client;
 pub mod collection;
 pub mod correction;
 mod doubts;
+pub mod draft;
 pub mod error;
 pub mod events;
 pub mod following;

@@ -1,15 +1,14 @@
 //! Runs tasks of an earlier job again with other limits, as a subset job.
 
 use crate::client::Client;
+use crate::draft::UnsignedOptions;
 use crate::transport::Transport;
 use crate::upload::{SubmitError, sign_job, submit};
-use shared::api::jobs::{JobView, Priority, SubmitJob};
+use shared::api::jobs::JobView;
 use shared::ids::{JobNonce, UnixMs};
-use shared::job::leaf::encode_list;
 use shared::job::subset;
 use shared::job::verified_job::VerifiedJob;
 use shared::job::{Job, Limits, Policy, latest_deadline};
-use std::num::NonZeroU32;
 use std::sync::Arc;
 
 /// Settings that may differ from those of the parent.
@@ -21,14 +20,9 @@ pub struct RerunOptions {
     pub trust: u8,
     /// How volunteers are chosen.
     pub policy: Policy,
-    /// Title for people, as plain text.
-    pub title: String,
-    /// `None` takes the priority of the parent.
-    pub priority: Option<Priority>,
     /// 0 is the usual time after its start.
     pub deadline_ms: UnixMs,
-    /// The number of failed tasks at which the coordinator stops it.
-    pub max_failures: Option<NonZeroU32>,
+    pub unsigned: UnsignedOptions,
 }
 
 /// The deadline of a job that runs tasks of `parent` again, unless the user chooses one. The jobs of
@@ -54,30 +48,20 @@ pub async fn rerun<T: Transport>(
     job.trust = otherwise.trust;
     job.policy = otherwise.policy;
     job.deadline_ms = otherwise.deadline_ms;
-    let unsigned = SubmitJob {
-        title: otherwise.title,
-        priority: otherwise.priority,
-        max_failures: otherwise.max_failures,
-        ..SubmitJob::default()
-    };
-    post_subset(client, parent, job, tasks, unsigned).await
+    post_subset(client, parent, job, tasks, otherwise.unsigned).await
 }
 
-/// Like [`rerun`], for a `job` that is already built. `unsigned` has its title and other settings.
+/// Like [`rerun`], for a `job` that is already built.
 pub async fn post_subset<T: Transport>(
     client: &Client<T>,
     parent: &VerifiedJob,
     job: Job,
     tasks: &[u32],
-    unsigned: SubmitJob,
+    options: UnsignedOptions,
 ) -> Result<Arc<VerifiedJob>, SubmitError> {
     let signed = sign_job(client, job).await?;
-    let leaves = encode_list(&subset::leaves(tasks).collect::<Vec<_>>());
-    let request = SubmitJob {
-        job: signed.encode(),
-        leaves,
-        ..unsigned
-    };
+    let leaves: Vec<_> = subset::leaves(tasks).collect();
+    let request = options.request(&signed, &leaves, client.status());
     let verified = parent.subset(signed.id(), &request.job, &request.leaves)?;
     let submitted = submit(client, signed.id(), &request).await?;
     match submitted.missing_total {

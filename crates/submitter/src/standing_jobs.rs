@@ -9,6 +9,7 @@ pub use renewal::{RenewError, Renewal};
 
 use crate::call::{Call, Caller};
 use crate::client::Client;
+use crate::draft::UnsignedOptions;
 use crate::error::ClientError;
 use crate::sources::{VerifiedSource, path_of};
 use crate::transport::Transport;
@@ -16,7 +17,7 @@ use crate::upload::{SubmitError, upload_files};
 use bytes::Bytes;
 use http::Method;
 use shared::api::chain::ChainView;
-use shared::api::jobs::{CancelJob, Priority};
+use shared::api::jobs::CancelJob;
 use shared::api::programs::ProgramView;
 use shared::api::sources::SourceView;
 use shared::api::standing_jobs::{
@@ -62,15 +63,6 @@ pub fn request_of(job: &Job) -> JobRequest {
         seed: job.seed,
         deadline_ms: job.deadline_ms,
     }
-}
-
-/// What applies to the runs of a standing job without being signed.
-#[derive(Debug, Clone, Default)]
-pub struct RunOptions {
-    pub title: String,
-    pub priority: Option<Priority>,
-    /// Whether it runs even over a version that is known to be wrong.
-    pub accepts_doubt: bool,
 }
 
 impl<T: Transport> Client<T> {
@@ -141,7 +133,7 @@ impl<T: Transport> Client<T> {
     pub async fn post_standing(
         &self,
         standing: &StandingJob,
-        options: RunOptions,
+        options: UnsignedOptions,
         common: Option<&[u8]>,
     ) -> Result<StandingJobPosted, SubmitError> {
         let gone = |_| std::future::ready(Err(SubmitError::FilesGone));
@@ -154,7 +146,7 @@ impl<T: Transport> Client<T> {
     pub async fn post_standing_with_files<F>(
         &self,
         standing: &StandingJob,
-        options: RunOptions,
+        options: UnsignedOptions,
         common: Option<&[u8]>,
         read: impl Fn(usize) -> F,
         on_uploaded: impl Fn(u64),

@@ -3,21 +3,21 @@
 mod batches;
 
 use crate::client::Client;
+use crate::draft::UnsignedOptions;
 use crate::error::ClientError;
 use crate::transport::Transport;
 use batches::Batches;
 use bytes::Bytes;
 use futures_util::{Stream, StreamExt as _, TryStreamExt as _, stream};
-use shared::api::jobs::{CorrectedTasks, EarlierResult, JobSubmitted, Priority, SubmitJob};
+use shared::api::jobs::{CorrectedTasks, JobSubmitted, SubmitJob};
 use shared::crypto::codec::{Canonical as _, DecodeError};
 use shared::guest::files::{FileList, FilesError};
 use shared::ids::{Digest, JobId, JobNonce, SubmitterKey, UnixMs};
-use shared::job::leaf::{Leaf, decode_chunk_list, encode_list};
+use shared::job::leaf::{Leaf, decode_chunk_list};
 use shared::job::verified_job::VerifyError;
 use shared::job::{Job, SignedError, SignedJob};
 use std::collections::BTreeSet;
 use std::future::ready;
-use std::num::NonZeroU32;
 use submitter_core::page_error::{ErrorCode, PageError};
 use submitter_core::upload_list::Missing;
 
@@ -153,16 +153,11 @@ impl JobUpload {
         client: &Client<T>,
         job: Job,
         chunks: Vec<Leaf>,
-        title: String,
+        options: UnsignedOptions,
         common: Option<Bytes>,
     ) -> Result<Self, SubmitError> {
         let signed = sign_job(client, job).await?;
-        let request = SubmitJob {
-            job: signed.encode(),
-            leaves: encode_list(&chunks),
-            title,
-            ..SubmitJob::default()
-        };
+        let request = options.request(&signed, &chunks, client.status());
         let id = signed.id();
         Ok(Self {
             signed,
@@ -187,41 +182,10 @@ impl JobUpload {
         Self::resume(client, request, self.common.clone())
     }
 
-    /// Sets the priority that the job is submitted with. It is not signed.
-    #[must_use]
-    pub fn with_priority(mut self, priority: Option<Priority>) -> Self {
-        self.request.priority = priority;
-        self
-    }
-
-    /// Sets the number of failed tasks at which the coordinator stops the job. It is not signed.
-    #[must_use]
-    pub const fn with_max_failures(mut self, max_failures: Option<NonZeroU32>) -> Self {
-        self.request.max_failures = max_failures;
-        self
-    }
-
     /// Names the tasks that the job runs with a corrected program. They are not signed.
     #[must_use]
     pub(crate) fn correcting(mut self, tasks: CorrectedTasks) -> Self {
         self.request.corrects = Some(tasks);
-        self
-    }
-
-    /// Names the earlier results that the input was made from, and says whether the job is wanted
-    /// even if its input is known to be wrong. Older coordinators take neither.
-    #[must_use]
-    pub fn with_origin<T: Transport>(
-        mut self,
-        client: &Client<T>,
-        input_from: Vec<EarlierResult>,
-        accepts_doubt: bool,
-    ) -> Self {
-        let has_origin = !input_from.is_empty() || self.job().input.source().is_some();
-        if has_origin && client.status().limits.gives_verdicts {
-            self.request.input_from = input_from;
-            self.request.accept_doubt = Some(accepts_doubt);
-        }
         self
     }
 

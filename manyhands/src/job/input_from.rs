@@ -5,17 +5,14 @@ use super::results::ResultsArgs;
 use super::submit::SubmitArgs;
 use crate::coordinator_args::Session;
 use crate::failure::usage;
-use crate::own_function::OwnFunction;
 use crate::short_id::IdArg;
 use anyhow::{Context as _, Result};
 use clap::Args;
 use shared::api::jobs::{EarlierResult, MAX_EARLIER_RESULTS};
-use shared::api::programs::ProgramView;
 use shared::ids::JobId;
 use shared::program::function::runs_functions;
-use shared::program::manifest::Manifest;
 use std::path::PathBuf;
-use submitter_core::function::FunctionNeeds;
+use submitter::draft::InputPlan;
 use submitter_core::rows::reads_table;
 use tempfile::TempDir;
 
@@ -53,8 +50,7 @@ impl InputFromArgs {
     pub(super) async fn fetch(
         &self,
         session: &Session,
-        program: &ProgramView,
-        function: Option<&OwnFunction>,
+        plan: &InputPlan,
         args: &SubmitArgs,
     ) -> Result<Option<EarlierResults>> {
         if !self.is_given() {
@@ -67,26 +63,17 @@ impl InputFromArgs {
                 "--input-from takes at most {MAX_EARLIER_RESULTS} jobs"
             )));
         }
-        let manifest = Manifest::parse(&program.manifest).context("the program cannot be used")?;
-        let program_args = args.tool.args_for(&manifest)?;
-        args.input.check_split(&manifest)?;
-        // `--common` can be a function too. A pipe can be read only once, when the job is made.
-        let common = args
-            .common
-            .as_ref()
-            .filter(|path| runs_functions(&manifest) && path.is_file());
-        let common = common.map(std::fs::read).transpose().context("--common")?;
-        let script = function
-            .map(|function| &*function.source)
-            .or(common.as_deref());
-        let needs = FunctionNeeds::of(&manifest, &program_args, script);
-        args.check_function(needs)?;
-        let reader = match (needs.gets_values(), runs_functions(&manifest)) {
+        let InputPlan {
+            manifest, needs, ..
+        } = plan;
+        args.input.check_split(manifest)?;
+
+        let reader = match (needs.gets_values(), runs_functions(manifest)) {
             (true, _) => NextReader::FunctionOnValues,
             (false, true) => NextReader::FunctionOnText,
             (false, false) => NextReader::Program,
         };
-        let converts = needs.gets_values() || reads_table(&manifest, needs);
+        let converts = needs.gets_values() || reads_table(manifest, *needs);
         let next_table = converts.then(|| NextTable {
             reader,
             has_header_row: args.input.has_header_row(),

@@ -234,19 +234,18 @@ async fn options(
     let given = (args.policy.as_ref(), policy_file);
     let chosen = ChosenPolicy::find(session, given, &earlier.policy).await?;
     let now = session.client.status().server_time_ms;
+    let title = match args.title.as_str() {
+        "" => &view.title,
+        title => title,
+    };
     let options = RerunOptions {
         limits: job_request::limits(earlier.limits, &args.limits),
         trust: args.trust.unwrap_or(earlier.trust),
         policy: chosen.policy.clone(),
-        title: match args.title.as_str() {
-            "" => view.title.clone(),
-            title => title.to_owned(),
-        },
-        priority: args.priority.map(Into::into),
         deadline_ms: args
             .deadline
             .map_or(default_deadline(view, now), |time| now.plus(time)),
-        max_failures: args.max_failures,
+        unsigned: args.unsigned_options(title),
     };
     session.console.detail(&odds(options.trust));
     chosen.tell_reach(session, options.trust).await?;

@@ -22,6 +22,7 @@ use shared::job::leaf::input_root;
 use shared::job::{Input, Job};
 use std::path::PathBuf;
 use submitter::connection::ApiClient;
+use submitter::draft::UnsignedOptions;
 use submitter::upload::{Chunk, JobUpload};
 
 pub(super) const EXAMPLES: &str =
@@ -70,8 +71,13 @@ impl SinglesArgs {
             input_root: input_root(leaves.iter().copied()),
             ..original
         };
+        let options = UnsignedOptions {
+            title: view.title.clone(),
+            priority: view.priority.unless_normal(),
+            ..UnsignedOptions::default()
+        };
         // The coordinator has the files already.
-        let upload = JobUpload::sign(client, job, leaves, view.title.clone(), None).await?;
+        let upload = JobUpload::sign(client, job, leaves, options, None).await?;
         match client.job(upload.id()).await {
             Ok(found) if found.state != JobState::Uploading => return Ok(Some(upload.id())),
             Err(error) if error.code() != Some(ProblemCode::NotFound) => return Err(error.into()),
@@ -80,7 +86,6 @@ impl SinglesArgs {
         if !self.post || !has_completed(client, &view).await? {
             return Ok(None);
         }
-        let upload = upload.with_priority(view.priority.unless_normal());
         let submitted = upload.submit(client).await?;
         join_project(session, &view, upload.id()).await?;
         let read = || Ok(stream::iter(chunks.clone().into_iter().map(Ok)));

@@ -75,7 +75,10 @@ impl StandingArgs {
         }
         let client = &session.client;
         let publishes = match &self.publish {
-            Some(name) => Some(self.published_as(client, name, &submission.title).await?),
+            Some(name) => Some(
+                self.published_as(client, name, &submission.options.title)
+                    .await?,
+            ),
             None => None,
         };
         let bounds = self.bounds.resolve(client.status(), source, None)?;
@@ -91,7 +94,7 @@ impl StandingArgs {
         bar.finish_and_clear();
         if let Some(published) = &standing.publishes
             && !published.title.is_empty()
-            && published.title == submission.title
+            && published.title == submission.options.title
         {
             session.console.say(&format!(
                 "The title is also that of the source {}: everybody can read it, and it stays on the ledger.",

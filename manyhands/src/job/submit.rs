@@ -3,7 +3,7 @@
 
 use super::failures::OwnFiles;
 use super::function_program;
-use super::input_from::InputFromArgs;
+use super::input_from::{EarlierResults, InputFromArgs};
 use super::listing::ListingArgs;
 use super::odds::odds;
 use super::over_source::{SourceArgs, explain_refusal, input_of};
@@ -25,7 +25,8 @@ use crate::module_file::{is_module_path, read_module};
 use crate::own_function::{FunctionArgs, OwnFunction, program_name};
 use crate::print::size;
 use crate::program_input::{
-    FilesPlan, InputArgs, ProgramInput, ToolArgs, check_common_file, warn_about_common_file,
+    CommandDraft, FilesPlan, InputArgs, InputForm, PreparedCommand, ToolArgs, check_common_file,
+    warn_about_common_file,
 };
 use crate::read_files::ReadFiles;
 use crate::selection_policy::{ChosenPolicy, PolicyArg};
@@ -52,12 +53,13 @@ use shared::text::plural::counted;
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use submitter::draft::{InputPlan, UnsignedOptions};
 use submitter::kept_sample::KeptSample;
 use submitter::publication::{annotate, publish, publish_for_files};
 use submitter::reader::Wait;
 use submitter::sources::VerifiedSource;
 use submitter::submission::{PreparedJob, Progress, Submission, SubmissionInput};
-use submitter_core::function::{FunctionInput, FunctionNeeds};
+use submitter_core::function::FunctionInput;
 use submitter_core::job_files::{check_server, check_support};
 use submitter_core::job_request::{self, JobRequest, LimitArg};
 
@@ -307,27 +309,16 @@ impl SubmitArgs {
             }
         };
         let program = found?;
-        let earlier = Box::pin(self.earlier.fetch(&session, &program, function, self)).await?;
-        let mut input = self.input.clone();
+        let preparing = self.submission(&session, &program, function, source, plan, &policy);
+        let (mut submission, earlier) = Box::pin(preparing).await?;
+        submission.options.title.clone_from(&title);
         if let Some(results) = &earlier {
-            input = input.with_titled_input(results.files.clone());
+            submission.options.input_from.clone_from(&results.links);
             // The deadline and the estimates come from the coordinator's status, which is old now.
             let connecting = self.coordinator.connect_with_retries(RETRY_TIME, console);
             session = Box::pin(connecting).await?;
-        }
-        let mut submission = self
-            .submission(
-                &session,
-                &program,
-                function,
-                (&input, source),
-                plan,
-                &policy,
-            )
-            .await?;
-        submission.title.clone_from(&title);
-        if let Some(results) = &earlier {
-            submission.input_from.clone_from(&results.links);
+            let now = session.client.status().server_time_ms;
+            submission.request.deadline_ms = self.deadline_ms(now);
         }
         if !is_standing {
             console.set("Nothing was submitted.");
@@ -511,12 +502,6 @@ impl SubmitArgs {
         self.output.check()
     }
 
-    /// Checks the options that depend on the kind of function.
-    pub(super) fn check_function(&self, needs: FunctionNeeds) -> Result<()> {
-        self.input.check_column_types(needs)?;
-        self.output.check_format(needs.gets_values())
-    }
-
     async fn find_program(
         &self,
         program: &str,
@@ -551,69 +536,67 @@ impl SubmitArgs {
         }
     }
 
+    /// Prepares the job. With `--input-from` it waits for the earlier results, whose files must be
+    /// kept until the job is uploaded.
     async fn submission(
         &self,
         session: &Session,
         program: &ProgramView,
         function: Option<&OwnFunction>,
-        (given, source): (&InputArgs, Option<VerifiedSource>),
-        mut plan: Option<FilesPlan>,
+        mut source: Option<VerifiedSource>,
+        plan: Option<FilesPlan>,
         chosen: &ChosenPolicy,
-    ) -> Result<Submission> {
-        let mut manifest = Manifest::parse(&program.manifest)
+    ) -> Result<(Submission, Option<EarlierResults>)> {
+        let manifest = Manifest::parse(&program.manifest)
             .with_context(|| format!("the program {} cannot be used", name(program)))?;
         let notes = program.notes.as_ref();
         // Notes of a later release may be unreadable. They are optional.
         let notes = notes.and_then(|signed| Notes::parse(&signed.notes).ok());
         let notes = notes.unwrap_or_default();
         // Fails before anything is posted if the result can have no header.
-        if given.for_function() != FunctionInput::Sweep {
+        if self.input.for_function() != FunctionInput::Sweep {
             self.output.header_line(&notes)?;
         }
         let (status, console) = (session.client.status(), &session.console);
         if plan.is_some() {
             check_support(status, program)?;
         }
-        let server = &status.limits;
-        let mut common = self.read_common(function, server.chunk_bytes, &session.console)?;
-        let mut args = self.tool.args_for(&manifest)?;
-        python_build::warn_if_outdated(&manifest, &session.console);
-        let own = function.map(|function| &*function.source);
-        let needs = FunctionNeeds::of(&manifest, &args, own.or(common.as_deref()));
-        let needs = needs.with_input(given.for_function());
-        self.check_function(needs)?;
-        given.set_default_split(&mut manifest, (needs, &args), plan.is_some(), console);
-        let mut input = match source {
-            Some(version) => input_of(version, &manifest)?,
-            None => self.open_input(given, &notes, (&manifest, needs), server)?,
+
+        let draft = CommandDraft {
+            manifest: &manifest,
+            common: self.read_common(function, status.limits.chunk_bytes, console)?,
+            args: self.tool.args_for(&manifest)?,
+            seed: self.seed,
+            source: function.map(|function| function.source.clone()),
+            files: plan,
+            input: &self.input,
+            form: match source {
+                Some(_) => InputForm::Source(&session.client),
+                None => InputForm::Split,
+            },
+            console,
         };
-        if let (Some(plan), SubmissionInput::Files(files)) = (&mut plan, &mut input) {
-            plan.label(Arc::make_mut(files), &manifest, &args, console)?;
-        }
-        let completed =
-            needs.complete_args(&manifest, &mut args, self.seed, input.split().as_ref());
-        completed.map_err(|error| usage(error.to_string()))?;
-        let surveyed = if needs.needs_survey() {
-            Box::pin(given.decide_for_job(&input, session)).await?
-        } else {
-            None
-        };
-        let completed = needs.complete_values(&manifest, &mut args, surveyed.as_ref());
-        completed.map_err(|error| usage(error.to_string()))?;
-        let files = match plan {
-            Some(plan) => {
-                let (common, console) = (common.take(), console.clone());
-                let hashing = tokio::task::spawn_blocking(move || plan.hash(common, &console));
-                Some(hashing.await.context("hashing the files has panicked")??)
+        let mut earlier = None;
+        let open = async |plan: &InputPlan| {
+            self.output.check_format(plan.needs.gets_values())?;
+            if let Some(version) = source.take() {
+                return input_of(version, &plan.manifest);
             }
-            None => None,
+            earlier = Box::pin(self.earlier.fetch(session, plan, self)).await?;
+            self.open_input(earlier.as_ref(), &notes, plan, &status.limits)
         };
+        let PreparedCommand {
+            draft,
+            common,
+            files,
+        } = draft.prepare(open).await?;
+
         let list = files.as_ref().map(|files| files.list.encode());
         let request = JobRequest {
             module_sha256: program.module_sha256,
             manifest_sha256: Digest::of(&program.manifest),
             argv_mode: manifest.argv_mode,
-            args,
+            args: draft.args,
             common_sha256: list
                 .as_deref()
                 .or(common.as_deref())
@@ -627,17 +610,24 @@ impl SubmitArgs {
             seed: self.seed,
             deadline_ms: self.deadline_ms(status.server_time_ms),
         };
-        Ok(Submission {
+        let submission = Submission {
             request,
             common,
             files,
-            input,
-            title: self.title.clone(),
+            input: draft.input,
+            options: self.unsigned_options(&self.title),
+        };
+        Ok((submission, earlier))
+    }
+
+    pub(super) fn unsigned_options(&self, title: &str) -> UnsignedOptions {
+        UnsignedOptions {
+            title: title.to_owned(),
             priority: self.priority.map(Into::into),
             max_failures: self.max_failures,
             input_from: Vec::new(),
             accepts_doubt: self.output.checks.accept_doubt,
-        })
+        }
     }
 
     /// The deadline to sign. 0 is the usual time after the job's start.
@@ -652,25 +642,27 @@ impl SubmitArgs {
     /// Opens the files or the range of the job.
     fn open_input(
         &self,
-        given: &InputArgs,
+        earlier: Option<&EarlierResults>,
         notes: &Notes,
-        (manifest, needs): (&Manifest, FunctionNeeds),
+        plan: &InputPlan,
         server: &ServerLimits,
     ) -> Result<SubmissionInput> {
+        let mut given = self.input.clone();
+        if let Some(results) = earlier {
+            given = given.with_titled_input(results.files.clone());
+        }
         let mut input = if self.is_one_task {
-            given.open_one_task((manifest, needs), server.chunk_bytes)?
+            given.open_one_task(plan, server.chunk_bytes)?
         } else {
-            given.open((manifest, needs), server.chunk_bytes, server.tasks)?
+            given.open(plan, server.chunk_bytes, server.tasks)?
         };
+
         input.leave_out_result(self.output.output.as_deref());
         if let Some(proof) = &self.output.proof {
             input.leave_out_result(Some(proof));
         }
-        self.tool.check_range(&input, manifest, notes)?;
-        Ok(match input {
-            ProgramInput::Files(files) => SubmissionInput::Files(Arc::new(files)),
-            ProgramInput::Range(range) => SubmissionInput::Range(range),
-        })
+        self.tool.check_range(&input, &plan.manifest, notes)?;
+        Ok(input.into())
     }
 
     fn read_common(
@@ -717,8 +709,8 @@ impl SubmitArgs {
         };
         let bars = Arc::new(UploadBars::new(&session.console, total));
         let progress = || Arc::clone(&bars) as Arc<dyn Progress>;
-        let priority = submission.priority.unwrap_or_default();
-        let title = submission.title.clone();
+        let priority = submission.options.priority.unwrap_or_default();
+        let title = submission.options.title.clone();
         let mut prepared = PreparedJob::sign(client, submission, progress()).await?;
         if self.is_one_task && prepared.task_count() > 1 {
             let most = size(client.status().limits.chunk_bytes);

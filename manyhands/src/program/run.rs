@@ -15,13 +15,14 @@ use crate::own_function::python::PythonNeeds;
 use crate::own_function::{FunctionArgs, OwnFunction, program_name, with_file_names};
 use crate::print::{Printer, size};
 use crate::program_input::{
-    FilesPlan, InputArgs, ProgramInput, ToolArgs, check_common_file, warn_about_common_file,
+    CommandDraft, FilesPlan, InputArgs, InputForm, ProgramInput, ToolArgs, check_common_file,
+    warn_about_common_file,
 };
 use crate::read_files::ReadFiles;
 use crate::result_format::FormatArgs;
 use crate::small_file;
 use crate::task_size::{size_tasks, warn_of_long_tasks};
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, bail};
 use bundle::builtin;
 use bytes::Bytes;
 use clap::Args;
@@ -48,12 +49,14 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, PoisonError};
+use submitter::draft::InputPlan;
 use submitter::input_files::{InputError, InputFiles};
 use submitter::local_trial::LocalTrial;
 use submitter::output_file::{Output, Written};
+use submitter::submission::SubmissionInput;
 use submitter::trial::TrialInput;
 use submitter_core::folding::joining::Joining;
-use submitter_core::function::{FunctionInput, FunctionNeeds};
+use submitter_core::function::FunctionInput;
 use submitter_core::input::ChunkPlace;
 use submitter_core::job_request::{self, LimitArg};
 use submitter_core::output_tree::label_text;
@@ -282,13 +285,53 @@ impl RunArgs {
         plan: Option<FilesPlan>,
         console: &Console,
     ) -> Result<(LocalJob, ProgramInput)> {
-        let manifest = &mut program.manifest.clone();
-        python_build::warn_if_outdated(manifest, console);
+        let manifest = &program.manifest;
         let engine = self.engine.for_local_run()?;
         let compiled = engine.compile(&program.module)?;
-        let args = self.tool.args_for(manifest)?;
-        let mut job = LocalJob::new(engine, compiled, manifest, args);
-        job.seed = self.seed;
+        let notes = notes(name)?;
+
+        let draft = CommandDraft {
+            manifest,
+            args: self.tool.args_for(manifest)?,
+            seed: self.seed,
+            source: function.map(|function| function.source.clone()),
+            common: self.read_common(function, console)?,
+            files: plan,
+            input: &self.input,
+            form: if self.whole {
+                InputForm::Whole
+            } else {
+                InputForm::Split
+            },
+            console,
+        };
+        let preparing = draft.prepare(async |plan: &InputPlan| self.open_input(plan, &notes));
+        let prepared = tokio::runtime::Handle::current().block_on(preparing)?;
+
+        let split = if self.whole {
+            None
+        } else {
+            prepared.draft.input.split()
+        };
+        let listed = SuccessCodes::Listed(notes.success_exit_codes);
+        let job = LocalJob {
+            seed: self.seed,
+            limits: self.limits(manifest),
+            common: prepared.common.as_deref().map(Arc::from),
+            files: prepared.files,
+            success: self.success_exit_codes.clone().unwrap_or(listed),
+            joining: Joining::new(split.as_ref(), program.stated_output),
+            ..LocalJob::new(engine, compiled, manifest, prepared.draft.args)
+        };
+        let input = match prepared.draft.input {
+            SubmissionInput::Files(files) => ProgramInput::Files(Arc::unwrap_or_clone(files)),
+            SubmissionInput::Range(range) => ProgramInput::Range(range),
+            SubmissionInput::Source { .. } => bail!("shared data needs a coordinator"),
+        };
+        Ok((job, input))
+    }
+
+    fn limits(&self, manifest: &Manifest) -> Limits {
         // With --whole, the only task does all the work, so it starts from the highest limits.
         let highest = Limits {
             fuel: MAX_FUEL,
@@ -297,63 +340,34 @@ impl RunArgs {
             wall_ms: u32::MAX,
         };
         let base = if self.whole { highest } else { manifest.limits };
-        job.limits = job_request::limits(base, &self.limits);
-        if let Some(path) = &self.common {
-            let bytes = small_file::read_at_most(path, MAX_COMMON_BYTES, "give it with --files")?;
-            warn_about_common_file(path, &bytes, console);
-            job.common = Some(Arc::from(bytes));
-        }
-        if let Some(function) = function {
-            job.common = Some(Arc::from(&*function.script));
-        }
-        let own = function.map(|function| &*function.source);
-        let needs = FunctionNeeds::of(manifest, &job.args, own.or(job.common.as_deref()));
-        let needs = needs.with_input(self.input.for_function());
-        self.input.check_column_types(needs)?;
+        job_request::limits(base, &self.limits)
+    }
+
+    fn read_common(
+        &self,
+        function: Option<&OwnFunction>,
+        console: &Console,
+    ) -> Result<Option<Bytes>> {
+        let Some(path) = &self.common else {
+            return Ok(function.map(|function| function.script.clone()));
+        };
+        let bytes = small_file::read_at_most(path, MAX_COMMON_BYTES, "give it with --files")?;
+        warn_about_common_file(path, &bytes, console);
+        Ok(Some(bytes.into()))
+    }
+
+    fn open_input(&self, plan: &InputPlan, notes: &Notes) -> Result<SubmissionInput> {
         let output = Output::of(self.output.as_deref(), false);
-        self.format.check_kind(&output, needs.gets_values())?;
-        self.input
-            .set_default_split(manifest, (needs, &job.args), plan.is_some(), console);
+        self.format.check_kind(&output, plan.needs.gets_values())?;
+
         let mut input = if self.whole {
-            self.input.open_whole(manifest, needs)?
+            self.input.open_whole(plan)?
         } else {
-            self.input
-                .open((manifest, needs), MAX_CHUNK_LIMIT, MAX_TASKS)?
+            self.input.open(plan, MAX_CHUNK_LIMIT, MAX_TASKS)?
         };
         input.leave_out_result(self.output.as_deref());
-        let notes = notes(name)?;
-        self.tool.check_range(&input, manifest, &notes)?;
-        job.success = match &self.success_exit_codes {
-            Some(codes) => codes.clone(),
-            None => SuccessCodes::Listed(notes.success_exit_codes),
-        };
-        let split = match &input {
-            ProgramInput::Files(files) => Some(files.split()),
-            ProgramInput::Range(_) => None,
-        };
-        let completed = needs.complete_args(manifest, &mut job.args, self.seed, split);
-        completed.map_err(|error| usage(error.to_string()))?;
-        let split = split.filter(|_| !self.whole);
-        job.joining = Joining::new(split, program.stated_output);
-        if let Some(mut plan) = plan {
-            if let ProgramInput::Files(files) = &mut input {
-                if !self.whole {
-                    plan.label(files, manifest, &job.args, console)?;
-                } else if let Some(folder) = &self.output_dir {
-                    files.leave_out_results(folder);
-                }
-            }
-            job.files = Some(plan.hash(job.common.take().map(Bytes::from_owner), console)?);
-        }
-        let surveyed = match &input {
-            ProgramInput::Files(files) if needs.needs_survey() => {
-                Some(self.input.decide_for_files(files, console)?)
-            }
-            _ => None,
-        };
-        let completed = needs.complete_values(manifest, &mut job.args, surveyed.as_ref());
-        completed.map_err(|error| usage(error.to_string()))?;
-        Ok((job, input))
+        self.tool.check_range(&input, &plan.manifest, notes)?;
+        Ok(input.into())
     }
 
     fn load(&self, program: &str) -> Result<LocalProgram> {

@@ -21,9 +21,8 @@ use shared::source::split::has_workbook_name;
 use std::fs::File;
 use std::io::Cursor;
 use std::path::{Component, Path, PathBuf};
-use submitter::input::{Labels, default_split};
+use submitter::input::Labels;
 use submitter::input_files::{InputEncoding, InputFiles, LocalFiles, WorkbookFile};
-use submitter_core::function::FunctionNeeds;
 use submitter_core::input::LegacyEncoding;
 use submitter_core::placeholders::foreign_placeholder;
 use submitter_core::sweep::{Axis, Sweep, SweepError};
@@ -38,7 +37,6 @@ pub(crate) struct FilesPlan {
     local: LocalFiles,
     sweep: Option<Sweep>,
     output_dir: Option<PathBuf>,
-    has_labels: bool,
 }
 
 impl InputArgs {
@@ -95,21 +93,17 @@ impl InputArgs {
             local,
             sweep,
             output_dir: output_dir.map(Path::to_owned),
-            has_labels: false,
         }))
     }
 
-    /// Replaces the program's default split by that of this job. Warns of braces in the arguments
-    /// that are not replaced.
-    pub(crate) fn set_default_split(
+    /// Warns of braces in a tool's arguments that are not replaced.
+    pub(super) fn warn_about_braces(
         &self,
-        manifest: &mut Manifest,
-        (needs, args): (FunctionNeeds, &[Vec<u8>]),
+        manifest: &Manifest,
+        args: &[Vec<u8>],
         has_files: bool,
         console: &Console,
     ) {
-        let has_paths = has_files && !self.input.is_empty();
-        manifest.splits.default = default_split(manifest, needs, args, has_paths);
         if manifest.argv_mode != ArgvMode::Plain {
             return;
         }
@@ -141,17 +135,21 @@ impl FilesPlan {
         }
     }
 
+    /// Keeps the files of `--output-dir` out of the input.
+    pub(super) fn leave_out_results(&self, input: &mut InputFiles) {
+        if let Some(folder) = &self.output_dir {
+            input.leave_out_results(folder);
+        }
+    }
+
     /// Gives each task the name of its input and its parameters.
-    pub(crate) fn label(
+    pub(super) fn label(
         &mut self,
         input: &mut InputFiles,
         manifest: &Manifest,
         args: &[Vec<u8>],
         console: &Console,
     ) -> Result<()> {
-        if let Some(folder) = &self.output_dir {
-            input.leave_out_results(folder);
-        }
         let labels = Labels::new(self.sweep.take(), runs_functions(manifest));
         if let Some(sweep) = labels.sweep() {
             let unused = sweep.check(manifest, args, input.has_data());
@@ -173,7 +171,6 @@ impl FilesPlan {
             }
         }
         input.label(&self.local, labels)?;
-        self.has_labels = true;
         if let Some(folder) = &self.output_dir {
             for (name, path) in input.task_names() {
                 check_spares_input(folder, name, path)?;
@@ -183,12 +180,17 @@ impl FilesPlan {
     }
 
     /// Hashes the files, with the job's `common` file among them. Blocks.
-    pub(crate) fn hash(mut self, common: Option<Bytes>, console: &Console) -> Result<JobFiles> {
+    pub(super) fn hash(
+        &mut self,
+        common: Option<Bytes>,
+        has_labels: bool,
+        console: &Console,
+    ) -> Result<JobFiles> {
         if let Some(common) = common {
             self.local.add_common(common)?;
         }
         let bar = byte_bar(console, "hashing", self.bytes());
-        let hashed = self.local.hash(self.has_labels, |bytes| bar.inc(bytes));
+        let hashed = self.local.hash(has_labels, |bytes| bar.inc(bytes));
         bar.finish_and_clear();
         Ok(hashed?)
     }

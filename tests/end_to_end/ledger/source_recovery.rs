@@ -12,6 +12,7 @@ use shared::program::manifest::Manifest;
 use shared::source::{Grant, Reach, Source};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use submitter::draft::UnsignedOptions;
 use submitter::error::ClientError;
 use submitter::key_store;
 use submitter::upload::{JobUpload, SubmitError};
@@ -112,7 +113,7 @@ async fn count_words(user: &DataUser, source: &Source) -> Result<String, SubmitE
     };
     let tasks = Tasks::Source(source.id(client.chain()), source);
     let job = request.job(JobNonce(random_bytes()), user.key(), tasks);
-    let upload = JobUpload::sign(client, job, Vec::new(), String::new(), None).await?;
+    let upload = JobUpload::sign(client, job, Vec::new(), UnsignedOptions::default(), None).await?;
     assert_eq!(upload.submit(client).await?.missing_total, 0);
     Ok(upload.id().to_string())
 }

@@ -37,6 +37,17 @@ pub(in crate::submitter) enum PreparedInput {
     Source(Version),
 }
 
+impl PreparedInput {
+    /// How the data is cut, if there is some.
+    pub(in crate::submitter) fn split(&self) -> Option<&SplitSpec> {
+        match self {
+            Self::Chunks(cut) if !cut.files.blobs.is_empty() => Some(&cut.files.split),
+            Self::Source(version) => Some(&version.split),
+            Self::Chunks(_) | Self::Range(_) => None,
+        }
+    }
+}
+
 /// The last inputs, which are not read again for each change of the draft.
 #[derive(Debug, Default)]
 pub(in crate::submitter) struct InputCaches {

@@ -1,6 +1,6 @@
-//! The input of a function on values: decides the types of its columns.
+//! The input of a function on values: reads the options for its columns, and surveys it.
 
-use super::{Prepared, PreparedInput, of_function};
+use super::PreparedInput;
 use crate::submitter::api::Api;
 use crate::submitter::chunks::{self, InputBlob, of_reading};
 use crate::submitter::files::Files;
@@ -10,9 +10,9 @@ use page_protocol::submit::{Cause, Draft, ErrorCode, InputDraft, PageError};
 use shared::ids::SourceId;
 use std::cell::RefCell;
 use std::num::NonZeroU32;
-use std::rc::Rc;
+use std::sync::Arc;
+use submitter::draft::InputOptions;
 use submitter::input::{first_lines, survey_source, survey_split};
-use submitter_core::function::FunctionNeeds;
 use submitter_core::input::{self, InputSurvey, PASTED_TEXT, TypeChoice, TypeError};
 use web_sys::Blob;
 
@@ -21,7 +21,7 @@ const YIELD_EVERY_BYTES: u64 = 4 << 20;
 
 /// The last survey. It does not depend on the function, the size of tasks or the chosen types.
 #[derive(Debug, Default)]
-pub(in crate::submitter) struct SurveyCache(RefCell<Option<(Surveyed, Rc<InputSurvey>)>>);
+pub(in crate::submitter) struct SurveyCache(RefCell<Option<(Surveyed, Arc<InputSurvey>)>>);
 
 #[derive(Debug, PartialEq)]
 enum Surveyed {
@@ -30,11 +30,18 @@ enum Surveyed {
     Source(SourceId),
 }
 
-/// Whether the function gets rows, unless the user names a split. `files` are the draft's.
-pub(super) fn is_table(draft: &Draft, files: &[Blob]) -> bool {
-    let names_column = draft.column_types.iter().any(|choice| choice.contains('='));
+pub(super) fn input_options(draft: &Draft) -> Result<InputOptions, PageError> {
+    let choices = draft.column_types.iter().map(|choice| choice.parse());
+    let choices = choices.collect::<Result<Vec<TypeChoice>, _>>();
+    Ok(InputOptions {
+        column_types: choices.map_err(|error| PageError::new(ErrorCode::Split, error))?,
+        has_header_row: !draft.header_row.trim().is_empty(),
+    })
+}
+
+/// `files` are the draft's.
+pub(super) fn looks_like_table(draft: &Draft, files: &[Blob]) -> bool {
     match &draft.input {
-        _ if names_column || !draft.header_row.trim().is_empty() => true,
         InputDraft::Text { text, .. } => input::is_table(&[], || text.clone().into_bytes()),
         InputDraft::Files { .. } => {
             let names: Vec<String> = files.iter().map(chunks::name).collect();
@@ -45,41 +52,13 @@ pub(super) fn is_table(draft: &Draft, files: &[Blob]) -> bool {
     }
 }
 
-impl Prepared {
-    /// Tells the program of a function on values how to read the input. `on_progress` gets the
-    /// bytes done and the total, and returns whether to continue.
-    pub(super) async fn complete_values(
-        &mut self,
-        api: &Api,
-        needs: FunctionNeeds,
-        cache: &SurveyCache,
-        on_progress: impl Fn(u64, u64) -> bool,
-    ) -> Result<(), PageError> {
-        let choices = self.draft.column_types.iter().map(|choice| choice.parse());
-        let choices = choices.collect::<Result<Vec<TypeChoice>, _>>();
-        let choices = choices.map_err(|error| PageError::new(ErrorCode::Split, error))?;
-        let mut decided = None;
-        if needs.needs_survey() {
-            let survey = cache.survey(api, &self.input, on_progress).await?;
-            decided = Some(survey.decide(&choices).map_err(of_types)?);
-        } else if !choices.is_empty() {
-            return Err(of_types(TypeError::NoTable));
-        }
-        let (manifest, args) = (&self.program.manifest, &mut self.request.args);
-        let completed = needs.complete_values(manifest, args, decided.as_ref());
-        completed.map_err(|error| of_function(&error))?;
-        self.facts.values = decided.map(|decided| decided.report);
-        Ok(())
-    }
-}
-
 impl SurveyCache {
-    async fn survey(
+    pub(super) async fn survey(
         &self,
         api: &Api,
         input: &PreparedInput,
         on_progress: impl Fn(u64, u64) -> bool,
-    ) -> Result<Rc<InputSurvey>, PageError> {
+    ) -> Result<Arc<InputSurvey>, PageError> {
         let wanted = match input {
             PreparedInput::Chunks(cut) => {
                 let files = &cut.files;
@@ -91,7 +70,7 @@ impl SurveyCache {
         if let Some((last, survey)) = &*self.0.borrow()
             && *last == wanted
         {
-            return Ok(Rc::clone(survey));
+            return Ok(Arc::clone(survey));
         }
         let survey = match input {
             PreparedInput::Chunks(cut) => of_files(api, &cut.files, on_progress).await?,
@@ -99,8 +78,8 @@ impl SurveyCache {
             PreparedInput::Range(_) => None,
         };
         let stopped = || PageError::new(ErrorCode::Stopped, "another draft came");
-        let survey = Rc::new(survey.ok_or_else(stopped)?);
-        self.0.replace(Some((wanted, Rc::clone(&survey))));
+        let survey = Arc::new(survey.ok_or_else(stopped)?);
+        self.0.replace(Some((wanted, Arc::clone(&survey))));
         Ok(survey)
     }
 }
@@ -154,6 +133,6 @@ async fn of_source(
     Ok(is_complete.then_some(survey))
 }
 
-fn of_types(error: TypeError) -> PageError {
+pub(super) fn of_types(error: TypeError) -> PageError {
     PageError::new(ErrorCode::Split, error.to_string()).caused_by(Cause::Types(Box::new(error)))
 }

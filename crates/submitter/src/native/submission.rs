@@ -1,14 +1,14 @@
 //! Prepares jobs: splits and hashes input files, and reads them again for the upload.
 
 use crate::connection::ApiClient;
+use crate::draft::UnsignedOptions;
 use crate::input_chunks::{ChunkStream, hash_leaves, read_chunks};
 use crate::input_files::InputFiles;
 use crate::job_files::read_chunk;
-use crate::standing_jobs::RunOptions;
 use crate::upload::JobUpload;
 use bytes::Bytes;
 use platform::entropy::random_bytes;
-use shared::api::jobs::{EarlierResult, JobSubmitted, Priority};
+use shared::api::jobs::JobSubmitted;
 use shared::api::standing_jobs::StandingJobPosted;
 use shared::guest::files::JobFiles;
 use shared::ids::{JobId, JobNonce, SourceId, UnixMs};
@@ -17,7 +17,6 @@ use shared::job::leaf::RangeInput;
 use shared::job::split::SplitSpec;
 use shared::source::Source;
 use shared::standing_job::StandingJob;
-use std::num::NonZeroU32;
 use std::sync::Arc;
 use submitter_core::job_request::{JobRequest, Tasks};
 use tokio::sync::mpsc;
@@ -34,16 +33,7 @@ pub struct Submission {
     /// Set in a job with files.
     pub files: Option<JobFiles>,
     pub input: SubmissionInput,
-    /// Title for people, as plain text.
-    pub title: String,
-    /// Its priority among the jobs of its key, if one was chosen.
-    pub priority: Option<Priority>,
-    /// The number of failed tasks at which the coordinator stops it.
-    pub max_failures: Option<NonZeroU32>,
-    /// The results of earlier jobs that the input was made from.
-    pub input_from: Vec<EarlierResult>,
-    /// Whether it is to run even on an input that is known to be wrong.
-    pub accepts_doubt: bool,
+    pub options: UnsignedOptions,
 }
 
 impl Submission {
@@ -61,11 +51,7 @@ impl Submission {
         standing: &StandingJob,
         on_uploaded: impl Fn(u64),
     ) -> Result<StandingJobPosted, SubmitError> {
-        let options = RunOptions {
-            title: self.title.clone(),
-            priority: self.priority,
-            accepts_doubt: self.accepts_doubt,
-        };
+        let options = self.options.clone();
         let common = self.signed_common();
         let read = |index| read_for_upload(self.files.clone(), index);
         client
@@ -132,11 +118,7 @@ impl PreparedJob {
             request,
             files,
             input,
-            title,
-            priority,
-            max_failures,
-            input_from,
-            accepts_doubt,
+            options,
             ..
         } = submission;
         let leaves = match &input {
@@ -155,12 +137,8 @@ impl PreparedJob {
             nonce = sweep.nonce(nonce);
         }
         let job = request.job(nonce, key, tasks);
-        let upload = JobUpload::sign(client, job, leaves, title, common).await?;
-        let upload = upload.with_origin(client, input_from, accepts_doubt);
         Ok(Self {
-            upload: upload
-                .with_priority(priority)
-                .with_max_failures(max_failures),
+            upload: JobUpload::sign(client, job, leaves, options, common).await?,
             files,
             input,
         })

@@ -1,8 +1,8 @@
 //! Renews a standing job: signs it again with new bounds, and ends the old one.
 
-use super::RunOptions;
 use super::{Bounds, request_of};
 use crate::client::Client;
+use crate::draft::UnsignedOptions;
 use crate::error::ClientError;
 use crate::sources::{SplitRefused, VerifiedSource};
 use crate::transport::Transport;
@@ -177,10 +177,11 @@ impl Renewal {
             Some(common) => Some(common.clone()),
             None => self.common_of_newest_run(client).await,
         };
-        let options = RunOptions {
+        let options = UnsignedOptions {
             title,
             priority: self.view.priority.unless_normal(),
             accepts_doubt: !self.view.refuses_wrong_input,
+            ..UnsignedOptions::default()
         };
         let mut posted = client
             .post_standing(&standing, options, common.as_deref())

@@ -52,7 +52,7 @@ fn the_common_file_is_uploaded_only_if_it_is_missing() {
         at_once(async {
             let client = client(answers).await;
             let posted = client
-                .post_standing(&standing, RunOptions::default(), Some(COMMON))
+                .post_standing(&standing, UnsignedOptions::default(), Some(COMMON))
                 .await;
             assert_eq!(posted.unwrap().standing_id, standing.id(chain()));
             assert_eq!(client.transport().asked.borrow()[1..], expected);
@@ -91,7 +91,7 @@ fn only_missing_chunks_of_files_are_read_and_each_must_be_unchanged() {
         };
         at_once(client.post_standing_with_files(
             &standing,
-            RunOptions::default(),
+            UnsignedOptions::default(),
             Some(&list),
             read,
             drop,
@@ -108,7 +108,7 @@ fn a_common_file_that_the_coordinator_has_lost_must_be_given_again() {
         at_once(async {
             let client = client([posted(&standing, Some(standing.job.common_sha256))]).await;
             let refused = client
-                .post_standing(&standing, RunOptions::default(), common)
+                .post_standing(&standing, UnsignedOptions::default(), common)
                 .await;
             assert!(matches!(refused, Err(SubmitError::CommonGone)));
         });
@@ -120,7 +120,7 @@ fn a_coordinator_of_an_older_release_gets_no_standing_job() {
     at_once(async {
         let client = Client::open(Scripted::new([])).await.unwrap();
         let refused = client
-            .post_standing(&standing_job(), RunOptions::default(), None)
+            .post_standing(&standing_job(), UnsignedOptions::default(), None)
             .await;
         assert!(matches!(refused, Err(SubmitError::NoStandingJobs)));
         assert_eq!(client.transport().asked.borrow().len(), 1, "the status");
@@ -136,7 +136,7 @@ fn a_standing_job_is_checked_before_it_is_sent() {
             ..standing_job()
         };
         let refused = client
-            .post_standing(&endless, RunOptions::default(), None)
+            .post_standing(&endless, UnsignedOptions::default(), None)
             .await;
         assert!(matches!(refused, Err(SubmitError::Job(_))));
         assert_eq!(client.transport().asked.borrow().len(), 1, "the status");

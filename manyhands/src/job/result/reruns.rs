@@ -5,11 +5,12 @@ use crate::coordinator_args::Session;
 use crate::job::resume;
 use anyhow::Result;
 use platform::clock::Clock;
-use shared::api::jobs::{CancelJob, JobView, SubmitJob, WaitingReason};
+use shared::api::jobs::{CancelJob, JobView, WaitingReason};
 use shared::job::{Cancel, Limits};
 use shared::program::manifest::Manifest;
 use shared::text::plural::counted;
 use std::time::{Duration, Instant};
+use submitter::draft::UnsignedOptions;
 use submitter::reader::Stage;
 use submitter::rerun::post_subset;
 use submitter_core::raising::{LimitKind, Overruns, Rerun, is_automatic, options};
@@ -124,9 +125,9 @@ impl ResultCollector<'_> {
         };
         let notice = announcement(&next, parent.job().limits);
         let title = self.job.view().map(|view| view.title.clone());
-        let unsigned = SubmitJob {
+        let unsigned = UnsignedOptions {
             title: title.unwrap_or_default(),
-            ..SubmitJob::default()
+            ..UnsignedOptions::default()
         };
         match post_subset(client, parent, next.job, &next.tasks, unsigned).await {
             Ok(posted) if self.job.collection().counts(posted.id()) => {

@@ -19,6 +19,7 @@ use shared::ids::JobId;
 use shared::job::verified_job::VerifiedJob;
 use shared::job::{Cancel, Input};
 use std::rc::Rc;
+use submitter::draft::UnsignedOptions;
 use submitter::rerun::{RerunOptions, default_deadline, rerun};
 use submitter_core::job_request;
 
@@ -163,9 +164,10 @@ async fn rerun_tasks(
         trust: job.trust,
         policy: job.policy.clone(),
         deadline_ms: default_deadline(&view, api.now()),
-        title: view.title,
-        priority: None,
-        max_failures: None,
+        unsigned: UnsignedOptions {
+            title: view.title,
+            ..UnsignedOptions::default()
+        },
     };
     rerun(api, parent, tasks, options).await?;
     Ok(())

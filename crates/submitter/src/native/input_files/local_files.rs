@@ -25,7 +25,7 @@ pub struct LocalFiles {
     notes: InputNotes,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 enum Content {
     File {
         path: PathBuf,
@@ -129,16 +129,16 @@ impl LocalFiles {
 
     /// Reads and hashes the files. `on_hashed` gets the length of each chunk. Blocks.
     pub fn hash(
-        self,
+        &self,
         labelled_inputs: bool,
         mut on_hashed: impl FnMut(u64),
     ) -> Result<JobFiles, InputError> {
         let entries = self.entries();
         let mut reader = LocalChunks::default();
         let mut end = 0;
-        for content in self.files.into_values() {
+        for content in self.files.values() {
             end += content.len();
-            reader.files.push((end, content));
+            reader.files.push((end, content.clone()));
         }
         let (mut chunks, mut buffer, mut start) = (Vec::new(), Vec::new(), 0);
         for len in chunk_lengths(&entries) {

@@ -1,0 +1,101 @@
+//! Gives a [`JobDraft`](submitter::draft::JobDraft) the files and texts of the form.
+
+use super::input::DraftInput;
+use super::values::looks_like_table;
+use super::{InputCaches, Material, PreparedInput};
+use crate::submitter::api::Api;
+use crate::submitter::chunks;
+use crate::submitter::labels::DraftLabels;
+use crate::submitter::program::ChosenProgram;
+use crate::submitter::table::{GUESSED_HEADER, NAMED_HEADER, TYPED_CELLS};
+use page_protocol::submit::{Cause, Draft, ErrorCode, InputDraft, PageError, SplitFacts};
+use shared::job::split::SplitSpec;
+use shared::program::function::{TABLE_SPLIT, runs_functions};
+use shared::program::manifest::DefaultSplit;
+use std::rc::Rc;
+use std::sync::Arc;
+use submitter::draft::{DraftHost, InputPlan};
+use submitter::trial::TrialInput;
+use submitter_core::input::{InputNotes, InputSurvey, Remark};
+use submitter_core::rows::reads_table;
+use web_sys::Blob;
+
+pub(super) struct FormHost<'a, OnProgress> {
+    pub(super) api: &'a Api,
+    pub(super) draft: &'a Draft,
+    pub(super) material: &'a Material,
+    pub(super) program: &'a ChosenProgram,
+    pub(super) caches: &'a InputCaches,
+    pub(super) labels: Option<DraftLabels>,
+    pub(super) notes: &'a mut InputNotes,
+    /// Gets the bytes done and the total, and returns whether to continue.
+    pub(super) on_progress: OnProgress,
+}
+
+impl<OnProgress: Fn(u64, u64) -> bool> DraftHost for FormHost<'_, OnProgress> {
+    type Input = (PreparedInput, SplitFacts, Rc<TrialInput>);
+    type Error = PageError;
+
+    async fn open(&mut self, plan: &InputPlan) -> Result<Self::Input, PageError> {
+        let files = input_files(self.draft, self.material, plan, self.notes)?;
+        let mut splits = plan.manifest.splits.clone();
+        if plan.prefers_table(|| looks_like_table(self.draft, &files)) {
+            splits.default = DefaultSplit::Data(TABLE_SPLIT);
+        }
+
+        let input = DraftInput {
+            draft: self.draft,
+            program: self.program,
+            splits,
+            files,
+            labels: self.labels.take(),
+        };
+        input.cut(self.api, self.caches, &self.on_progress).await
+    }
+
+    fn split((input, ..): &Self::Input) -> Option<SplitSpec> {
+        input.split().cloned()
+    }
+
+    async fn survey(&mut self, (input, ..): &Self::Input) -> Result<Arc<InputSurvey>, PageError> {
+        let cache = &self.caches.survey;
+        cache.survey(self.api, input, &self.on_progress).await
+    }
+}
+
+/// The user's files, or the result of a job in the form that this program reads.
+fn input_files(
+    draft: &Draft,
+    material: &Material,
+    plan: &InputPlan,
+    notes: &mut InputNotes,
+) -> Result<Vec<Blob>, PageError> {
+    let InputPlan {
+        manifest, needs, ..
+    } = plan;
+    let converted = match draft.input {
+        InputDraft::Files { .. } if needs.gets_values() => material.tables.get(1),
+        InputDraft::Files { .. } if reads_table(manifest, *needs) => material.tables.first(),
+        _ => None,
+    };
+    let Some(converted) = converted else {
+        return Ok(material.files.clone());
+    };
+    let (media_type, name) = (converted.type_(), chunks::name(converted));
+    if media_type.starts_with(NAMED_HEADER) && !draft.header_row.trim().is_empty() {
+        let error = PageError::new(ErrorCode::Split, "the columns have names already");
+        return Err(error.caused_by(Cause::HeaderRow));
+    }
+    let is_unchanged = chunks::len(converted) == 0;
+    if (is_unchanged && !needs.gets_values()) || media_type.starts_with(GUESSED_HEADER) {
+        notes.add(Remark::ResultAsCsv, &name);
+    }
+    if media_type.ends_with(TYPED_CELLS) && runs_functions(manifest) {
+        notes.add(Remark::ValuesAsText, &name);
+    }
+    Ok(if is_unchanged {
+        material.files.clone()
+    } else {
+        vec![converted.clone()]
+    })
+}

@@ -1,0 +1,160 @@
+//! Prepares the job of `job submit` or `program run`, with the files of this machine.
+
+use super::values::{survey_input, tell_types};
+use super::{FilesPlan, InputArgs};
+use crate::console::Console;
+use crate::failure::usage;
+use anyhow::{Context as _, Result};
+use bytes::Bytes;
+use shared::guest::files::JobFiles;
+use shared::ids::JobSeed;
+use shared::job::split::SplitSpec;
+use shared::program::manifest::Manifest;
+use std::sync::Arc;
+use submitter::connection::ApiClient;
+use submitter::draft::{DraftError, DraftHost, InputPlan, JobDraft, PreparedDraft};
+use submitter::submission::SubmissionInput;
+use submitter_core::input::InputSurvey;
+
+const UNUSED_TYPES: &str = "--column-type is for a function named mapValue or mapBatch (in Python, map_value or map_batch)";
+
+/// A job as the options of a command describe it.
+pub(crate) struct CommandDraft<'a> {
+    pub(crate) manifest: &'a Manifest,
+    pub(crate) args: Vec<Vec<u8>>,
+    pub(crate) seed: JobSeed,
+    /// The text of the user's function.
+    pub(crate) source: Option<Bytes>,
+    /// The user's function as tasks run it, or the file of `--common`.
+    pub(crate) common: Option<Bytes>,
+    /// Set in a job with files.
+    pub(crate) files: Option<FilesPlan>,
+    pub(crate) input: &'a InputArgs,
+    pub(crate) form: InputForm<'a>,
+    pub(crate) console: &'a Console,
+}
+
+/// Where the tasks of a job come from.
+#[derive(Clone, Copy)]
+pub(crate) enum InputForm<'a> {
+    /// Files, a range or a sweep, cut into tasks.
+    Split,
+    /// Files that one task reads, without a label.
+    Whole,
+    /// Shared data on this coordinator.
+    Source(&'a ApiClient),
+}
+
+/// A job that can be signed or run.
+pub(crate) struct PreparedCommand {
+    pub(crate) draft: PreparedDraft<SubmissionInput>,
+    /// `None` in a job with files, which has it among them.
+    pub(crate) common: Option<Bytes>,
+    pub(crate) files: Option<JobFiles>,
+}
+
+impl CommandDraft<'_> {
+    /// `open` checks the command's own options against the plan, and opens the input.
+    pub(crate) async fn prepare(
+        mut self,
+        open: impl AsyncFnMut(&InputPlan) -> Result<SubmissionInput>,
+    ) -> Result<PreparedCommand> {
+        let has_files = self.files.is_some();
+        let is_source = matches!(self.form, InputForm::Source(_));
+        let has_paths = has_files && !is_source && self.input.range.is_none();
+        python_build::warn_if_outdated(self.manifest, self.console);
+        self.input
+            .warn_about_braces(self.manifest, &self.args, has_files, self.console);
+
+        let script = self.source.clone().or_else(|| self.common.clone());
+        let draft = JobDraft {
+            manifest: self.manifest,
+            args: self.args.clone(),
+            script: script.as_deref(),
+            seed: self.seed,
+            input: self.input.for_function(),
+            has_paths,
+            options: self.input.options(),
+        };
+        let has_labels = has_paths && matches!(self.form, InputForm::Split);
+        let files = self.hash_files(has_labels).await?;
+
+        let mut host = Host {
+            command: self,
+            files,
+            open,
+        };
+        let draft = draft.prepare(&mut host).await.map_err(refusal)?;
+        if let Some(values) = &draft.values {
+            tell_types(values, host.command.console);
+        }
+        Ok(PreparedCommand {
+            draft,
+            common: host.command.common,
+            files: host.files,
+        })
+    }
+
+    /// Hashes the files of a job with files, and moves the common file among them.
+    async fn hash_files(&mut self, has_labels: bool) -> Result<Option<JobFiles>> {
+        let Some(mut plan) = self.files.take() else {
+            return Ok(None);
+        };
+        let common = self.common.take();
+        let console = self.console.clone();
+
+        let hashing = tokio::task::spawn_blocking(move || {
+            let files = plan.hash(common, has_labels, &console);
+            (plan, files)
+        });
+        let (plan, files) = hashing.await.context("hashing the files has panicked")?;
+        self.files = Some(plan);
+        files.map(Some)
+    }
+}
+
+struct Host<'a, Open> {
+    command: CommandDraft<'a>,
+    files: Option<JobFiles>,
+    open: Open,
+}
+
+impl<Open> DraftHost for Host<'_, Open>
+where
+    Open: AsyncFnMut(&InputPlan) -> Result<SubmissionInput>,
+{
+    type Input = SubmissionInput;
+    type Error = anyhow::Error;
+
+    async fn open(&mut self, plan: &InputPlan) -> Result<SubmissionInput> {
+        let mut input = (self.open)(plan).await?;
+
+        let command = &mut self.command;
+        if let (Some(beside), SubmissionInput::Files(files)) = (&mut command.files, &mut input) {
+            let files = Arc::make_mut(files);
+            beside.leave_out_results(files);
+            if matches!(command.form, InputForm::Split) {
+                beside.label(files, command.manifest, &command.args, command.console)?;
+            }
+        }
+        Ok(input)
+    }
+
+    fn split(input: &SubmissionInput) -> Option<SplitSpec> {
+        input.split()
+    }
+
+    async fn survey(&mut self, input: &SubmissionInput) -> Result<Arc<InputSurvey>> {
+        let surveying = survey_input(input, self.command.form, self.command.console);
+        Box::pin(surveying).await.map(Arc::new)
+    }
+}
+
+fn refusal(error: DraftError<anyhow::Error>) -> anyhow::Error {
+    match error {
+        DraftError::Host(error) => error,
+        DraftError::Function(error) => usage(error.to_string()),
+        DraftError::Types(error) => usage(error.to_string()),
+        DraftError::UnusedTypes => usage(UNUSED_TYPES),
+    }
+}
