@@ -14,10 +14,10 @@ from typing import Any
 import harness
 import harness_imports
 
-WARNING = (
-    "a 32-bit integer of numpy has wrapped around in {}. The function or its data uses "
-    "int32, so volunteers cannot tell whether that is intended. If it is not, use "
-    "dtype=np.int64 there"
+AMBIGUOUS = (
+    "a 32-bit integer of numpy overflows in {}. The function or its data uses int32, so "
+    "volunteers cannot tell whether it should wrap around: compute with np.int64 there, "
+    "and convert the result with astype(np.int32) if it should"
 )
 # Attributes and strings that give int32 on every machine, or a list of types that includes it.
 INT32_NAMES = {"int32", "intc", "Int32Dtype", "c_int", "c_int32"}
@@ -50,7 +50,7 @@ def note_loaded(dtype: Any, *_: object) -> None:
     has_loaded |= is_narrow(dtype) and not harness_imports.importing
 
 
-def means_default(dtype: Any, warns: bool = True) -> bool:
+def means_default(dtype: Any, refuses: bool = True) -> bool:
     """Whether this argument, which gives 32 bits here, gives 64 on the user's machine."""
     if dtype is int or isinstance(dtype, str):
         return not names_in_value(dtype)
@@ -59,11 +59,14 @@ def means_default(dtype: Any, warns: bool = True) -> bool:
             names = (INT32_NAMES | DEFAULT_NAMES).intersection(frame.f_code.co_names)
             if names and (names <= INT32_NAMES or names <= DEFAULT_NAMES):
                 return names <= DEFAULT_NAMES
-    return is_default(np.dtype(dtype).char, warns)
+    return is_default(np.dtype(dtype).char, refuses)
 
 
-def is_default(letters: str, warns: bool = True) -> bool:
-    """Whether operands whose types have these letters are surely default integers."""
+def is_default(letters: str, refuses: bool = True) -> bool:
+    """Whether operands whose types have these letters are surely default integers.
+
+    If it `refuses`, it raises `OverflowError` instead of returning False.
+    """
     frames = nearest_frames()
     codes = [frame.f_code for frame in frames]
     key = harness.line_number, *map(id, codes)
@@ -75,8 +78,8 @@ def is_default(letters: str, warns: bool = True) -> bool:
     # The string "i" has many other uses, so it counts only for operands of that very type.
     if not (has_loaded or "int32" in found or ("i" in found and "l" not in letters)):
         return True
-    if warns:
-        harness.warn(WARNING.format(codes[-1].co_qualname))
+    if refuses:
+        raise OverflowError(AMBIGUOUS.format(codes[-1].co_qualname))
     return False
 
 

@@ -45,14 +45,14 @@ def is_unrelated(error: Error) -> bool:
 def is_default(error: Error, operands: Any, dtype: Any = None) -> bool:
     """Whether the operation has 64 bits on the user's machine."""
     if dtype is not None:
-        return harness_int32.means_default(dtype, warns=not error)
+        return harness_int32.means_default(dtype, refuses=not error)
     letters = ""
     for one in operands:
         while isinstance(one, list | tuple) and one:
             one = one[0]
         if not isinstance(one, int | range):
             letters += np.asarray(one).dtype.char.strip("?")
-    return not letters or harness_int32.is_default(letters, warns=not error)
+    return not letters or harness_int32.is_default(letters, refuses=not error)
 
 
 def refuse(error: Error, letters: str = "l") -> None:
@@ -110,7 +110,7 @@ def repeat_operator(name: str, *operands: Any) -> Any:
             raises = not -(1 << 31) <= one < 1 << 31
         else:
             letters += one.dtype.char
-    if harness_int32.is_default(letters, warns=not raises):
+    if harness_int32.is_default(letters, refuses=not raises):
         return getattr(np, name)(*map(np.int64, operands))
     return None
 

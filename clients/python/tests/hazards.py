@@ -2,6 +2,7 @@
 
 import collections
 import contextlib
+import csv
 import datetime
 import decimal
 import functools
@@ -196,6 +197,32 @@ def sleeping(n):
 
 def searching(n):
     return [n + is_remote()] if n == 3 else []
+
+
+def late(n):
+    """Only the hit is compared, after volunteers have delivered wrong values above it."""
+    return [n + is_remote()] if n == 1 else n + 100 * (is_remote() and n < 6)
+
+
+def ranking(n):
+    import numpy
+
+    return int(numpy.argsort([n, 3])[-1] if n == 3 else n)
+
+
+def day_of(n):
+    return datetime.date.fromtimestamp(n * 86400 - 1).isoformat()
+
+
+def is_whole(n):
+    return n + (sum([0.1] * 10 if n == 3 else [1]) >= 1)
+
+
+def fields(n):
+    try:
+        return n + len(next(csv.reader(["a," + "x" * (200_000 if n == 3 else 5)])))
+    except csv.Error:
+        return 1
 
 
 def tiny(n):

@@ -6,7 +6,6 @@ import os
 import random
 import sys
 import threading
-import warnings
 from dataclasses import dataclass
 from random import gauss
 
@@ -91,45 +90,43 @@ def what_cannot_travel_or_is_not_reached_stays_here(pool):
     assert settings.PLACES
     settings.GUARD, settings.PRIVATE = threading.Event(), "not for volunteers"
     os.environ.update(dict.fromkeys(["TOKEN"], "not for volunteers"))
-    with warnings.catch_warnings(record=True) as said:
-        warnings.simplefilter("always")
-        assert list(pool.map(look, [0])) == [(True, None, None)]
-    guard, token = (str(one.message) for one in said)
-    assert "settings.GUARD" in guard and "variable TOKEN" in token
+    try:
+        pool.submit(look, 0)
+        raise AssertionError
+    except manyhands.CannotTravel as error:
+        assert "settings.GUARD" in str(error) and "variable TOKEN" in str(error)
+    assert pool.submit(abs, -1).result() == 1
+    pool = manyhands.Executor(recompute=0, accept_differences=["variables"])
+    assert list(pool.map(look, [0])) == [(True, None, None)]
     assert b"not for volunteers" not in pool._poster._batches[0].setup
 
 
 def a_seed_is_kept_and_calls_without_one_differ(pool):
-    with warnings.catch_warnings(record=True) as said:
-        warnings.simplefilter("always")
-        assert list(pool.map(Simulation(2).run, [0])) == [Simulation(2).run(0)]
-        assert not said
-        with pool._poster._changed:
-            seeded = [pool.submit(lambda: SEEDED.random()) for _ in range(2)]
-            shared = Simulation(None)
-            draws = [lambda: UNSEEDED.random(), functools.partial(shared.run, 0)]
-            draws.append(lambda: gauss(0, 1))
-            others = [pool.submit(draw) for draw in draws * 3]
-        assert [future.result() for future in seeded] == [SEEDED.random()] * 2
-        assert len({future.result() for future in others}) == 9
-    assert "the same generator with a seed" in str(said[0].message)
+    assert list(pool.map(Simulation(2).run, [0])) == [Simulation(2).run(0)]
+    with pool._poster._changed:
+        seeded = [pool.submit(lambda: SEEDED.random()) for _ in range(2)]
+        shared = Simulation(None)
+        draws = [lambda: UNSEEDED.random(), functools.partial(shared.run, 0)]
+        draws.append(lambda: gauss(0, 1))
+        others = [pool.submit(draw) for draw in draws * 3]
+    assert "the same generator with a seed" in str(seeded[1].exception())
+    assert len({future.result() for future in others}) == 9
     assert len(set(pool.map(shared.run, range(3)))) == 3
 
 
-def the_seed_of_the_module_counts(pool):
+def the_seed_of_the_module_counts(_):
     def draw():
+        pool = manyhands.Executor(recompute=0)
         random.seed(len(numbers) % 2)
         numbers.append(next(pool.map(lambda _: random.random(), [0])))
 
     numbers = []
-    with warnings.catch_warnings():
-        warnings.filterwarnings("ignore", "this map repeats")
-        for _ in range(3):
-            draw()
+    for _ in range(3):
+        draw()
     assert numbers[0] == numbers[2] != numbers[1]
 
 
-def numpy_has_the_same_rules(pool):
+def numpy_has_the_same_rules(_):
     import numpy as np
 
     large = 0x8C3C010CB4754C905776BDAC5EE7501
@@ -141,11 +138,10 @@ def numpy_has_the_same_rules(pool):
     def draw(_):
         return [generator.normal() for generator in seeded + unseeded]
 
-    with warnings.catch_warnings():
-        warnings.filterwarnings("ignore", ".*with a seed")
-        with pool._poster._changed:
-            futures = [pool.submit(draw, n) for n in range(3)]
-        columns = list(zip(*(future.result() for future in futures)))
+    pool = manyhands.Executor(recompute=0, accept_differences=["generators"])
+    with pool._poster._changed:
+        futures = [pool.submit(draw, n) for n in range(3)]
+    columns = list(zip(*(future.result() for future in futures)))
     assert list(map(len, map(set, columns))) == [1, 1, 1, 3, 3]
     assert [column[0] for column in columns] == draw(0)
 

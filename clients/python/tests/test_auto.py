@@ -164,7 +164,7 @@ def test_a_map_waits_for_the_final_check_and_raises_its_failure(monkeypatch):
         (share,) = dispatcher.threads
         dispatcher.backlog.make_probe(share.pieces[-1])
         dispatcher.feed()
-        until(lambda: share.last)
+        until(lambda: share.withheld)
         raise manyhands.VerificationFailed("forged")
 
     monkeypatch.setattr(without_server.Job, "_tasks", failing)

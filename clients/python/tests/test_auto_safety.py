@@ -3,17 +3,21 @@
 With `eager`, the first of eight calls runs at home, and the last two are compared.
 """
 
+import csv
 import decimal
+import functools
 import multiprocessing as standard
 import os
 import pickle
 import sys
+import time
 import warnings
 from pathlib import Path
 
 import pytest
 
 import hazards
+import manyhands
 from eager import counts
 from manyhands import multiprocessing
 from manyhands._auto import offer, placing
@@ -67,6 +71,7 @@ def test_a_function_that_changes_its_state_stays_at_home(function, reason, capfd
         (hazards.with_twins, "a list that occurs twice in one result"),
         (hazards.with_zone, "the time zone of a date cannot travel back"),
         (hazards.trapping, "it catches numpy's floating-point errors"),
+        (hazards.ranking, "argsort meets equal items"),
     ],
 )
 def test_only_the_unsafe_call_runs_at_home(function, reason, capfd):
@@ -113,6 +118,54 @@ def test_volunteers_take_the_settings_of_the_workers():
         context.prec = 60
         assert_usual(hazards.rooting)
     assert counts()[1] == 5
+
+
+@pytest.mark.usefixtures("anywhere")
+@pytest.mark.parametrize("function", [hazards.day_of, hazards.is_whole, hazards.fields])
+def test_volunteers_have_the_zone_the_sum_and_the_limits_of_home(function, request):
+    request.addfinalizer(time.tzset)
+    request.addfinalizer(
+        functools.partial(csv.field_size_limit, csv.field_size_limit())
+    )
+    csv.field_size_limit(10**7)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("TZ", "Europe/Berlin")
+        time.tzset()
+        assert_usual(function)
+    assert counts()[1] == 5
+
+
+LATE = list(map(hazards.late, NUMBERS))
+
+
+@pytest.mark.usefixtures("here")
+@pytest.mark.parametrize("method", ["map", "imap", "executor"])
+def test_remote_calls_run_again_at_home_after_a_comparison_has_failed(method, capfd):
+    if method == "executor":
+        with manyhands.Executor(1, where="auto") as pool:
+            values = list(pool.map(hazards.late, NUMBERS))
+    else:
+        with Pool(1) as pool:
+            values = list(getattr(pool, method)(hazards.late, NUMBERS, 1))
+    assert values == LATE and counts()[:2] == (8, 0)
+    assert "late(1) gives different results" in capfd.readouterr().err
+
+
+@pytest.mark.usefixtures("here")
+def test_values_that_were_handed_out_before_a_failed_comparison_are_named():
+    with Pool(1) as pool, pytest.raises(manyhands.ResultDiffers) as raised:
+        list(pool.imap_unordered(hazards.late, NUMBERS))
+    assert raised.value.calls == (2, 3, 4, 5)
+    assert "Their positions are 2 to 5." in str(raised.value)
+
+
+@pytest.mark.usefixtures("here")
+def test_the_values_of_an_earlier_pool_are_named_too():
+    with Pool(1) as pool:
+        pool.map(hazards.late, range(10, 18), 1)
+    with Pool(1) as pool, pytest.raises(manyhands.ResultDiffers) as raised:
+        pool.map(hazards.late, [10] * 7 + [1], 1)
+    assert raised.value.calls == (1, 2, 3, 4, 5)
 
 
 @pytest.mark.server

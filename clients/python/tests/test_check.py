@@ -73,16 +73,17 @@ def failure(name, traceback=""):
     return json.dumps({"error": error}).encode()
 
 
-def warnings_for(check, theirs, recompute=lambda: ""):
-    with warnings.catch_warnings(record=True) as caught:
-        warnings.simplefilter("always")
-        check.compare(check.line, theirs, recompute)
-        check.stop()
-    return [str(one.message) for one in caught]
+def errors_for(check, theirs, recompute=lambda: ""):
+    said = []
+    check.compare(
+        check.line, theirs, lambda describe: said.append(describe(recompute()))
+    )
+    check.stop()
+    return list(filter(None, said))
 
 
 @pytest.mark.server
-def test_volunteers_draw_the_same_numbers_and_a_true_difference_is_shown(monkeypatch):
+def test_volunteers_draw_the_same_numbers_and_a_true_difference_is_raised(monkeypatch):
     post, begin, checks, ours = _batch.Batch.post, comparison.Check.start, [], []
 
     def start(check, batch):
@@ -97,19 +98,19 @@ def test_volunteers_draw_the_same_numbers_and_a_true_difference_is_shown(monkeyp
     def draw(_):
         return [random.random(), random.Random().random(), uuid.uuid4().hex]
 
-    def largest(_):
-        return {"sizes": [1, sys.maxsize]}
+    def system(_):
+        return {"systems": [1, sys.platform]}
 
     monkeypatch.setattr(comparison.Check, "start", start)
     monkeypatch.setattr(_batch.Batch, "post", post_after_the_check)
-    with pytest.warns(RuntimeWarning) as caught:
-        with manyhands.Executor(check=True, seed=7) as executor:
-            assert encode(executor.submit(draw, bytes(5000)).result()) == ours[0]
-            assert list(executor.map(largest, [5])) == [{"sizes": [1, 2**31 - 1]}]
-    (text,) = [str(one.message) for one in caught]
-    assert "largest gives different results for the input 5" in text
-    assert f"result['sizes'][1]:\n  this machine: {sys.maxsize}\n" in text
-    assert "volunteers:   2147483647\n" in text and "32 bits" in text
+    with manyhands.Executor(check=True, seed=7) as executor:
+        assert encode(executor.submit(draw, bytes(5000)).result()) == ours[0]
+        with pytest.raises(manyhands.ResultDiffers) as raised:
+            list(executor.map(system, [5]))
+    text = str(raised.value)
+    assert "system gives different results for the input 5" in text
+    assert f"result['systems'][1]:\n  this machine: {sys.platform!r}\n" in text
+    assert "volunteers:   'emscripten'\n" in text and "check=False" in text
 
 
 @pytest.mark.parametrize(
@@ -152,30 +153,30 @@ def test_an_unsent_file_is_recomputed_but_not_blamed_on_arithmetic(tmp_path, rem
     (tmp_path / "unsent").touch()
     check = finished(lambda path: open(path).read(), f"{tmp_path}/unsent", check=True)
     remarks = [remark]
-    said = warnings_for(check, failure("FileNotFoundError"), remarks.pop)
+    said = errors_for(check, failure("FileNotFoundError"), remarks.pop)
     assert not remarks and len(said) == bool(remark)
 
 
-def test_a_function_gets_one_short_and_harmless_warning(capfd):
+def test_a_difference_gets_a_short_and_harmless_message_and_is_checked_again(capfd):
     def noisy(_):
         print("noise", flush=True)
         os.write(2, b"noise")
         return os.nice(0)
 
     check = finished(noisy, check=True)
-    (text,) = warnings_for(check, failure("\x1b[2J" * 1000))
+    (text,) = errors_for(check, failure("\x1b[2J" * 1000))
     assert "this machine: 19\n" in text and "\x1b" not in text and len(text) < 1000
     assert capfd.readouterr() == ("", "")
-    assert started(noisy, check=True).thread.ident is None
+    assert finished(noisy, check=True).ours
 
 
-def test_a_function_that_is_not_repeatable_gets_no_warning_and_is_checked_again():
+def test_a_function_that_is_not_repeatable_gets_no_error_and_is_checked_again():
     def unrepeatable(index):
         return [time.time(), random.random(), list(set("abcdefgh"))][index]
 
     for index in range(3):
         check = finished(unrepeatable, index, check=True)
-        assert len(check.ours) == 2 and not warnings_for(check, answer(None))
+        assert len(check.ours) == 2 and not errors_for(check, answer(None))
 
 
 def test_only_pools_check_by_default_and_only_if_the_call_is_confined(monkeypatch):

@@ -125,12 +125,12 @@ def test_advice_for_an_unedited_script_names_flags():
 @pytest.mark.server
 def test_a_seed_from_the_clock_or_the_process_follows_the_call_and_the_job():
     def draw(index):
-        seed = [
-            lambda: int(time.time()),
-            lambda: datetime.datetime.now().isoformat(),
-            lambda: os.getpid(),
-            lambda: multiprocessing.current_process().pid,
-        ][index]()
+        if index == 0:
+            moment = int(time.time())
+            return random.Random(moment).random()
+        if index == 1:
+            return random.Random(datetime.datetime.now().isoformat()).random()
+        seed = os.getpid() if index == 2 else multiprocessing.current_process().pid
         return random.Random(seed).random()
 
     def numbers(seed, chunksize):
@@ -181,7 +181,7 @@ def test_a_duration_from_datetime_is_noticed_and_the_initializer_keeps_its_id():
             assert pool.submit(dated).result() == (True, "ready")
 
 
-def test_a_variable_that_is_loaded_before_the_first_pool_causes_a_warning(tmp_path):
+def test_a_variable_that_is_loaded_before_the_first_pool_is_missed(tmp_path):
     (script := tmp_path / "script.py").write_text("""
 import os, manyhands
 os.environ.update(dict(LOADED_RATE="2"))

@@ -9,7 +9,6 @@ import os
 import queue
 import subprocess
 import sys
-import warnings
 from pathlib import Path
 
 import numpy as np
@@ -180,38 +179,45 @@ def test_an_existing_file_is_overwritten_or_appended_to_but_never_updated(
             assert tree(f"results/old/{name}") == before[name]
 
 
-def test_what_the_initializer_has_missed_is_kept_unless_it_is_equal(here: None) -> None:
+def test_what_the_initializer_has_missed_is_kept(here: None) -> None:
     path = Path("results/a")
     with manyhands.Executor(outputs=["results"], initializer=path.exists) as pool:
         pool.submit(path.write_text, "1").result()
-        with pytest.warns(UserWarning, match="volunteers do not have results/a"):
+        with pytest.raises(manyhands.ResultDiffers, match="do not have results/a"):
             pool.submit(path.write_text, "1").result()
         with pytest.raises(manyhands.Error, match="results/a exists on this machine"):
             pool.submit(path.write_text, "2").result()
     assert path.read_text() == "1"
 
 
-def test_a_search_for_unsent_files_gets_one_warning(anywhere: None) -> None:
+def test_a_search_for_unsent_files_is_refused(anywhere: None) -> None:
     names = [*file_uses.SEARCHES, *file_uses.HARMLESS]
     for name in names:
         Path(name).mkdir()
         Path(name, "a.txt").touch()
-    with warnings.catch_warnings(record=True) as caught:
-        warnings.simplefilter("always")
-        with manyhands.Executor(files=["sent", "named/a.txt"]) as pool:
-            list(pool.map(file_uses.search, names * 2, chunksize=99))
-    assert [str(one.message).partition(": ")[2] for one in caught] == [
-        f'add files=["{name}{end}"]' for name, (_, end) in file_uses.SEARCHES.items()
-    ]
+    with manyhands.Executor(files=["sent", "named/a.txt"]) as pool:
+        job = pool.start(file_uses.search, names * 2, chunksize=99)
+        outcomes = job.values(errors="return")
+    advised = [name + end for name, (_, end) in file_uses.SEARCHES.items()]
+    assert advised_files(outcomes) == advised * 2
+
+
+def advised_files(outcomes: list[object]) -> list[str]:
+    errors = (one for one in outcomes if type(one) is manyhands.ResultDiffers)
+    return [str(one).partition('add files=["')[2].partition('"')[0] for one in errors]
 
 
 def test_a_search_above_the_working_directory_is_reported(
     anywhere: None, home: Path
 ) -> None:
     (home.parent / "config.json").touch()
-    with pytest.warns(UserWarning, match=r"add files=.*config\.json"):
-        with manyhands.Executor(check=False) as pool:
-            assert not pool.submit(lambda: os.path.exists("../config.json")).result()
+
+    def search() -> bool:
+        return os.path.exists("../config.json")
+
+    with pytest.raises(manyhands.ResultDiffers, match=r"add files=.*config\.json"):
+        manyhands.Executor().submit(search).result()
+    assert not manyhands.Executor(accept_differences="files").submit(search).result()
 
 
 @pytest.mark.server
@@ -240,13 +246,10 @@ def test_searches_from_the_home_folder_or_a_parent_are_reported(
     ]
     monkeypatch.setenv("HOME", str(user))
     sent = [home.parent / "sent", user / "sent"]
-    with pytest.warns(UserWarning) as caught:
-        with manyhands.Executor(files=sent, check=False) as pool:
-            job = pool.start(lambda call: call(), calls, chunksize=len(calls))
-            *found, no_home, not_opened = job.values(errors="return")
-    assert not any(found)
-    advice = [str(one.message).partition("add files=")[2] for one in caught]
-    assert list(filter(None, advice)) == [f'["{name}"]' for name in searches]
+    with manyhands.Executor(files=sent, check=False) as pool:
+        job = pool.start(lambda call: call(), calls, chunksize=len(calls))
+        *found, no_home, not_opened = job.values(errors="return")
+    assert advised_files(found) == list(searches)
     assert "build the path in your script, and add files=" in str(no_home)
     assert 'add files=["../a/f"]' in str(not_opened)
     with manyhands.Executor(files=list(searches)[:5], check=False) as pool:
@@ -257,19 +260,18 @@ def test_searches_from_the_home_folder_or_a_parent_are_reported(
 def test_searches_in_folders_that_are_named_like_the_systems_are_reported(
     home: Path,
 ) -> None:
-    def search() -> list[bool]:
+    def search(place: int) -> bool:
         folders = [Path("dev"), Path.cwd() / "etc", Path.cwd().parent / "lib"]
         paths = ["/etc/passwd", "/bin/sh", *(folder / "f" for folder in folders)]
-        return [os.path.exists(path) for path in paths]
+        return os.path.exists(paths[place])
 
     names = ["dev/f", "etc/f", "../lib/f"]
     for file in map(Path, names):
         file.parent.mkdir()
         file.touch()
-    with pytest.warns(UserWarning) as caught, manyhands.Executor(check=False) as pool:
-        assert not any(pool.submit(search).result())
-    advice = [str(one.message).partition("add files=")[2] for one in caught]
-    assert list(filter(None, advice)) == [f'["{name}"]' for name in names]
+    with manyhands.Executor() as pool:
+        found = pool.start(search, range(5), chunksize=5).values(errors="return")
+    assert found[:2] == [False, False] and advised_files(found) == names
 
 
 def test_splitting_the_working_directory_counts_as_asking_for_its_parent() -> None:
@@ -327,7 +329,6 @@ def test_errors_and_warnings_name_the_option(here: None) -> None:
         assert (error.errno, error.filename) == (errno.ENOENT, path)
 
 
-@pytest.mark.filterwarnings("ignore:a call looked for results")
 def test_calls_have_the_working_directory_of_a_local_pool(
     here: None, home: Path
 ) -> None:
@@ -339,7 +340,9 @@ def test_calls_have_the_working_directory_of_a_local_pool(
         Path(folder).mkdir()
     Path("data/in").write_text("in")
     Path("other/unsent").touch()
-    base = manyhands.Executor(files=["data"], outputs=["results"], check=False)
+    base = manyhands.Executor(
+        files=["data"], outputs=["results"], check=False, accept_differences=["files"]
+    )
     released = manyhands.Executor(files=["data"])
     os.chdir("results")
     with base, manyhands.Pool(executor=base) as pool:
@@ -366,9 +369,10 @@ def test_advice_for_an_appended_file_names_its_folder_or_its_header(here: None) 
     with manyhands.Executor(outputs=["results"]) as pool:
         with pytest.warns(UserWarning) as caught:
             job = pool.start(log, ["all", "logs/all", "results/all"])
-            assert '(add outputs=["logs"])' in str(job.values(errors="return")[1])
-    lost, header = (str(one.message) for one in caught)
-    assert "back: write into a separate" in lost and "is repeated" in header
+            _, no_folder, header = job.values(errors="return")
+    (lost,) = (str(one.message) for one in caught)
+    assert '(add outputs=["logs"])' in str(no_folder) and "is repeated" in str(header)
+    assert "back: write into a separate" in lost
 
 
 @pytest.mark.parametrize("is_windows", [False, True])

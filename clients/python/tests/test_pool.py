@@ -12,7 +12,6 @@ import random
 import subprocess
 import sys
 import threading
-import warnings
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -126,7 +125,8 @@ def test_an_exception_of_the_iterable_of_imap_replaces_its_chunk() -> None:
 @pytest.mark.server
 def test_an_unedited_script_runs_its_process_pools_on_volunteers() -> None:
     script = Path(__file__).with_name("unedited.py")
-    command = [sys.executable, "-m", "manyhands", "--trust=3", script, "--", "--url"]
+    flags = "--trust=3", "--no-check"
+    command = [sys.executable, "-m", "manyhands", *flags, script, "--", "--url"]
     ran = subprocess.run(command, capture_output=True, text=True)
     assert ran.stdout.splitlines() == [
         "-- --url",
@@ -239,19 +239,18 @@ def test_imap_reads_an_endless_iterable_only_so_far_ahead(
     assert next(numbers) <= 2 * 70
 
 
-def test_pools_draw_new_numbers_and_an_executor_warns_that_it_does_not(
+def test_pools_and_repeated_maps_draw_new_numbers(
     here: list[list[int]],
 ) -> None:
     def draw(_: int) -> float:
         return random.random()
 
     assert manyhands.Pool().map(draw, [0]) != manyhands.Pool().map(draw, [0])
-    with manyhands.Executor() as pool, warnings.catch_warnings():
-        warnings.simplefilter("error")
-        first = list(pool.map(draw, [0]))
-        assert list(pool.map(abs, [0])) == list(pool.map(abs, [0]))
-        with pytest.warns(UserWarning, match="repeats an earlier one"):
-            assert list(pool.map(draw, [0])) == first
+    runs = []
+    for _ in range(2):
+        with manyhands.Executor() as pool:
+            runs.append([next(pool.map(draw, [0])) for _ in range(3)])
+    assert len(set(runs[0])) == 3 and runs[0] == runs[1]
 
 
 def test_counts_of_workers_never_hold_calls_back(

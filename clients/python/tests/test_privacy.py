@@ -90,7 +90,7 @@ with Pool(1, environment=["LISTED"], recompute=0) as pool:
     for function in (optional, defaulted, copied, careless):
         assert pool.map(function, range(8), 1) == list(map(function, range(8)))
     assert len(pool.jobs) == 2
-with manyhands.Pool(check=False, recompute=0) as pool:
+with manyhands.Pool(check=False, recompute=0, accept_differences=["variables"]) as pool:
     assert pool.map(plain, [0]) == [(None, None)]
 """,
 }
@@ -149,7 +149,6 @@ def run_study(folder):
         "defaulted stays at home: volunteers do not see the environment variable SERVICE:",
         "copied stays at home: copied uses COPY, which cannot travel: it has a copy of",
         "careless stays at home: it would send what looks like a credential: password in ARGS.",
-        "UserWarning: volunteers do not see the environment variable INHERITED:",
     ]:
         assert reason in said
     assert "work stays at home" not in said and "calls of work" not in said
@@ -241,7 +240,7 @@ def test_the_environment_does_not_travel_under_any_name(frozen, tmp_path):
 SETTING = """
 import os
 os.environ["EARLY"] = str(1 + 1)
-import manyhands, warnings
+import manyhands
 os.environ["SAME"] = "same"
 os.environ.update({"UPDATED": "a"}, KEYWORD=str(3))
 os.environ.setdefault("ABSENT", "default")
@@ -255,22 +254,22 @@ def read(_):
     os.getenv("EARLY"), os.getenv("SAME"), os.getenv("UPDATED"), os.getenv("KEYWORD")
     os.getenv("ABSENT"), os.getenv("PRESENT"), os.getenv("KEPT"), os.getenv("EXTENDED")
     os.getenv("SKIPPED"), os.getenv("REMOVED")
-with warnings.catch_warnings(record=True) as said:
-    batch = manyhands.Executor(environment=["LISTED", "UNSET"])._poster._batch_of(read, [[0]], None)
-print(*batch.snapshots[0].state[1].items())
-print(*(str(one.message).split('"')[1] for one in said))
+pool = manyhands.Executor(environment=["LISTED", "UNSET"], accept_differences=["variables"])
+(snapshot,) = pool._poster._batch_of(read, [[0]], None).snapshots
+print(*snapshot.state[1].items())
+print(*(one.split('"')[1] for one in snapshot.differences))
 """
 
 
 def test_a_variable_travels_if_the_script_has_set_it_or_the_user_lists_it(tmp_path):
     kept = ["EXTENDED", "KEPT", "PRESENT", "REMOVED", "SKIPPED"]
     variables = dict.fromkeys(kept, "inherited") | {"SAME": "same", "LISTED": "b"}
-    sent, warned = run(tmp_path, {"main.py": SETTING}, **variables).stdout.splitlines()
+    sent, missed = run(tmp_path, {"main.py": SETTING}, **variables).stdout.splitlines()
     assert sent == (
         "('ABSENT', 'default') ('EARLY', '2') ('KEYWORD', '3') ('LISTED', 'b') "
         "('SAME', 'same') ('UPDATED', 'a')"
     )
-    assert warned.split() == kept
+    assert missed.split() == kept
 
 
 @pytest.mark.parametrize("given", [os.environ, {"A": "b"}, ["A=b"], [b"A"]])
@@ -286,10 +285,11 @@ def warnings_of(function, *args, **options):
     return "\n".join(str(one.message) for one in said)
 
 
-def test_code_that_may_read_any_variable_causes_a_warning(monkeypatch):
+def test_code_that_may_read_any_variable_is_refused(monkeypatch):
     monkeypatch.setattr(os, "environ", dict(manyhands._FIRST_ENVIRONMENT))
     for function in (lambda name: os.getenv(name), lambda _: dict(os.environ)):
-        assert "does not show which ones" in warnings_of(function, "A")
+        with pytest.raises(manyhands.CannotTravel, match="does not show which ones"):
+            warnings_of(function, "A")
         assert not warnings_of(function, "A", environment=["A"])
 
 

@@ -76,7 +76,7 @@ def test_a_module_runs_with_its_locks_its_logs_and_multiprocess(tmp_path, start)
         (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).write_text(text)
     flags = ["--no-check", "--recompute=0", "--outputs=rows", "-m", "study", "--", "-m"]
-    command = [sys.executable, *start, *flags]
+    command = [sys.executable, *start, "--accept-difference=system", *flags]
     ran = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
     assert ran.returncode == 0 and "Warning" not in ran.stderr, ran.stderr
     assert sorted((tmp_path / "rows/all").read_text().split()) == ["1", "2", "old"]
@@ -153,14 +153,17 @@ def place(divisor):
     return os.getpid() // divisor, threading.current_thread() is threading.main_thread()
 
 
-def test_joblib_warns_that_writes_to_a_mapped_argument_are_lost(here, tmp_path):
+def test_joblib_refuses_a_mapped_argument_whose_writes_would_be_lost(here, tmp_path):
     shared = np.memmap(tmp_path / "array", float, "w+", shape=2)
-    with manyhands.Executor() as pool, pytest.warns(match="write to it is lost"):
+    with (
+        manyhands.Executor() as pool,
+        pytest.raises(manyhands.CannotTravel, match="write to it is lost"),
+    ):
         joblib.Parallel(backend=pool.joblib())([(np.copyto, (shared[1:], 1), {})])
 
 
 @pytest.mark.filterwarnings("error")
-def test_only_arrays_that_workers_would_share_cause_a_warning():
+def test_only_arrays_that_workers_would_share_are_refused():
     def pack(function, argument=0, **options):
         batch = Batch(manyhands.Executor(**options)._settings, History(), function)
         batch.add(Call(None, (argument,), {}))
@@ -170,9 +173,9 @@ def test_only_arrays_that_workers_would_share_cause_a_warning():
         array[0] = value
 
     array = np.frombuffer(multiprocessing.RawArray("d", 2))
-    with pytest.warns(match="write to it is lost"):
+    with pytest.raises(manyhands.CannotTravel, match="write to it is lost"):
         pack(write)
-    with pytest.warns(match="write to it is lost"):
+    with pytest.raises(manyhands.CannotTravel, match="write to it is lost"):
         pack(abs, initializer=len, initargs=(array,))
     # multiprocessing copies arguments too.
     pack(len, array)

@@ -8,7 +8,6 @@ import itertools
 import json
 import os
 import threading
-import warnings
 from pathlib import Path
 
 import joblib
@@ -56,14 +55,11 @@ def test_copied_answers(monkeypatch):
         return post(batch, bar)
 
     factors, post = iter(range(1, 60)), _batch.Batch.post
-    with warnings.catch_warnings(record=True) as caught:
-        warnings.simplefilter("always")
-        # After an honest answer, lies look plausible.
-        assert not all(map(is_refused, factors))
-        assert any(map(is_refused, factors))
-        monkeypatch.setattr(_batch.Batch, "post", post_after_the_check)
-        assert any(is_refused(factor, recompute=0) for factor in factors)
-    assert not [one for one in caught if "32 bits" in str(one.message)]
+    # After an honest answer, lies look plausible.
+    assert not all(map(is_refused, factors))
+    assert any(map(is_refused, factors))
+    monkeypatch.setattr(_batch.Batch, "post", post_after_the_check)
+    assert any(is_refused(factor, recompute=0) for factor in factors)
 
 
 @pytest.mark.server
@@ -293,7 +289,7 @@ def test_a_late_difference_fails_the_rest_and_names_the_delivered_calls(script):
         six_calls()
 
 
-def test_a_check_that_ends_after_its_task_stops_the_job(script, monkeypatch, recwarn):
+def test_a_check_that_ends_after_its_task_stops_the_job(script, monkeypatch):
     delivered = threading.Event()
 
     def call(*_):
@@ -310,7 +306,6 @@ def test_a_check_that_ends_after_its_task_stops_the_job(script, monkeypatch, rec
     with pytest.raises(manyhands.VerificationFailed) as caught:
         six_calls(check=True)
     assert caught.value.calls == (0, 1) and script.interrupted.is_set()
-    assert not [one for one in recwarn if one.category is RuntimeWarning]
 
 
 def test_the_maps_of_a_pool_share_one_budget_until_a_result_is_wrong(script):

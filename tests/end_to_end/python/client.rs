@@ -102,6 +102,11 @@ fn calls_that_are_unsafe_on_volunteers_run_at_home() {
 }
 
 #[test]
+fn volunteers_give_the_values_of_home_or_an_error() {
+    pytest("test_differences.py", &cluster(&["ann", "bob"]));
+}
+
+#[test]
 fn the_jobs_of_a_killed_script_are_cancelled() {
     pytest("test_auto_at_home.py", &cluster(&["ann", "bob"]));
 }

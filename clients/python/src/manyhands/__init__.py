@@ -21,6 +21,7 @@ from ._errors import (
     CannotTravel,
     Error,
     RemoteError,
+    ResultDiffers,
     ServerUnavailable,
     VerificationFailed,
 )
@@ -42,6 +43,7 @@ __all__ = [
     "Job",
     "Pool",
     "RemoteError",
+    "ResultDiffers",
     "ServerUnavailable",
     "VerificationFailed",
     "local",

@@ -74,6 +74,12 @@ def make_parser() -> argparse.ArgumentParser:
             "NAME",
             "environment variable that functions can read",
         ),
+        (
+            "--accept-difference",
+            "accept_differences",
+            "KIND",
+            "kind of difference from this machine that does not matter, such as ties",
+        ),
     ]:
         text += "; can be repeated"
         add(flag, dest=name, action="append", metavar=metavar, help=text)
@@ -110,7 +116,7 @@ def make_parser() -> argparse.ArgumentParser:
     add(
         "--check",
         action=argparse.BooleanOptionalAction,
-        help="run one call of each job on this machine too, and warn if the results "
+        help="run one call of each job on this machine too, and stop if the results "
         "differ (default: only where the call can be kept from the network and from "
         "changing your files)",
     )

@@ -14,15 +14,15 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TypeVar, cast
 
-from . import _job_files, _progress, _secrets
-from ._capture import credentials, imports, package_plan, seeds
+from . import _hints, _job_files, _progress, _secrets
+from ._capture import credentials, imports, machine, package_plan, seeds
 from ._capture.changes import Changes
 from ._capture.pickling import PROTOCOL, Outdated, SentGenerator, Store
 from ._capture.snapshot import Rules, Snapshot
 from ._check.comparison import Check
 from ._dry_run import running
 from ._dry_run.listing import Listing
-from ._errors import CannotTravel, Error, VerificationFailed
+from ._errors import CannotTravel, Error, ResultDiffers, VerificationFailed
 from ._guest import wire
 from ._guest.loading import call_all
 from ._guest.values import text
@@ -76,6 +76,8 @@ class Settings:
     check: bool | None = False
     # The names of the environment variables that all tasks get.
     environment: tuple[str, ...] = ()
+    # See `_guest.obstacles.TOPICS`.
+    accepted: tuple[str, ...] = ()
     secrets: _secrets.Choices = field(default_factory=_secrets.Choices)
     # False if calls that miss a module can run at home.
     sends_whole_packages: bool = True
@@ -180,7 +182,7 @@ class Batch:
         # The number of the task that has answered each call, by the call's position.
         self.task_of: dict[int, int] = {}
         # A wrong result that the check has led to, possibly in its own thread.
-        self.failure: VerificationFailed | None = None
+        self.failure: VerificationFailed | ResultDiffers | None = None
         # See `_guest.state.observed`.
         self.observed: tuple[Any, dict[str, Any]] | None = None
 
@@ -236,8 +238,9 @@ class Batch:
         pickled = self.pickle_unchecked(call, snapshot)
         try:
             self.check_credentials(snapshot)
+            self.check_differences(snapshot)
         except Error:
-            # The earlier calls are still posted, and must not take the credential with them.
+            # The earlier calls are still posted, and must not take the cause with them.
             undo()
             raise
         return pickled
@@ -272,16 +275,30 @@ class Batch:
         if not self.settings.is_dry_run and (refusal := self.refusal_of(snapshot)):
             raise CannotTravel(refusal)
 
+    def difference_in(self, snapshot: Snapshot) -> str | None:
+        """Why it must not be posted, if its calls would see other variables on volunteers."""
+        differences = [LOST_WRITES] * snapshot.pickles.may_lose_writes
+        differences += snapshot.differences
+        if not differences or "variables" in self.settings.accepted:
+            return None
+        has_flags = self.settings.outputs.has_flags
+        return ".\n".join(
+            [*differences, _hints.accepting("variables", has_flags=has_flags)]
+        )
+
+    def check_differences(self, snapshot: Snapshot) -> None:
+        if not self.settings.is_dry_run and (refusal := self.difference_in(snapshot)):
+            raise CannotTravel(refusal)
+
     def warn(self, snapshot: Snapshot) -> None:
-        if snapshot.pickles.may_lose_writes:
-            snapshot.warnings[LOST_WRITES] = None
+        self.check_differences(snapshot)
         listed = (
             CREDENTIAL.format(name, place)
             for name, place in snapshot.pickles.credentials.items()
             if name in self.settings.environment
             and name not in self.settings.secrets.names
         )
-        for warning in [*listed, *snapshot.warnings]:
+        for warning in listed:
             if warning not in self.warned:
                 self.warned.add(warning)
                 warnings.warn(warning, stacklevel=4)
@@ -313,7 +330,7 @@ class Batch:
         for snapshot in self.snapshots:
             self.check_credentials(snapshot)
         snapshots = [snapshot.parts() for snapshot in self.snapshots]
-        setup = snapshots, self.snapshot_of, self.shared_generators
+        setup = snapshots, self.snapshot_of, self.shared_generators, machine.describe()
         self.setup = pickle.dumps(setup, PROTOCOL)
         self.is_closed = True
 
@@ -378,6 +395,10 @@ class Batch:
         problem = self.failure or problem
         if isinstance(problem, VerificationFailed):
             self.withdraw(problem)
+        elif self.job and isinstance(problem, ResultDiffers):
+            problem.calls = tuple(sorted(one.index for one in self.finished))
+            self.finished.clear()
+            cancel_quietly(self.job)
         returned = sum(call.error is None for call in self.finished)
         if self.job and returned == len(self.calls):
             # The caller has all values. Keeping them would fill the memory of a long loop.
@@ -443,15 +464,15 @@ class Batch:
         return last
 
     def examine(self, job: Job, task: Task, positions: dict[bytes, int]) -> None:
-        """Raises `VerificationFailed` if a suspicious task turns out to be wrong."""
+        """Raises an error if a suspicious or a checked task turns out to be wrong."""
         if task.answers and positions.keys().isdisjoint(task.answers):
             job._suspects.recompute([task.number], "answers to other calls")
-        recompute = functools.partial(self.recompute_checked, job, task.number)
+        on_difference = functools.partial(self.fail_check, job, task.number)
         for key in positions.keys() & task.keys:
             self.task_of.setdefault(positions[key], task.number)
             line, _, future = self.calls[positions[key]]
             if (answer := task.answers.get(key)) and not future.cancelled():
-                self.check.compare(line, answer, recompute)
+                self.check.compare(line, answer, on_difference)
         if self.failure:
             raise self.failure
 
@@ -465,14 +486,16 @@ class Batch:
             }:
                 job._suspects.recompute(tasks, "missing answer")
 
-    def recompute_checked(self, job: Job, task: int) -> str | None:
-        """See `Check.compare`."""
+    def fail_check(self, job: Job, task: int, describe: Callable[[str], str]) -> None:
+        """See `Check.compare`. Only the sandbox can tell whether volunteers have lied."""
         try:
-            return job._suspects.recompute([task], "differs from this Python")
+            remark = job._suspects.recompute([task], "differs from this Python")
+            if message := describe(remark):
+                self.failure = ResultDiffers(message)
         except VerificationFailed as error:
             self.failure = error.with_traceback(None)
+        if self.failure:
             job._stop_following()
-            return None
 
     def deliver(self, job: Job, task: Task) -> None:
         """Reads all answers first, because an exception may cancel the other futures."""

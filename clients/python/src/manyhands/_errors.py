@@ -27,6 +27,13 @@ class VerificationFailed(Error):
     verdict: dict[str, Any] | None = None
 
 
+class ResultDiffers(Error):
+    """Volunteers have computed a value honestly, but your machine would give another."""
+
+    #: The positions of the calls whose values you have received, and must discard.
+    calls: tuple[int, ...] = ()
+
+
 class CannotTravel(Error):
     """A function needs something that cannot be sent to volunteers."""
 

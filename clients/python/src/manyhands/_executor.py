@@ -15,6 +15,7 @@ from . import _dry_run, _hints, _progress, _secrets, _windows
 from ._auto.dispatcher import check_where
 from ._batch import Settings
 from ._errors import Error, VerificationFailed
+from ._guest.obstacles import TOPICS
 from ._job import Job, Priority, Server
 from ._paths import Outputs
 from ._poster import Poster, check_count
@@ -109,6 +110,15 @@ def variable_names(given: Iterable[str]) -> tuple[str, ...]:
     return tuple(names)
 
 
+def topics(given: Iterable[str]) -> tuple[str, ...]:
+    names = sorted(set(several(given)))
+    for name in names:
+        if name not in TOPICS:
+            known = ", ".join(TOPICS)
+            raise ValueError(f"{name!r} is none of the known differences: {known}")
+    return tuple(names)
+
+
 class Executor(concurrent.futures.Executor):
     """Runs functions on the volunteers of a server. Each result is voted on and verified.
 
@@ -155,9 +165,12 @@ class Executor(concurrent.futures.Executor):
         compute_here: Whether this machine's sandbox computes the tasks that are missing,
             in doubt or wrong, once a job that you wait for stands still or has ended.
             Nobody votes on these results, and the server does not get them.
-        check: Whether to run a random call of each job in this Python too, and to warn if
-            the results differ. By default only a `Pool` does, and only where the call
-            can be kept from the network and from changing your files.
+        accept_differences: Kinds of differences from this machine that do not matter to
+            you, such as `"ties"` or `"signs"`. A call that meets any other raises
+            `ResultDiffers`, or runs at home with `where="auto"`.
+        check: Whether to run a random call of each job in this Python too, and to raise
+            `ResultDiffers` if the results differ. By default only a `Pool` does, and only
+            where the call can be kept from the network and from changing your files.
         title: What volunteers see.
         project: The name of your project, which the jobs join. Their titles and progress
             become public. Their inputs and results do not.
@@ -190,6 +203,7 @@ class Executor(concurrent.futures.Executor):
         fresh: bool = False,
         recompute: Recompute = None,
         accept_doubt: bool = False,
+        accept_differences: Iterable[str] = (),
         compute_here: bool = False,
         check: bool | None = None,
         title: str | None = None,
@@ -238,6 +252,7 @@ class Executor(concurrent.futures.Executor):
             max_workers or 1,
             check=bool(check),
             environment=variable_names(environment),
+            accepted=topics(accept_differences),
             secrets=_secrets.Choices.of(
                 map(os.fspath, several(include_secrets)),
                 map(os.fspath, several(exclude)),

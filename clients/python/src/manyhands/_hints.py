@@ -10,7 +10,12 @@ COMPUTE_HERE = re.compile(
     r"(To finish the job on this machine): manyhands job results \w+ --compute-here"
 )
 # The flags that differ from the names of their arguments.
-FLAGS = {"packages": "with", "environment": "env", "include_secrets": "include-secret"}
+FLAGS = {
+    "accept_differences": "accept-difference",
+    "environment": "env",
+    "include_secrets": "include-secret",
+    "packages": "with",
+}
 
 
 def option(name: str, *items: str, has_flags: bool) -> str:
@@ -19,6 +24,12 @@ def option(name: str, *items: str, has_flags: bool) -> str:
         flag = FLAGS.get(name, name)
         return " ".join(f"--{flag} {shlex.quote(item)}" for item in items)
     return f"{name}={json.dumps(items, ensure_ascii=False)}"
+
+
+def accepting(topic: str, *, has_flags: bool) -> str:
+    """The end of a message about a difference between volunteers and this machine."""
+    accept = option("accept_differences", topic, has_flags=has_flags)
+    return f"If that does not matter, pass {accept}."
 
 
 def receiver(*, has_flags: bool) -> str:

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 # The user's own modules may import this package.
 PACKAGE = """CannotTravel = Error = RemoteError = VerificationFailed = Exception
-ServerUnavailable = Exception
+ResultDiffers = ServerUnavailable = Exception
 Executor = Job = Pool = local = object
 def __getattr__(name):
     if name.startswith("_"):
@@ -30,16 +30,17 @@ MULTIPROCESSING = """import multiprocessing, sys
 sys.modules[__name__] = multiprocessing
 """
 SCRIPT = """import os, sys
-from manyhands._guest import clock, recording, state, task
+from manyhands._guest import recording, state, task
 
 sys.path += map(os.path.abspath, {folders!a})
 state.absent_modules += {absent!a}
 state.public_names.update({public!a})
 recording.logging_settings = {logging!a}
 state.own_modules += {own!a}
-clock.uses_now = {uses_now!a}
+state.accepted = {accepted!a}
 state.may_climb = {may_climb!a}
 state.may_tell = {may_tell!a}
+state.may_catch = {may_catch!a}
 state.observed = {observed!a}
 task.start({layout!a}, {places!a}, {has_all_modules!a})
 map = task.run
@@ -180,9 +181,11 @@ def write(batch: "Batch", folder: Path) -> list[str]:
         own=sorted(own),
         places=code.places(),
         has_all_modules=code.is_whole,
-        uses_now=any(".now(" in one or ".utcnow(" in one for one in sources),
+        accepted=settings.accepted,
         may_climb=bool(batch.observed) or may_climb(sources),
         may_tell=any(".tell()" in one or "fstat(" in one for one in sources),
+        may_catch=bool(batch.observed)
+        or any(re.search(r"\bexcept\b|suppress\(", one) for one in sources),
         folders=copied,
         absent=imports.absent(code.modules),
         public=imports.public_names(code.files.values()),
@@ -194,6 +197,7 @@ def write(batch: "Batch", folder: Path) -> list[str]:
         calls.writelines(arguments.input_line(line) for line, _, _ in batch.calls)
     return [
         "--function=manyhands_job.py",
+        "--entry-point=map",
         f"--input={CALLS}",
         *(
             f"--files={name}"

@@ -6,7 +6,6 @@ import dataclasses
 import os
 import threading
 import time
-import warnings
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
 from itertools import islice
@@ -29,10 +28,6 @@ DEFAULT_URL = "http://127.0.0.1:8080"
 # Calls of `submit` become one job until none has come for so long, or until the first
 # has waited so long. Seconds.
 QUIET, LONGEST_WAIT = 0.05, 2.0
-REPEATED = (
-    "this map repeats an earlier one, so any random numbers are the same again: "
-    "for new ones, use manyhands.Pool or pass the number of the round as an argument"
-)
 
 
 def check_count(name: str, count: int | None) -> None:
@@ -78,7 +73,8 @@ class Poster(concurrent.futures.Executor):
         # The batches that take more calls, by the argument `template` of `_add`.
         self._open: dict[Batch | None, Batch] = {}
         self._history = History()
-        self._map_digests: set[bytes] = set()
+        # Those of the maps that may have drawn random numbers, by their digests.
+        self._map_histories: dict[bytes, History] = {}
         self._has_started = self._is_shut_down = False
         # Whether Python may exit before the jobs end. None is as for the calling thread.
         self._is_daemon: bool | None = None
@@ -106,8 +102,7 @@ class Poster(concurrent.futures.Executor):
         if buffersize is not None:
             check_buffersize(buffersize, chunksize)
             return self._map_lazily(fn, zip(*iterables), end, chunksize, buffersize)
-        batch = self._batch_of(fn, zip(*iterables), chunksize)
-        self._warn_if_repeated(batch)
+        batch = self._renewed(self._batch_of(fn, zip(*iterables), chunksize))
         futures = list(map(self._observed, self._launch(batch)))
 
         def results() -> Iterator[T]:
@@ -245,11 +240,16 @@ class Poster(concurrent.futures.Executor):
         batch.run()
 
     def _batch_of(
-        self, fn: object, rows: Iterable[Iterable[Any]], chunksize: int | None
+        self,
+        fn: object,
+        rows: Iterable[Iterable[Any]],
+        chunksize: int | None,
+        history: History | None = None,
     ) -> Batch:
         """Each row has the arguments of one call."""
         check_count("chunksize", chunksize)
-        batch = Batch(self._start(), self._history_of_map(), fn, chunksize)
+        history = history or self._history_of_map()
+        batch = Batch(self._start(), history, fn, chunksize)
         for args in rows:
             batch.add(Call(None, tuple(args), {}))
         batch.close()
@@ -259,8 +259,12 @@ class Poster(concurrent.futures.Executor):
         """Each `map` counts its calls from 0, so that a repeated one reuses results."""
         return History(generators=self._history.generators)
 
-    def _warn_if_repeated(self, batch: Batch) -> None:
-        if batch.calls and batch.may_draw_numbers():
-            if (digest := batch.digest()) in self._map_digests:
-                warnings.warn(REPEATED, stacklevel=4)
-            self._map_digests.add(digest)
+    def _renewed(self, batch: Batch) -> Batch:
+        """A repeated `map` that may draw random numbers counts on, so that it gets new ones."""
+        if not (batch.calls and batch.may_draw_numbers()):
+            return batch
+        history = self._map_histories.setdefault(batch.digest(), batch.history)
+        if history is batch.history:
+            return batch
+        rows = (call.args for _, call, _ in batch.calls)
+        return self._batch_of(batch.mapped, rows, batch.chunksize, history)

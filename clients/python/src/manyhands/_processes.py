@@ -58,8 +58,9 @@ class ProcessExecutor(Poster):
     def _history_of_map(self) -> History:
         return HISTORY
 
-    def _warn_if_repeated(self, batch: Batch) -> None:
+    def _renewed(self, batch: Batch) -> Batch:
         """No `map` repeats the random numbers of another."""
+        return batch
 
     def _begin(self, batch: Batch, work: Callable[[Batch], None]) -> None:
         def work_and_release(batch: Batch) -> None:

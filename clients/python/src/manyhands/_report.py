@@ -7,6 +7,8 @@ import threading
 from collections import defaultdict
 from multiprocessing import util
 
+from ._auto.remote_calls import RemoteCalls
+
 
 class Report:
     """The counts and notices of all pools of this process."""
@@ -18,8 +20,7 @@ class Report:
         self.lock = threading.RLock()
         self.totals: defaultdict[str, float] = defaultdict(int)
         self.topics: set[object] = set()
-        # The `Profile.key` of each function that has given other values on volunteers.
-        self.differing: set[object] = set()
+        self.remote = RemoteCalls()
         self.is_enabled = False
 
     def enable(self, *, even_if_idle: bool = False) -> None:
@@ -47,7 +48,7 @@ class Report:
         with self.lock:
             totals, self.totals = self.totals, defaultdict(int)
             # The next cell may have fixed the cause.
-            self.differing.clear()
+            self.remote.differing.clear()
         if totals or even_if_idle:
             say(line(**totals))
 

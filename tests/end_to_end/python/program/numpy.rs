@@ -85,8 +85,10 @@ def map(line):
     if line == 'keep': kept.append(cycle)
 ";
     let tasks = [17, 16].map(|count| "keep\n".repeat(count) + &"drop\n".repeat(3));
-    let (_, notes) = result_and_notes(&job_with_numpy(script), &[&tasks[0], &tasks[1]]);
-    assert_eq!(notes.matches("more than 16 calls").count(), 1, "{notes}");
+    let job = job_with_numpy(script);
+    assert_eq!(job.text(tasks[1].as_bytes(), "files"), "");
+    let (_, failed) = job.run(tasks[0].as_bytes(), "files");
+    assert!(failed.unwrap_err().contains("more than 16 calls"));
 }
 
 #[test]
@@ -162,20 +164,19 @@ def map(line):
 #[test]
 fn integers_give_the_values_of_a_64_bit_machine_or_an_error_with_numpy() {
     let script = "
-import harness, numpy as np
+import numpy as np
 
 def map(line):
     code = line.partition(' => ')[0]
     statements, _, expression = code.rpartition('; ')
     names = {'np': np, 'a': np.arange(2000), 'b': np.arange(1, 6) * 100_000}
-    harness.warnings.clear()
     try:
         exec(statements, names)
         values = np.ravel(eval(expression, names))[-4:].tolist()
     except Exception as error:
         values = [type(error).__name__]
     words = [f'{one:.9g}' if type(one) is float else str(one) for one in values]
-    return ' '.join([code, '=>', *words] + ['(warned)'] * len(harness.warnings))
+    return ' '.join([code, '=>', *words])
 ";
     let lines = include_str!("integers.txt").lines();
     let cases: Vec<&str> = lines.filter(|line| line.contains(" => ")).collect();
@@ -187,11 +188,13 @@ def map(line):
 }
 
 #[test]
-fn int32_from_elsewhere_wraps_with_a_warning_with_numpy() {
+fn an_overflow_is_refused_if_int32_has_come_from_elsewhere_with_numpy() {
     let at_the_top = "
 import numpy as np
 state = np.array([100_000], np.int32)
-def map(line): return (state * state)[0]
+def map(line):
+    try: return (state * state)[0]
+    except OverflowError as error: return 'refused' * ('overflows in map' in str(error))
 ";
     let in_the_data = "
 import io, pickle, numpy as np
@@ -205,20 +208,21 @@ def map(line):  # A comment about int32 does not count.
         state = np.load(io.BytesIO(file.getvalue()))
     elif line != 'default':
         state = state.astype(line)
-    return (state * state)[0]
+    try: return (state * state)[0]
+    except OverflowError: return 'refused'
 ";
     for (script, input, expected) in [
-        (at_the_top, "a", "1410065408\n"),
-        (in_the_data, "file", "1410065408\n"),
+        (at_the_top, "a", "refused\n"),
+        (in_the_data, "file", "refused\n"),
         (
             in_the_data,
             "i4\ndefault\npickle",
-            "1410065408\n10000000000\n1410065408\n",
+            "refused\n10000000000\nrefused\n",
         ),
     ] {
         let (result, notes) = result_and_notes(&job_with_numpy(script), &[input]);
         assert_eq!(result, expected, "{input}");
-        assert!(notes.contains("has wrapped around in map"), "{notes}");
+        assert_eq!(notes, "");
     }
 }
 

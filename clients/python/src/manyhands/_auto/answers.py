@@ -11,7 +11,7 @@ from .. import _hints, _job_files
 from .._batch import Batch, Settings
 from .._capture import own_modules
 from .._errors import Error, ServerUnavailable, VerificationFailed
-from .._guest.obstacles import CLOCK
+from .._guest.obstacles import OF_CALLS_ONLY
 from .._job import Job
 from .._paths import Outputs
 from .._processes import HISTORY
@@ -41,12 +41,12 @@ class Stateful(Unusable):
 
 
 class StrictSearches(Searches):
-    def warn(self, spelled: str, pattern: str, start: Path, path: Path) -> None:
+    def refusal(self, spelled: str, pattern: str, start: Path, path: Path) -> Error:
         advice, shown = (
             self.advice(spelled, pattern, start, path),
             self.outputs.shown(path),
         )
-        raise Unusable(f"volunteers do not have {shown}: {advice}", path.parent)
+        return Unusable(f"volunteers do not have {shown}: {advice}", path.parent)
 
 
 class StrictDelivery(Delivery):
@@ -114,11 +114,11 @@ class PieceBatch(Batch):
             option = _hints.option("include_secrets", *found, has_flags=has_flags)
             raise Unusable(CREDENTIALS.format(names, option))
 
-    def warn(self, snapshot: Any) -> None:
-        """Each warning names a variable that would differ on volunteers."""
+    def check_differences(self, snapshot: Any) -> None:
+        """`packing.check_arrays` looks for shared arrays."""
         self.check_credentials(snapshot)
-        for warning in snapshot.warnings:
-            raise Unusable(warning)
+        if snapshot.differences and "variables" not in self.settings.accepted:
+            raise Unusable(snapshot.differences[0])
 
     def run(self) -> None:
         future = self.calls[0][2]
@@ -204,14 +204,12 @@ class PieceBatch(Batch):
         if isinstance(error, MemoryError):
             more = _hints.limits({"memory": "1GiB"}, has_flags=has_flags)
             raise Unusable(f"they need more memory: pass {more}")
-        if error is not None:
-            raise error
-        if type(values) is not list or len(values) != piece.count:
-            raise Error(answers.MALFORMED)
         data = json.loads(text)
+        if error is not None and "obstacle" not in data:
+            raise error
         try:
             findings, encoded = data["findings"], data["value"][1:]
-            obstacle = findings["obstacle"] or ("clock" in data and CLOCK)
+            obstacle = reason_of(data, has_flags=has_flags) or findings["loss"]
             shape, state = Shape(encoded), dict(findings["state"])
             changed, imported = findings["changed"], [*map(str, findings["imported"])]
         except Exception:  # noqa: BLE001
@@ -221,6 +219,8 @@ class PieceBatch(Batch):
             raise Stateful(f"it changes {name}, which workers keep between calls")
         if obstacle:
             raise Unusable(str(obstacle)[:1000])
+        if type(values) is not list or len(values) != piece.count:
+            raise Error(answers.MALFORMED)
         if any(one[0] == "cut" for one in data.get("output", [])):
             raise Unusable("they print more than a task can return")
         return Answer(job, task.number, values, encoded, shape, state, imported, output)
@@ -237,6 +237,15 @@ class PieceBatch(Batch):
                 "import it with an import statement in the function or its module",
                 "module",
             )
+
+
+def reason_of(answer: dict[str, Any], *, has_flags: bool) -> str | None:
+    if "obstacle" not in answer:
+        return None
+    topic, reason, _ = map(str, answer["obstacle"])
+    if topic in OF_CALLS_ONLY:
+        return reason
+    return f"{reason}. {_hints.accepting(topic, has_flags=has_flags)}"
 
 
 def cancel(job: Job) -> bool:

@@ -58,6 +58,7 @@ class Mixin(Base):  # type: ignore[misc]
         piece, future = piece_with_future(
             call, func.items, {}, self.count, is_single=False
         )
+        piece.is_ordered = getattr(self.parallel, "return_ordered", True)
         self.count += piece.count
         self.latest = self.latest[1], func.items
         with dispatcher.lock:

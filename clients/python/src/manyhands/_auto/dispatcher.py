@@ -117,7 +117,7 @@ class Dispatcher:
         self.is_feeding = self.is_stopped = self.watches_callbacks = False
         # Since when the thread that reads results has been delivering one, by `time.monotonic`.
         self.delivering_since: float | None = None
-        # A `VerificationFailed` that no call has raised yet.
+        # A `VerificationFailed` or a `ResultDiffers` that no call has raised yet.
         self.failure: Exception | None = None
         self.threads: dict[Share, threading.Thread] = {}
         self.jobs: list[Job] = []
@@ -310,18 +310,25 @@ class Dispatcher:
         self, piece: Piece, values: list[Any], error: BaseException | None
     ) -> None:
         """A cancelled piece has neither values nor an error."""
-        if share := piece.share:
-            with self.lock:
+        with self.lock:
+            if self.bar is not None:
+                self.bar.update(piece.count)
+            if share := piece.share:
                 share.unfinished -= 1
-                if share.is_verifying and not share.unfinished:
-                    share.last = piece, values, error
-                    share.notify("blocked", not self.backlog.running)
+                is_early = piece.is_remote and piece.is_ordered
+                if share.is_verifying and (is_early or not share.unfinished):
+                    share.withheld.append((piece, values, error))
+                    if not share.unfinished:
+                        share.notify("blocked", not self.backlog.running)
                     return
         self.deliver(piece, values, error)
 
     def deliver(
         self, piece: Piece, values: list[Any], error: BaseException | None
     ) -> None:
+        # A failure takes the place of the values.
+        if piece.is_remote and not (self.failure or report.remote.admit(piece)):
+            return self.repeat_at_home(piece)
         try:
             if values or error is not None:
                 if self.failure and (piece.share or error is self.failure):
@@ -332,12 +339,44 @@ class Dispatcher:
             with self.lock:
                 self.delivering_since = None
                 self.unfinished -= piece.count
-                if self.bar is not None:
-                    self.bar.update(piece.count)
                 # Waking a reader for each cheap call would take longer than the call.
                 is_due = not self.unfinished or len(self.backlog.queue) % 64 == 0
                 if is_due or piece.profile.piece_s > placing.SHORTEST_PIECE_S:
                     self.changed.notify_all()
+
+    def repeat_at_home(self, piece: Piece) -> None:
+        """Drops the volunteers' values of a piece that has not been delivered."""
+        profile = piece.profile
+        with self.lock:
+            profile.stays_home = True
+            self.backlog.repeat_at_home(piece)
+            if self.bar is not None:
+                self.bar.total += piece.count
+        report.count("volunteers", -piece.count)
+        report.count("saved_s", -self.seconds_saved_by(piece))
+        self.feed()
+
+    def seconds_saved_by(self, piece: Piece) -> float:
+        mean_s = piece.profile.seconds / piece.profile.calls
+        return piece.count * mean_s / self.backlog.workers
+
+    def discredit(self, profile: Profile) -> tuple[int, ...]:
+        """Runs a function's remote calls again at home, unless the script has their values.
+
+        It returns the positions of those.
+        """
+        handed_out: set[int] = set()
+        for positions, reference in report.remote.discredit(profile.key):
+            piece = reference()
+            is_own = piece and piece.profile is profile
+            take_back = getattr(piece.deliver, "take_back", None) if piece else None
+            if piece and is_own and take_back and take_back(piece):
+                with self.lock:
+                    self.unfinished += piece.count
+                self.repeat_at_home(piece)
+            else:
+                handed_out.update(positions)
+        return tuple(sorted(handed_out))
 
     def watch_callbacks(self) -> None:
         """The standard pool's workers go on during a slow callback, so a thread feeds ours."""
@@ -361,7 +400,7 @@ class Dispatcher:
                 self.feed()
 
     def start_job(self, profile: Profile) -> None:
-        profile.stays_home |= profile.key in report.differing
+        profile.stays_home |= profile.key in report.remote.differing
         if self.is_stopped or profile.stays_home or not self.may_have_volunteers():
             return
         events: queue.SimpleQueue[Any] = queue.SimpleQueue()

@@ -86,6 +86,7 @@ class HomeExecutor(ProcessPoolExecutor):
         piece, future = piece_with_future(
             fn, rows, kwargs, start, is_single=not is_chunk
         )
+        piece.is_ordered = is_chunk
         self._futures.add(future)
         # This also keeps the executor alive while it has work.
         future.add_done_callback(lambda ended: self._futures.discard(ended))

@@ -11,7 +11,7 @@ import secrets
 import time
 from typing import TYPE_CHECKING, Any
 
-from .._errors import Error, RemoteTraceback, VerificationFailed
+from .._errors import Error, RemoteTraceback, ResultDiffers, VerificationFailed
 from .._guest import pieces as guest
 from .._guest import settings
 from .._job import Job
@@ -19,7 +19,7 @@ from .._poster import DEFAULT_URL
 from .._report import report, say
 from .._results.answers import Call
 from .._results.console import printable
-from . import packing, placing, worker_state
+from . import packing, placing, remote_calls, worker_state
 from .answers import Answer, PieceBatch, Stateful, Unusable, cancel, in_background
 from .placing import Piece, Share
 from .probes import Probe
@@ -68,6 +68,8 @@ class Offer:
         self.missing = PROBES
         self.is_ending = self.is_cancelled = False
         self.failure: list[VerificationFailed] = []
+        # Set if a comparison has failed after the script has got values from volunteers.
+        self.difference: ResultDiffers | None = None
         # Since when the last result has waited for the final check, and whether workers are idle.
         self.blocked_at: float | None = None
         self.is_idle = False
@@ -210,7 +212,7 @@ class Offer:
         if isinstance(answer, Answer):
             self.held[piece] = answer
         elif isinstance(answer, Stateful):
-            self.keep_home(f"{answer}. {self.doubt_of_earlier()}".rstrip())
+            self.discredit(str(answer))
         elif not self.is_ending:
             self.reject(piece, answer)
 
@@ -335,7 +337,9 @@ class Offer:
         piece, tape = probe.piece, probe.findings.tape
         if name := self.first_other(answer.state, probe.findings.state):
             del self.probes[piece]
-            return self.keep_home(self.not_as_in_workers(name))
+            # Before this job's first value, the script has changed it. Later, a call has.
+            stop = self.discredit if self.share.used else self.keep_home
+            return stop(self.not_as_in_workers(name))
         difference = probe.difference(answer.encoded, answer.shape)
         if difference and tape and piece not in self.replayed:
             return self.replay(piece, tape, answer)
@@ -350,22 +354,28 @@ class Offer:
         # The volunteers may have lied, which only the sandbox can tell.
         self.share.is_verifying = True
         self.stop(verifies=True)
-        has_flags = self.executor._settings.outputs.has_flags
-        option = "--where volunteers" if has_flags else 'where="volunteers"'
-        earlier = self.doubt_of_earlier()
-        self.keep_home(
-            f"{difference}{earlier}The page /docs/python-differences.md of your server lists the "
-            f"usual causes. If the difference does not matter, pass {option}.",
+        self.discredit(
+            f"{difference}The page /docs/python-differences.md of your server lists the "
+            "usual causes."
         )
-        report.differing.add(self.profile.key)
         recompute = answer.job._suspects.recompute
         self.start(lambda: recompute([answer.task], "differs from this Python").strip())
 
-    def doubt_of_earlier(self) -> str:
-        text = (
-            "Its earlier values from volunteers may differ from those of your workers. "
-        )
-        return text * self.profile.has_agreed
+    def discredit(self, why: str) -> None:
+        """No value of the function from volunteers counts, from this job or from any other."""
+        self.share.is_verifying = True
+        self.keep_home(why)
+        if positions := self.pool.discredit(self.profile):
+            has_flags = self.executor._settings.outputs.has_flags
+            option = "--where home" if has_flags else 'where="home"'
+            self.difference = ResultDiffers(
+                printable(
+                    f"values of {self.profile.name} that your script has received from "
+                    f"volunteers may be wrong: {why}\nTheir positions are "
+                    f"{remote_calls.spelled(positions)}. Compute them again with {option}."
+                )
+            )
+            self.difference.calls = positions
 
     def replay(self, piece: Piece, tape: dict[str, Any], answer: Answer) -> None:
         """Has volunteers repeat a probe with the random numbers that it has drawn at home."""
@@ -382,7 +392,7 @@ class Offer:
 
     def accept(self, piece: Piece, answer: Answer) -> None:
         pool, values = self.pool, answer.values
-        if self.profile.stays_home or self.profile.key in report.differing:
+        if self.profile.stays_home or self.profile.key in report.remote.differing:
             return self.on_end()
         if not piece.is_waiting:
             return None
@@ -405,10 +415,10 @@ class Offer:
                 # The script has a filter or a log handler that its workers lack.
                 say(printable(f"a call of {self.profile.name} reports: {raised}"))
         self.share.is_verifying = True
-        self.share.used.append(range(piece.start, piece.start + piece.count))
+        self.share.used.append(piece.positions)
+        piece.is_remote = True
         report.count("volunteers", piece.count)
-        mean_s = self.profile.seconds / self.profile.calls
-        self.saved_s += (saved_s := piece.count * mean_s / pool.backlog.workers)
+        self.saved_s += (saved_s := pool.seconds_saved_by(piece))
         report.count("saved_s", saved_s)
         pool.call_soon(functools.partial(pool.finish, piece, values, None))
         pool.feed(self.profile)
@@ -443,22 +453,26 @@ class Offer:
             report.count("saved_s", self.blocked_at - time.monotonic())
         for error in self.failure[:1]:
             error.calls = tuple(sorted(call for calls in share.used for call in calls))
-            # The script may never ask for a result that raises it.
-            say(
-                printable(
-                    f"a job of {self.profile.name} has failed verification: {error}"
-                )
-            )
-            self.profile.has_agreed, pool.failure = False, error
-            if not pool.is_stopped:
-                pool.call_soon(
-                    functools.partial(pool.fail_waiting, error, self.profile)
-                )
+            self.fail(error, f"a job of {self.profile.name} has failed verification: ")
+        if self.difference and not self.failure:
+            self.fail(self.difference, "")
+
         with pool.lock:
-            share.is_verifying, last, share.last = False, share.last, None
+            share.is_verifying = False
+            withheld, share.withheld = share.withheld, []
             pool.backlog.unassign(
                 [one for one in share.pieces if one not in self.failed]
             )
             share.pieces = []
-        if last and not pool.is_stopped:
-            pool.call_soon(functools.partial(pool.deliver, *last))
+        # A failure then takes the place of the first result.
+        withheld.sort(key=lambda one: one[0].start)
+        for result in [] if pool.is_stopped else withheld:
+            pool.call_soon(functools.partial(pool.deliver, *result))
+
+    def fail(self, error: Error, preface: str) -> None:
+        pool = self.pool
+        # The script may never ask for a result that raises it.
+        say(printable(f"{preface}{error}"))
+        self.profile.has_agreed, pool.failure = False, error
+        if not pool.is_stopped:
+            pool.call_soon(functools.partial(pool.fail_waiting, error, self.profile))

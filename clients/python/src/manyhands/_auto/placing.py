@@ -109,6 +109,10 @@ class Piece:
     cutting: Cutting | None = None
     # Whether it runs in both places, to be compared.
     is_probe = False
+    # Whether its values have come from volunteers.
+    is_remote = False
+    # Whether the script gets its values only after those of all earlier pieces.
+    is_ordered = False
     # Called before it runs. Returns False if the user has cancelled it.
     begin: Callable[[], bool] | None = None
 
@@ -123,6 +127,10 @@ class Piece:
         """Each row has a call's arguments. Without `kwargs`, it is the only argument."""
         self.function, self.rows, self.kwargs = function, rows, kwargs
         self.start, self.count, self.deliver = start, len(rows), deliver
+
+    @property
+    def positions(self) -> range:
+        return range(self.start, self.start + self.count)
 
     def part(self, first: int, end: int) -> "Piece":
         rows, start = self.rows[first:end], self.start + first
@@ -160,9 +168,10 @@ class Share:
         self.used: list[range] = []
         # What probes examine in their workers, as a `_guest.scopes.Reach`.
         self.reach: Any = None
-        # While the job may still turn out wrong, the last result is kept in `last`.
+        # While the job may still turn out wrong, it withholds the last result, and the remote
+        # ones that the script cannot use yet anyway.
         self.is_verifying = False
-        self.last: tuple[Piece, list[Any], BaseException | None] | None = None
+        self.withheld: list[tuple[Piece, list[Any], BaseException | None]] = []
 
 
 class Backlog:
@@ -250,6 +259,12 @@ class Backlog:
         rest, piece.count = piece.part(done, piece.count), done
         self.count_unposted(rest, 1)
         self.queue.appendleft(rest)
+
+    def repeat_at_home(self, piece: Piece) -> None:
+        again = piece.part(0, piece.count)
+        again.begin, again.cutting = piece.begin, None
+        self.count_unposted(again, 1)
+        self.queue.appendleft(again)
 
     def plan_job(self, profile: Profile) -> tuple[list[Piece], Cuts]:
         """The first pieces that were never posted. The queue changes only in `assign`."""

@@ -16,7 +16,7 @@ import types
 from collections.abc import Callable, Iterable, Iterator
 from typing import TYPE_CHECKING, Any
 
-from .._errors import VerificationFailed
+from .._errors import ResultDiffers, VerificationFailed
 from . import placing, worker
 from .dispatcher import Dispatcher, Done, initializer_of
 from .objects import IMMUTABLE, size_of
@@ -30,6 +30,8 @@ HOOKS = {"__reduce__", "__reduce_ex__", "__setstate__"}
 DATA_PACKAGES = {"numpy", "pandas", "scipy", "sklearn", *sys.stdlib_module_names} - {
     "multiprocessing"
 }
+# A map raises these rather than an exception of its calls.
+DISCREDITING = (ResultDiffers, VerificationFailed)
 # The standard pool pickles calls ahead until its pipe is full: at most so many bytes and calls.
 PIPE_BYTES, PIPE_CALLS = 1 << 16, 1024
 # How far `imap` reads ahead if volunteers could use the items, in bytes.
@@ -120,6 +122,8 @@ class Gathering:
     def __init__(self, result: Any, count: int) -> None:
         self.result, self.missing, self.values = result, count, [None] * count
         self.error: BaseException | None = None
+        # `RemoteCalls` finds these only as long as they are kept here.
+        self.remote: list[Piece] = []
         # Errors in pickling arrive in another thread.
         self.lock = threading.Lock()
 
@@ -129,14 +133,24 @@ class Gathering:
         with self.lock:
             if error is None:
                 self.values[piece.start : piece.start + piece.count] = values
-            elif self.error is None or isinstance(error, VerificationFailed):
+            elif self.error is None or isinstance(error, DISCREDITING):
                 self.error = error
+            if piece.is_remote:
+                self.remote.append(piece)
             self.missing -= piece.count
             if self.missing:
                 return
+            self.remote.clear()
         self.result._set(
             0, (True, self.values) if self.error is None else (False, self.error)
         )
+
+    def take_back(self, piece: Piece) -> bool:
+        """Expects a piece once more, unless the map has returned."""
+        with self.lock:
+            if self.missing:
+                self.missing += piece.count
+            return bool(self.missing)
 
 
 def set_value(
@@ -330,7 +344,8 @@ class Mixin(Base):  # type: ignore[misc]
         self._accept(func)
         size = checked(1 if chunksize is None else chunksize)
         result = interruptible(kind)(self)
-        args = self._dispatcher, result, self._copied(func), iterable, size
+        is_ordered = kind is self._module.IMapIterator
+        args = self._dispatcher, result, self._copied(func), iterable, size, is_ordered
         threading.Thread(target=read, args=args, name="manyhands", daemon=True).start()
         return result if size == 1 else (item for chunk in result for item in chunk)
 
@@ -342,7 +357,12 @@ def checked(chunksize: int) -> int:
 
 
 def read(
-    dispatcher: Dispatcher, result: Any, func: Any, iterable: Any, size: int
+    dispatcher: Dispatcher,
+    result: Any,
+    func: Any,
+    iterable: Any,
+    size: int,
+    is_ordered: bool,
 ) -> None:
     """Reads the iterable of `imap`, which may be slow or endless."""
     number = finished = size_bytes = 0
@@ -374,7 +394,9 @@ def read(
                 # A generator may change and yield the same object again.
                 rows, length = copied(rows, float("inf"))
                 size_bytes += length
-            dispatcher.add([Piece(func, rows, None, number * size, deliver)], func)
+            piece = Piece(func, rows, None, number * size, deliver)
+            piece.is_ordered = is_ordered
+            dispatcher.add([piece], func)
             number += 1
             if not has_room():
                 with dispatcher.lock:

@@ -148,9 +148,10 @@ def probe(function: Any, rows: Any, kwargs: Any, reach: "Reach") -> Outcome:
 
     with contextlib.ExitStack() as stack:
         tape = replay.record(reach["modules"], stack)
-        obstacles.watch(is_task=False)
+        obstacles.watch()
         outcome = run(function, rows, kwargs)
-        obstacle = obstacles.stop()
+        found = obstacles.stop()
+    obstacle = found[1] if found else None
     try:
         state = worker_state.checksums(reach)
     except fingerprints.Unobservable as error:

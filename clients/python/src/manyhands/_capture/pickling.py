@@ -195,8 +195,10 @@ class Pickles:
             self.inspected,
         ]
         lengths = [len(table) for table in tables]
+        flags = self.has_shared_argument, self.may_lose_writes
 
         def undo() -> None:
+            self.has_shared_argument, self.may_lose_writes = flags
             for table, length in zip(tables, lengths):
                 while len(table) > length:
                     table.pop() if isinstance(table, list) else table.popitem()
@@ -363,6 +365,8 @@ class Pickles:
             return loading.build, (self.add_class(thing),)
         if lock := sharing.reduce(thing):
             return lock
+        if typed := reducers.reduce_typing(thing):
+            return typed
         modules, reduced = reducers.reduce(thing)
         for needed in modules:
             self.use(needed)
@@ -374,6 +378,11 @@ class Pickles:
                 self.uses[self.owner, ("", method)] = None
         if isinstance(thing, (type, types.FunctionType, CACHE_WRAPPER)):
             self.names.update(path)
+        elif not reduced and reducers.is_name_in_script(thing):
+            raise TypeError(
+                f"a {type(thing).__name__} is pickled only as its name in your script: "
+                "move it into a module"
+            )
         return reduced or NotImplemented
 
     def reduce_module(self, name: str) -> Any:

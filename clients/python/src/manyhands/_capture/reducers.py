@@ -1,4 +1,4 @@
-"""Pickles the objects of scientific packages so that other versions of them can load these.
+"""Pickles the objects of scientific packages and of `typing` so that other versions can load them.
 
 Each function returns what `__reduce__` would, or None to leave the object to its own method.
 """
@@ -66,6 +66,44 @@ def reduce(thing: Any) -> tuple[list[str], Any]:
     if "sklearn" in packages:
         return ["sklearn"], reduce_sklearn(thing)
     return [], reduce_scipy(thing)
+
+
+def reduce_typing(thing: Any) -> Any:
+    """Those that the script has made would be pickled as their names, which tasks lack."""
+    kind: Any = type(thing)
+    if kind.__module__ != "typing":
+        return None
+    if kind.__name__ == "ForwardRef":  # It has compiled code.
+        return kind, (thing.__forward_arg__,)
+    module, name = thing.__module__, getattr(thing, "__name__", "")
+    if module != "__main__" and getattr(sys.modules.get(module), name, None) is thing:
+        return None
+    if kind.__name__ == "NewType":
+        return kind, (name, thing.__supertype__)
+    if kind.__name__ == "TypeAliasType":
+        options = {"type_params": thing.__type_params__}
+        return functools.partial(kind, **options), (name, thing.__value__)
+    if kind.__name__ not in ("ParamSpec", "TypeVar", "TypeVarTuple"):
+        return None
+    # Bounds may name a class that is still being built, and no call depends on them.
+    variance = {
+        option: True
+        for option in ("covariant", "contravariant")
+        if getattr(thing, f"__{option}__", False)
+    }
+    # A default lets a subscript leave the parameter out (PEP 696).
+    has_default = getattr(thing, "has_default", bool)()
+    default = {"default": thing.__default__} if has_default else {}
+    return functools.partial(kind, **variance, **default), (name,)
+
+
+def is_name_in_script(thing: Any) -> bool:
+    """Whether its `__reduce__` gives a name, under which pickle finds it in `__main__`."""
+    kind: Any = type(thing)
+    if kind.__reduce__ is object.__reduce__:
+        return False
+    is_of_script = getattr(thing, "__module__", None) == "__main__"
+    return is_of_script and isinstance(thing.__reduce_ex__(5), str)
 
 
 def reduce_numpy(thing: Any) -> Any:

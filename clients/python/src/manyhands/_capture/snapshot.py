@@ -9,12 +9,16 @@ from typing import Any
 
 from .. import _hints
 from .._errors import CannotTravel
-from . import credentials, imports, own_modules, sharing
+from .._guest import settings
+from . import credentials, imports, machine, own_modules, sharing
 from .changes import Change, Changes
 from .environment import ANY_VARIABLE
 from .pickling import Outdated, Pickles, SentGenerator, Store
 from .seeds import module_seeds
 from .usage import Usage
+
+# The pickled changes of attributes, environment variables, seeds by module, and settings.
+State = tuple[list[bytes], dict[str, str], dict[str, str], dict[str, Any]]
 
 
 @dataclass(frozen=True)
@@ -39,18 +43,18 @@ class Snapshot:
         self.start = b""
         self.start_generators: list[SentGenerator] = []
         self.changes: Changes | None = None
-        # The pickled changes of attributes, environment variables, and seeds by module.
-        self.state: tuple[list[bytes], dict[str, str], dict[str, str]] = [], {}, {}
-        # The values of those attributes, by their full names.
+        self.state: State = [], {}, {}, {}
+        # The values of the changed attributes, by their full names.
         self.attributes: dict[str, object] = {}
-        self.warnings: dict[str, None] = {}
+        # Why calls would see other variables on volunteers.
+        self.differences: list[str] = []
         # The number of loaded modules at the last analysis. A copy does not count again.
         self.module_count, self.is_copy = 0, False
 
     def copy(self) -> "Snapshot":
         """The same moment, for the calls of another job."""
         twin = copy.copy(self)
-        twin.pickles, twin.warnings = copy.copy(self.pickles), dict(self.warnings)
+        twin.pickles = copy.copy(self.pickles)
         for name, table in vars(self.pickles).items():
             setattr(twin.pickles, name, copy.copy(table))
         twin.is_copy = True
@@ -95,8 +99,8 @@ class Snapshot:
             self.start_generators = pickles.generators[first:]
         # A changed attribute may be a function that reaches further ones.
         while (changes := self.analysis()) is not self.changes:
-            attributes, environment, seeds = self.state_by(changes)
-            self.state = list(map(pickles.kept, attributes)), environment, seeds
+            attributes, environment, seeds, present = self.state_by(changes)
+            self.state = [*map(pickles.kept, attributes)], environment, seeds, present
             self.changes = changes
             for name, place in changes.credentials.items():
                 pickles.credentials.setdefault(name, place)
@@ -123,10 +127,8 @@ class Snapshot:
             )
         return self.analyses[key]
 
-    def state_by(
-        self, changes: Changes
-    ) -> tuple[list[bytes], dict[str, str], dict[str, str]]:
-        attributes, self.attributes = [], {}
+    def state_by(self, changes: Changes) -> State:
+        attributes, self.attributes, self.differences = [], {}, []
         for change in [*changes.attributes(), *self.settings(changes)]:
             root = change.root
             place = root if isinstance(root, type) else root.__name__
@@ -139,16 +141,18 @@ class Snapshot:
                 entry = change.path[-1], change.value
                 self.pickles.note_credentials([entry], name.rpartition(".")[0])
             except CannotTravel as error:
-                warning = (
+                self.differences.append(
                     f"volunteers see {name} as its source sets it, because {error}"
                 )
-                self.warnings[warning] = None
         environment, missing = changes.environment.sort(self.rules.environment)
         self.pickles.note_variables(environment, "the environment")
-        self.warnings |= dict.fromkeys(map(self.warning_about, missing))
-        return attributes, environment, module_seeds(with_numpy=changes.has_numpy)
+        self.differences += map(self.describe_missing, missing)
+        if chosen := machine.own_locale():
+            self.differences.append(f"volunteers do not have the locale {chosen}")
+        seeds = module_seeds(with_numpy=changes.has_numpy)
+        return attributes, environment, seeds, settings.present()
 
-    def warning_about(self, variable: str) -> str:
+    def describe_missing(self, variable: str) -> str:
         name = "NAME" if variable == ANY_VARIABLE else variable
         option = _hints.option("environment", name, has_flags=self.rules.has_flags)
         if variable == ANY_VARIABLE:

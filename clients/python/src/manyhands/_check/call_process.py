@@ -104,8 +104,9 @@ def run(
     sys.path[:] = [job]
     __import__("manyhands")
     sys.path[:0] = path
+    state = __import__("manyhands._guest.state", fromlist=["WRITING"])
+    vars(state)["is_at_home"] = True
     if outputs:
-        state = __import__("manyhands._guest.state", fromlist=["WRITING"])
         redirection.redirect(outputs, job, state.WRITING)
     script = __import__("manyhands_job")
     if numbers:

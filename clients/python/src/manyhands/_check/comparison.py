@@ -1,4 +1,4 @@
-"""Runs one call of a job on the user's machine too, and warns if volunteers get another value."""
+"""Runs one call of a job on the user's machine too, and notices if volunteers get another value."""
 
 import contextlib
 import copy
@@ -39,14 +39,14 @@ EXCUSED = ("PermissionError", "[Errno 13]", "FileNotFoundError", "ModuleNotFound
 EXPLAINED = ("FileNotFoundError", "ImportError", "ModuleNotFoundError", "MemoryError")
 PROCESSORS = ("x86_64", "aarch64")
 CAUSES = (
-    "Likely causes: on volunteers, sizes, hashes and some integers of numpy and scipy have "
-    "32 bits (use dtype=np.int64), sets have another order (use sorted), ties and rounding can go "
-    "the other way, only sent files exist, and the clock is simulated. The page "
-    "/docs/python-differences.md of your server lists all known differences."
+    "On volunteers, floats are rounded differently, which a computation can amplify, and sets "
+    "have another order (use sorted). See the page /docs/python-differences.md of your server."
 )
 
-# Each check that is running or has warned, by the name and the code of its function.
+# Each check that is running or could not run, by the name and the code of its function.
 claims: dict[tuple[str, object], "Check"] = {}
+# Takes the function that describes a difference. See `Check.compare`.
+OnDifference = Callable[[Callable[[str], str]], object]
 
 
 @functools.cache
@@ -72,7 +72,7 @@ class Check:
     def __init__(self) -> None:
         self.name = self.line = self.off_option = ""
         self.code: object = None
-        self.recompute: Callable[[], str | None] | None = None
+        self.on_difference: OnDifference | None = None
         # Guards the four attributes below it.
         self.lock = threading.RLock()
         self.is_stopped = False
@@ -102,17 +102,15 @@ class Check:
             with contextlib.suppress(RuntimeError):
                 self.thread.start()
 
-    def compare(
-        self, line: str, answer: bytes, recompute: Callable[[], str | None]
-    ) -> None:
+    def compare(self, line: str, answer: bytes, on_difference: OnDifference) -> None:
         """Takes the volunteers' answer to any call of the job.
 
-        After a difference, `recompute` runs the call's task in the sandbox. It returns
-        a remark for the warning, or None if no warning is due.
+        After a difference, `on_difference` gets a function that takes a remark for the
+        message. That returns the message, which is empty if no error is due.
         """
         if line == self.line:
             with self.lock:
-                self.theirs, self.recompute = answer, recompute
+                self.theirs, self.on_difference = answer, on_difference
                 self.judge()
 
     def stop(self, *, has_warned: bool = False) -> None:
@@ -121,7 +119,7 @@ class Check:
             if not self.is_stopped and not has_warned and claims.get(key) is self:
                 del claims[key]
             self.is_stopped, self.ours, self.theirs = True, [], None
-            self.input = self.recompute = None
+            self.input = self.on_difference = None
             # Closing the pipe would not do, because a forked process may have it too.
             self.send(b"\0")
 
@@ -200,7 +198,7 @@ class Check:
         return answer[:-1].partition(b" ")[2].partition(b"\t")[0]
 
     def judge(self) -> None:
-        """Warns or stops as soon as the answers so far allow it."""
+        """Reports a difference or stops as soon as the answers so far allow it."""
         if self.is_stopped or self.theirs is None or not self.ours:
             return
         try:
@@ -213,21 +211,25 @@ class Check:
                 report.count("compared", 1)
         except Exception:  # noqa: BLE001
             found = None  # The call's future reports an answer that is not well formed.
-        # An explained exception may be a lie too, so it is recomputed all the same.
-        remark = self.recompute() if found and self.recompute else None
-        if found and remark is not None and (remark or not is_explained(found)):
-            place = f", first at result{found.place}" if found.place else ""
-            try:
-                given = f" for the input {brief(self.input)}"
-            except ValueError:  # An integer has too many digits to print.
-                given = ""
-            self.warn(
-                f"{self.name} gives different results{given}{place}{remark}:\n"
-                f"  this machine: {found.ours}\n"
-                f"  volunteers:   {found.theirs}\n{CAUSES} "
-                f"{self.off_option} turns this check off."
-            )
+        if found and self.on_difference:
+            self.on_difference(functools.partial(self.describe, found))
         self.stop()
+
+    def describe(self, found: Difference, remark: str) -> str:
+        # An explained exception may be a lie too, so it has been recomputed all the same.
+        if is_explained(found) and not remark:
+            return ""
+        place = f", first at result{found.place}" if found.place else ""
+        try:
+            given = f" for the input {brief(self.input)}"
+        except ValueError:  # An integer has too many digits to print.
+            given = ""
+        return printable(
+            f"{self.name} gives different results{given}{place}{remark}:\n"
+            f"  this machine: {found.ours}\n"
+            f"  volunteers:   {found.theirs}\n{CAUSES} "
+            f"If the difference does not matter, pass {self.off_option}."
+        )
 
     def warn(self, text: str) -> None:
         self.stop(has_warned=True)
@@ -259,6 +261,8 @@ def difference_of(our_answer: bytes, their_answer: bytes) -> Difference | None:
     if our_answer == their_answer:
         return None
     ours, theirs = json.loads(our_answer), json.loads(their_answer)
+    if "obstacle" in theirs:
+        return None  # The call's own error says more.
     if "value" in ours and "value" in theirs:
         return first_difference(ours["value"], theirs["value"])
     if error := ours.get("error"):

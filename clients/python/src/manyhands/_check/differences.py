@@ -235,7 +235,7 @@ class Comparer:
         return None
 
 
-# For a check that can only warn, rounding near zero is no difference.
+# For a check whose call cannot run at home instead, rounding near zero is no difference.
 LENIENT = Comparer((1e-6, 1e-9), (1e-3, 1e-5))
 STRICT = Comparer((1e-6, 0), (1e-3, 0), keeps_order=True)
 first_difference = LENIENT.first_difference

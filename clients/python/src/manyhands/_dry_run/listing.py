@@ -1,13 +1,14 @@
 """Lists all that a job would give to the server and its volunteers."""
 
 import os
+import time
 import types
 from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from .. import _job_files, _secrets, _windows
-from .._capture import credentials
+from .._capture import credentials, machine
 from .._capture.environment import TASK_ENVIRONMENT
 from .._capture.snapshot import Snapshot
 from .._report import say
@@ -96,6 +97,7 @@ class Listing:
             ],
             "packages": packages_of(code, settings.requirements),
             "paths": paths_of(code, batch),
+            "time zone": [", ".join(time.tzname)] if machine.describe()[2] else [],
             "levels of loggers": [
                 f"{name} = {level}"
                 for name, level in logging_settings()[0].items()
@@ -122,6 +124,7 @@ def refusals_of(batch: "Batch") -> list[str]:
     has_flags = settings.outputs.has_flags
     refusals = [
         *map(batch.refusal_of, batch.snapshots),
+        *map(batch.difference_in, batch.snapshots),
         _secrets.refusal_of_files(paths, settings.secrets, has_flags=has_flags),
     ]
     return [one.replace("\n", "\n    ") for one in dict.fromkeys(refusals) if one]

@@ -28,6 +28,8 @@ answers = open(os.dup(1), "w", encoding="utf-8", newline="\\n")
 os.dup2(2, 1)
 sys.path[:] = [os.getcwd(), *sys.argv[1:]]
 lines = open("manyhands/calls/all").read().splitlines()
+from manyhands._guest import state
+state.is_at_home = True
 import manyhands_job
 for line in lines:
     random.seed(line)

@@ -1,4 +1,4 @@
-"""Gives each call its own time and process id, and notices timing.
+"""Gives each call its own time and process id, and notices how it uses the clock.
 
 Both follow from the job's seed and the call, so all volunteers agree on them. Programs before
 python 2.1.0 start every call at the same time, and later ones derive it from the whole input line,
@@ -11,7 +11,8 @@ import os
 import sys
 import time
 
-from . import loading, state, wire
+from . import loading, obstacles, state, wire, wrapping
+from .state import is_users
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -23,16 +24,19 @@ CLOCKS = "clock_gettime monotonic perf_counter process_time thread_time time".sp
 SPAN_NS = 10**9 << 29
 # The limit of Linux (proc_sys_kernel(5), `pid_max`).
 PROCESS_IDS = 1 << 22
-# The simulated clock advances by this much whenever it is read.
-TICK_NS = 10**6
+# The functions of `time` that read the clock if they get no more than so many arguments.
+CALENDAR = {"asctime": 0, "ctime": 0, "gmtime": 0, "localtime": 0, "strftime": 1}
+SIMULATED = (
+    "it reads the clock, which is simulated on volunteers: measure time in your script"
+)
 
 # Only the sandbox has it.
 swap_clock = getattr(sys.modules.get("_runtime"), "swap_clock", None)
 real_getpid = sys.modules[os.name].getpid
-# Whether the user's code calls `datetime.now`, which cannot be wrapped.
-uses_now = False
-process_id = start_ns = outer_ns = readings = 0
+process_id = outer_ns = readings = 0
 has_setup_read_id = False
+# The files of the user's code that have read the date since `take_readers`, each with a line.
+date_readers: dict[str, int] = {}
 
 
 def user_frame() -> FrameType | None:
@@ -42,11 +46,6 @@ def user_frame() -> FrameType | None:
     while frame and frame.f_globals.get("__name__") in helpers:
         frame = frame.f_back
     return frame if frame and is_users(frame) else None
-
-
-def is_users(frame: FrameType) -> bool:
-    module = str(frame.f_globals.get("__name__"))
-    return module in state.scopes or module.partition(".")[0] in state.own_modules
 
 
 def may_seed(frame: FrameType) -> bool:
@@ -69,19 +68,60 @@ def getpid() -> int:
     return int(real_getpid())
 
 
+def count_reading(frame: FrameType) -> None:
+    global readings
+    if frame.f_code.co_name != "<module>":
+        # A single reading is harmless only as a seed, and that is a guess.
+        readings += 1 if readings > 1 or may_seed(frame) else 2
+        if state.observed:
+            obstacles.note(obstacles.SUSPICION, SIMULATED)
+
+
+def note_date(frame: FrameType) -> None:
+    count_reading(frame)
+    date_readers.setdefault(frame.f_code.co_filename, frame.f_lineno)
+
+
+def take_readers() -> dict[str, int]:
+    """Empty unless the date is simulated, and the user has not accepted that."""
+    readers = date_readers.copy()
+    date_readers.clear()
+    return readers if swap_clock and "dates" not in state.accepted else {}
+
+
 def watch_clock(name: str) -> None:
     real = getattr(time, name)
+    note = note_date if name in ("time", "time_ns") else count_reading
 
     def read(*args: Any) -> Any:
-        global readings
-        if readings < 2 and (frame := user_frame()):
-            if frame.f_code.co_name != "<module>":
-                # A single reading is harmless only as a seed, and that is a guess.
-                readings += 1 if not state.observed and may_seed(frame) else 2
+        if frame := user_frame():
+            note(frame)
         return real(*args)
 
     # Like a built-in function, it must not become a method in a class.
     setattr(time, name, staticmethod(read))
+
+
+def read_date(real: Any, *args: Any, **kwargs: Any) -> Any:
+    note_date(wrapping.caller(1))
+    return real(*args, **kwargs)
+
+
+def read_calendar(real: Any, *args: Any) -> Any:
+    if args[CALENDAR[real.__name__] :] in ((), (None,)):
+        note_date(wrapping.caller(1))
+    return real(*args)
+
+
+def watch_datetime(datetime: Any) -> None:
+    wrapping.wrap_for_user(datetime.date, "today", read_date)
+    for name in ("now", "utcnow"):
+        wrapping.wrap_for_user(datetime.datetime, name, read_date)
+
+
+def watch_pandas(pandas: Any) -> None:
+    for name in ("now", "today"):
+        wrapping.wrap_for_user(pandas.Timestamp, name, read_date)
 
 
 def install() -> None:
@@ -93,11 +133,15 @@ def install() -> None:
     for name in vars(time).keys() & {*CLOCKS, *(f"{one}_ns" for one in CLOCKS)}:
         watch_clock(name)
     if swap_clock:
+        for name in CALENDAR:
+            wrapping.wrap_for_user(time, name, read_calendar)
+        wrapping.when_loaded("datetime", watch_datetime)
+        wrapping.when_loaded("pandas", watch_pandas)
         vars(os)["getpid"] = vars(sys.modules[os.name])["getpid"] = staticmethod(getpid)
 
 
 def begin_call(key: str) -> None:
-    global process_id, start_ns, outer_ns, readings
+    global process_id, outer_ns, readings
     readings = 0
     if swap_clock:
         seed = sys.modules["harness"].args.get("seed", "")
@@ -109,9 +153,9 @@ def end_call(function: object) -> str:
     """A field for the call's answer. The clock goes back, so the program does not warn too."""
     global process_id
     process_id = 0
-    elapsed_ns = swap_clock(outer_ns) - start_ns if swap_clock else 0
-    has_measured = readings > 1 or (uses_now and elapsed_ns > TICK_NS)
-    if not has_measured:
+    if swap_clock:
+        swap_clock(outer_ns)
+    if readings < 2:
         return ""
     name = (
         getattr(function, "__name__", None)

@@ -7,7 +7,7 @@ import sys
 import types
 from _pickle import loads  # `pickle` would import `re`, which is slow.
 
-from . import recording, register_pickled_name
+from . import recording, register_pickled_name, wrapping
 from .state import (
     Unfinished,
     built,
@@ -65,6 +65,7 @@ def import_or_stand_in(name: str, *args: Any, **kwargs: Any) -> Any:
             raise
     if name.startswith("logging"):
         recording.connect_logging()
+    wrapping.finish_imports()
     return module
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 import sys
 
-from . import files, state
+from . import files, obstacles, state
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -117,9 +117,7 @@ def observe_open(text: str, flags: int, callers: set[str]) -> None:
             match_listings(path)
             state.partial_files.add(path)
             if state.may_tell:
-                import warnings
-
-                warnings.warn_explicit(STARTS_EMPTY, UserWarning, "manyhands", 0)
+                obstacles.note("files", STARTS_EMPTY)
     if flags & state.WRITE_FLAGS:
         files.touch(text, flags, "open")
 
@@ -217,7 +215,7 @@ def absent_endings(path: str) -> tuple[str, ...]:
 def report(text: str, path: str, pattern: str, callers: set[str]) -> None:
     # Packages look for their settings while they are imported.
     is_importing = getattr(sys.modules.get("harness_imports"), "importing", None)
-    if is_importing or callers & SYSTEM_MODULES:
+    if is_importing or callers & SYSTEM_MODULES or "files" in state.accepted:
         return
     # The user may work in a folder such as /dev/shm or /usr/local/src.
     folders = SYSTEM_FOLDERS + (() if files.start == "/" else state.AMBIGUOUS_FOLDERS)

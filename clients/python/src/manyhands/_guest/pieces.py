@@ -8,8 +8,9 @@ the client can decide the first, so the answer has checksums of the state.
 from __future__ import annotations
 
 import sys
+import warnings
 
-from . import scopes, settings, state
+from . import obstacles, scopes, settings, state
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -20,7 +21,7 @@ if TYPE_CHECKING:
 # The functions and classes that travel as source.
 DEFINITIONS = "a function or a class of your script"
 # These are compared only before and after the calls, because they differ from those at home.
-LOCAL = (DEFINITIONS, "sys.path", settings.STRICT_WARNINGS, settings.MAXSIZE)
+LOCAL = (DEFINITIONS, "sys.path", settings.STRICT_WARNINGS)
 
 
 def call(function: Any, args: Any, kwargs: Any) -> Any:
@@ -36,26 +37,27 @@ def results(function: Any, rows: Any, kwargs: Any) -> list[Any]:
 
 def run(function: Any, rows: Any, kwargs: Any, tape: Any = None) -> list[Any]:
     """With a `tape`, the calls draw the random numbers that they have drawn at home."""
-    from . import fingerprints, obstacles
+    from . import fingerprints
 
     reach, home = state.observed
     settings.adopt(home)
+    if is_strict := home.get(settings.STRICT_WARNINGS):
+        # Each warning is recorded then, and sends its call home.
+        warnings.simplefilter("always")
     modules = scopes.own_scopes(reach["modules"])
     before = observe(reach)
-    obstacles.watch(is_task=True)
-    try:
-        if tape is None:
-            values = with_new_seeds(function, rows, kwargs)
-        else:
-            from . import replay
+    if tape is None:
+        values = with_new_seeds(function, rows, kwargs)
+    else:
+        from . import replay
 
-            with replay.playing(tape):
-                values = results(function, rows, kwargs)
-    finally:
-        obstacle = obstacles.stop()
+        with replay.playing(tape):
+            values = results(function, rows, kwargs)
+    if is_strict:
+        check_warnings()
     after = observe(reach)
     state.findings = {
-        "obstacle": obstacle or obstacle_in(home) or loss_in(values),
+        "loss": loss_in(values),
         "changed": fingerprints.first_changed(before, after, modules),
         "state": {name: after[name][0] for name in after if name not in LOCAL},
         "imported": [name for name in after if name not in before],
@@ -75,18 +77,12 @@ def observe(reach: Reach) -> dict[str, tuple[int, int]]:
     return found
 
 
-def obstacle_in(home: dict[str, Any]) -> str | None:
-    """Whether the settings of a worker would have made the calls raise an exception."""
-    from . import obstacles, recording
+def check_warnings() -> None:
+    from . import recording
 
-    strictness = home.get(settings.STRICT_WARNINGS)
-    if modes := settings.present().get(settings.FLOAT_ERRORS):
-        warns = strictness == "runtime" and "warn" in modes.values()
-        if warns or obstacles.has_traps(modes):
-            return obstacles.FLOAT_TRAPS
-    if strictness and any(event[0] == "warning" for event in recording.events):
-        return "it causes a warning, and your filters turn warnings into exceptions"
-    return None
+    if any(event[0] == "warning" for event in recording.events):
+        reason = "it causes a warning, and your filters turn warnings into exceptions"
+        obstacles.note(obstacles.SUSPICION, reason)
 
 
 def loss_in(values: list[Any]) -> str | None:

@@ -7,7 +7,7 @@ import sys
 from _pickle import dumps
 from hashlib import sha256
 
-from . import register_pickled_name
+from . import obstacles, register_pickled_name, wrapping
 from .state import generators, module_seeds
 from .state import shared_generators as shared
 
@@ -18,12 +18,14 @@ if TYPE_CHECKING:
 
 __name__ = register_pickled_name(__name__)
 
-WARNING = (
-    "Warning: several calls get the same generator with a seed, so they draw the same "
-    "numbers: leave out its seed, or give each call a seed of its own"
+SHARED_SEED = (
+    "several calls get the same generator with a seed, so they draw the same numbers: leave "
+    "out its seed, or give each call a seed of its own"
 )
 
-has_warned = False
+# The classes whose method `seed` is watched, and the ids of what the present call has seeded.
+watched: set[type] = set()
+reseeded: set[int] = set()
 
 
 def add_generator(generator: Any, parts: tuple[str, bool, Any]) -> None:
@@ -34,11 +36,6 @@ def add_generator(generator: Any, parts: tuple[str, bool, Any]) -> None:
         sys.modules["random"].Random.seed(generator, 0)
     generator.__setstate__(state)
     generators.append((generator, key, is_argument))
-
-
-def end_top_level() -> None:
-    """The program itself warns of the seeded generators that exist by now."""
-    generators[:] = [one for one in generators if not is_shared_seed(one[1])]
 
 
 def without_seeding(work: Callable[[], None]) -> None:
@@ -84,16 +81,36 @@ def begin(call: str) -> list[Any]:
         # counts even if the client has not recognised it.
         if not is_seeded and call != first:
             seed_again(generator, number_of(dumps(state), call))
+        elif is_shared_seed(key):
+            watch_seeding(type(generator))
+    reseeded.clear()
     return states
+
+
+def watch_seeding(kind: type) -> None:
+    def seed(real: Any, generator: Any, *args: Any, **kwargs: Any) -> Any:
+        reseeded.update(
+            map(id, [generator, getattr(generator, "_bit_generator", None)])
+        )
+        return real(generator, *args, **kwargs)
+
+    owner = next((one for one in kind.__mro__ if "seed" in vars(one)), None)
+    if owner and owner not in watched:
+        watched.add(owner)
+        wrapping.wrap(owner, "seed", seed)
+
+
+def check_seeded(states: list[Any]) -> None:
+    """A worker at home would continue where its last call has left such a generator."""
+    for (generator, key, _), state in zip(generators, states):
+        if is_shared_seed(key) and id(generator) not in reseeded:
+            if dumps(generator.__getstate__()) != dumps(state):
+                obstacles.note("generators", SHARED_SEED)
 
 
 def end(states: list[Any]) -> None:
     """Takes back what the call has drawn, so that the next one does not depend on it."""
-    global has_warned
-    for (generator, key, _), state in zip(generators, states):
-        if is_shared_seed(key) and not has_warned:
-            if dumps(generator.__getstate__()) != dumps(state):
-                print(WARNING, file=sys.stderr)
-                has_warned = True
+    for (generator, _, _), state in zip(generators, states):
         generator.__setstate__(state)
+    states.clear()
     generators[:] = [one for one in generators if not one[2]]

@@ -54,7 +54,7 @@ def playing(tape: dict[str, Any]) -> Iterator[None]:
     with contextlib.ExitStack() as stack:
         for name, generator in all_generators(state.own_modules, has_numpy).items():
             if name in tape:
-                # Otherwise the task would warn that calls share a seeded generator.
+                # Otherwise the task would find that calls share a seeded generator.
                 stack.callback(scopes.set_state, generator, scopes.state_of(generator))
                 scopes.set_state(generator, tape[name])
         intercept(state.own_modules, read, stack)

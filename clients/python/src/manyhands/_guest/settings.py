@@ -1,12 +1,14 @@
-"""The settings of an interpreter that can change a call's value. Tasks take those of a worker."""
+"""The settings of an interpreter that can change a call's value. Tasks take those of home."""
 
 from __future__ import annotations
 
+import builtins
 import sys
-import types
 import warnings
+from _functools import partial, reduce  # type: ignore[import-not-found]
+from _operator import add
 
-from .clock import is_users
+from . import state, wrapping
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -15,13 +17,15 @@ if TYPE_CHECKING:
 DECIMAL, DIGITS = "the decimal context", "the limit on the digits of integers"
 FLOAT_ERRORS, PRINTING = "numpy's handling of errors", "numpy's print options"
 RECURSION, ASSERTIONS = "the recursion limit", "the option -O"
-MAXSIZE = "sys.maxsize"
+FIELD_LIMIT, WEEKDAY = "csv.field_size_limit", "calendar.firstweekday"
 # It is true if a filter turns any warning into an exception, and "runtime" for numpy's too.
 STRICT_WARNINGS = "the warning filters"
 CONTEXT = ("prec", "rounding", "Emin", "Emax", "capitals", "clamp")
 PRINT_OPTIONS = "precision threshold edgeitems linewidth suppress sign floatmode"
 # Volunteers cannot go deeper. A call that tries to runs at home.
 MOST_LEVELS = 1000
+# The largest `long` of C on volunteers.
+LARGEST_LIMIT = (1 << 31) - 1
 
 
 def present() -> dict[str, Any]:
@@ -29,7 +33,6 @@ def present() -> dict[str, Any]:
     found: dict[str, Any] = {
         RECURSION: min(sys.getrecursionlimit(), MOST_LEVELS),
         ASSERTIONS: __debug__,
-        MAXSIZE: sys.maxsize,
         STRICT_WARNINGS: strictness(),
     }
     if hasattr(sys, "get_int_max_str_digits"):
@@ -38,6 +41,11 @@ def present() -> dict[str, Any]:
         context = decimal.getcontext()
         traps = sorted(kind.__name__ for kind, is_on in context.traps.items() if is_on)
         found[DECIMAL] = {name: getattr(context, name) for name in CONTEXT}, traps
+    # A module of the user may have one of these names.
+    if limit := getattr(sys.modules.get("csv"), "field_size_limit", None):
+        found[FIELD_LIMIT] = min(limit(), LARGEST_LIMIT)
+    if weekday := getattr(sys.modules.get("calendar"), "firstweekday", None):
+        found[WEEKDAY] = weekday()
     if numpy := sys.modules.get("numpy"):
         options = numpy.get_printoptions()
         plain = {name: options[name] for name in PRINT_OPTIONS.split()}
@@ -54,33 +62,63 @@ def strictness() -> bool | str:
 
 
 def adopt(home: dict[str, Any]) -> None:
-    """Takes over the result of `present` in another process, as far as that is possible."""
-    own = present()
-    other = {name: home[name] for name in own if home.get(name, own[name]) != own[name]}
-    if RECURSION in other:
-        sys.setrecursionlimit(other[RECURSION])
-    if MAXSIZE in other:
-        show_maxsize(other[MAXSIZE])
-    if DIGITS in other:
-        sys.set_int_max_str_digits(other[DIGITS])
-    if DECIMAL in other:
-        decimal, (attributes, traps) = sys.modules["decimal"], other[DECIMAL]
-        signals = [getattr(decimal, name) for name in traps]
-        decimal.setcontext(decimal.Context(**attributes, traps=signals))
-    if PRINTING in other:
-        sys.modules["numpy"].set_printoptions(**other[PRINTING][0])
-    if FLOAT_ERRORS in other:
-        sys.modules["numpy"].seterr(**other[FLOAT_ERRORS])
-    if home.get(STRICT_WARNINGS):
-        # Each warning is recorded then, and sends its call home.
-        warnings.simplefilter("always")
+    """Takes over the result of `present` in another process. Modules get theirs on import."""
+    if RECURSION in home:
+        sys.setrecursionlimit(home[RECURSION])
+    if DIGITS in home:
+        sys.set_int_max_str_digits(home[DIGITS])
+    for name, (module, apply) in OF_MODULES.items():
+        if name in home:
+            wrapping.when_loaded(module, partial(apply, home[name]), topic=name)
+
+
+def set_context(saved: Any, decimal: Any) -> None:
+    attributes, traps = saved
+    signals = [getattr(decimal, name) for name in traps]
+    decimal.setcontext(decimal.Context(**attributes, traps=signals))
+
+
+# The module of each of its settings, and the function that gives it the value.
+OF_MODULES: dict[str, tuple[str, Any]] = {
+    DECIMAL: ("decimal", set_context),
+    FIELD_LIMIT: ("csv", lambda limit, csv: csv.field_size_limit(limit)),
+    WEEKDAY: ("calendar", lambda day, calendar: calendar.setfirstweekday(day)),
+    PRINTING: ("numpy", lambda saved, numpy: numpy.set_printoptions(**saved[0])),
+    FLOAT_ERRORS: ("numpy", lambda modes, numpy: numpy.seterr(**modes)),
+}
+
+
+def adopt_machine(maxsize: int, has_plain_sum: bool, zone: Any) -> None:
+    """Takes the result of `_capture.machine.describe`, before any of the user's code runs."""
+    if maxsize != sys.maxsize:
+        show_maxsize(maxsize)
+    if has_plain_sum and sys.version_info >= (3, 12):
+        wrapping.wrap(builtins, "sum", plain_sum)
+    if zone:
+        from . import local_time
+
+        local_time.install(*zone)
+
+
+def plain_sum(real: Any, items: Any, /, start: Any = 0) -> Any:
+    """Since Python 3.12, `sum` corrects its rounding. It still checks the start here."""
+    return reduce(add, items, real((), start))
 
 
 def show_maxsize(home: int) -> None:
     """Scripts use it as a large number, whereas packages learn the width of pointers from it."""
+    own = vars(sys).pop("maxsize")
 
-    def maxsize(_: object) -> Any:
-        return home if is_users(sys._getframe(1)) else vars(sys)["maxsize"]
+    def find(name: str) -> Any:
+        if name != "maxsize":
+            raise AttributeError(f"module 'sys' has no attribute {name!r}")
+        return home if state.is_users(sys._getframe(1)) else own
 
-    # See "Customizing module attribute access" in Python's data model.
-    sys.__class__ = type("module", (types.ModuleType,), {"maxsize": property(maxsize)})
+    vars(sys)["__getattr__"] = find  # PEP 562
+
+    def limit_fields(real: Any, *limit: int) -> Any:
+        return real(*(min(one, LARGEST_LIMIT) for one in limit))
+
+    wrapping.when_loaded(
+        "csv", lambda csv: wrapping.wrap(csv, "field_size_limit", limit_fields)
+    )

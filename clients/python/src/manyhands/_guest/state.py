@@ -9,6 +9,7 @@ import sys
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable
+    from types import FrameType
     from typing import Any
 
 # The folder with the job's files. On volunteers it is "/".
@@ -61,9 +62,17 @@ AMBIGUOUS_FOLDERS = ("/bin/", "/dev/", "/etc/", "/lib/")
 may_climb = False
 # Whether the user's code asks an open file for its position or its size.
 may_tell = False
+# Whether the user's code handles exceptions, and so may handle a warning that was made one.
+may_catch = False
 # Set for the jobs of `_auto`, whose calls can run at home instead: a `scopes.Reach`, and the
 # `settings` of a worker. Such tasks also report temporary files, deletions and every search.
 observed: Any = None
+# The topics of `obstacles` that the user has accepted.
+accepted: tuple[str, ...] = ()
+# True for a check or a dry run, which has the user's own Python and packages.
+is_at_home = False
+# What `obstacles` has found in the imports and the initializer. It concerns each call.
+setup_obstacle: Any = None
 # What `pieces` has found out about the present call.
 findings: dict[str, object] = {}
 # Whether `files` has anything to look at after the present call.
@@ -77,6 +86,11 @@ real_import = builtins.__import__
 
 class Unfinished(Exception):
     """A class is needed while its statement runs."""
+
+
+def is_users(frame: FrameType) -> bool:
+    module = str(frame.f_globals.get("__name__"))
+    return module in scopes or module.partition(".")[0] in own_modules
 
 
 def leave_snapshot() -> None:

@@ -9,7 +9,7 @@ import sys
 import types
 from _pickle import loads
 
-from . import clock, recording, state
+from . import clock, monitor, obstacles, recording, settings, state, watching
 from .loading import import_or_stand_in, load, scope_of
 from .wire import HAS_PARTS, SETUP, key_of, to_json
 
@@ -31,6 +31,8 @@ snapshot_of: dict[str, int] = {}
 # What `map` calls with each input.
 mapped: Any = None
 has_used_mapped = False
+# The settings of the present snapshot, or under `auto` those of a worker.
+home: dict[str, Any] = {}
 # The original traceback of `state.setup_error`.
 setup_trace: types.TracebackType | None = None
 # False while this package itself uses files.
@@ -90,7 +92,7 @@ def start(
 ) -> None:
     global setup_trace
     with open(SETUP, "rb") as file:
-        snapshots[:], indexes, shared = loads(file.read())
+        snapshots[:], indexes, shared, machine = loads(file.read())
     snapshot_of.update(indexes)
     state.shared_generators.update(shared)
     if places:
@@ -114,26 +116,24 @@ def start(
                 watch_function(module, name)
     builtins.__import__ = import_or_stand_in
     recording.install()
-    clock.install()
+    watching.install(machine)
     try:
         enter(0)
     except Exception as error:  # noqa: BLE001
         state.setup_error, setup_trace = error, error.__traceback__
     finally:
         recording.pause()
-    if state.generators:
-        from . import randomness
-
-        randomness.end_top_level()
 
 
 def enter(index: int) -> None:
     """Starts afresh with a snapshot (`_capture.snapshot.Snapshot.parts`)."""
-    global mapped
+    global mapped, home
     if state.setup_error and not index:
         raise state.setup_error.with_traceback(setup_trace)
     state.leave_snapshot()
-    state.definitions[:], sent, changes, environment, seeds, pickled = snapshots[index]
+    state.definitions[:], sent, *parts, pickled = snapshots[index]
+    changes, environment, seeds, of_script = parts
+    home = state.observed[1] if state.observed else of_script
     state.variables.update(sent)
     state.module_seeds.update(seeds)
     # Modules such as dataclasses look for the module of a class.
@@ -145,13 +145,17 @@ def enter(index: int) -> None:
         from . import patches
     if environment:
         patches.fill(os.environ, {**os.environ, **environment})
+    obstacles.watch()
     initializer, initargs, mapped = load(pickled)
     for change in changes:
         patches.apply(*load(change))
+    # The script has had the last word after its imports.
+    settings.adopt(home)
     if initializer:
         recording.record()
         initializer(*initargs)
     recording.end_initializer()
+    state.setup_obstacle = watching.end_setup()
     state.entered = index
 
 
@@ -164,11 +168,47 @@ def mapped_function() -> Any:
     return mapped
 
 
+def load_call(encoded: str, parts: list[str], key: str) -> Any:
+    """Its function and arguments."""
+    pickled = binascii.a2b_base64(encoded)
+    if pickled.startswith(HAS_PARTS):
+        from . import arguments
+
+        function, args, kwargs = arguments.load(pickled, parts, key)
+    else:
+        function, args, kwargs = load(pickled)
+    return mapped_function() if function is None else function, args, kwargs
+
+
+def begin_random(key: str) -> list[Any]:
+    if not (state.generators or state.module_seeds):
+        return []
+    from . import randomness
+
+    return randomness.begin(key)
+
+
+def end_random(states: list[Any]) -> None:
+    if state.generators:
+        from . import randomness
+
+        randomness.end(states)
+
+
 def run(line: str) -> str:
     global is_watching
     counter, encoded, *parts = line.split()
     key, states = key_of(f"{counter} {encoded}"), []
     missing, record, timing = None, "", ""
+
+    def repeat() -> str:
+        function, args, kwargs = load_call(encoded, parts, key)
+        drawn = begin_random(key)
+        try:
+            return to_json(function(*args, **kwargs))
+        finally:
+            end_random(drawn)
+
     try:
         if state.entered != snapshot_of.get(key, 0):
             from . import randomness
@@ -176,31 +216,26 @@ def run(line: str) -> str:
             randomness.without_seeding(lambda: enter(snapshot_of.get(key, 0)))
         # What modules print when they are imported, the user has seen at home.
         recording.discard()
-        pickled = binascii.a2b_base64(encoded)
-        if pickled.startswith(HAS_PARTS):
-            from . import arguments
-
-            function, args, kwargs = arguments.load(pickled, parts, key)
-        else:
-            function, args, kwargs = load(pickled)
-        function = mapped_function() if function is None else function
-        if state.generators or state.module_seeds:
-            from . import randomness
-
-            states = randomness.begin(key)
+        function, args, kwargs = load_call(encoded, parts, key)
+        states = begin_random(key)
         recording.record()
+        monitor.install()
+        obstacles.watch()
         clock.begin_call(key)
         try:
             value = function(*args, **kwargs)
         finally:
             timing = clock.end_call(function)
         answer = f'"value":{to_json(value)}'
+        if obstacle := watching.end_call(states, home) or watching.dated(repeat, key):
+            answer += f',"obstacle":[{",".join(map(to_json, obstacle))}]'
         if state.observed:
             from . import values
 
             answer += f',"findings":{values.to_json(state.findings)}'
     except BaseException as error:  # noqa: BLE001
         is_watching = False
+        obstacles.stop()
         from . import errors, values
 
         errors.exit_if_out_of_memory(error)
@@ -212,14 +247,12 @@ def run(line: str) -> str:
 
         record = lookups.end_call(missing)
     is_watching = True
+    clock.take_readers()
     answer += timing + recording.end_call()
     if state.missed_modules:
         answer += f',"missed":{to_json(" ".join(sorted(state.missed_modules)))}'
     for name in VERSIONED:
         if version := getattr(sys.modules.get(name), "__version__", None):
             answer += f',"{name}":{to_json(str(version))}'
-    if state.generators:
-        from . import randomness
-
-        randomness.end(states)
+    end_random(states)
     return f"{key} {{{answer}}}{record}"

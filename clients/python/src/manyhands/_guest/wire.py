@@ -4,8 +4,8 @@ A line of the input is a counter and a pickled call (see also `arguments`). A li
 the output is the key of these two and, as JSON, {"value": …} or {"error": …}, with "output"
 if the call has printed anything, "initializer" if that has, and the version of each loaded
 module of `VERSIONED`. "clock" names the function if it has measured time, and "missed" has the
-names of `missed_modules`, and "findings" those of `pieces`. A tab and the record of `files` may
-follow.
+names of `missed_modules`, "findings" those of `pieces`, and "obstacle" says why the value may be
+wrong (`obstacles`). A tab and the record of `files` may follow.
 """
 
 import sys

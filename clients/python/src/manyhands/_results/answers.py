@@ -14,10 +14,11 @@ from typing import Any
 from .. import _hints
 from .._capture import package_plan, source_code
 from .._capture.pickling import Pickles
-from .._errors import Error, RemoteError, RemoteTraceback, UnknownClass
+from .._errors import Error, RemoteError, RemoteTraceback, ResultDiffers, UnknownClass
 from .._guest import pieces
 from .._guest.errors import slots_of
 from .._guest.loading import call_all
+from .._guest.obstacles import TOPICS
 from .._guest.stand_ins import IN_SCRIPT
 from .._paths import NO_HOME
 from . import classes, console, versions
@@ -28,8 +29,8 @@ SCALARS = (type(None), bool, int, float, str, bytes)
 MALFORMED = "a result is not in the format that this client's tasks write"
 SIMULATED = (
     "reads the clock, which is simulated on volunteers: it advances by 1 ms at each reading, "
-    "so dates, durations and time limits are not real. Measure time in your script, and "
-    "limit a search by its number of steps"
+    "so durations and time limits count readings. Measure time in your script, and limit a "
+    "search by its number of steps"
 )
 MOST_TIMING_FUNCTIONS = 10
 
@@ -135,6 +136,8 @@ def read(
         for module in versions.PACKAGES.keys() & data.keys():
             warn = versions.warn_if_different
             output.append(functools.partial(warn, module, str(data[module])))
+        if "obstacle" in data:
+            return None, refusal_of(data["obstacle"], call, pickles, has_flags), output
         if "clock" in data:
             output.append(functools.partial(warn_of_clock, str(data["clock"])))
         if "value" in data:
@@ -149,6 +152,25 @@ def read(
         # The message of the cause may quote the result.
         cause = ValueError(printable(f"{type(wrong).__name__}: {wrong}"[:500]))
         raise Error(MALFORMED) from cause
+
+
+def refusal_of(
+    obstacle: list[Any], call: Call | None, pickles: Pickles, has_flags: bool
+) -> ResultDiffers:
+    topic, reason, place = (printable(str(one)[:500]) for one in obstacle)
+    where = "--where auto" if has_flags else 'where="auto"'
+    lines = [f"a call may have another value on volunteers: {reason}."]
+    if place:
+        lines.append(f"  {pickles.translate(place)}")
+    if call:
+        lines.append(f"  The input was: {reprlib.repr(call.input)}")
+    lines.append(f"To run such calls on this machine, pass {where}.")
+    if topic in TOPICS:
+        lines[-1] += " " + _hints.accepting(topic, has_flags=has_flags)
+    error = ResultDiffers("\n".join(lines))
+    if call:
+        vars(error)["input"] = call.input
+    return error
 
 
 def warn_of_clock(function: str) -> None:

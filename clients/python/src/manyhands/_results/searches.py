@@ -1,4 +1,4 @@
-"""Warns if a call has looked for files that exist only on the user's machine.
+"""Refuses a call that has looked for files that exist only on the user's machine.
 
 The paths and patterns (`_guest.lookups`) come from strangers. So the work is bounded, no file is
 opened, and only the user learns what was found.
@@ -6,16 +6,17 @@ opened, and only the user learns what was found.
 
 import fnmatch
 import os
-import warnings
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
+from .. import _hints
+from .._errors import Error, ResultDiffers
 from .._guest.state import AMBIGUOUS_FOLDERS
 from .._paths import Outputs, in_home_folder
 from .console import printable
 
-# For each job: its warnings, and the names that are compared with patterns.
-MOST_WARNINGS, MOST_NAMES = 10, 200_000
+# For each job: the names that are compared with patterns.
+MOST_NAMES = 200_000
 
 
 class Searches:
@@ -23,14 +24,18 @@ class Searches:
 
     def __init__(self, outputs: Outputs, is_delivered: Callable[[Path], bool]) -> None:
         self.outputs, self.is_delivered = outputs, is_delivered
-        self.seen: set[tuple[str, str]] = set()
-        self.warnings_left, self.names_left = MOST_WARNINGS, MOST_NAMES
+        # What each search would have found on this machine, with the folder of its start.
+        self.found: dict[tuple[str, str], tuple[Path, Path] | None] = {}
+        self.names_left = MOST_NAMES
 
     def check(self, spelled: str, pattern: str) -> None:
         """Without a pattern, the call has looked for the path itself."""
-        if not self.warnings_left or (spelled, pattern) in self.seen:
-            return
-        self.seen.add((spelled, pattern))
+        if (spelled, pattern) not in self.found:
+            self.found[spelled, pattern] = self.first_missed(spelled, pattern)
+        if found := self.found[spelled, pattern]:
+            raise self.refusal(spelled, pattern, *found)
+
+    def first_missed(self, spelled: str, pattern: str) -> tuple[Path, Path] | None:
         outputs, parts = self.outputs, [part for part in pattern.split("/") if part]
         literal = os.path.normpath(spelled)
         is_system = f"{literal}/".startswith(AMBIGUOUS_FOLDERS)
@@ -39,20 +44,17 @@ class Searches:
                 continue
             for path in self.matches(start, parts):
                 if self.is_unsent(path) or self.is_out_of_reach(spelled, start, path):
-                    return self.warn(spelled, pattern, start, path)
+                    return start, path
+        return None
 
-    def warn(self, spelled: str, pattern: str, start: Path, path: Path) -> None:
+    def refusal(self, spelled: str, pattern: str, start: Path, path: Path) -> Error:
         outputs = self.outputs
-        # One warning covers the files of a folder.
-        if (topic := f"search in {path.parent}") not in outputs.warned:
-            outputs.warned.add(topic)
-            self.warnings_left -= 1
-            advice = self.advice(spelled, pattern, start, path)
-            text = (
-                f"a call looked for {outputs.shown(start / pattern)}, but volunteers do "
-                f"not have {outputs.shown(path)}: {advice}"
-            )
-            warnings.warn_explicit(text, UserWarning, "manyhands", 0)
+        advice = self.advice(spelled, pattern, start, path)
+        return ResultDiffers(
+            f"a call looked for {outputs.shown(start / pattern)}, but volunteers do not "
+            f"have {outputs.shown(path)}: {advice}. "
+            + _hints.accepting("files", has_flags=outputs.has_flags)
+        )
 
     def matches(self, path: Path, parts: list[str]) -> Iterator[Path]:
         """Like `glob`, which cannot be stopped while it finds nothing."""

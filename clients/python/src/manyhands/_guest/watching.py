@@ -1,0 +1,85 @@
+"""Connects a task to the modules that make its calls equal to home, or find obstacles."""
+
+from __future__ import annotations
+
+import sys
+
+from . import clock, obstacles, settings, state, wrapping
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from typing import Any
+
+
+def install(machine: tuple[Any, ...]) -> None:
+    """`machine` is the result of `_capture.machine.describe`."""
+    if not state.is_at_home:
+        settings.adopt_machine(*machine)
+        wrapping.when_loaded("numpy", watch_numpy)
+        watch_program()
+    clock.install()
+
+
+def watch_numpy(_: object) -> None:
+    from . import numpy_choices
+
+    numpy_choices.install()
+    # Only volunteers have it.
+    if "harness_int32" in sys.modules:
+        from . import numpy_widths
+
+        numpy_widths.install()
+
+
+def watch_program() -> None:
+    """The program warns if calls draw the same numbers (programs/python/harness_random.py)."""
+    if not (harness := sys.modules.get("harness")):
+        return
+
+    def on_warning(real: Any, text: str) -> None:
+        if "the same numbers" in text:
+            obstacles.note("generators", text)
+        else:
+            real(text)
+
+    wrapping.wrap(harness, "warn", on_warning)
+
+
+def dated(repeat: Callable[[], object] | None, key: str) -> obstacles.Obstacle | None:
+    """See `dates.obstacle_of`. Under `auto`, any reading of the clock sends a call home."""
+    readers = clock.take_readers()
+    if not readers or state.observed:
+        return None
+    from . import dates
+
+    obstacle = dates.obstacle_of(readers, repeat, key)
+    clock.take_readers()
+    return obstacle
+
+
+def end_setup() -> obstacles.Obstacle | None:
+    """For the imports and the initializer."""
+    return obstacles.stop(obstacles.OF_CALLS_ONLY) or dated(None, "")
+
+
+def end_call(states: list[Any], home: dict[str, Any]) -> obstacles.Obstacle | None:
+    """For a call that has returned. `states` are those of its generators.
+
+    `home` has the settings that it has run with.
+    """
+    if choices := sys.modules.get(f"{__package__}.numpy_choices"):
+        is_strict = home.get(settings.STRICT_WARNINGS) == "runtime"
+        choices.check_float_errors(raises_warnings=is_strict and state.may_catch)
+    if states:
+        from . import randomness
+
+        randomness.check_seeded(states)
+        randomness.end(states)
+    # The program knows the generators that modules have made.
+    if check := getattr(sys.modules.get("harness_random"), "check_generators", None):
+        check()
+
+    ignored = () if state.observed else (obstacles.SUSPICION,)
+    obstacle = obstacles.stop(ignored) or state.setup_obstacle
+    return None if state.is_at_home else obstacle
