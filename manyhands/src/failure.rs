@@ -210,7 +210,7 @@ fn of_input(error: &InputError) -> Exit {
     }
 }
 
-fn of_client(error: &ClientError) -> Exit {
+pub(super) fn of_client(error: &ClientError) -> Exit {
     match error {
         ClientError::BadUrl(_) | ClientError::Rules(_) => Exit::Usage,
         ClientError::Unreachable { .. } | ClientError::Missing(_) => Exit::Unreachable,

@@ -1,12 +1,14 @@
-//! The coordinator's SQL names the variants of enums instead of their numbers.
+//! The servers' SQL names the variants of enums instead of their numbers.
 
 use crate::layering::{read, rust_files};
 use tests::workspace as root;
 
 /// Columns that hold the number of a variant.
-const COLUMNS: [&str; 11] = [
+const COLUMNS: [&str; 13] = [
     "end_reason",
+    "files",
     "finished",
+    "gone",
     "kind",
     "paused",
     "problem",
@@ -35,7 +37,11 @@ fn has_bare_number(line: &str) -> bool {
 fn no_statement_of_the_store_compares_an_enum_with_a_bare_number() {
     assert!(has_bare_number("WHERE q.kind IN (1, 2)"));
 
-    for file in rust_files(&root().join("coordinator/src/store")) {
+    let folders = ["coordinator/src/store", "crates/storage-node/src/db"];
+    for file in folders
+        .iter()
+        .flat_map(|folder| rust_files(&root().join(folder)))
+    {
         let source = read(&file);
         let code = source.split("#[cfg(test)]").next().unwrap_or_default();
         let found: Vec<&str> = code.lines().filter(|line| has_bare_number(line)).collect();

@@ -119,7 +119,7 @@ impl JobWatcher {
             }
         }
         let before = self.shown();
-        let polled = self.poll().await;
+        let polled = Box::pin(self.poll()).await;
         if matches!(&polled, Err(ResultError::Page(error)) if !error.is_temporary()) {
             // The answer depends on the reason for the error, which `end` finds out.
             self.open.rechecks.borrow_mut().extend(rechecks);

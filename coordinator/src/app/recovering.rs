@@ -67,6 +67,8 @@ impl Opening<'_> {
                 break;
             }
         }
+        let now = self.clock.now();
+        self.store.job_ends_restore(self.lease, now).await?;
         rebuilding.restore_refutations().await?;
         rebuilding.fetch_inputs().await?;
         rebuilding.fetch_sources().await?;

@@ -3,6 +3,7 @@
 //! A job has ended once its Done is stored on the ledger.
 
 pub(super) mod blobs;
+pub(super) mod end_files;
 pub(super) mod failures;
 pub(super) mod helpers;
 pub(super) mod links;
@@ -19,6 +20,7 @@ use super::source::readers::{join_grant, may_read};
 use super::{Lease, Result, Store, StoreError, Tx, event};
 use blobs::{BlobRole, BlobUse};
 pub use read::SubsetRecord;
+use serde::{Deserialize, Serialize};
 use server::query::{Columns as _, sql};
 use shared::api::events::JobEvent;
 use shared::api::jobs::{Hold, JobState, Priority, ReuseView, TaskCounts};
@@ -415,7 +417,12 @@ impl Store {
         let close = sql!(CLOSE, id, reason.map(text), end.reason().number(), cancel);
         if let Some(row) = close.fetch_optional(tx.conn()).await? {
             let num = row.signed("num")?;
-            if row.signed_or_null("done_idx")?.is_some() {
+            let has_done = row.signed_or_null("done_idx")?.is_some();
+            if *end == JobEnd::Stopped || (has_done && *end != JobEnd::Complete) {
+                self.write_end_file(id, end, reason).await;
+            }
+
+            if has_done {
                 // The ledger has its Done already, and a job has only one.
                 let ended = ledger::void::end_again(&mut tx, num, now).await?;
                 tx.commit().await?;
@@ -461,7 +468,8 @@ pub(super) async fn record_job_state(tx: &mut Tx, row: &AnyRow, now: UnixMs) -> 
 }
 
 /// Why a job ends: the reasons of a Done in LEDGER.md.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum JobEnd {
     /// Every task is decided.
     Complete,

@@ -1,9 +1,9 @@
 //! The enums that the database stores as numbers. Released databases have these numbers, so a
 //! variant keeps its own for ever.
 
-use super::names::Name;
 use super::{BlobRole, EntryKind, Result, ReviewState, StoreError};
 use server::query::Columns as _;
+use server::sql_names::Name;
 use shared::api::doubts::Obstacle;
 use shared::job::Shown;
 use shared::ledger::entry::done::DoneReason;
@@ -101,24 +101,7 @@ macro_rules! numbered {
             }
         })+
 
-        pub(super) const NAMES: &[Name] = &[$(
-            $(Name {
-                text: concat!(stringify!($enum), "::", stringify!($variant)),
-                numbers: 1 << $enum::$variant as u32,
-            },)+
-            $(Name {
-                text: concat!(stringify!($enum), "::", stringify!($list)),
-                numbers: {
-                    let mut numbers = 0;
-                    let mut rest = $enum::$list.as_slice();
-                    while let [variant, others @ ..] = rest {
-                        numbers |= 1 << *variant as u32;
-                        rest = others;
-                    }
-                    numbers
-                },
-            },)?
-        )+];
+        pub(super) const NAMES: &[Name] = server::sql_names!($($enum { $($variant),+ $(; $list)? })+);
     };
 }
 

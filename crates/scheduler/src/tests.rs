@@ -27,6 +27,7 @@ mod restarts;
 mod returning;
 mod revocation;
 mod room;
+mod saved_rows;
 mod seat_rules;
 mod settling;
 mod stops;

@@ -24,4 +24,5 @@ pub mod request_body;
 pub mod retention;
 pub mod signatures;
 pub mod slots;
+pub mod sql_names;
 pub mod trusted_proxy;

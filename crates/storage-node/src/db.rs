@@ -12,6 +12,7 @@ mod find;
 mod job_entries;
 mod leaves;
 mod meta;
+mod numbers;
 mod objects;
 mod policy;
 mod record;

@@ -226,8 +226,8 @@ pub struct JobView {
     /// The job whose tasks this one runs with a corrected program. Only its submitter is told.
     #[serde(default)]
     pub corrects: Option<JobId>,
-    /// Jobs that run tasks of this one with a corrected program, oldest first. Only its submitter
-    /// is told.
+    /// Jobs that run tasks of this one with a corrected program, oldest first. Other readers are
+    /// told of those whose results they may see.
     #[serde(default)]
     pub corrections: Vec<JobId>,
 }

@@ -45,6 +45,30 @@ fn the_result_on_a_page_becomes_whole_with_a_correction() {
 }
 
 #[test]
+fn a_visitor_gets_a_correction_only_once_its_owner_shows_it() {
+    let (mut cluster, job) = failed_job();
+    cluster.add_volunteers(&HONEST);
+    let correction = cluster.submit(&["--rerun", &job, "--program", "unit"]);
+    cluster.until("the correction ends", |cluster| {
+        cluster.job(&correction).ended_at_ms
+    });
+    let show = |job: &str| {
+        let share = format!("job publish {job} --show result --title Units");
+        let _ = cluster.run(&words(&share)).ended(0);
+    };
+
+    show(&job);
+    let (status, view) = cluster.get(&format!("/api/v1/jobs/{job}")).unwrap();
+    let view = String::from_utf8_lossy(&view);
+    assert!(status == 200 && !view.contains(&correction), "{view}");
+
+    show(&correction);
+    let visitor = Browser::start_at(&format!("{}/jobs/{job}", cluster.url()));
+    visitor.until_text("#corrections", "adds the output of 1 task");
+    assert_eq!(visitor.result_as(&job, "txt"), RESULT);
+}
+
+#[test]
 fn a_page_withholds_a_wrong_correction_until_it_is_repaired() {
     let (mut cluster, job) = failed_job();
     let liars = ["eve", "mallory"];

@@ -3,7 +3,8 @@
 use shared::api::jobs::WaitingReason;
 use tests::between::{Deed, between};
 use tests::browser::Browser;
-use tests::cluster::Cluster;
+use tests::cluster::{Cluster, SEATS_TOGETHER};
+use tests::command_line::words;
 
 /// Flags of a server on which a liar stays, and only further volunteers decide a dispute.
 pub(super) const NO_REFEREE: [&str; 2] = ["--referee", "off"];
@@ -170,7 +171,7 @@ fn results_that_wait_for_confirmation_are_verified_after_a_planned_restart() {
     expects_restart(&browser);
     let mut tasks = 0;
     cluster.while_paused(&["ann"], |cluster| {
-        let job = cluster.count_words("lines:2KiB", &[tests::cluster::SEATS_TOGETHER]);
+        let job = cluster.count_words("lines:2KiB", &[SEATS_TOGETHER]);
         tasks = cluster.job(&job).task_count;
         browser.until("all its results wait", |browser| {
             (browser.number("#pending") == tasks).then_some(())
@@ -189,6 +190,41 @@ fn results_that_wait_for_confirmation_are_verified_after_a_planned_restart() {
     });
     let record = cluster.node_of_key(browser.node_key()).unwrap().record;
     assert_eq!((record.assigned, record.superseded), (tasks.into(), 0));
+}
+
+#[test]
+fn a_task_that_ends_while_the_coordinator_is_down_is_verified_after_its_restart() {
+    let mut cluster = Cluster::start_with_volunteers(&["ann"], 100);
+    let browser = Browser::start_volunteering(&cluster.url());
+    expects_restart(&browser);
+    let key = browser.node_key();
+    let post = |cluster: &Cluster, end: u32| {
+        let job = format!("--program primes --range 0..{end} --chunk {end} {SEATS_TOGETHER}");
+        cluster.submit(&words(&format!("{job} --no-trial")))
+    };
+    // It could not fetch the program later.
+    cluster.result(&post(&cluster, 100));
+
+    cluster.while_paused(&["ann"], |cluster| {
+        post(cluster, 300_000_000);
+        cluster.until("the browser has a seat", |cluster| {
+            (cluster.node_of_key(key)?.record.assigned == 2).then_some(())
+        });
+        cluster.coordinator.terminate();
+        assert!(cluster.coordinator.until_ended().success());
+
+        browser.until("its result waits", |browser| {
+            (browser.number("#pending") == 1).then_some(())
+        });
+        cluster.start_server();
+        browser.until_connected();
+    });
+
+    browser.until("it is verified", |browser| {
+        (browser.verified() == 2).then_some(())
+    });
+    let record = cluster.node_of_key(key).unwrap().record;
+    assert_eq!((record.assigned, record.superseded), (2, 0));
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! The table of `jobs::verdicts`, during outages and after losses.
 
+use super::published_results::until_current;
 use super::trust::scene::{join, vote_after_first_task};
 use crate::jobs::recompute::{JOB, LINES, prepare, run};
 use crate::jobs::verdicts::scene::{Scene, elsewhere};
@@ -118,6 +119,35 @@ fn an_honest_result_is_unavailable_while_only_a_lagging_storage_node_answers() {
         one.assert_ends(&scene, &[0, 6]);
     }
     scene.assert_verdicts(Expected::AGREED, Expected::AGREED);
+}
+
+#[test]
+fn a_follower_of_shared_data_waits_while_only_a_lagging_storage_node_answers() {
+    let (cluster, mut nodes) = standalone("");
+    let user = &cluster.user;
+    nodes.kill("s3");
+    user.file("birds.txt", "owl\n");
+    let _ = run(&cluster, "source publish birds --input birds.txt").ended(0);
+    // A follower looks for the outputs of a standing job on the ledger.
+    let job = "job submit --standing --program echo.wasm --source birds --no-trial";
+    let _ = run(&cluster, &format!("{job} --publish copies --everybody")).ended(0);
+    until_current(&cluster, "copies");
+    nodes.kill("s1");
+    nodes.kill("s2");
+    nodes.start_again(user, "s3");
+
+    let follow = format!("source follow copies --into copy --url {}", cluster.url());
+    let mut follower = user.start(&words(&follow), "follow.log");
+    cluster.until("the follower notices the outage", |_| {
+        assert_eq!(follower.exit_code(), None, "{}", follower.messages());
+        follower.messages().contains("trying again").then_some(())
+    });
+    let copy = user.home().join("copy/1/data");
+    assert!(!copy.exists());
+
+    nodes.start_again(user, "s1");
+    let data = cluster.until("the version is there", |_| std::fs::read(&copy).ok());
+    assert_eq!(data, b"owl\n");
 }
 
 #[test]

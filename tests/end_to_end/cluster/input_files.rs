@@ -23,18 +23,19 @@ fn a_job_of_converted_files_says_so_and_has_the_result_of_plain_text() {
 }
 
 #[test]
-fn a_job_over_a_legacy_encoding_works_on_its_bytes_after_a_warning() {
+fn a_job_over_a_legacy_encoding_works_on_its_bytes_only_on_request() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_volunteers(&["ann", "bob"]);
     cluster.user.file("old.txt", b"tea\ncaf\xe9 noir\n");
     let submit = ["job", "submit", "--program", "grep", "--arg", "pattern=caf"];
-    let posted = cluster
-        .run(&[&submit[..], &["--input", "old.txt"]].concat())
-        .ended(0);
-    let warning = "Warning: not UTF-8: old.txt (line 2); its bytes stay as they are. It may be \
-                   Windows-1252: to convert it, add --encoding windows-1252\n";
-    let (said, told) = (posted.stderr.find(warning), posted.stderr.find("Job "));
-    assert!(said.is_some() && said < told, "{}", posted.stderr);
+    let run = |more: &[&str]| cluster.run(&[&submit[..], &["--input", "old.txt"], more].concat());
+    let refused = run(&[]).ended(2);
+    assert!(
+        refused.stderr.contains("old.txt: line 2 is not UTF-8"),
+        "{}",
+        refused.stderr
+    );
+    let posted = run(&["--encoding", "unchanged"]).ended(0);
     let job = posted.json()["job_id"].as_str().unwrap().to_owned();
     assert_eq!(cluster.result(&job), b"caf\xe9 noir\n");
 }

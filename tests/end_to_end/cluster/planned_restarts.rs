@@ -152,6 +152,55 @@ async fn a_majority_that_waits_for_a_shadow_seat_counts_although_its_voters_have
 }
 
 #[tokio::test]
+async fn a_large_output_that_was_being_uploaded_is_asked_for_again() {
+    let mut cluster = Cluster::start(&[]);
+    let mut peers = join_all(&cluster, 2).await;
+    cluster.text_file(100);
+    let job = cluster.count_words("lines:1KiB", &[SEATS_TOGETHER]);
+    let output = vec![b'x'; 70_000];
+    let outcome = Outcome::ok(&output, 5);
+    let mut voters = Vec::new();
+    while !peers.is_empty() {
+        let (mut voter, task) = next_seated(&mut peers).await;
+        voter.vote(&task, outcome, &[]).await.unwrap();
+        voters.push((voter, task));
+    }
+    let piece = |offset, bytes: &[u8]| ToCoordinator::Output {
+        sha256: outcome.output_sha256,
+        offset,
+        bytes: bytes.to_vec(),
+    };
+    let uploader = asked_for_output(&mut voters).await;
+    uploader.send(&piece(0, &output)).await.unwrap();
+
+    restart(&mut cluster);
+    for (voter, task) in &mut voters {
+        *voter = join(&cluster, &voter.key, Some(&voter.blob_token)).await;
+        voter.vote(task, outcome, &[]).await.unwrap();
+    }
+    let uploader = asked_for_output(&mut voters).await;
+    for piece in [piece(0, &output), piece(outcome.output_len, &[])] {
+        uploader.send(&piece).await.unwrap();
+    }
+
+    cluster.until("the task is decided", |cluster| {
+        (cluster.decided(&job) == 1).then_some(())
+    });
+    for (voter, _) in &voters {
+        assert_credited(&cluster, &voter.key);
+    }
+}
+
+async fn asked_for_output(voters: &mut [(Peer, Assignment)]) -> &mut Peer {
+    let is_request = |message| matches!(message, ToNode::NeedOutput { .. }).then_some(());
+    let waiting = voters
+        .iter_mut()
+        .map(|(voter, _)| Box::pin(next(voter, is_request)));
+    let ((), at, _) = select_all(waiting).await;
+    &mut voters[at].0
+}
+
+#[tokio::test]
 async fn a_check_of_a_finished_job_keeps_its_seat() {
     let mut cluster = Cluster::start(&[]);
     let mut peers = join_all(&cluster, 2).await;

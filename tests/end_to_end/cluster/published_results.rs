@@ -40,7 +40,7 @@ fn submit_function(cluster: &Cluster, code: &str, options: &str) -> Ran {
     run(cluster, &format!("{job} {options}"))
 }
 
-fn until_current(cluster: &Cluster, name: &str) -> SourceView {
+pub(super) fn until_current(cluster: &Cluster, name: &str) -> SourceView {
     cluster.until(&format!("{name} is up to date"), |cluster| {
         let (_, body) = cluster.get(&format!("/api/v1/sources/{name}"))?;
         let view: SourceView = serde_json::from_slice(&body).ok()?;

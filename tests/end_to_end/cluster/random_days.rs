@@ -1,7 +1,9 @@
 //! Outages, losses and appeals in a random order. An honest job never fails verification, and no
-//! reader hands out bytes that it has disproved itself, or that a Void has.
+//! reader hands out bytes that it has disproved itself, or that a Void has. A stopped job stays so,
+//! and keeps its reason.
 
 use crate::jobs::recompute::LIARS;
+use shared::api::jobs::{JobReason, JobState};
 use shared::ids::Digest;
 use tests::between::{Deed, between};
 use tests::cluster::Cluster;
@@ -30,9 +32,11 @@ enum Event {
     SwitchReferee,
     StallLedger,
     OnlyLaggingNode,
+    AdminStop,
+    FailureLimit,
 }
 
-const EVENTS: [Event; 9] = [
+const EVENTS: [Event; 11] = [
     Event::Appeal,
     Event::LostAppeal,
     Event::Crash,
@@ -42,6 +46,8 @@ const EVENTS: [Event; 9] = [
     Event::SwitchReferee,
     Event::StallLedger,
     Event::OnlyLaggingNode,
+    Event::AdminStop,
+    Event::FailureLimit,
 ];
 
 struct Day {
@@ -49,10 +55,13 @@ struct Day {
     nodes: StorageNodes,
     honest: Vec<String>,
     lied: String,
+    /// Stopped jobs of the lucky owner, with their reasons.
+    stopped: Vec<(String, Option<JobReason>)>,
     has_referee: bool,
     has_proof: bool,
     has_void: bool,
     backups: u32,
+    stops_in_backup: usize,
     reads: u32,
 }
 
@@ -73,10 +82,12 @@ impl Day {
             nodes,
             honest: vec![honest],
             lied,
+            stopped: Vec::new(),
             has_referee: true,
             has_proof: false,
             has_void: false,
             backups: 0,
+            stops_in_backup: 0,
             reads: 0,
         };
         day.until_ended(&day.honest[0], LUCKY);
@@ -108,10 +119,15 @@ impl Day {
             Event::Crash => self.restart(false, |_| {}),
             Event::Backup => {
                 self.backups += 1;
+                self.stops_in_backup = self.stopped.len();
                 let backup = format!("backup {}.tar --data coordinator", self.backups);
                 let _ = self.cluster.user.run(&words(&backup)).ended(0);
             }
             Event::RestoreBackup => {
+                // Only the ledger is newer than the backup, and it has no reasons.
+                for (_, reason) in self.stopped.iter_mut().skip(self.stops_in_backup) {
+                    *reason = None;
+                }
                 let restore = format!("restore {}.tar --data coordinator", self.backups);
                 self.restart(true, |cluster| {
                     std::fs::remove_dir_all(cluster.coordinator.directory()).unwrap();
@@ -134,7 +150,26 @@ impl Day {
                 self.honest.push(job);
                 self.read_from_s3_alone();
             }
+            Event::AdminStop => {
+                // There are too few volunteers for it.
+                let job = format!("{JOB} --key {LUCKY} --fresh --trust 15");
+                let job = self.cluster.submit(&words(&job));
+                let stop = ["job", "cancel", &job, "--data", "admin"];
+                let _ = self.cluster.run_as_admin(&stop).ended(0);
+                self.note_stop(job, None);
+            }
+            Event::FailureLimit => {
+                let job = "--program echo.wasm --range 0..5000 --chunk 1 --no-trial --fresh";
+                let job = format!("{job} --key {LUCKY} --limit fuel=1 --max-failures 1");
+                let job = self.cluster.submit(&words(&job));
+                self.note_stop(job, Some(JobReason::TooManyFailures));
+            }
         }
+    }
+
+    fn note_stop(&mut self, job: String, reason: Option<JobReason>) {
+        self.until_ended(&job, LUCKY);
+        self.stopped.push((job, reason));
     }
 
     fn restart(&mut self, recovers: bool, meanwhile: impl FnOnce(&Cluster)) {
@@ -194,6 +229,13 @@ impl Day {
             let (code, result) = self.read(&read, &coordinator);
             assert!(honest_codes.contains(&code));
             assert_eq!(result.as_deref(), (code == 0).then_some(LINES.as_bytes()));
+        }
+
+        let key = self.cluster.user.home().join(LUCKY);
+        for (job, reason) in &self.stopped {
+            let view = self.cluster.job_of(job, &key);
+            assert_eq!(view.state, JobState::Stopped);
+            assert_eq!(view.reason.as_deref(), reason.map(JobReason::words));
         }
 
         self.has_void |= self.cluster.entries().any(|entry| entry.kind == "Void");

@@ -109,7 +109,7 @@ fn a_server_that_signs_wrong_results_with_its_own_keys_is_found_out() {
     let blind = results("--wait").ended(0);
     let words = "recomputed 0 of 4 tasks (the inputs are not available), so you rely on";
     assert!(blind.stderr.contains(words), "{blind:?}");
-    let _ = results("--recompute 1").ended(1);
+    let _ = results("--recompute 1").ended(6);
 }
 
 #[test]

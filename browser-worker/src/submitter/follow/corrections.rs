@@ -11,7 +11,7 @@ use super::this_browser::ThisBrowser;
 use crate::submitter::api::Api;
 use crate::submitter::pieces::Outputs;
 use crate::submitter::result_error::ResultError;
-use page_protocol::submit::{CorrectionUpdate, Fault, JobReader};
+use page_protocol::submit::{CorrectionUpdate, Fault};
 use shared::api::verdict::{Evidence, Verdict};
 use shared::ids::{Digest, JobId, UnixMs};
 use shared::job::verified_job::VerifiedJob;
@@ -121,7 +121,7 @@ impl Context<'_> {
             && known.reader.stage() == Stage::Settled
             && known.collection().incomplete().is_some();
         // A storage node reports no progress, and knows no corrections.
-        let is_told = known.rights.reader == JobReader::Owner && self.polling.progress().is_some();
+        let is_told = self.polling.progress().is_some();
         if !is_told || (is_new && !lacks_outputs) {
             return Ok(false);
         }

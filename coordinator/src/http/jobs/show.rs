@@ -122,7 +122,7 @@ pub(in super::super) async fn one(
     if turn.is_some() {
         view.verdict = view.verdict.map(Verdict::without_step);
         view.corrects = None;
-        view.corrections.clear();
+        view.corrections = shown_corrections(&api, &viewer, &view).await?;
     }
     if turn.is_some()
         && let Some(record) = api.store.job_listing(shown_as).await?
@@ -133,4 +133,21 @@ pub(in super::super) async fn one(
         view.title = record.listing.title;
     }
     Ok(Json(view))
+}
+
+/// A correction has its own audience: neither the link nor the listing of its job shows it.
+async fn shown_corrections(
+    api: &Api,
+    viewer: &Viewer,
+    view: &JobView,
+) -> Result<Vec<JobId>, ApiError> {
+    let mut shown = Vec::new();
+    for id in &view.corrections {
+        if let Some(record) = api.store.job_get(*id).await?
+            && is_shown(api, viewer, &record, Sight::Result).await?
+        {
+            shown.push(*id);
+        }
+    }
+    Ok(shown)
 }

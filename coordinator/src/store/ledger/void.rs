@@ -236,7 +236,7 @@ pub(super) async fn stored(tx: &mut Tx, row: &AnyRow, index: i64) -> Result<()> 
 }
 
 /// Ends a job that ran again after its Done. The ledger cannot say how it ends this time, but its
-/// state does. Returns `None` if it is not closing, or if one of its decisions or Voids is still
+/// state and its file do. Returns `None` if it is not closing, or if one of its decisions or Voids is still
 /// queued.
 pub(in crate::store) async fn end_again(
     tx: &mut Tx,

@@ -2,6 +2,7 @@
 
 use super::replay::replayed_effects;
 use super::revocation::{lab_job, member};
+use super::saved_rows::SavedRows;
 use super::world::{
     JOB, World, accepted, job, key, last_task, lie, newcomer, node, program_job, signature, truth,
 };
@@ -17,7 +18,7 @@ use shared::selection::Weights;
 use shared::volunteer::protocol::{LEASE_MS, RESUME_MS, Settlement, UnableReason};
 use shared::vote::cert::Relaxed;
 use shared::vote::outcome::Outcome;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 const HOUR_MS: u64 = 3_600_000;
 const ONE_HOUR: Needs = Needs {
@@ -35,8 +36,7 @@ struct Deployment {
     config: SchedulerConfig,
     nodes: Vec<NodeInfo>,
     plan: JobPlan,
-    rows: BTreeMap<u32, String>,
-    starts: u8,
+    saved: SavedRows,
 }
 
 impl Deployment {
@@ -58,8 +58,7 @@ impl Deployment {
             config,
             nodes,
             plan,
-            rows: BTreeMap::new(),
-            starts: 100,
+            saved: SavedRows::default(),
         }
     }
 
@@ -77,14 +76,7 @@ impl Deployment {
     }
 
     fn save(&mut self) {
-        for (_, number, task) in self.world.scheduler.take_unsaved() {
-            match task {
-                Some(task) => self
-                    .rows
-                    .insert(number, serde_json::to_string(&task).unwrap()),
-                None => self.rows.remove(&number),
-            };
-        }
+        self.saved.save(&mut self.world);
     }
 
     /// Starts a new scheduler after an outage. Its nodes have not reported free slots yet.
@@ -94,16 +86,9 @@ impl Deployment {
     }
 
     fn start_without_job(&mut self, outage_ms: u64) {
-        self.save();
-        self.starts += 1;
-        let mut world = World::seeded(self.config.clone(), [self.starts; 32]);
-        world.now = self.world.now.plus(outage_ms);
-        world.running = std::mem::take(&mut self.world.running);
-        world.join_capable(self.nodes.clone(), 0);
-        let read = |row: &String| serde_json::from_str::<SavedTask>(row).unwrap();
-        let tasks = self.rows.values().map(read).collect();
-        world.tell(Event::TasksSaved { job: JOB, tasks });
-        self.world = world;
+        let join = |world: &mut World| world.join_capable(self.nodes.clone(), 0);
+        self.saved
+            .restart(&mut self.world, &self.config, outage_ms, join);
     }
 
     fn add_job(&mut self) {
@@ -154,7 +139,7 @@ fn a_seat_and_the_vote_of_a_node_that_has_left_count_after_two_restarts() {
     assert_eq!(one.world.facts(voter.0), [&credit]);
     assert!(one.world.scheduler.reputation(&node(voter.0).key).is_some());
     one.save();
-    assert!(one.rows.is_empty());
+    assert!(one.saved.rows.is_empty());
 }
 
 #[test]
@@ -219,7 +204,7 @@ fn upgraded() -> Deployment {
     let row = include_str!("saved-0.4.0.json");
     let mut one = Deployment::with(Defences::FULL, Vec::new(), last_task());
     one.nodes = (1..=5).map(newcomer).collect();
-    one.rows.insert(0, row.to_owned());
+    one.saved.rows.insert(0, row.to_owned());
     let seats = serde_json::from_str::<SavedTask>(row).unwrap().seats;
     one.world.running = seats.iter().map(|held| (held.node, held.seat)).collect();
     one.restart(0);
@@ -257,7 +242,7 @@ fn a_saved_copy_of_a_seat_that_has_a_vote_can_still_dissent() {
         let mut one = upgraded();
         let runs = one.world.running.clone();
         one.save();
-        one.rows.insert(0, row.to_string());
+        one.saved.rows.insert(0, row.to_string());
         one.restart(0);
         if !has_copy_voted {
             one.world.vote(runs[2], truth());
@@ -407,10 +392,10 @@ fn saved_tasks_are_deleted_if_they_were_decided_or_their_job_ends() {
     for end in ends {
         let mut one = Deployment::new(2);
         one.save();
-        assert_eq!(one.rows.len(), 1);
+        assert_eq!(one.saved.rows.len(), 1);
         end(&mut one);
         one.save();
-        assert!(one.rows.is_empty());
+        assert!(one.saved.rows.is_empty());
         assert_eq!(one.world.scheduler.in_flight(NodeId(1)), 0);
     }
 }
@@ -438,7 +423,7 @@ fn a_log_with_a_restore_in_several_events_gives_the_same_schedule_again() {
     one.vote_next(truth());
     one.save();
     let mut events: Vec<Event> = one.nodes.into_iter().map(Event::NodeJoined).collect();
-    events.extend(one.rows.values().map(|row| Event::TasksSaved {
+    events.extend(one.saved.rows.values().map(|row| Event::TasksSaved {
         job: JOB,
         tasks: vec![serde_json::from_str(row).unwrap()],
     }));
@@ -494,7 +479,7 @@ fn no_vote_is_lost_whenever_the_scheduler_restarts() {
         }
         one.save();
         assert!(
-            one.plan.undecided.is_empty() && one.rows.is_empty(),
+            one.plan.undecided.is_empty() && one.saved.rows.is_empty(),
             "seed {seed}"
         );
         assert_eq!(counted, cast, "seed {seed}");

@@ -1,17 +1,17 @@
 //! Planned stops: a new scheduler continues every seat and vote, also of short tasks and checks.
 
+use super::saved_rows::SavedRows;
 use super::world::{
     JOB, World, accepted, finished, job, key, last_task, lie, newcomer, node, sealed, signature,
     truth,
 };
 use crate::draw::Draw;
 use crate::{
-    Check, Decision, Defences, Effect, Event, JobPlan, NodeFact, NodeId, NodeInfo, SavedTask,
-    SchedulerConfig,
+    Check, Decision, Defences, Effect, Event, JobPlan, NodeFact, NodeId, NodeInfo, SchedulerConfig,
 };
 use shared::ids::SeatNonce;
 use shared::vote::outcome::Outcome;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 const CREDIT: NodeFact = NodeFact::Accepted { credit: 7 };
 
@@ -21,8 +21,7 @@ struct Deployment {
     config: SchedulerConfig,
     nodes: Vec<NodeInfo>,
     plan: JobPlan,
-    rows: BTreeMap<u32, String>,
-    starts: u8,
+    saved: SavedRows,
 }
 
 impl Deployment {
@@ -40,21 +39,12 @@ impl Deployment {
             config,
             nodes,
             plan,
-            rows: BTreeMap::new(),
-            starts: 100,
+            saved: SavedRows::default(),
         }
     }
 
     fn save(&mut self) {
-        for (_, number, task) in self.world.scheduler.take_unsaved() {
-            match task {
-                Some(task) => {
-                    let row = serde_json::to_string(&task).unwrap();
-                    self.rows.insert(number, row);
-                }
-                None => drop(self.rows.remove(&number)),
-            }
-        }
+        self.saved.save(&mut self.world);
     }
 
     /// Stops in order, and starts ten minutes later. The nodes have not reported free slots yet.
@@ -64,18 +54,10 @@ impl Deployment {
     }
 
     fn crash(&mut self) {
-        self.save();
-        self.starts += 1;
-        let mut world = World::seeded(self.config.clone(), [self.starts; 32]);
-        world.now = self.world.now.plus(600_000);
-        world.running = std::mem::take(&mut self.world.running);
-        world.join(self.nodes.clone(), 0);
-
-        let read = |row: &String| serde_json::from_str::<SavedTask>(row).unwrap();
-        let tasks = self.rows.values().map(read).collect();
-        world.tell(Event::TasksSaved { job: JOB, tasks });
-        world.submit(self.plan.clone());
-        self.world = world;
+        let join = |world: &mut World| world.join(self.nodes.clone(), 0);
+        self.saved
+            .restart(&mut self.world, &self.config, 600_000, join);
+        self.world.submit(self.plan.clone());
     }
 
     fn report_slots(&mut self) {
@@ -141,7 +123,7 @@ fn every_vote_earns_its_credit_whenever_the_scheduler_stops() {
         assert_eq!(one.plan.accepted, 4, "seed {seed}");
         assert_eq!(cast, certified, "seed {seed}");
         one.save();
-        assert!(one.rows.is_empty(), "seed {seed}");
+        assert!(one.saved.rows.is_empty(), "seed {seed}");
     }
 }
 
@@ -158,7 +140,7 @@ fn restored_votes_also_outlast_a_crash_and_are_deleted_with_their_job() {
     one.save();
     one.world.tell(Event::JobEnded { job: JOB });
     one.save();
-    assert!(one.rows.is_empty());
+    assert!(one.saved.rows.is_empty());
 }
 
 #[test]
@@ -245,7 +227,7 @@ fn a_check_keeps_its_vote_and_its_run_and_is_answered_once() {
         assert!(one.world.facts(voter).contains(&&CREDIT));
     }
     one.save();
-    assert!(one.rows.is_empty());
+    assert!(one.saved.rows.is_empty());
 }
 
 #[test]

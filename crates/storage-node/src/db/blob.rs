@@ -1,5 +1,6 @@
 //! Blobs, found by their SHA-256 and read piece by piece.
 
+use super::numbers::named;
 use super::{Db, Tx};
 use crate::error::{Result, StorageError};
 use bytes::Bytes;
@@ -23,7 +24,9 @@ pub(crate) struct BlobInfo {
     pub(crate) asked_at_ms: UnixMs,
 }
 
-const PLACE: &str = "SELECT num, len, sums, body FROM blobs WHERE sha256 = ? AND gone = 0";
+const PLACE: &str = named!(
+    "SELECT num, len, sums, body FROM blobs WHERE sha256 = ? AND gone = {BlobState::Present}"
+);
 const SIZES: &str =
     "SELECT COUNT(*) AS count, COALESCE(SUM(len), 0) AS bytes FROM blobs WHERE sums IS NOT NULL";
 const PIECE: &str = "SELECT body FROM blob_pieces WHERE blob = ? AND n = ?";
@@ -31,8 +34,10 @@ static FIND: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
         "WITH wanted (sha256) AS (",
         1,
-        ") SELECT b.sha256, b.len, MAX(b.stored_at_ms, COALESCE(u.asked_at_ms, 0)) AS asked_at_ms \
-         FROM wanted w JOIN blobs b ON b.sha256 = w.sha256 LEFT JOIN blob_uses u ON u.blob = b.num WHERE b.gone = 0",
+        named!(
+            ") SELECT b.sha256, b.len, MAX(b.stored_at_ms, COALESCE(u.asked_at_ms, 0)) AS asked_at_ms \
+         FROM wanted w JOIN blobs b ON b.sha256 = w.sha256 LEFT JOIN blob_uses u ON u.blob = b.num WHERE b.gone = {BlobState::Present}"
+        ),
     )
 });
 static USE: LazyLock<Batch> = LazyLock::new(|| {

@@ -1,5 +1,6 @@
 //! Expired data: outputs some time after their job's end, and blobs that no entry names.
 
+use super::numbers::named;
 use super::{Db, Tx};
 use crate::error::Result;
 use server::query::{Batch, Columns as _, Dialect, big, bind, sql};
@@ -42,16 +43,20 @@ const DELETE: &str = "DELETE FROM blobs WHERE stored_at_ms <= ? AND sha256 = ? \
      AND NOT EXISTS (SELECT 1 FROM blob_uses WHERE blob = num)";
 const DELETE_LEAF_LIST: &str = "DELETE FROM leaf_lists WHERE sha256 = ? \
      AND NOT EXISTS (SELECT 1 FROM blobs b WHERE b.sha256 = leaf_lists.sha256)";
-const GONE: &str = "SELECT sha256 FROM blobs WHERE gone = 1";
-const PUT_GONE: &str = "INSERT INTO blobs (sha256, len, stored_at_ms, gone) VALUES (?, 0, 0, 1) \
-     ON CONFLICT (sha256) DO NOTHING";
+const GONE: &str = named!("SELECT sha256 FROM blobs WHERE gone = {BlobState::Missing}");
+const PUT_GONE: &str = named!(
+    "INSERT INTO blobs (sha256, len, stored_at_ms, gone) VALUES (?, 0, 0, {BlobState::Missing}) \
+     ON CONFLICT (sha256) DO NOTHING"
+);
 const STANDING_FILES: &str =
     "SELECT common FROM orders WHERE common IS NOT NULL AND done_idx IS NULL AND until_ms > ?";
 const PROGRAMS: &str = "SELECT idx FROM programs";
 const IS_LEAF_LIST: &str = "SELECT 1 FROM leaf_lists WHERE sha256 = ?";
 /// The row stays until no entry names it.
-const DROP_BYTES: &str = "UPDATE blobs SET gone = 2, len = 0, body = NULL, sums = NULL \
-     WHERE sha256 = ? AND gone <> 2 RETURNING num";
+const DROP_BYTES: &str = named!(
+    "UPDATE blobs SET gone = {BlobState::Deleted}, len = 0, body = NULL, sums = NULL \
+     WHERE sha256 = ? AND gone <> {BlobState::Deleted} RETURNING num"
+);
 const DROP_PIECES: &str = "DELETE FROM blob_pieces WHERE blob = ?";
 const DROP_DAMAGED: &str = "DELETE FROM quarantine WHERE what = ?";
 static KEEP: LazyLock<Batch> = LazyLock::new(|| {

@@ -1,5 +1,6 @@
 //! File lists of jobs and standing jobs. Their chunks are kept as long as a common file.
 
+use super::numbers::{FileListState, named};
 use super::{Db, Tx};
 use crate::error::Result;
 use server::query::{Columns as _, sql};
@@ -7,31 +8,35 @@ use shared::guest::files::{FileList, MAX_LIST_BYTES};
 use shared::ids::{Digest, UnixMs};
 use std::collections::BTreeSet;
 
-/// Values of the column `files`.
-const INCOMPLETE: i64 = 1;
-const COMPLETE: i64 = 2;
-
-const LISTS: &str = "SELECT common FROM jobs WHERE common IS NOT NULL AND files BETWEEN 1 AND ?1 \
+const LISTS: &str = named!(
+    "SELECT common FROM jobs WHERE common IS NOT NULL AND files BETWEEN {FileListState::Incomplete} AND ?1 \
      AND expired_to < 4294967296 \
-     UNION SELECT common FROM orders WHERE files BETWEEN 1 AND ?1 AND done_idx IS NULL AND until_ms > ?2";
+     UNION SELECT common FROM orders WHERE files BETWEEN {FileListState::Incomplete} AND ?1 AND done_idx IS NULL AND until_ms > ?2"
+);
 const PUT_COMPLETE: [&str; 2] = [
-    "UPDATE jobs SET files = 2 WHERE common = ? AND files = 1",
-    "UPDATE orders SET files = 2 WHERE common = ? AND files = 1",
+    named!(
+        "UPDATE jobs SET files = {FileListState::Complete} WHERE common = ? AND files = {FileListState::Incomplete}"
+    ),
+    named!(
+        "UPDATE orders SET files = {FileListState::Complete} WHERE common = ? AND files = {FileListState::Incomplete}"
+    ),
 ];
 
 impl Db {
     /// Those of [`Db::common_files`] that are file lists.
     pub(crate) async fn file_lists(&self, now: UnixMs) -> Result<Vec<Digest>> {
-        self.file_lists_up_to(COMPLETE, now).await
+        self.file_lists_up_to(FileListState::Complete, now).await
     }
 
     /// Those of them of which this node may lack chunks.
     pub(crate) async fn incomplete_file_lists(&self, now: UnixMs) -> Result<Vec<Digest>> {
-        self.file_lists_up_to(INCOMPLETE, now).await
+        self.file_lists_up_to(FileListState::Incomplete, now).await
     }
 
-    async fn file_lists_up_to(&self, state: i64, now: UnixMs) -> Result<Vec<Digest>> {
-        let rows = sql!(LISTS, state, now).fetch_all(&self.reader).await?;
+    async fn file_lists_up_to(&self, state: FileListState, now: UnixMs) -> Result<Vec<Digest>> {
+        let rows = sql!(LISTS, state as i64, now)
+            .fetch_all(&self.reader)
+            .await?;
         rows.iter().map(|row| row.digest("common")).collect()
     }
 

@@ -1,6 +1,7 @@
 //! Replaces damaged records. The damaged bytes are kept in quarantine, where the cause can be
 //! investigated.
 
+use super::numbers::named;
 use super::{Db, Tx};
 use crate::error::Result;
 use server::query::{Columns as _, sql};
@@ -8,7 +9,9 @@ use shared::ids::{Digest, UnixMs};
 
 const KEEP: &str = "INSERT INTO quarantine (what, found_at_ms, body) VALUES (?, ?, ?)";
 const BODY: &str = "UPDATE block_bodies SET body = ? WHERE height = ?";
-const BLOBS: &str = "SELECT num, sha256 FROM blobs WHERE sha256 IS NOT NULL AND gone = 0 AND num > ? ORDER BY num LIMIT ?";
+const BLOBS: &str = named!(
+    "SELECT num, sha256 FROM blobs WHERE sha256 IS NOT NULL AND gone = {BlobState::Present} AND num > ? ORDER BY num LIMIT ?"
+);
 
 impl Db {
     /// Some blobs after the row `after`, in the order in which they came.

@@ -1,6 +1,7 @@
 //! Stores blobs: small ones as rows, large ones as objects. An object is durable before a row names
 //! it.
 
+use super::numbers::named;
 use super::{Db, Tx};
 use crate::error::{Result, StorageError};
 use bytes::Bytes;
@@ -10,11 +11,14 @@ use shared::ids::{Digest, UnixMs};
 use std::sync::LazyLock;
 
 /// A blob that was gone and comes back keeps the number of entries that name it.
-const OBJECT: &str = "INSERT INTO blobs (sha256, len, sums, stored_at_ms) VALUES (?, ?, ?, ?) \
+const OBJECT: &str = named!(
+    "INSERT INTO blobs (sha256, len, sums, stored_at_ms) VALUES (?, ?, ?, ?) \
      ON CONFLICT (sha256) DO UPDATE SET len = excluded.len, sums = excluded.sums, \
-     stored_at_ms = excluded.stored_at_ms, body = NULL, gone = 0";
-const REPLACE: &str =
-    "UPDATE blobs SET len = ?2, sums = ?3, body = ?4 WHERE sha256 = ?1 AND gone = 0";
+     stored_at_ms = excluded.stored_at_ms, body = NULL, gone = {BlobState::Present}"
+);
+const REPLACE: &str = named!(
+    "UPDATE blobs SET len = ?2, sums = ?3, body = ?4 WHERE sha256 = ?1 AND gone = {BlobState::Present}"
+);
 const DROP_PIECES: &str =
     "DELETE FROM blob_pieces WHERE blob = (SELECT num FROM blobs WHERE sha256 = ?)";
 /// Releases up to 0.2.0 made a row without a hash when an upload began.
@@ -25,8 +29,10 @@ static INLINE: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
         "INSERT INTO blobs (sha256, len, stored_at_ms, body)",
         4,
-        "ON CONFLICT (sha256) DO UPDATE SET len = excluded.len, stored_at_ms = excluded.stored_at_ms, \
-         body = excluded.body, gone = 0 WHERE gone <> 0",
+        named!(
+            "ON CONFLICT (sha256) DO UPDATE SET len = excluded.len, stored_at_ms = excluded.stored_at_ms, \
+         body = excluded.body, gone = {BlobState::Present} WHERE gone <> {BlobState::Present}"
+        ),
     )
 });
 

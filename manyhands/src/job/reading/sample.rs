@@ -2,7 +2,7 @@
 
 use super::JobReader;
 use crate::console::Console;
-use crate::failure::{Exit, with_exit};
+use crate::failure::{Exit, of_client, with_exit};
 use anyhow::Result;
 use clap::Args;
 use serde::Serialize;
@@ -131,7 +131,7 @@ impl SampleReport {
                     "--recompute: this machine stopped after {}: {problem}",
                     counted(sample.tasks, "task")
                 );
-                return Err(with_exit(Exit::Failed, words));
+                return Err(with_exit(exit_of_run(problem), words));
             }
             Some(problem) => Some(problem.to_string()),
             None if sample.tasks == 0 && sample.has_timed_out => Some(TIMED_OUT.to_owned()),
@@ -168,6 +168,15 @@ impl SampleReport {
         } else if self.tasks > 0 {
             console.detail(&self.message);
         }
+    }
+}
+
+/// A task's input is evidence: if it cannot be had, the check neither passes nor fails.
+fn exit_of_run(error: &RunError) -> Exit {
+    match error {
+        RunError::NoInput => Exit::Unreachable,
+        RunError::Client(error) => of_client(error),
+        RunError::Engine(_) | RunError::Unable(_) => Exit::Failed,
     }
 }
 

@@ -4,6 +4,7 @@ use super::key;
 use super::scene::{LIARS, assert_verified, cluster_with_liars, post, results};
 use shared::api::verdict::Reason;
 use tests::cluster::Cluster;
+use tests::command_line::words;
 
 /// Two finished jobs of the liars. The owner's sample has found one lie in the second.
 struct Refuted {
@@ -172,6 +173,23 @@ fn a_rebuilt_database_refutes_them_again_and_bans_them_once_a_volunteer_agrees()
     refuted.cluster.add_volunteers(&["ann", "bob"]);
     refuted.cluster.until_banned(&LIARS);
     assert_verified(&refuted.cluster, &refuted.earlier, &refuted.right);
+}
+
+#[test]
+fn a_backup_of_database_and_ledger_keeps_them_refuted() {
+    let mut refuted = Refuted::start();
+    let cluster = &mut refuted.cluster;
+    let backup = words("backup copy.tar --data coordinator");
+    let _ = cluster.user.run(&backup).ended(0);
+
+    cluster.kill_server();
+    std::fs::remove_dir_all(cluster.coordinator.directory()).unwrap();
+    let restore = words("restore copy.tar --data coordinator");
+    let _ = cluster.user.run(&restore).ended(0);
+    cluster.start_server();
+
+    assert_eq!(cluster.node("eve").unwrap().reputation.refutations, 1);
+    refuted.until_in_doubt(3);
 }
 
 #[test]
