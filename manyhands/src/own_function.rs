@@ -21,8 +21,10 @@ use shared::vote::outcome::Status;
 use std::path::{Path, PathBuf};
 use submitter::error::ClientError;
 use submitter::input_files::InputError;
+use submitter_core::function::EntryPoint;
 use submitter_core::input::{
-    ChunkPlace, InputCutter, InputNotes, InputProblem, QUOTED_LINE, Remark,
+    ChunkPlace, Doubt, DoubtfulLine, InputCutter, InputNotes, InputProblem, LegacyEncoding,
+    QUOTED_LINE,
 };
 
 #[derive(Debug, Clone, Args)]
@@ -41,6 +43,9 @@ pub(super) struct FunctionArgs {
     requirements: Vec<PathBuf>,
     #[command(flatten)]
     python: PythonArgs,
+    /// Name of the function that tasks call, so that the script need not be loaded to find it
+    #[arg(long, hide = true, value_name = "NAME", requires = "function")]
+    entry_point: Option<EntryPoint>,
 }
 
 /// Endings of files in each language.
@@ -57,6 +62,8 @@ pub(super) struct OwnFunction {
     pub(super) source: Bytes,
     /// What tasks run: that text, or its bundle with what it imports.
     pub(super) script: Bytes,
+    /// Set if the Python client has written the script.
+    pub(super) entry_point: Option<EntryPoint>,
 }
 
 impl FunctionArgs {
@@ -122,6 +129,7 @@ impl FunctionArgs {
             python: python.transpose()?,
             source: source.into(),
             script: script.into(),
+            entry_point: self.entry_point,
         }))
     }
 }
@@ -250,26 +258,26 @@ pub(super) fn read_text(path: &Path) -> Result<(Vec<u8>, InputNotes)> {
     let mut cutter = cutter.map_err(|error| unfit(error.into()))?;
     cutter.open(&name, bytes.as_slice()).map_err(unfit)?;
     let mut script = Vec::new();
-    while cutter.read_on(|text| script = text).map_err(unfit)? {}
-    let notes = cutter.notes().clone();
-    let remarks = notes.list().into_iter().flat_map(|note| note.remarks);
-    let mut not_utf8 = remarks.filter_map(|(remark, files)| match remark {
-        Remark::NotUtf8(encoding) => Some((encoding, files.line.unwrap_or(1))),
-        _ => None,
-    });
-    if let Some((encoding, line)) = not_utf8.next() {
-        let way_out = match encoding {
-            Some(encoding) => format!(
-                "it may be {encoding}: save it as UTF-8, or convert it with: {}",
-                encoding.command()
-            ),
-            None => "save it as UTF-8".to_owned(),
-        };
-        return Err(usage(format!(
-            "{name} is not UTF-8 (line {line}); {way_out}"
-        )));
-    }
-    Ok((script, notes))
+    let unreadable = |problem| match problem {
+        InputProblem::Doubtful(DoubtfulLine {
+            doubt: Doubt::NotUtf8(encoding),
+            place,
+        }) => not_utf8(&name, place.line, encoding),
+        other => unfit(other).into(),
+    };
+    while cutter.read_on(|text| script = text).map_err(unreadable)? {}
+    Ok((script, cutter.notes().clone()))
+}
+
+fn not_utf8(name: &str, line: u64, encoding: Option<LegacyEncoding>) -> anyhow::Error {
+    let way_out = match encoding {
+        Some(encoding) => format!(
+            "it may be {encoding}: save it as UTF-8, or convert it with: {}",
+            encoding.command()
+        ),
+        None => "save it as UTF-8".to_owned(),
+    };
+    usage(format!("{name} is not UTF-8 (line {line}); {way_out}"))
 }
 
 #[cfg(test)]
@@ -283,6 +291,7 @@ mod tests {
             python: None,
             source: Bytes::new(),
             script: Bytes::new(),
+            entry_point: None,
         };
         let explain = |status, stderr: &str| {
             function.explain(

@@ -1,7 +1,8 @@
 """Calls the user's function over the values, lines or rows of the input.
 
 The function is the common file. The arguments are the stage, map or reduce, and the
-args of the manifest as name=value. Submitters also run the stages of `harness_stages`.
+args of the manifest as name=value. Submitters also run the stage entry, which names the
+function that map would call, and the stages of `harness_stages`.
 """
 
 import posix
@@ -49,6 +50,12 @@ first_call_ns: int | None = None
 may_seed = False
 # Whether the clock was read twice, by one call or by it and the top level.
 has_time_passed = False
+# The module `harness_clock`, while it keeps a sample of the calls.
+clock_watcher: "Any" = None
+# Whether the function of this stage gets a list of values or lines.
+gets_list = False
+# How often the function has been called with each text, if it may draw random numbers.
+repeats: dict[str, int] = {}
 # Each warning once, with the first line that caused it.
 warnings: dict[str, int] = {}
 # Line for which the script is called now, or 0.
@@ -76,6 +83,22 @@ def fail(problem: str) -> "NoReturn":
     end(FAILED)
 
 
+def muted(check: "Callable[[], object]") -> object:
+    """Runs the script for a check, without notes or warnings. None if it fails."""
+    global warnings, has_time_passed
+    import io
+
+    before = sys.stdout, sys.stderr, dict(warnings), has_time_passed
+    sys.stdout = sys.stderr = io.StringIO()
+    try:
+        return check()
+    except BaseException:  # noqa: BLE001
+        return None
+    finally:
+        sys.settrace(None)
+        sys.stdout, sys.stderr, warnings, has_time_passed = before
+
+
 def shortened(text: str) -> str:
     shown = text[:SHOWN_CHARS].partition("\n")[0]
     return text if shown == text else shown + "…"
@@ -98,6 +121,11 @@ def number(text: object, mark: str = "") -> float:
     import harness_table
 
     return harness_table.number(text, mark)
+
+
+def is_for_client() -> bool:
+    """Whether the script is that of the Python client, which checks each call itself."""
+    return "manyhands._guest.task" in sys.modules
 
 
 def source() -> str:
@@ -169,8 +197,8 @@ def to_line(value: object) -> str:
 def call(function: "Callable[..., object]", given: object, text: str) -> str:
     """Calls a function of the script and returns the lines of its result.
 
-    Random numbers depend on `text`, of which `given` is made, and not on earlier calls.
-    Neither does the clock. So the split does not change them.
+    Random numbers and the clock depend on `text`, of which `given` is made, so the split
+    does not change them. If a task has a text several times, each further one gets its own.
     """
     global first_call_ns, has_time_passed
     if first_call_ns is None:
@@ -179,9 +207,13 @@ def call(function: "Callable[..., object]", given: object, text: str) -> str:
     if "random" in sys.modules:
         import harness_random
 
-        harness_random.begin(text)
+        earlier = repeats.get(text, 0)
+        repeats[text] = earlier + 1
+        harness_random.begin(f"{text}\n{earlier}" if earlier else text)
         if may_seed:
             offset_ns = harness_random.clock_offset_ns()
+    if clock_watcher:
+        clock_watcher.before_call(given, text)
     swap_clock(first_call_ns + offset_ns)
     result = function(given)
     if write_values:
@@ -197,8 +229,14 @@ def call(function: "Callable[..., object]", given: object, text: str) -> str:
     end_ns = swap_clock(first_call_ns) - offset_ns
     if end_ns > first_call_ns and end_ns > TICK_NS:
         has_time_passed = True
-    if " at 0x" in output and " at 0x" not in text:
-        warn("the result has the address of an object: return its values instead")
+    if clock_watcher and end_ns > 0:
+        clock_watcher.after_reading(given, text)
+    if " at 0x" in output and " at 0x" not in text and not is_for_client():
+        import harness_values
+
+        if harness_values.has_address(output):
+            advice = "return its values instead"
+            raise TypeError(f"the result has the address of an object: {advice}")
     return output
 
 
@@ -249,7 +287,6 @@ def run_map(name: str, function: "Callable[..., object]") -> str:
         import harness_table
 
         table = harness_table.table = harness_table.Table(lines)
-        table.warn_of_header()
         if "row" in name:
             return table.map(function, name == "map_rows")
         header_lines = table.header_lines
@@ -287,42 +324,58 @@ def variables_of(code: "Any") -> dict[str, str]:
     return found
 
 
-def choose_value_functions(
-    functions: "dict[str, Callable[..., object]]",
-) -> "tuple[str, Callable[..., object] | None]":
-    """The name of the map function, and the reduce function, of a job on values."""
+def choose_map(functions: "dict[str, Callable[..., object]]") -> str:
+    """The name of the function of the map stage. Empty if the script has none."""
+    on_text = next((name for name in MAP_NAMES if name in functions), "")
+    on_values = next((name for name in VALUE_NAMES if name in functions), "")
+    if not on_text or not on_values:
+        return on_text or on_values
+
+    from harness_entry import choose
+
+    return choose(on_text, functions[on_text], on_values, functions[on_values])
+
+
+def choose_reduce(
+    functions: "dict[str, Callable[..., object]]", name: str
+) -> "Callable[..., object] | None":
+    """The reduce function that belongs to the map function with this name."""
+    if name in VALUE_NAMES:
+        for other in ("reduce", "reduce_value"):
+            if other in functions and "reduce_values" not in functions:
+                advice = f"{other} must be named reduce_values"
+                fail(f"beside map_value or map_batch, {advice}")
+        return functions.get("reduce_values")
+
+    if name and "reduce_values" in functions and "reduce" not in functions:
+        from harness_entry import uses
+
+        if not uses(functions[name], "reduce_values"):
+            advice = "write map_value, or rename it to reduce"
+            fail(f"reduce_values is never called beside {name}: {advice}")
+    return functions.get("reduce")
+
+
+def begin_job(name: str) -> None:
+    """Fails unless the job was posted for the kind of function that has this name."""
     global write_values
+    is_for_values = bool(args.get("values"))
+    if name and (name in VALUE_NAMES) != is_for_values:
+        kind = "values" if is_for_values else "text"
+        fail(
+            f"{NAME} has {name}, but its job was posted for a function on {kind}: "
+            "post it as a new job, with manyhands 0.7.0 or later"
+        )
+    if not is_for_values:
+        return
+
     from harness_codec import text_of
 
-    for other in ("reduce", "reduce_value"):
-        if other in functions and "reduce_values" not in functions:
-            fail(f"beside map_value or map_batch, {other} must be named reduce_values")
-    name = next((name for name in VALUE_NAMES if name in functions), "")
     returns_list = stage == "reduce" or name in BATCH_NAMES
     # The result of `reduce_values` has no line end if it is a single value.
     end = "" if stage == "reduce" else "\n"
     write_values = lambda result: text_of(result, returns_list, end)  # noqa: E731
     sys.set_int_max_str_digits(0)
-    return name, functions.get("reduce_values")
-
-
-def choose_text_functions(
-    functions: "dict[str, Callable[..., object]]",
-) -> "tuple[str, Callable[..., object] | None]":
-    """The same for a job on text."""
-    name = next((name for name in MAP_NAMES if name in functions), "")
-    reduce = functions.get("reduce")
-    names = VALUE_NAMES if reduce else (*VALUE_NAMES, "reduce_values")
-    for unused in [other for other in names if other in functions and stage == "map"]:
-        if name:
-            warn(f"{unused} is not called, because the script has {name}: rename that")
-        elif unused in VALUE_NAMES:
-            fail(
-                f"{NAME} has a function on values, but its job was posted for text: "
-                "rename what is called map or map_row in it, or post it with manyhands "
-                "0.6.0 or later"
-            )
-    return name, reduce
 
 
 def run_reduce(reduce: "Callable[..., object]", text: str, code: str) -> str:
@@ -330,20 +383,32 @@ def run_reduce(reduce: "Callable[..., object]", text: str, code: str) -> str:
         from harness_typed import reduce_values
 
         return reduce_values(reduce, text)
-    try:
-        return call(reduce, lines_of(text), text)
-    finally:
-        if text.lstrip("-")[:1].isdigit():
-            from harness_text_check import warn_if_text_matters
 
-            warn_if_text_matters(reduce, text, code)
+    from harness_text_check import checked_reduce
+
+    return checked_reduce(reduce, text, code)
+
+
+def watch_clock(code: str, name: str) -> None:
+    """Keeps a sample of the calls, unless the script cannot come to read the clock."""
+    global clock_watcher, gets_list
+    gets_list = stage == "reduce" or name in BATCH_NAMES
+    if (has_files or "time" in code or "date" in code) and not is_for_client():
+        import harness_clock
+
+        clock_watcher = harness_clock
 
 
 def run(code: str, stdout: "BinaryIO") -> str:
     """Runs the stage. Without a reduce function, its input is the result."""
     functions = load(code)
-    choose = choose_value_functions if args.get("values") else choose_text_functions
-    name, reduce = choose(functions)
+    name = choose_map(functions)
+    reduce = choose_reduce(functions, name)
+    if stage == "entry":
+        return f"\n{name or 'map'}\n"
+
+    begin_job(name)
+    watch_clock(code, name)
     if stage == "map":
         if not name:
             advice = "write def map_value(value): return …"
@@ -359,13 +424,17 @@ def run(code: str, stdout: "BinaryIO") -> str:
         if of_reduce and (after := variables_of(of_reduce)) != before:
             import harness_hints
 
-            harness_hints.warn_of_variables(name, before or {}, after)
+            harness_hints.check_variables(name, of_reduce, before or {}, after)
+        if clock_watcher:
+            clock_watcher.check(name)
         return output
     output, is_empty = "", True
     if reduce:
         text = read()
         output = run_reduce(reduce, text, code)
         is_empty = not text or not output
+        if clock_watcher:
+            clock_watcher.check("reduce_values" if write_values else "reduce")
     # Not kept in memory, where all results of a job may not fit.
     while part := stdin.read(1 << 16):
         stdout.write(part)
@@ -398,7 +467,7 @@ def main(arguments: bytes) -> None:
     stage, has_files = sys.argv[1], posix.access("/out", posix.F_OK)
     args.clear()
     args.update(arg.partition("=")[::2] for arg in sys.argv[2:])
-    if stage not in ("map", "reduce"):
+    if stage not in ("map", "reduce", "entry"):
         import harness_stages
 
         return harness_stages.run(stage)
@@ -413,10 +482,6 @@ def main(arguments: bytes) -> None:
         output = run(source(), stdout)
         if has_files:
             flush_files()
-        if has_time_passed:
-            import harness_hints
-
-            harness_hints.check_timing(source())
     except BaseException as error:  # noqa: BLE001
         fail(explain(error))
     for warning, line in warnings.items():

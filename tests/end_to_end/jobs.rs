@@ -15,6 +15,7 @@ pub(crate) mod recompute;
 mod rerun;
 mod results;
 mod secrets;
+mod signed;
 pub(crate) mod staged;
 mod streaming;
 mod values;

@@ -21,6 +21,7 @@ use shared::volunteer::protocol::UnableReason;
 use shared::vote::outcome::Outcome;
 use std::cell::RefCell;
 use std::rc::Rc;
+use submitter::draft::{EntryQuery, QueryEnd};
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
 
@@ -159,6 +160,27 @@ impl Runner {
         let mut run = self.request(Stage::Reduce, pieces);
         run.request.fuel = fuel;
         self.run(&run, None, stop).await
+    }
+
+    /// Loads the script of a function, to find its entry point.
+    pub(super) async fn load_script(
+        &self,
+        query: EntryQuery,
+        stop: &Stop,
+    ) -> Result<QueryEnd, PageError> {
+        let EntryQuery { argv, limits } = query;
+        let mut full = self.request(Stage::Reduce, vec![Uint8Array::new_with_length(0)]);
+        full.request.argv = argv;
+        full.request.fuel = limits.fuel;
+        full.request.memory_pages = limits.memory_pages;
+        full.request.output_limit = limits.output_bytes.into();
+
+        let run = self.run(&full, Some(limits.wall_ms), stop).await?;
+        Ok(QueryEnd {
+            outcome: run.outcome,
+            stdout: run.output.to_vec(),
+            stderr: run.stderr,
+        })
     }
 
     fn request(&self, stage: Stage, input: Vec<Uint8Array>) -> FullRequest {

@@ -2,6 +2,7 @@
 
 mod host;
 mod input;
+mod script;
 mod values;
 
 pub(super) use input::{InputCaches, PREVIEW_TASKS, PreparedInput, empty_facts, preview};
@@ -13,23 +14,25 @@ use super::guest::Runner;
 use super::labels::DraftLabels;
 use super::listing;
 use super::program::ChosenProgram;
+use super::stop::Stop;
 use super::task_files::{ChosenFiles, TaskFiles, refused};
 use host::FormHost;
 use page_protocol::submit::{
     Cause, Draft, ErrorCode, InputDraft, LimitsDraft, ListingDraft, PageError, SplitFacts,
     TaskEstimate,
 };
+use script::{Guest, lacks_input};
 use shared::api::jobs::EarlierResult;
 use shared::api::status::Status;
 use shared::ids::{Digest, JobId, JobNonce, SubmitterKey, UnixMs};
 use shared::job::{ArgvMode, Job, ReuseMode};
-use shared::program::function::TABLE_SPLIT;
+use shared::program::function::{TABLE_SPLIT, runs_functions};
 use shared::program::manifest::ArgError;
 use shared::vote::outcome::{self, Outcome};
 use std::rc::Rc;
 use submitter::draft::{DraftError, JobDraft};
 use submitter::trial::TrialInput;
-use submitter_core::function::{FunctionError, FunctionInput};
+use submitter_core::function::{EntryPoint, FunctionError, FunctionInput};
 use submitter_core::input::{InputNotes, SHARED_FILE, TypeError, note_unchanged};
 use submitter_core::job_request::{self, JobRequest, LimitArg, Tasks};
 use submitter_core::sizing::TaskSize;
@@ -53,6 +56,7 @@ pub(super) struct Prepared {
     pub(super) listing: ListingDraft,
     pub(super) facts: SplitFacts,
     pub(super) trial_input: Rc<TrialInput>,
+    pub(super) entry_point: EntryPoint,
 }
 
 /// Program and files of a draft.
@@ -131,6 +135,7 @@ impl Prepared {
         draft: &Draft,
         material: Material,
         caches: &InputCaches,
+        stop: &Stop,
         on_progress: impl Fn(u64, u64) -> bool,
     ) -> Result<Self, PageError> {
         let limits = api.status().limits;
@@ -138,14 +143,7 @@ impl Prepared {
             .program
             .clone()
             .ok_or_else(|| PageError::new(ErrorCode::NoProgram, "no program is chosen"))?;
-        let common = match (draft.own_function(), &material.common) {
-            (Some(function), _) if function.trim().is_empty() => {
-                return Err(PageError::new(ErrorCode::NoArg, "there is no function yet"));
-            }
-            (Some(function), _) => Some(function.as_bytes().to_vec()),
-            (None, Some(blob)) => Some(chunks::whole(blob, limits.chunk_bytes).await?),
-            (None, None) => None,
-        };
+        let common = read_common(draft, &material, limits.chunk_bytes).await?;
         let reuse = ReuseMode::on(&api.status().ledger_features, draft.fresh);
         let mut request = request_of(draft, &program, common.as_deref(), reuse)?;
         limits
@@ -156,11 +154,11 @@ impl Prepared {
         let labels = DraftLabels::of_draft(draft, sweep_file, manifest, &request.args)?;
         let sweep_notes = labels.iter().flat_map(|draft| draft.labels.notes());
         let sweep_notes: Vec<_> = sweep_notes.cloned().collect();
+        let sweep_types = labels.as_ref().and_then(DraftLabels::report);
         let mut notes = InputNotes::default();
         if let Some(common) = &common {
             note_unchanged(SHARED_FILE, common, &mut notes);
         }
-        let script = common.clone();
         let (common, files) = if request.files {
             program.check_takes_files(api.status()).map_err(refused)?;
             let listed = material
@@ -173,16 +171,15 @@ impl Prepared {
             (common, None)
         };
 
-        let job = JobDraft {
+        let stand_in = caches.script.stand_in();
+        let mut job = JobDraft {
             manifest,
             args: request.args.clone(),
-            script: script.as_deref(),
+            entry_point: (runs_functions(manifest) && lacks_input(draft, &material.files))
+                .then_some(stand_in),
+            limits: request.limits,
             seed: request.seed,
-            input: match draft.input {
-                InputDraft::Range { .. } => FunctionInput::Range,
-                InputDraft::Parameters => FunctionInput::Sweep,
-                _ => FunctionInput::Data,
-            },
+            input: function_input(&draft.input),
             has_paths: labels.is_some(),
             options: values::input_options(draft)?,
         };
@@ -190,16 +187,29 @@ impl Prepared {
             api,
             draft,
             material: &material,
-            program: &program,
+            guest: Guest {
+                program: &program,
+                request: &request,
+                common: common.as_deref(),
+                files: files.as_ref(),
+            },
+            stop,
             caches,
             labels,
             notes: &mut notes,
             on_progress,
         };
-        let job = job.prepare(&mut host).await.map_err(of_draft)?;
+        let job = match job.clone().prepare(&mut host).await {
+            Err(DraftError::NotLoaded(_)) => {
+                job.entry_point = Some(stand_in);
+                job.prepare(&mut host).await
+            }
+            prepared => prepared,
+        };
+        let job = job.map_err(of_draft)?;
         request.args = job.args;
         let (input, mut facts, trial_input) = job.input;
-        facts.values = job.values.map(|values| values.report);
+        facts.values = job.values.map(|values| values.report).or(sweep_types);
 
         let mut prepared = Self {
             draft: draft.clone(),
@@ -213,6 +223,7 @@ impl Prepared {
             listing: draft.listing.clone(),
             facts,
             trial_input,
+            entry_point: job.needs.entry_point,
         };
         prepared.check(api.status())?;
         prepared.facts.notes.extend(notes.list());
@@ -259,16 +270,13 @@ impl Prepared {
 
     /// Runs the program as in the job.
     pub(super) async fn runner(&self, api: &Api) -> Result<Runner, PageError> {
-        let (sandbox_code, program) = self.program.compiled(api).await?;
-        Ok(Runner {
-            sandbox_code,
-            program,
-            argv_mode: self.request.argv_mode,
-            args: self.request.args.clone(),
-            seed: self.request.seed,
-            common: self.common.clone(),
-            files: self.files.clone(),
-        })
+        let guest = Guest {
+            program: &self.program,
+            request: &self.request,
+            common: self.common.as_deref(),
+            files: self.files.as_ref(),
+        };
+        guest.runner(api).await
     }
 
     /// Estimates from the speed on volunteers. `tried` is the outcome of a trial run of the first
@@ -305,6 +313,30 @@ impl Prepared {
             advice: advice.filter(|_| is_changeable),
             sizing,
         }
+    }
+}
+
+const fn function_input(input: &InputDraft) -> FunctionInput {
+    match input {
+        InputDraft::Range { .. } => FunctionInput::Range,
+        InputDraft::Parameters => FunctionInput::Sweep,
+        _ => FunctionInput::Data,
+    }
+}
+
+/// The user's function, or the common file.
+async fn read_common(
+    draft: &Draft,
+    material: &Material,
+    max_bytes: u64,
+) -> Result<Option<Vec<u8>>, PageError> {
+    match (draft.own_function(), &material.common) {
+        (Some(function), _) if function.trim().is_empty() => {
+            Err(PageError::new(ErrorCode::NoArg, "there is no function yet"))
+        }
+        (Some(function), _) => Ok(Some(function.as_bytes().to_vec())),
+        (None, Some(blob)) => chunks::whole(blob, max_bytes).await.map(Some),
+        (None, None) => Ok(None),
     }
 }
 
@@ -373,6 +405,7 @@ pub(super) fn of_arg(error: &ArgError) -> PageError {
 fn of_draft(error: DraftError<PageError>) -> PageError {
     match error {
         DraftError::Host(error) => error,
+        DraftError::NotLoaded(end) => PageError::new(ErrorCode::Guest, end.stderr),
         DraftError::Function(error) => of_function(&error),
         DraftError::Types(error) => values::of_types(error),
         DraftError::UnusedTypes => values::of_types(TypeError::NoTable),

@@ -6,6 +6,7 @@ use super::crash::with_stack_exports;
 use super::guest::made_ready;
 use crate::program::Program;
 use crate::sandbox_worker::SandboxCode;
+use futures_util::lock::Mutex;
 use page_protocol::submit::{
     ArgFacts, ArgKindFacts, Cause, ErrorCode, FileFacts, InputDraft, PageError, ProgramFacts,
     UploadFacts,
@@ -49,6 +50,8 @@ pub(super) struct ChosenProgram {
     /// Version of the rewriter that made the module.
     pub(super) rewriter: u16,
     compiled: OnceCell<(SandboxCode, Program)>,
+    /// Held during the download, which the next versions of the draft wait for.
+    compiling: Mutex<()>,
 }
 
 impl ChosenProgram {
@@ -71,6 +74,7 @@ impl ChosenProgram {
             upload: None,
             rewriter: view.rewriter,
             compiled: OnceCell::new(),
+            compiling: Mutex::new(()),
         })
     }
 
@@ -95,12 +99,14 @@ impl ChosenProgram {
             speed: None,
             rewriter: program.rewriter,
             compiled: OnceCell::new(),
+            compiling: Mutex::new(()),
             upload: Some(program),
         })
     }
 
     /// Compiles the module, once for all trial runs.
     pub(super) async fn compiled(&self, api: &Api) -> Result<(SandboxCode, Program), PageError> {
+        let _compiling = self.compiling.lock().await;
         if let Some(compiled) = self.compiled.get() {
             return Ok(compiled.clone());
         }

@@ -8,7 +8,7 @@ use super::stop::Stop;
 use crate::clock;
 use crate::run_request::Trap;
 use page_protocol::requests::form::TrialOutput;
-use page_protocol::submit::{Findings, PageError, TryReport};
+use page_protocol::submit::{Findings, LikelyFault, PageError, TryReport};
 use shared::guest::argv::Stage;
 use shared::ids::{Digest, JobSeed, UnixMs};
 use shared::job::{Limits, ReuseMode, seed_for_input};
@@ -16,9 +16,10 @@ use shared::program::manifest::Reduce;
 use shared::vote::outcome::Status;
 use std::cell::{Cell, OnceCell, RefCell};
 use submitter::input::TaskInput;
-use submitter::trial::{Run, Sandbox, Trial};
+use submitter::trial::{Run, Sandbox, SplitFault, Trial, with_other_seed};
 use submitter_core::input::PASTED_TEXT;
 use submitter_core::lost_files::LostByStage;
+use submitter_core::sizing::TaskSize;
 use submitter_core::time_estimate::USUAL_FUEL_PER_SECOND;
 
 /// What messages call data that is no file.
@@ -79,9 +80,24 @@ pub(super) async fn try_draft(
     }
     let (program, began) = (&prepared.program.manifest.name, clock::now());
     let mut found = match prepared.draft.own_function() {
-        Some(source) => trial.check_function(program, source).await?,
+        Some(_) => trial.check_function(program, prepared.entry_point).await?,
         None => trial.run_first_task().await?,
     };
+    let mut is_refused = false;
+    let mut runs = [
+        Some(&found.map),
+        found.second_map.as_ref(),
+        found.reduce.as_ref(),
+    ]
+    .into_iter();
+    let has_failed = runs.any(|run| run.is_some_and(Run::has_failed));
+    if let Some(source) = prepared.draft.own_function().filter(|_| !has_failed) {
+        let split_fault = check_split(&trial, source).await?;
+        let report = &mut found.function;
+        report.map_faults.extend(split_fault);
+        is_refused = report.map_faults.iter().any(|fault| fault.is_error())
+            || found.has_only_lost_files(&trial.sandbox.lost_files.borrow());
+    }
     found.files.truncate(SHOWN_FILES);
     let Trial { sandbox, input, .. } = trial;
     let runs = [
@@ -98,7 +114,7 @@ pub(super) async fn try_draft(
     let first_ms = sandbox.first_run_ms.into_inner().unwrap_or_default();
     let is_unfinished = sandbox.fuel_left.get() == 0;
     let report = TryReport {
-        has_failed: !last.is_success && !is_unfinished,
+        has_failed: is_refused || (!last.is_success && !is_unfinished),
         is_unfinished,
         pace: prepared.pace(api.status(), Some((&found.map.outcome, first_ms))),
         outcome: last.outcome,
@@ -114,10 +130,23 @@ pub(super) async fn try_draft(
         Some(trap) if report.outcome.status == Status::Trap => {
             TrialOutput::Crash(describe_crash(api, prepared, trap).await)
         }
-        _ if !last.is_success => TrialOutput::Bytes(Vec::new()),
+        _ if is_refused || !last.is_success => TrialOutput::Bytes(Vec::new()),
         _ => TrialOutput::Bytes(last.output.clone()),
     };
     Ok((report, output))
+}
+
+async fn check_split(
+    trial: &Trial<'_, WorkerSandbox<'_>>,
+    source: &str,
+) -> Result<Option<LikelyFault>, PageError> {
+    let sizing = trial.sandbox.prepared.facts.pace.sizing;
+    let size = sizing.map_or(TaskSize::Default, |sizing| sizing.size);
+    let fault = trial.check_split(source, size).await?;
+    Ok(fault.map(|fault| match fault {
+        SplitFault::DependsOnCut => LikelyFault::DependsOnCut,
+        SplitFault::EqualRows(_) => LikelyFault::EqualRows,
+    }))
 }
 
 async fn describe_crash(api: &Api, prepared: &Prepared, mut trap: Trap) -> String {
@@ -150,7 +179,33 @@ impl Sandbox for WorkerSandbox<'_> {
         input: Vec<u8>,
         fuel: u64,
     ) -> Result<Run, PageError> {
-        let Self { runner, stop, .. } = self;
+        self.run_with(&self.runner, stage, task, input, fuel).await
+    }
+
+    async fn run_reseeded(
+        &self,
+        stage: Stage,
+        input: Vec<u8>,
+        fuel: u64,
+    ) -> Result<Run, PageError> {
+        let runner = Runner {
+            args: with_other_seed(&self.runner.args),
+            ..self.runner.clone()
+        };
+        self.run_with(&runner, stage, 0, input, fuel).await
+    }
+}
+
+impl WorkerSandbox<'_> {
+    async fn run_with(
+        &self,
+        runner: &Runner,
+        stage: Stage,
+        task: u32,
+        input: Vec<u8>,
+        fuel: u64,
+    ) -> Result<Run, PageError> {
+        let stop = &self.stop;
         stop.check()?;
         let (request, began) = (&self.prepared.request, clock::now());
         let left = self.fuel_left.get();

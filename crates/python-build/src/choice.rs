@@ -91,7 +91,6 @@ pub fn with_fallback<T>(
 mod tests {
     use super::*;
     use guest_runner::ProcessSettings;
-    use shared::program::python::released_numpy;
     use terminal::console::Console;
 
     #[test]
@@ -103,7 +102,12 @@ mod tests {
             PackageSet { release, wheels }.contents()
         };
         let sets = [
-            released_numpy(),
+            PythonSet {
+                version: "3.14.2".to_owned(),
+                packages: [("numpy".to_owned(), "2.5.5".to_owned())].into(),
+                modules: ["numpy".to_owned()].into(),
+                native: ["numpy".to_owned()].into(),
+            },
             empty(Release::Python314),
             empty(Release::Python312),
         ];

@@ -38,8 +38,11 @@ const NOTICE: &str = include_str!("../../../programs/python/NOTICE");
 const HARNESS: &[(&str, &str)] = embedded![
     "harness.py",
     "harness_check.py",
+    "harness_clock.py",
     "harness_codec.py",
+    "harness_dates.py",
     "harness_dbm.py",
+    "harness_entry.py",
     "harness_hints.py",
     "harness_imports.py",
     "harness_int32.py",

@@ -1,16 +1,15 @@
 //! The programs that `program add-python` has put into the data directory. Packages of Manyhands
 //! have `python` beside the binary.
 
+use super::command;
 use super::linking::{Linking, fingerprint};
 use super::package_set::{MANIFEST, PackageSet};
-use super::{command, faults_of};
 use anyhow::{Context as _, Result};
 use platform::private_file;
 use shared::program::local::LocalProgram;
 use shared::program::manifest::Manifest;
 use shared::program::notes::{Notes, PythonSet};
-use shared::program::python::released_numpy;
-use shared::program::{PYTHON, PYTHON_NUMPY, is_python};
+use shared::program::{PYTHON, is_python};
 use std::fs;
 use std::path::{Path, PathBuf};
 use terminal::failure::{Exit, with_exit};
@@ -57,17 +56,16 @@ pub fn keep(linking: Linking<'_>, data: &Path) -> Result<PathBuf> {
 pub fn kept(name: &str, data: &Path) -> Result<LocalProgram> {
     let version = Manifest::parse(MANIFEST.as_bytes())?.version;
     let own = Some(file_in(data, name)).filter(|file| file.exists());
-    let (mut outdated, mut problem) = (None, "is not on this machine");
+    let (mut unreadable, mut problem) = (None, "is not on this machine");
     for file in own.into_iter().chain(packaged().filter(|_| name == PYTHON)) {
         let program = read_module(&file, None);
         match program {
             Ok(program) if program.manifest.version == version => return Ok(program),
-            Ok(program) if faults_of(&program.manifest).is_some() => outdated = Some(Ok(program)),
             Ok(_) => problem = "on this machine is of another release",
-            Err(error) => outdated = Some(Err(error)),
+            Err(error) => unreadable = Some(Err(error)),
         }
     }
-    outdated.unwrap_or_else(|| {
+    unreadable.unwrap_or_else(|| {
         let command = command(name);
         Err(with_exit(
             Exit::NotFound,
@@ -85,10 +83,8 @@ pub fn sets(data: &Path) -> Vec<(String, PythonSet)> {
             .to_str()?
             .strip_suffix(".wasm")?
             .to_owned();
-        let set = match fs::read(entry.path().with_extension("notes")) {
-            Ok(notes) => Notes::parse(&notes).ok()?.python?,
-            Err(_) => (name == PYTHON_NUMPY).then(released_numpy)?,
-        };
+        let notes = fs::read(entry.path().with_extension("notes")).ok()?;
+        let set = Notes::parse(&notes).ok()?.python?;
         (is_python(&name) && !set.packages.is_empty()).then_some((name, set))
     });
     let mut sets: Vec<_> = sets.collect();
@@ -116,10 +112,9 @@ mod tests {
         };
         kept(MANIFEST).unwrap();
         let version = Manifest::parse(MANIFEST.as_bytes()).unwrap().version;
-        for released in ["1.0.0", "1.3.0", "2.0.0"] {
-            kept(&MANIFEST.replace(&version, released)).unwrap();
+        for other in ["2.0.0", "9.0.0"] {
+            let refused = kept(&MANIFEST.replace(&version, other)).unwrap_err();
+            assert!(refused.to_string().contains("of another release"));
         }
-        let refused = kept(&MANIFEST.replace(&version, "9.0.0")).unwrap_err();
-        assert!(refused.to_string().contains("of another release"));
     }
 }

@@ -4,17 +4,26 @@
 //! `job submit`, `program run` and the browser make the same job from the same draft, because all of
 //! them call [`JobDraft::prepare`]. They differ only in their [`DraftHost`].
 
+mod entry_query;
 mod unsigned;
 
+pub use entry_query::{EntryQuery, QueryEnd};
 pub use unsigned::UnsignedOptions;
 
 use crate::input::default_split;
 use shared::ids::JobSeed;
 use shared::job::split::SplitSpec;
+use shared::job::{BASE_MEMORY_PAGES, Limits};
+use shared::program::function::runs_functions;
 use shared::program::manifest::Manifest;
 use std::sync::Arc;
-use submitter_core::function::{FunctionError, FunctionInput, FunctionNeeds};
-use submitter_core::input::{InputSurvey, TypeChoice, TypeError, ValueInput};
+use submitter_core::function::{
+    EntryPoint, FunctionError, FunctionInput, FunctionNeeds, check_version,
+};
+use submitter_core::input::{
+    ColumnType, DoubtfulRows, InputSurvey, ReadOptions, TypeChoice, TypeError, ValueInput,
+    is_table, may_be_table,
+};
 
 /// The user's choices from which the tasks and the arguments of a job follow.
 #[derive(Debug, Clone)]
@@ -22,8 +31,9 @@ pub struct JobDraft<'a> {
     pub manifest: &'a Manifest,
     /// In the order of the manifest.
     pub args: Vec<Vec<u8>>,
-    /// The user's function, or the common file.
-    pub script: Option<&'a [u8]>,
+    /// Set if it is known without loading the script.
+    pub entry_point: Option<EntryPoint>,
+    pub limits: Limits,
     pub seed: JobSeed,
     pub input: FunctionInput,
     /// Whether the job has files, so that `{}` in a tool's arguments is the path of its input.
@@ -35,13 +45,19 @@ pub struct JobDraft<'a> {
 #[derive(Debug, Clone, Default)]
 pub struct InputOptions {
     pub column_types: Vec<TypeChoice>,
-    pub has_header_row: bool,
+    pub reading: ReadOptions,
 }
 
-/// Reads the input of a draft, on this machine or in a browser.
+/// Runs the program of a draft and reads its input, on this machine or in a browser.
 pub trait DraftHost {
     type Input;
     type Error;
+
+    /// Called only if the program runs functions.
+    fn load_script(
+        &mut self,
+        query: EntryQuery,
+    ) -> impl Future<Output = Result<QueryEnd, Self::Error>>;
 
     /// Opens the input, and chooses its split.
     fn open(&mut self, plan: &InputPlan) -> impl Future<Output = Result<Self::Input, Self::Error>>;
@@ -62,14 +78,25 @@ pub struct InputPlan {
     /// The program's manifest, with the default split of this job.
     pub manifest: Manifest,
     pub needs: FunctionNeeds,
-    /// Whether one of the options makes sense only for a table.
-    has_table_option: bool,
+    /// The user's options, and what the function needs besides.
+    pub reading: ReadOptions,
+    /// Whether the user has chosen the type of a column by its name.
+    names_column: bool,
 }
 
 impl InputPlan {
     /// Whether the input is split as a table instead of by lines, unless the user names a split.
-    pub fn prefers_table(&self, looks_like_table: impl FnOnce() -> bool) -> bool {
-        self.needs.needs_survey() && (self.has_table_option || looks_like_table())
+    /// `names` and `head` are as for [`is_table`].
+    pub fn prefers_table(&self, names: &[String], head: impl FnOnce() -> Vec<u8>) -> bool {
+        if !self.needs.needs_survey() {
+            false
+        } else if self.reading.table_option().is_some() {
+            true
+        } else if self.names_column {
+            may_be_table(names, head)
+        } else {
+            is_table(names, head)
+        }
     }
 }
 
@@ -87,6 +114,8 @@ pub struct PreparedDraft<Input> {
 #[derive(Debug)]
 pub enum DraftError<E> {
     Host(E),
+    /// The run has no [entry point](QueryEnd::entry_point).
+    NotLoaded(QueryEnd),
     Function(FunctionError),
     Types(TypeError),
     /// The user has chosen column types, but the job has no function that gets typed columns.
@@ -98,8 +127,11 @@ impl JobDraft<'_> {
         self,
         host: &mut H,
     ) -> Result<PreparedDraft<H::Input>, DraftError<H::Error>> {
-        let needs = FunctionNeeds::of(self.manifest, &self.args, self.script);
-        let needs = needs.with_input(self.input);
+        check_version(self.manifest).map_err(DraftError::Function)?;
+        let needs = FunctionNeeds {
+            entry_point: self.find_entry_point(host).await?,
+            input: self.input,
+        };
         if !needs.needs_survey() && !self.options.column_types.is_empty() {
             return Err(DraftError::UnusedTypes);
         }
@@ -119,6 +151,9 @@ impl JobDraft<'_> {
         let mut values = None;
         if needs.needs_survey() {
             let survey = host.survey(&input).await.map_err(DraftError::Host)?;
+            if self.options.reading.doubtful_rows != Some(DoubtfulRows::Keep) {
+                survey.check_rows().map_err(DraftError::Types)?;
+            }
             let decided = survey.decide(&self.options.column_types);
             values = Some(decided.map_err(DraftError::Types)?);
         }
@@ -134,16 +169,46 @@ impl JobDraft<'_> {
         })
     }
 
+    async fn find_entry_point<H: DraftHost>(
+        &self,
+        host: &mut H,
+    ) -> Result<EntryPoint, DraftError<H::Error>> {
+        if self.entry_point.is_some() || !runs_functions(self.manifest) {
+            return Ok(self.entry_point.unwrap_or_default());
+        }
+
+        // Tasks that exceed low limits can be rerun, so such limits must not stop the job here.
+        let usual = self.manifest.limits;
+        let limits = Limits {
+            fuel: self.limits.fuel.max(usual.fuel),
+            memory_pages: self.limits.memory_pages.max(BASE_MEMORY_PAGES),
+            wall_ms: self.limits.wall_ms.max(usual.wall_ms),
+            ..usual
+        };
+        let query = EntryQuery::new(&self.args, limits);
+        let end = host.load_script(query).await.map_err(DraftError::Host)?;
+        end.entry_point().ok_or(DraftError::NotLoaded(end))
+    }
+
     fn plan_input(&self, needs: FunctionNeeds) -> InputPlan {
         let mut manifest = self.manifest.clone();
         manifest.splits.default = default_split(self.manifest, needs, &self.args, self.has_paths);
 
         let types = &self.options.column_types;
         let names_column = types.iter().any(|choice| choice.column.is_some());
+        let wants_strings = !names_column
+            && types
+                .iter()
+                .any(|choice| choice.column_type == ColumnType::Text);
+        let reading = ReadOptions {
+            unpacks_arrays: needs.needs_survey() && !wants_strings,
+            ..self.options.reading
+        };
         InputPlan {
             manifest,
             needs,
-            has_table_option: names_column || self.options.has_header_row,
+            reading,
+            names_column,
         }
     }
 }

@@ -3,6 +3,7 @@
 mod cached_module;
 pub mod connection;
 pub mod disproof_files;
+mod entry_query;
 pub mod exported;
 pub mod guest_reducer;
 pub mod input_chunks;

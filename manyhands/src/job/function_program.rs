@@ -5,6 +5,7 @@ use crate::engine_args::EngineArgs;
 use crate::own_function::OwnFunction;
 use crate::program_input::FilesPlan;
 use anyhow::{Context as _, Result};
+use guest_runner::{CompiledProgram, Engine};
 use python_build::choice::Choice;
 use python_build::package_set::PackageSet;
 use shared::api::problem::ProblemCode;
@@ -56,8 +57,7 @@ pub(super) async fn prepare(
         let (engine, console) = (engine.clone(), session.console.clone());
         let module = client.cached_module(program.module_sha256, engine.cache());
         let module = module.await?;
-        let adding =
-            spawn_blocking(move || packages.files((&manifest, &module), &engine, &console));
+        let adding = spawn_blocking(move || packages.files(&module, &engine, &console));
         plan.add(
             adding
                 .await
@@ -65,6 +65,26 @@ pub(super) async fn prepare(
         );
     }
     Ok(program)
+}
+
+/// Makes the program ready to load the function on this machine.
+pub(super) async fn compile(
+    session: &Session,
+    program: &ProgramView,
+    engine: &EngineArgs,
+) -> Result<(Engine, CompiledProgram)> {
+    let fetching = session
+        .client
+        .cached_module(program.module_sha256, engine.cache());
+    let module = Box::pin(fetching).await?;
+
+    let engine = engine.clone();
+    let compiling = spawn_blocking(move || {
+        let engine = engine.for_trial()?;
+        let compiled = engine.compile(&module)?;
+        Ok((engine, compiled))
+    });
+    compiling.await.context("compiling has panicked")?
 }
 
 /// Publishes it ad hoc, which leaves the set's own name to the operator.

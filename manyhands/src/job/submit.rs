@@ -2,7 +2,7 @@
 //! result.
 
 use super::failures::OwnFiles;
-use super::function_program;
+use super::function_program::{self, compile};
 use super::input_from::{EarlierResults, InputFromArgs};
 use super::listing::ListingArgs;
 use super::odds::odds;
@@ -562,12 +562,15 @@ impl SubmitArgs {
             check_support(status, program)?;
         }
 
+        let limits = job_request::limits(manifest.limits, &self.limits);
         let draft = CommandDraft {
             manifest: &manifest,
             common: self.read_common(function, status.limits.chunk_bytes, console)?,
             args: self.tool.args_for(&manifest)?,
             seed: self.seed,
-            source: function.map(|function| function.source.clone()),
+            limits,
+            function,
+            not_loaded: |words| usage(format!("{words}\nNothing was posted.")),
             files: plan,
             input: &self.input,
             form: match source {
@@ -576,6 +579,7 @@ impl SubmitArgs {
             },
             console,
         };
+        let compile = async || compile(session, program, &self.output.checks.engine).await;
         let mut earlier = None;
         let open = async |plan: &InputPlan| {
             self.output.check_format(plan.needs.gets_values())?;
@@ -589,7 +593,7 @@ impl SubmitArgs {
             draft,
             common,
             files,
-        } = draft.prepare(open).await?;
+        } = draft.prepare(compile, open).await?;
 
         let list = files.as_ref().map(|files| files.list.encode());
         let request = JobRequest {
@@ -606,7 +610,7 @@ impl SubmitArgs {
             referee_allowed: self.referee,
             files: files.is_some(),
             reuse: self.reuse.on(&status.ledger_features),
-            limits: job_request::limits(manifest.limits, &self.limits),
+            limits,
             seed: self.seed,
             deadline_ms: self.deadline_ms(status.server_time_ms),
         };

@@ -25,8 +25,7 @@ const EXTERNAL: [&str; 7] = [
 
 /// Flags for a bundle that is a script. Its last lines offer the exports as global functions, and
 /// the default export as the last expression. `module` cannot do that: the program withholds it if
-/// any package has `typeof module`. The comment keeps the names from counting as the script's own
-/// (`FunctionNeeds`).
+/// any package has `typeof module`.
 const AS_SCRIPT: [&str; 3] = [
     "--format=iife",
     "--global-name=bundled",

@@ -7,6 +7,7 @@ use crate::console::Console;
 use crate::crash::Debuggee;
 use crate::data_args::DataArgs;
 use crate::engine_args::EngineArgs;
+use crate::equal_runs;
 use crate::failure::{Exit, usage, with_exit};
 use crate::module_file::{built_in_program, is_module_path, original_module, read_module};
 use crate::output_check::{check_writable, write_error};
@@ -21,6 +22,7 @@ use crate::program_input::{
 use crate::read_files::ReadFiles;
 use crate::result_format::FormatArgs;
 use crate::small_file;
+use crate::split_check::check_split;
 use crate::task_size::{size_tasks, warn_of_long_tasks};
 use anyhow::{Context as _, Result, bail};
 use bundle::builtin;
@@ -75,6 +77,7 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
 const MAX_COMMON_BYTES: u64 = 1 << 30;
 
 #[derive(Debug, Args)]
+#[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub(crate) struct RunArgs {
     /// Name of a built-in program, or a .wasm file
     #[arg(value_name = "NAME | FILE.wasm", required_unless_present = "function")]
@@ -89,6 +92,9 @@ pub(crate) struct RunArgs {
     /// Do not split the input: one task reads all of it
     #[arg(long, help_heading = "Input", conflicts_with_all = ["split", "range", "sweep"])]
     whole: bool,
+    /// Skip the trial before the run, which checks a function and sizes tasks
+    #[arg(long, help_heading = "Input")]
+    no_trial: bool,
     /// File that every task can read as /common
     #[arg(long, help_heading = "Input", value_name = "FILE")]
     common: Option<PathBuf>,
@@ -122,6 +128,9 @@ pub(crate) struct RunArgs {
     success_exit_codes: Option<SuccessCodes>,
     #[command(flatten, next_help_heading = "Result")]
     compare: CompareArgs,
+    /// Accept runs of a sweep that should differ and are equal
+    #[arg(long)]
+    accept_doubt: bool,
     /// Print JSON
     #[arg(long, help_heading = "Result")]
     json: bool,
@@ -178,11 +187,12 @@ impl RunArgs {
         };
         let (mut job, mut input) =
             self.prepare((name, &program), function.as_ref(), plan, console)?;
-        if !self.whole && !self.input.names_size() {
-            cut_heavy_work(&job, &program.manifest, &mut input, console)?;
-        }
         let wants_result = self.output.is_some() || self.output_dir.is_none();
         let is_sweep = self.input.for_function() == FunctionInput::Sweep;
+        if !self.whole && !self.no_trial {
+            let checked = function.as_ref().filter(|_| !is_sweep);
+            self.try_job(&job, &program.manifest, &mut input, checked, console)?;
+        }
         if is_sweep || !wants_result {
             job.reduce = Reduce::None;
         }
@@ -216,6 +226,7 @@ impl RunArgs {
                         function.as_ref(),
                         console,
                     )?;
+                    equal_runs::check(kept.equal_runs(&job.args), self.accept_doubt, console)?;
                     if let Some(table) = &kept.table {
                         table.write(self.format.table_format(&output), out)?;
                     }
@@ -229,13 +240,7 @@ impl RunArgs {
             }
         }
         let name = &program.manifest.name;
-        if let Some(comparison) = comparison
-            .as_ref()
-            .filter(|one| self.json && one.has_difference())
-        {
-            let summary = json!({ "program": name, "comparison": comparison.to_json() });
-            Printer::new(true).show(&summary, String::new)?;
-        }
+        self.show_difference(name, comparison.as_ref())?;
         let (tasks, written) = ran?;
         read.record_result(self.output.as_deref());
         let written = wants_result.then_some(written);
@@ -245,7 +250,7 @@ impl RunArgs {
         });
         console.say(&format!("{name}: tasks: {tasks}{result}"));
         let file_count = kept.write_files(tasks, job.joining, &read, console)?;
-        tell_warnings(&job, &kept, console);
+        tell_warnings(&job, console);
         if self.json {
             let mut summary = json!({
                 "program": name,
@@ -262,6 +267,44 @@ impl RunArgs {
             Printer::new(true).show(&summary, String::new)?;
         }
         Ok(())
+    }
+
+    /// With `--json`, prints how the module differs from the native tool.
+    fn show_difference(&self, name: &str, comparison: Option<&Comparison>) -> Result<()> {
+        let Some(comparison) = comparison.filter(|one| self.json && one.has_difference()) else {
+            return Ok(());
+        };
+        let summary = json!({ "program": name, "comparison": comparison.to_json() });
+        Printer::new(true).show(&summary, String::new)
+    }
+
+    /// Cuts heavy work and checks a function, as `job submit` does.
+    fn try_job(
+        &self,
+        job: &LocalJob,
+        manifest: &Manifest,
+        input: &mut ProgramInput,
+        function: Option<&OwnFunction>,
+        console: &Console,
+    ) -> Result<()> {
+        if self.input.names_size() && function.is_none() {
+            return Ok(());
+        }
+        let first = match &*input {
+            ProgramInput::Files(files) => files.for_trial(),
+            ProgramInput::Range(range) => Some(TrialInput::of_range(*range)),
+        };
+        let Some(mut first) = first else {
+            return Ok(());
+        };
+        first.range_list = RangeList::of(manifest, false);
+        let trial = LocalTrial::of_job(job, &first);
+
+        let mut size = TaskSize::Default;
+        if first.is_divisible() && !self.input.names_size() {
+            size = cut_heavy_work(&trial, input, console)?;
+        }
+        function.map_or(Ok(()), |function| check_split(&trial, function, size))
     }
 
     /// The files that the run reads. Fails if the result would replace one.
@@ -294,7 +337,9 @@ impl RunArgs {
             manifest,
             args: self.tool.args_for(manifest)?,
             seed: self.seed,
-            source: function.map(|function| function.source.clone()),
+            limits: self.limits(manifest),
+            function,
+            not_loaded: |words| with_exit(Exit::Failed, words),
             common: self.read_common(function, console)?,
             files: plan,
             input: &self.input,
@@ -305,7 +350,10 @@ impl RunArgs {
             },
             console,
         };
-        let preparing = draft.prepare(async |plan: &InputPlan| self.open_input(plan, &notes));
+        let preparing = draft.prepare(
+            async || Ok((engine.clone(), compiled.clone())),
+            async |plan: &InputPlan| self.open_input(plan, &notes),
+        );
         let prepared = tokio::runtime::Handle::current().block_on(preparing)?;
 
         let split = if self.whole {
@@ -410,7 +458,7 @@ impl RunArgs {
         };
         packages.check_version(&program.manifest, console)?;
         if let Some(plan) = plan.filter(|_| packages.has_files()) {
-            plan.add(packages.files((&program.manifest, &program.module), engine, console)?);
+            plan.add(packages.files(&program.module, engine, console)?);
         }
         Ok(program)
     }
@@ -502,13 +550,12 @@ impl RunArgs {
 }
 
 /// Prints the warnings of a job that has run to its end.
-fn tell_warnings(job: &LocalJob, kept: &TaskOutputs<'_>, console: &Console) {
+fn tell_warnings(job: &LocalJob, console: &Console) {
     if let Some(warning) = job.reduce_warning.get() {
         let warning = String::from_utf8_lossy(warning);
         console.say(&format!("the reduce stage: {}", warning.trim_end()));
     }
     let mut warnings = job.lost_files().warnings();
-    warnings.extend(kept.equal_runs(&job.args).map(|equal| equal.warning()));
     warnings.extend(job.engine.take_warning());
     for warning in warnings {
         console.say(&warning);
@@ -523,22 +570,12 @@ fn with_label(task: String, label: Option<TaskLabel>) -> String {
     }
 }
 
-/// Cuts heavy work as `job submit` does.
 fn cut_heavy_work(
-    job: &LocalJob,
-    manifest: &Manifest,
+    trial: &LocalTrial<'_>,
     input: &mut ProgramInput,
     console: &Console,
-) -> Result<()> {
-    let first = match &*input {
-        ProgramInput::Files(files) => files.for_trial(),
-        ProgramInput::Range(range) => Some(TrialInput::of_range(*range)),
-    };
-    let Some(mut first) = first.filter(TrialInput::is_divisible) else {
-        return Ok(());
-    };
-    first.range_list = RangeList::of(manifest, false);
-    let sizing = size_tasks(&LocalTrial::of_job(job, &first), Some(MAX_TASKS), console).choice;
+) -> Result<TaskSize> {
+    let sizing = size_tasks(trial, Some(MAX_TASKS), console).choice;
     match (sizing.counts, &mut *input) {
         (Some(units), ProgramInput::Files(files)) => files.limit_count(units),
         (Some(units), ProgramInput::Range(range)) => match units.list_range(*range) {
@@ -550,12 +587,12 @@ fn cut_heavy_work(
     if let Some(task) = sizing.fuel {
         warn_of_long_tasks(
             task,
-            job.limits.fuel,
+            trial.fuel_limit,
             sizing.size == TaskSize::Default,
             console,
         );
     }
-    Ok(())
+    Ok(sizing.size)
 }
 
 /// The notes of a built-in program.

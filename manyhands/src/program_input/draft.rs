@@ -4,33 +4,41 @@ use super::values::{survey_input, tell_types};
 use super::{FilesPlan, InputArgs};
 use crate::console::Console;
 use crate::failure::usage;
+use crate::own_function::OwnFunction;
 use anyhow::{Context as _, Result};
 use bytes::Bytes;
+use guest_runner::local_run::{GuestFailed, LocalJob};
+use guest_runner::{CompiledProgram, Engine};
 use shared::guest::files::JobFiles;
 use shared::ids::JobSeed;
+use shared::job::Limits;
 use shared::job::split::SplitSpec;
 use shared::program::manifest::Manifest;
 use std::sync::Arc;
 use submitter::connection::ApiClient;
-use submitter::draft::{DraftError, DraftHost, InputPlan, JobDraft, PreparedDraft};
+use submitter::draft::{
+    DraftError, DraftHost, EntryQuery, InputPlan, JobDraft, PreparedDraft, QueryEnd,
+};
 use submitter::submission::SubmissionInput;
-use submitter_core::input::InputSurvey;
+use submitter_core::input::{DoubtfulRows, InputSurvey};
 
-const UNUSED_TYPES: &str = "--column-type is for a function named mapValue or mapBatch (in Python, map_value or map_batch)";
+const UNUSED_TYPES: &str = "--column-type is for a function named mapValue or mapBatch (in Python, map_value or map_batch), or for a sweep over a file";
 
 /// A job as the options of a command describe it.
 pub(crate) struct CommandDraft<'a> {
     pub(crate) manifest: &'a Manifest,
     pub(crate) args: Vec<Vec<u8>>,
     pub(crate) seed: JobSeed,
-    /// The text of the user's function.
-    pub(crate) source: Option<Bytes>,
+    pub(crate) limits: Limits,
+    pub(crate) function: Option<&'a OwnFunction>,
     /// The user's function as tasks run it, or the file of `--common`.
     pub(crate) common: Option<Bytes>,
     /// Set in a job with files.
     pub(crate) files: Option<FilesPlan>,
     pub(crate) input: &'a InputArgs,
     pub(crate) form: InputForm<'a>,
+    /// Makes the command's error from the message of a script that fails to load.
+    pub(crate) not_loaded: fn(String) -> anyhow::Error,
     pub(crate) console: &'a Console,
 }
 
@@ -54,23 +62,29 @@ pub(crate) struct PreparedCommand {
 }
 
 impl CommandDraft<'_> {
-    /// `open` checks the command's own options against the plan, and opens the input.
+    /// `compile` is called if a script must be loaded. `open` checks the command's own options
+    /// against the plan, and opens the input.
     pub(crate) async fn prepare(
         mut self,
+        compile: impl AsyncFnMut() -> Result<(Engine, CompiledProgram)>,
         open: impl AsyncFnMut(&InputPlan) -> Result<SubmissionInput>,
     ) -> Result<PreparedCommand> {
         let has_files = self.files.is_some();
         let is_source = matches!(self.form, InputForm::Source(_));
+        if is_source && self.input.table.doubtful_rows == Some(DoubtfulRows::Skip) {
+            return Err(usage(
+                "the rows of shared data cannot be left out: publish it with --doubtful-rows skip",
+            ));
+        }
         let has_paths = has_files && !is_source && self.input.range.is_none();
-        python_build::warn_if_outdated(self.manifest, self.console);
         self.input
             .warn_about_braces(self.manifest, &self.args, has_files, self.console);
 
-        let script = self.source.clone().or_else(|| self.common.clone());
         let draft = JobDraft {
             manifest: self.manifest,
             args: self.args.clone(),
-            script: script.as_deref(),
+            entry_point: self.function.and_then(|function| function.entry_point),
+            limits: self.limits,
             seed: self.seed,
             input: self.input.for_function(),
             has_paths,
@@ -82,9 +96,11 @@ impl CommandDraft<'_> {
         let mut host = Host {
             command: self,
             files,
+            compile,
             open,
         };
-        let draft = draft.prepare(&mut host).await.map_err(refusal)?;
+        let draft = draft.prepare(&mut host).await;
+        let draft = draft.map_err(|error| host.command.refusal(error))?;
         if let Some(values) = &draft.values {
             tell_types(values, host.command.console);
         }
@@ -111,20 +127,59 @@ impl CommandDraft<'_> {
         self.files = Some(plan);
         files.map(Some)
     }
+
+    fn refusal(&self, error: DraftError<anyhow::Error>) -> anyhow::Error {
+        match error {
+            DraftError::Host(error) => error,
+            DraftError::NotLoaded(end) => self.load_error(&end.into()),
+            DraftError::Function(error) => usage(error.to_string()),
+            DraftError::Types(error) => usage(error.to_string()),
+            DraftError::UnusedTypes => usage(UNUSED_TYPES),
+        }
+    }
+
+    fn load_error(&self, failed: &GuestFailed) -> anyhow::Error {
+        (self.not_loaded)(match self.function {
+            Some(function) => function.explain(failed, None),
+            None => failed.to_string(),
+        })
+    }
 }
 
-struct Host<'a, Open> {
+struct Host<'a, Compile, Open> {
     command: CommandDraft<'a>,
     files: Option<JobFiles>,
+    compile: Compile,
     open: Open,
 }
 
-impl<Open> DraftHost for Host<'_, Open>
+impl<Compile, Open> DraftHost for Host<'_, Compile, Open>
 where
+    Compile: AsyncFnMut() -> Result<(Engine, CompiledProgram)>,
     Open: AsyncFnMut(&InputPlan) -> Result<SubmissionInput>,
 {
     type Input = SubmissionInput;
     type Error = anyhow::Error;
+
+    async fn load_script(&mut self, query: EntryQuery) -> Result<QueryEnd> {
+        let (engine, program) = (self.compile)().await?;
+        let command = &self.command;
+        let job = LocalJob {
+            seed: command.seed,
+            common: command.common.as_deref().map(Arc::from),
+            files: self.files.clone(),
+            ..LocalJob::new(engine, program, command.manifest, Vec::new())
+        };
+
+        let console = command.console.clone();
+        let running = tokio::task::spawn_blocking(move || {
+            console.say_if_slow("Loading the function on this machine", || {
+                query.run_here(&job)
+            })
+        });
+        let end = running.await.context("loading the script has panicked")?;
+        end.map_err(|failed| command.load_error(&failed))
+    }
 
     async fn open(&mut self, plan: &InputPlan) -> Result<SubmissionInput> {
         let mut input = (self.open)(plan).await?;
@@ -147,14 +202,5 @@ where
     async fn survey(&mut self, input: &SubmissionInput) -> Result<Arc<InputSurvey>> {
         let surveying = survey_input(input, self.command.form, self.command.console);
         Box::pin(surveying).await.map(Arc::new)
-    }
-}
-
-fn refusal(error: DraftError<anyhow::Error>) -> anyhow::Error {
-    match error {
-        DraftError::Host(error) => error,
-        DraftError::Function(error) => usage(error.to_string()),
-        DraftError::Types(error) => usage(error.to_string()),
-        DraftError::UnusedTypes => usage(UNUSED_TYPES),
     }
 }

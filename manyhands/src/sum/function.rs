@@ -12,20 +12,20 @@ use shared::sum::FileProblem;
 use shared::sum::form::Column;
 use std::sync::Arc;
 use submitter::local_trial::blocking;
+use submitter::sums::function::entry_query;
 use submitter::trial::Sandbox;
 
 fn job(engine: &EngineArgs, script: &str, table: (&[Column], &[u8])) -> Result<LocalJob> {
     let program = built_in_program(JAVASCRIPT)?;
     let engine = engine.for_local_run()?;
     let compiled = engine.compile(&program.module)?;
-    let mut job = LocalJob::new(
-        engine,
-        compiled,
-        &program.manifest,
-        submitter::sums::function::args(&program.manifest, script, table)?,
-    );
+    let mut job = LocalJob::new(engine, compiled, &program.manifest, Vec::new());
     job.common = Some(Arc::from(script.as_bytes()));
     job.limits = FunctionRun::LIMITS;
+
+    let loaded = entry_query().run_here(&job);
+    let loaded = loaded.map_err(|failed| problem(&failed))?;
+    job.args = submitter::sums::function::args(&program.manifest, &loaded, table)?;
     Ok(job)
 }
 

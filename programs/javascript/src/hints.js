@@ -1,5 +1,5 @@
-// Warns of what would give a wrong result without an error: missing parts of browsers,
-// and typical mistakes. Nothing in this file changes a result.
+// Refuses what would give a wrong result without an error: missing parts of browsers, and typical
+// mistakes. Nothing in this file changes a result.
 "use strict";
 (function ({ source, warn }) {
   // A script may declare these names for itself.
@@ -8,14 +8,21 @@
   // What `findFunctions` of the prelude has found. Undefined while the script loads.
   let script;
 
-  // They stay undefined, so that a script can bring its own. It may also catch the error that
-  // follows, and then only the warning shows it.
+  // The script may catch this error and go on with a wrong value. So it is thrown again later.
+  let refusal;
+  const refuse = (problem) => {
+    throw (refusal ??= new Error(problem));
+  };
+
+  // They stay undefined while the script loads, so that it can bring its own.
   const missing = (owner, prefix, name, advice) => {
     if (source.includes(name) && !(name in owner) && !source.includes(`typeof ${name}`)) {
       // While a library such as lodash loads, it looks for `root.setTimeout` and does without.
       const isProbed = owner === globalThis && source.includes(`.${name}`);
       const get = () => {
-        if (script || !isProbed) warn(`${prefix}${name} is not available in functions: ${advice}`);
+        const problem = `${prefix}${name} is not available in functions: ${advice}`;
+        if (script && !isProbed) refuse(problem);
+        if (script || !isProbed) warn(problem);
       };
       const set = (value) => void Object.defineProperty(owner, name, { value, writable: true });
       Object.defineProperty(owner, name, { configurable: true, get, set });
@@ -50,30 +57,6 @@
       return result;
     };
   };
-  const noLocale = (name) => warn(`${name}() knows no languages, options or time zones here`);
-  if (source.includes("toLocale")) {
-    for (const [type, kind] of [
-      [Date, "String"],
-      [Date, "DateString"],
-      [Date, "TimeString"],
-      [Number, "String"],
-      [BigInt, "String"],
-    ]) {
-      watch(type.prototype, `toLocale${kind}`, () => noLocale(`toLocale${kind}`));
-    }
-    for (const name of ["toLocaleLowerCase", "toLocaleUpperCase"]) {
-      watch(String.prototype, name, (_, args) => args.length > 0 && noLocale(name));
-    }
-  }
-  // Such texts have the same order in English as their character codes.
-  const PLAIN = /^(?:[a-z\d -]*\n[a-z\d -]*|[A-Z][a-z\d -]*\n[A-Z][a-z\d -]*)$/;
-  let isPlain = true;
-  watch(String.prototype, "localeCompare", (text, args) => {
-    if (isPlain && (args.length > 1 || !PLAIN.test(`${text}\n${args[0]}`))) {
-      isPlain = false;
-      warn("localeCompare() compares character codes here: Z comes before a, and z before ä");
-    }
-  });
 
   const SPREAD = "a call takes at most 65,535 values: use values.reduce((a, b) => Math.max(a, b))";
 
@@ -97,7 +80,40 @@
     }
   };
 
+  // Libraries and the engine ask any object for these.
+  const PROBED = ["then", "toJSON", "length"];
+  // Whether the script says what to do without this column, as in `row.note ?? ""`.
+  const optional = new Map();
+  const isOptional = (name) => {
+    const hasFallback = (rest) => /^(["'`]\])?\s*(\?[?.]|\|\||[=!]==?\s*undefined)/.test(rest);
+    if (!optional.has(name)) optional.set(name, source.split(name).slice(1).some(hasFallback));
+    return optional.get(name);
+  };
+
+  // Comments, strings and the keys of objects.
+  const NO_VARIABLES = /\/\/.*|\/\*[^]*?\*\/|"(\\.|[^"\n])*"|'(\\.|[^'\n])*'|[{,]\s*[\w$]+\s*:/g;
+  const PARAMETERS = /^[^)=]*|(\([^()]*\)|[\w$]+)\s*=>|\b(function|catch)\b[^(]*\([^)]*/g;
+  const DECLARATIONS = /\b(let|const|var)\s+([\w$]+|[[{][^=;)]*?[\]}])/g;
+  // Variables that a function sets itself, and the caches that it fills.
+  const STORES = /[\w$]+(\.set\(|(\[[^\]]*\])?\s*(\?\?|\|\|)?=(?![=>]))/g;
+
+  // The names that a function reads and does not define.
+  const outerNames = (run) => {
+    // Of a template, only what is in `${…}` is code.
+    const placeholders = (template) => `${template.match(/\$\{[^}]*/g) ?? ""}`;
+    const code = `${run}`.replace(/`[^`]*`/g, placeholders).replace(NO_VARIABLES, " ");
+    const own = [PARAMETERS, DECLARATIONS, STORES].map((pattern) => code.match(pattern));
+    const words = (text) => new Set(text.match(/(?<![\w$]|[^.]\.)[a-zA-Z_$][\w$]*/g));
+    return words(code).difference(words(`${own} arguments this globalThis`));
+  };
+
   return {
+    refuse,
+
+    throwRefusal() {
+      if (refusal) throw refusal;
+    },
+
     setScript: (found) => void (script = found),
 
     // A bundle of esbuild has its own words for a module that does not exist.
@@ -120,8 +136,10 @@
     rowPrototype(names) {
       const known = names.join(", ").slice(0, 300);
       const get = (object, name, row) => {
-        if (typeof name === "string" && !(name in object) && name !== "toJSON" && name !== "then") {
-          warn(`the table has no column "${name}"; it has: ${known}`);
+        if (typeof name === "string" && !(name in object) && !PROBED.includes(name)) {
+          const problem = `the table has no column "${name}"; it has: ${known}`;
+          if (!isOptional(name)) throw new Error(problem);
+          warn(problem);
         }
         return Reflect.get(object, name, row);
       };
@@ -132,15 +150,8 @@
       if (isTable && !script.getsRows && (script.read("mapRow") || script.read("mapRows"))) {
         warn(`${script.name} is called instead of mapRow or mapRows, and the input is cut as csv`);
       }
-      for (const name of script.unused ?? []) {
-        if (name === "reduceValues" && script.reduce) continue;
-        warn(`${name} is not called, because the script has ${script.name}: rename that`);
-      }
       if (!script.reduce) return;
-      const text = `${script.reduce}`;
-      const own = text.match(/^[^)=]*|\b(?:let|const|var)\s+(?:[\w$]+|[[{][^=;)]*?[\]}])/g);
-      const words = (code) => new Set(code.match(/(?<![\w$]|[^.]\.)[a-zA-Z_$][\w$]*/g));
-      for (const name of words(text).difference(words(`${own} arguments this globalThis`))) {
+      for (const name of outerNames(script.reduce)) {
         // Without a declaration, each stage fails or has its own variable.
         const isMissing = Object.getOwnPropertyDescriptor(globalThis, name)?.get;
         if (!isMissing && script.read(`${name}, true`)) shared.set(name, stateOf(name));
@@ -150,9 +161,9 @@
     afterMap() {
       for (const [name, before] of shared) {
         if (stateOf(name) !== before) {
-          warn(
+          throw (
             `${script.name} changes the variable ${name}, but reduce runs elsewhere and sees its ` +
-              `first value: return the values, and add them up in ${reduceCall()}`,
+            `first value: return the values, and add them up in ${reduceCall()}`
           );
         }
       }
@@ -166,7 +177,7 @@
         throw "reduceValues is called once, with all values: write reduceValues(values)";
       }
       if (script.reduce?.length > 1) {
-        warn("reduce is called once, with all lines: write reduce(lines), not reduce(a, b)");
+        throw "reduce is called once, with all lines: write reduce(lines), not reduce(a, b)";
       }
       // A trial has fewer lines than its job, so this warns long before the limit.
       if (!script.getsAll && /Math\.m(ax|in)(\(\s*\.\.|\.apply)/.test(script.reduce)) {
@@ -182,18 +193,21 @@
       if (isEmpty) checkReturn(script.getsValues ? "reduceValues" : "reduce", script.reduce);
     },
 
-    // For lines that are more than a number each. `given` and `returned` are the first ones.
+    // For lines that have text beside a number. `given` and `returned` are the first ones.
     findJoinedNumbers(given, returned) {
       const numbers = (line) => line.match(/(?<![\d.:/-])-?\d[\d.-]*(?![\d.:/-])/g) ?? [];
       const terms = given.flatMap((line) => numbers(line).slice(-1));
       const known = given.join("\n");
       const all = terms.join("");
+      if (given.every((line) => Number.isFinite(+line))) return;
+      // A script that calls `join`, or begins with an empty text, wants to join its lines.
+      if (/\.(join|concat)\(|[,=]\s*(""|'')\s*[);]/.test(script.reduce)) return;
       // All terms in a row, or the 0 with which a sum began and at least two terms.
       const isJoined = (sum) =>
         (terms.length > 1 && (all.length < 20 ? sum === all : sum.startsWith(all.slice(0, 20)))) ||
         terms.slice(1).some((term) => sum.startsWith(`0${terms[0]}${term}`));
       if (returned.flatMap(numbers).some((sum) => isJoined(sum) && !known.includes(sum))) {
-        warn('reduce gets text, and "1" + "2" is "12": use mapValue and reduceValues instead');
+        throw 'reduce gets text, and "1" + "2" is "12": use mapValue and reduceValues instead';
       }
     },
   };

@@ -9,8 +9,10 @@ mod messages;
 mod number;
 mod prelude;
 mod random;
+mod replay;
 mod script;
 mod stages;
+mod steps;
 mod text_check;
 mod values;
 
@@ -19,7 +21,7 @@ use std::ffi::OsString;
 use std::io::{self, ErrorKind, Write as _};
 use std::process::ExitCode;
 use std::{env, fs, mem};
-use text_check::StepLimit;
+use steps::Steps;
 
 /// Where a guest finds the job's common file.
 const COMMON: &str = "/common";
@@ -48,18 +50,19 @@ fn run() -> Result<(), String> {
     let words: Vec<String> = words
         .collect::<Result<_, _>>()
         .map_err(|word| format!("the argument {} is not UTF-8", word.display()))?;
-    let (stage, args) = words.split_first().ok_or("the stage is missing")?;
+    let (stage, args) = words.leak().split_first().ok_or("the stage is missing")?;
     let stage = match stage.as_str() {
+        "entry" => stages::entry,
         "map" => stages::map,
         "reduce" => stages::reduce,
-        _ => return Err("the first argument must be map or reduce".to_owned()),
+        _ => return Err("the first argument must be map, reduce or entry".to_owned()),
     };
-    let source = source(args)?;
+    let source: &'static str = source(args)?.leak();
     let steps = Box::leak(Box::default());
     let (runtime, context) =
         engine(steps).map_err(|error| format!("cannot start QuickJS: {error}"))?;
     let job = stages::Job {
-        source: &source,
+        source,
         seed: arg(args, "seed=").unwrap_or_default(),
         is_table: arg(args, "table=") == Some("true"),
         input: match arg(args, "input=") {
@@ -70,6 +73,9 @@ fn run() -> Result<(), String> {
         values: arg(args, "values=").filter(|form| !form.is_empty()),
         warnings: Box::leak(Box::default()),
         steps,
+        is_summed: arg(args, "summed=") == Some("true"),
+        now: 0.0,
+        is_replay: false,
     };
     let output = context.with(|ctx| stage(&ctx, &job));
     job.warnings.write(output.is_err());
@@ -81,10 +87,10 @@ fn run() -> Result<(), String> {
     written.map_err(|error| format!("cannot write the output: {error}"))
 }
 
-fn engine(steps: &'static StepLimit) -> rquickjs::Result<(Runtime, Context)> {
+fn engine(steps: &'static Steps) -> rquickjs::Result<(Runtime, Context)> {
     let runtime = Runtime::new()?;
     runtime.set_max_stack_size(STACK_BYTES);
-    runtime.set_interrupt_handler(Some(Box::new(|| steps.is_exceeded())));
+    runtime.set_interrupt_handler(Some(Box::new(|| steps.tick())));
     runtime.set_host_promise_rejection_tracker(Some(Box::new(
         |ctx, promise, reason, is_handled| {
             prelude::track_rejection(&ctx, promise, reason, is_handled);

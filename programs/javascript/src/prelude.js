@@ -1,24 +1,16 @@
-// Runs before the script. It gives the script a console, and a clock and random numbers that are
-// the same on every volunteer and do not depend on how the input is split. The program calls the
-// functions that it returns. Its arguments come from `prelude.rs`, `hints.js` and `values.js`.
+// Runs before the script. It gives the script a console, and random numbers that are the same on
+// every volunteer. The program calls the functions that it returns. Its arguments come from
+// `prelude.rs`, `hints.js`, `values.js` and `sample.js`.
 "use strict";
-(function ({ source, note, warn, random, readNumber, runJobs, makeJson }, hints, values) {
+(function (host, hints, values, sample) {
+  const { source, note, warn, random, readNumber, runJobs, makeJson } = host;
+  const { clock } = sample;
+
   // A script may declare these names for itself.
   const { Map, Set, Promise, RegExp, Iterator, BigInt } = globalThis;
 
-  // Names of the map function on text. The first one that a script has counts.
-  const TEXT_NAMES = ["mapLines", "map", "mapRows", "mapRow"];
-
-  // Without these two, results could depend on what the task did before: on its earlier calls, and
-  // on when the engine collected garbage.
-  const StandingClock = new Proxy(Date, {
-    construct: (date, args, made) => Reflect.construct(date, args.length > 0 ? args : [0], made),
-    apply: (date) => new date(0).toString(),
-  });
-  Date.now = () => 0;
-  Date.prototype.constructor = StandingClock;
-  globalThis.Date = StandingClock;
   Math.random = random;
+  // With these, results could depend on the time, and on when the engine collected garbage.
   delete globalThis.performance;
   delete globalThis.WeakRef;
   delete globalThis.FinalizationRegistry;
@@ -39,6 +31,7 @@
   // Also runs what nobody awaits. Later calls would run it, depending on the split.
   const finishJobs = () => {
     runJobs();
+    hints.throwRefusal();
     if (unhandled.size > 0) throw unhandled.values().next().value;
   };
 
@@ -74,7 +67,11 @@
       return String(value);
     }
   };
-  const log = (...parts) => note(parts.map(noteText).join(" "));
+  let hasLogged = false;
+  const log = (...parts) => {
+    hasLogged = true;
+    note(parts.map(noteText).join(" "));
+  };
   const assert = (holds, ...parts) => void (holds || log("Assertion failed:", ...parts));
   globalThis.console = { assert };
   for (const name of "log info debug warn error table dir trace group groupEnd".split(" ")) {
@@ -126,6 +123,27 @@
     return items ? valueLines(items) : values.lineOf(result) + end;
   };
 
+  // The values that a function gives for an input, or the lines if it is a function on text.
+  const itemsOf = (run, input, returnsList) => {
+    const result = awaited(run(input));
+    if (!values) return lines(result).split("\n").slice(0, -1);
+    if (result === undefined) return [];
+    const items = returnsList && Array.isArray(result) ? result : yielded(result);
+    return items ? items.map(awaited) : [result];
+  };
+
+  if (!values) sample.gap = "";
+
+  // Makes reading this column of a row an error. A new value can still be assigned.
+  const guardColumn = (row, name) => {
+    const get = () => {
+      const remedy = "choose its type with --column-type NAME=TYPE";
+      throw new Error(`the column "${name}" is ambiguous: ${remedy}`);
+    };
+    const set = (value) => void Object.defineProperty(row, name, { value, writable: true });
+    Object.defineProperty(row, name, { get, set, enumerable: true, configurable: true });
+  };
+
   // A value of a sweep. `007` stays text. So does an integer that would lose digits, unless the
   // function gets values.
   const parameter = (text) => {
@@ -139,10 +157,16 @@
     ...hints,
     ...values,
 
-    // The row for a point of a sweep.
-    point(names, cells, quoted) {
+    guardColumn,
+
+    // The row for a point of a sweep. `marks` says which values are missing or ambiguous.
+    point(names, cells, quoted, marks) {
       const value = (at) => (quoted[at] ? cells[at] : parameter(cells[at]));
-      const row = Object.fromEntries(names.map((name, at) => [name, value(at)]));
+      const entry = (name, at) => [name, marks[at] === "missing" ? null : value(at)];
+      const row = Object.fromEntries(names.map(entry));
+      for (const [at, mark] of marks.entries()) {
+        if (mark === "ambiguous") guardColumn(row, names[at]);
+      }
       const prototypeFor = values?.strictRowPrototype ?? hints.rowPrototype;
       return Object.setPrototypeOf(row, prototypeFor(names));
     },
@@ -152,63 +176,42 @@
       else unhandled.set(promise, reason);
     },
 
-    // The functions of a script that has run. `read` returns one of its variables. `last` is its
-    // last expression, which counts as `map`, like a default export.
-    findFunctions(read, last, exports = module.exports) {
+    // The functions of a script that has run. `choose` is `entry_points.js`.
+    findFunctions(choose, read, last, exports = module.exports) {
       finishJobs();
-      const callable = (value) => (typeof value === "function" ? value : undefined);
-      const exported = (name) => callable(exports[name] ?? exports.default?.[name]);
-      const isModule = exports !== module.exports;
-      const own = (name) => callable(read(name));
-      const offered = (name) => exported(name) ?? (isModule ? undefined : own(name));
-      // A module may have a helper of this name, which takes more than the lines.
-      const reduce = offered("reduce") ?? (own("reduce")?.length < 2 ? own("reduce") : undefined);
-      const any = (name) => exported(name) ?? own(name);
-      if (values) {
-        if ((reduce || any("reduceValue")) && !any("reduceValues")) {
-          const other = reduce ? "reduce" : "reduceValue";
-          throw `beside mapValue or mapBatch, ${other} must be named reduceValues`;
-        }
-        const onText = TEXT_NAMES.find(any);
-        if (onText) throw `the script has ${onText} and a function on values: rename one of them`;
-        const name = any("mapBatch") ? "mapBatch" : "mapValue";
-        const functions = { map: any(name), reduce: any("reduceValues") };
-        const found = { name, read, getsRows: false, getsAll: name === "mapBatch", ...functions };
-        hints.setScript({ ...found, getsValues: true });
-        return found;
-      }
-      const unnamed = callable(exports.default ?? exports) ?? callable(last);
-      const others = [reduce, ...TEXT_NAMES.slice(2).map(any)];
-      const candidates = [offered, own].flatMap((find) =>
-        TEXT_NAMES.map((name) => [name, find(name)]),
-      );
-      if (!others.includes(unnamed)) candidates.splice(2, 0, ["map", unnamed]);
-      const [name, map] = candidates.find(([, run]) => run) ?? ["map"];
-      if (!map && (any("mapValue") || any("mapBatch"))) {
-        throw (
-          "the script has a function on values, but its job was posted for text: rename what is " +
-          "called map or mapRow in it, or post it with manyhands 0.6.0 or later"
-        );
-      }
-      const [getsRows, getsAll] = [name.includes("Row"), name.endsWith("s")];
-      const found = { name, map, reduce, read, getsRows, getsAll };
-      hints.setScript({ ...found, unused: ["mapValue", "mapBatch", "reduceValues"].filter(any) });
+      const found = choose({ source, read, last, exports, isModule: exports !== module.exports });
+      hints.setScript(found);
       return found;
     },
 
     // Text of what a function of the script returns.
-    call(run, input) {
+    call(run, input, isList, isFinal) {
+      sample.beforeCall(input, isList, !isFinal && typeof (isList ? input[0] : input) === "object");
       const text = lines(run(input));
+      if (clock.readings > 0) sample.afterReading(input, isList);
       finishJobs();
       return text.toWellFormed();
     },
 
     // The same for a function on values.
-    callWithValue(run, input, returnsList, isFinal) {
-      const text = valueText(run(input), returnsList, isFinal ? "" : "\n");
+    callWithValue(run, input, isList, isFinal, mayHaveGaps) {
+      sample.beforeCall(input, isList, mayHaveGaps);
+      const text = valueText(run(input), isList, isFinal ? "" : "\n");
+      if (clock.readings > 0) sample.afterReading(input, isList);
       finishJobs();
       return text;
     },
+
+    needsCheck: sample.needsCheck,
+
+    // `readings` and `replays` are the functions in `readings.js` and `replay.js`.
+    checkReadings(stage, script, checkHost, readings, replays) {
+      const withKind = { ...script, getsValues: Boolean(values) };
+      const check = readings(checkHost, sample, replays(host, sample), withKind);
+      check(stage, hasLogged);
+    },
+
+    runPlan: (script, replays, plan) => replays(host, sample).run(script, itemsOf, plan),
 
     // Message of what was thrown, with the innermost place in the script.
     explain(thrown, script) {

@@ -7,6 +7,8 @@ use rquickjs::{CatchResultExt as _, CaughtError, Ctx, Function, Module, Object, 
 /// What messages call the script. A program does not learn the name of the common file.
 pub(crate) const NAME: &str = "function.js";
 
+const ENTRY_POINTS: &str = include_str!("entry_points.js");
+
 /// Words that only modules may have at their top level.
 const OF_MODULES: [&str; 3] = ["export", "import", "await"];
 
@@ -20,6 +22,10 @@ const EXPORTED_READER: &str = "manyhandsReadVariable";
 pub(crate) struct Script<'js> {
     /// The function of the map stage, whatever its name is.
     pub(crate) map: Option<Function<'js>>,
+    /// Its name, or `map` if it has none.
+    pub(crate) name: String,
+    /// Whether it gets values instead of text.
+    gets_values: bool,
     /// Whether it gets rows instead of lines.
     pub(crate) gets_rows: bool,
     /// Whether it gets all of a task at once.
@@ -34,6 +40,7 @@ impl<'js> Script<'js> {
         prelude: &Prelude<'js>,
         source: &str,
     ) -> rquickjs::Result<Self> {
+        let choose: Function<'js> = ctx.eval(ENTRY_POINTS)?;
         let mut options = EvalOptions::default();
         // Like a script of a page.
         options.strict = false;
@@ -42,7 +49,7 @@ impl<'js> Script<'js> {
         let found: Object<'js> = match last.catch(ctx) {
             Ok(last) => {
                 let read: Value<'js> = ctx.eval(READ_VARIABLE)?;
-                prelude.invoke("findFunctions", (read, last))?
+                prelude.invoke("findFunctions", (choose, read, last))?
             }
             Err(CaughtError::Exception(error))
                 if error
@@ -52,16 +59,31 @@ impl<'js> Script<'js> {
             {
                 let exports = run_module(ctx, source)?;
                 let read: Value<'js> = exports.get(EXPORTED_READER)?;
-                prelude.invoke("findFunctions", (read, Undefined, exports))?
+                prelude.invoke("findFunctions", (choose, read, Undefined, exports))?
             }
             Err(error) => return Err(error.throw(ctx)),
         };
         Ok(Self {
             map: found.get("map")?,
+            name: found.get("name")?,
+            gets_values: found.get("getsValues")?,
             gets_rows: found.get("getsRows")?,
             gets_all: found.get("getsAll")?,
             reduce: found.get("reduce")?,
         })
+    }
+
+    /// Fails unless the job was posted for this kind of function.
+    pub(crate) fn check_kind(&self, is_for_values: bool) -> Result<(), String> {
+        if self.gets_values == is_for_values {
+            return Ok(());
+        }
+        let kind = if is_for_values { "values" } else { "text" };
+        Err(format!(
+            "{NAME} has {}, but its job was posted for a function on {kind}: \
+             post it as a new job, with manyhands 0.7.0 or later",
+            self.name
+        ))
     }
 }
 

@@ -6,12 +6,12 @@ use crate::messages::{Warnings, in_line, shortened};
 use crate::number::NumberReader;
 use crate::prelude::{Failure, Prelude, Role};
 use crate::script::{self, Script};
-use crate::text_check::{self, StepLimit};
-use crate::{input, values};
+use crate::steps::Steps;
+use crate::{input, replay, text_check, values};
 use rquickjs::object::Property;
 use rquickjs::{Atom, Ctx, Function, IntoJs, Object};
 use std::collections::BTreeSet;
-use tables::{EMPTY_CELL, Record, Table};
+use tables::{Record, Table};
 
 /// Texts that JavaScript makes of values that are neither text nor number, and their usual cause.
 const ODD_TEXTS: [(&str, &str); 3] = [
@@ -40,6 +40,7 @@ pub(crate) enum Input {
 }
 
 /// What a job says about its function.
+#[derive(Clone, Copy)]
 pub(crate) struct Job<'a> {
     pub(crate) source: &'a str,
     /// Empty for the job's seed 0.
@@ -50,7 +51,13 @@ pub(crate) struct Job<'a> {
     /// The arg `values`. `None` for a function on text.
     pub(crate) values: Option<&'a str>,
     pub(crate) warnings: &'static Warnings,
-    pub(crate) steps: &'static StepLimit,
+    pub(crate) steps: &'static Steps,
+    /// Whether a private sum adds up the results of `map`.
+    pub(crate) is_summed: bool,
+    /// The time at which the script's clock stands, in ms since 1970.
+    pub(crate) now: f64,
+    /// Whether the script runs again for a check, and so must not write files.
+    pub(crate) is_replay: bool,
 }
 
 /// A script whose top level has run.
@@ -62,10 +69,15 @@ pub(crate) struct Run<'js> {
     gets_values: bool,
 }
 
+/// The name of the function that [`map`] would call, on a line of its own.
+pub(crate) fn entry(ctx: &Ctx<'_>, job: &Job<'static>) -> Result<String, String> {
+    let run = Run::begin(ctx, job, None)?;
+    Ok(format!("\n{}\n", run.script.name))
+}
+
 /// The lines that the script makes of a task's input.
-pub(crate) fn map(ctx: &Ctx<'_>, job: &Job<'_>) -> Result<String, String> {
-    // The engine keeps references to the input and the table until the program ends.
-    let input: &'static str = input::read()?.leak();
+pub(crate) fn map(ctx: &Ctx<'_>, job: &Job<'static>) -> Result<String, String> {
+    let input = input::read()?;
     // With the split `files`, a file keeps its byte-order mark.
     let input = input.strip_prefix('\u{feff}').unwrap_or(input);
     let (table, types) = match job.values {
@@ -77,21 +89,21 @@ pub(crate) fn map(ctx: &Ctx<'_>, job: &Job<'_>) -> Result<String, String> {
         None => (Some(Table::new(input)), Vec::new()),
     };
     let table = table.map(|table| &*Box::leak(Box::new(table)));
-    if let Some(warning) = table.and_then(Table::header_warning) {
-        job.warnings.add(warning.to_owned());
-    }
     let run = Run::begin(ctx, job, table)?;
     let name = script::NAME;
     let map = run.script.map.as_ref().ok_or_else(|| {
         format!("{name} has no function mapValue: write function mapValue(value) {{ return … }}")
     })?;
+    run.script.check_kind(run.gets_values)?;
     run.explained(run.prelude.invoke::<()>("beforeMap", (job.is_table,)))?;
     let output = match table {
         _ if job.input == Input::Range => run.map_range(map, input)?,
         Some(table) if job.input == Input::Sweep => run.map_point(map, table)?,
         Some(table) if run.gets_values => values::map_rows(&run, map, table, &types)?,
-        None if run.gets_values => values::map_lines(&run, map, input, job.values == Some("json"))?,
-        Some(table) if run.script.gets_rows => run.map_rows(map, table, job.source)?,
+        None if run.gets_values => {
+            values::map_lines(&run, map, input, job.values.unwrap_or_default())?
+        }
+        Some(table) if run.script.gets_rows => run.map_rows(map, table)?,
         None if run.script.gets_rows => {
             return Err(format!(
                 "{name} reads rows, so each task needs the header of the table: use the split csv:1MiB"
@@ -103,12 +115,13 @@ pub(crate) fn map(ctx: &Ctx<'_>, job: &Job<'_>) -> Result<String, String> {
     };
     job.warnings.line.set(None);
     run.explained(run.prelude.invoke::<()>("afterMap", ()))?;
+    replay::check_readings(&run, job, "map")?;
     Ok(output)
 }
 
 /// The lines that the script makes of all results of map. Without a function `reduce` these are the
 /// result.
-pub(crate) fn reduce(ctx: &Ctx<'_>, job: &Job<'_>) -> Result<String, String> {
+pub(crate) fn reduce(ctx: &Ctx<'_>, job: &Job<'static>) -> Result<String, String> {
     let run = Run::begin(ctx, job, None)?;
     let Some(reduce) = &run.script.reduce else {
         let is_empty = input::copy()? == 0;
@@ -121,9 +134,11 @@ pub(crate) fn reduce(ctx: &Ctx<'_>, job: &Job<'_>) -> Result<String, String> {
             .invoke::<()>("beforeReduce", (input.is_empty(),)),
     )?;
     let output = if run.gets_values {
-        values::reduce(&run, reduce, &input)?
+        let output = values::reduce(&run, reduce, input)?;
+        replay::check_readings(&run, job, "reduce")?;
+        output
     } else {
-        reduce_text(&run, reduce, &input, job.steps)?
+        reduce_text(&run, reduce, input, job)?
     };
     run.explained(
         run.prelude
@@ -132,19 +147,25 @@ pub(crate) fn reduce(ctx: &Ctx<'_>, job: &Job<'_>) -> Result<String, String> {
     Ok(output)
 }
 
-/// Calls `reduce(lines)`, and looks for signs that it takes text for numbers.
+/// Calls `reduce(lines)`, and fails if it takes text for values.
 fn reduce_text<'js>(
     run: &Run<'js>,
     reduce: &Function<'js>,
     input: &str,
-    steps: &StepLimit,
+    job: &Job<'static>,
 ) -> Result<String, String> {
     /// Lines at the beginning of the input and of the result in which mistakes are looked for.
     const CHECKED_LINES: usize = 20;
     let output = run.call_with_lines(reduce, Role::Reduce, input);
-    if let Some(numbers) = text_check::sample_of_numbers(input) {
-        text_check::warn_if_text_matters(run, reduce, &numbers, steps);
-        return output;
+    if output.is_ok() {
+        replay::check_readings(run, job, "reduce")?;
+    }
+    if text_check::text_matters(run, reduce, input, job) {
+        if output.is_ok() {
+            return Err(text_check::PROBLEM.to_owned());
+        }
+        // It explains the script's own error.
+        run.warnings.add(text_check::PROBLEM.to_owned());
     }
     let output = output?;
     let [given, returned] = [input, &output].map(|text| {
@@ -160,7 +181,7 @@ fn reduce_text<'js>(
 
 impl<'js> Run<'js> {
     /// Runs the prelude and the top level of the script.
-    fn begin(
+    pub(crate) fn begin(
         ctx: &Ctx<'js>,
         job: &Job<'_>,
         table: Option<&'static Table<'static>>,
@@ -282,14 +303,17 @@ impl<'js> Run<'js> {
         if self.script.reduce.is_some() {
             return Err(NO_REDUCE.to_owned());
         }
-        let record = table.records().next().ok_or("the point has no values")?;
+        let mut records = table.records();
+        let record = records.next().ok_or("the point has no values")?;
+        let marks = records.next();
+        let marks: Vec<&str> = marks.iter().flat_map(Record::texts).collect();
         let cells: Vec<&str> = record.texts().collect();
         let quoted: Vec<bool> = record.cells.iter().map(|cell| cell.is_quoted).collect();
         let pairs = table.names.iter().zip(&cells);
         let pairs: Vec<_> = pairs.map(|(name, cell)| format!("{name}={cell}")).collect();
         let row: Object<'js> = self.explained(
             self.prelude
-                .invoke("point", (table.names.clone(), cells, quoted)),
+                .invoke("point", (table.names.clone(), cells, quoted, marks)),
         )?;
         let mapped = if self.script.gets_all {
             self.call(map, Role::MapAll, vec![row], record.text)
@@ -304,23 +328,14 @@ impl<'js> Run<'js> {
         self.explained(table.names.iter().map(atom).collect())
     }
 
-    /// Checks the shape of a row, and warns if it may be no data.
+    /// Checks the shape of a row.
     pub(crate) fn begin_row(&self, table: &Table<'_>, record: &Record<'_>) -> Result<(), String> {
         self.warnings.line.set(Some(record.line));
         let checked = table.check(record);
-        checked.map_err(|problem| in_line(record.line, record.text, &problem))?;
-        if let Some(doubt) = table.doubt(record) {
-            self.warnings.add(doubt.warning().to_owned());
-        }
-        Ok(())
+        checked.map_err(|problem| in_line(record.line, record.text, &problem))
     }
 
-    fn map_rows(
-        &self,
-        map: &Function<'js>,
-        table: &Table<'_>,
-        source: &str,
-    ) -> Result<String, String> {
+    fn map_rows(&self, map: &Function<'js>, table: &Table<'_>) -> Result<String, String> {
         let prototype = self.prelude.invoke("rowPrototype", (table.names.clone(),));
         let prototype: Object<'js> = self.explained(prototype)?;
         let names = self.column_names(table)?;
@@ -337,15 +352,9 @@ impl<'js> Run<'js> {
             Ok(row)
         };
         let (mut output, mut rows) = (String::new(), Vec::new());
-        let mut unchecked = unchecked_numbers(table, source);
         for record in table.records() {
             let (line, text) = (record.line, record.text);
             self.begin_row(table, &record)?;
-            if let Some((_, name)) = unchecked.iter().find(|(at, _)| record.cell(*at).is_empty()) {
-                self.warnings.add(format!("column {name}: {EMPTY_CELL}"));
-                // Further columns would displace other warnings.
-                unchecked.clear();
-            }
             let row = self.explained(row_of(&record))?;
             if self.script.gets_all {
                 rows.push(row);
@@ -363,19 +372,6 @@ impl<'js> Run<'js> {
         self.call(map, Role::MapAll, rows, table.body.rest)
             .map_err(|failure| in_cell(&failure, table, table.records()).unwrap_or(failure.message))
     }
-}
-
-/// The columns of numbers that the script names, unless it calls `number`, which refuses an empty
-/// cell. In a calculation, JavaScript takes such a cell for 0.
-fn unchecked_numbers<'a>(table: &'a Table<'_>, source: &str) -> Vec<(usize, &'a String)> {
-    if source.contains("number(") {
-        return Vec::new();
-    }
-    let columns = table.names.iter().enumerate().zip(table.number_columns());
-    columns
-        .filter(|((_, name), has_numbers)| *has_numbers && source.contains(name.as_str()))
-        .map(|(column, _)| column)
-        .collect()
 }
 
 /// The error with the first line and the columns that have the text which `number` could not read.

@@ -7,6 +7,7 @@ use super::manifest::Manifest;
 use super::{JAVASCRIPT, is_python};
 use crate::job::Job;
 use crate::job::split::SplitSpec;
+use semver::Version;
 
 /// Arg with the script, if the job has no common file. Version 1.0.0 has no other arg.
 pub const CODE_ARG: &str = "code";
@@ -31,6 +32,17 @@ pub fn runs_functions(manifest: &Manifest) -> bool {
         .first()
         .is_some_and(|arg| arg.name == CODE_ARG);
     has_code && (manifest.name == JAVASCRIPT || is_python(&manifest.name))
+}
+
+/// Whether this version of a program for functions takes no new jobs. Such versions cannot name the
+/// entry point of a script, and give wrong values in cases that later ones refuse.
+pub fn is_outdated(name: &str, version: &str) -> bool {
+    let oldest = if is_python(name) {
+        Version::new(2, 4, 0)
+    } else {
+        Version::new(1, 6, 0)
+    };
+    Version::parse(version).is_ok_and(|version| version < oldest)
 }
 
 /// Whether the job's function would take the header of each chunk for data, or data for a header.

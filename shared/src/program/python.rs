@@ -3,27 +3,13 @@
 
 pub mod source;
 
+use super::function::is_outdated;
 use super::notes::{Notes, PythonSet};
-use super::{PYTHON, PYTHON_NUMPY, is_python};
+use super::{PYTHON, is_python};
 use crate::api::programs::ProgramView;
 use crate::ids::SubmitterKey;
 use source::Import;
 use std::collections::BTreeSet;
-
-/// Whether this version of the programs has our own build of Python 3.13, without snapshots.
-pub fn is_before_pyodide(version: &str) -> bool {
-    version.starts_with("1.")
-}
-
-/// What version 1 of `python-numpy` has. Its notes do not say so.
-pub fn released_numpy() -> PythonSet {
-    PythonSet {
-        version: "3.13.5".to_owned(),
-        packages: [("numpy".to_owned(), "2.5.5".to_owned())].into(),
-        modules: ["numpy".to_owned()].into(),
-        native: ["numpy".to_owned()].into(),
-    }
-}
 
 /// Those of [`trusted_pythons`] that have packages.
 pub fn trusted_sets(
@@ -46,6 +32,7 @@ pub fn trusted_pythons(
     programs.retain(|program| {
         is_python(&program.name)
             && program.withdrawn.is_none()
+            && !is_outdated(&program.name, &program.version)
             && trusted.contains(&Some(program.publisher_key))
     });
     programs.sort_by_cached_key(|program| {
@@ -54,11 +41,7 @@ pub fn trusted_pythons(
     });
     programs.dedup_by(|later, first| later.name == first.name);
     let sets = programs.into_iter().filter_map(|program| {
-        let set = if program.name == PYTHON_NUMPY && is_before_pyodide(&program.version) {
-            released_numpy()
-        } else {
-            Notes::parse(&program.notes.as_ref()?.notes).ok()?.python?
-        };
+        let set = Notes::parse(&program.notes.as_ref()?.notes).ok()?.python?;
         Some((program, set))
     });
     sets.collect()

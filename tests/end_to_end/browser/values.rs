@@ -28,10 +28,15 @@ fn the_form_shows_the_types_of_columns_and_lets_the_user_choose_an_ambiguous_one
     browser.reload();
     browser.until_text("#tried-result pre", "3700");
 
+    // A script that does not load keeps the form as it is, and the trial shows its error.
+    browser.fill("#function", "const mapValue = (row) => row.kg +;");
+    browser.until_text("#tried", "function.js:1:");
+    assert!(browser.has("#column-type-1"));
+
     browser.fill("#input-text", "1\n2\n10\n");
     browser.click("#reset-types");
-    let largest = "const mapValue = (n) => n * n;
-const reduceValues = (all) => all.reduce((a, b) => (a > b ? a : b));";
+    let largest = "export const mapValue = (n) => ({ map: 'desert', score: n * n });
+const reduceValues = (all) => all.reduce((a, b) => (a.score > b.score ? a : b)).score;";
     browser.fill("#function", largest);
     browser.until_text("#tried-result pre", "100");
     let job = browser.agrees_and_submits();

@@ -1,5 +1,6 @@
 //! Functions in both languages: tables, seeds, and warnings about results that would be wrong.
 
+mod entry_points;
 mod tables;
 mod values;
 
@@ -68,31 +69,26 @@ fn rows_have_their_cells_by_name() {
                         a,b,c,d,e|Total|x||column 3||x (2)|\n";
         assert_eq!(rows, expected);
         let said = "line 2 of this task's input: the table has no column \"y\"; it has: a,b";
-        assert!(
-            notes.contains("line 6 of this task's input: this row may be a total"),
-            "{notes}"
-        );
         assert!(notes.contains(said), "{notes}");
     }
 }
 
 #[test]
-fn numbers_are_read_as_their_table_writes_them_and_a_guess_has_a_warning() {
+fn numbers_are_read_as_their_table_writes_them_and_a_guess_is_an_error() {
     let tables = [
         "rain;n\n3,5;1.200\n0,25;85\n",
         "a,n\nx,\"1,200.5\"\nx,1.250\nx,−1 200\nx,25e-2\nx,\nx,0x10\nx,NaN\nx,1_0\nx,\"1,5\"\nx,1 2\n",
         "a\tn\n1.5\t1.200\nx\t2,5\n",
         "n\n1,200\n",
     ];
-    let expected = "1200 85 1200.5 1.25 -1200 0.25 no no no no no no 1200 2.5 1200 ";
+    let expected = "1200 85 1200.5 1.25 -1200 0.25 no no no no no no 1200 2.5 no ";
     for job in table_jobs(
         "function mapRow(row) { try { return number(row.n) } catch { return 'no' } }",
         "def map_row(row):\n try: return number(row['n'])\n except ValueError: return 'no'",
     ) {
         let (numbers, notes) = run(&job, &tables);
         assert_eq!(numbers.replace('\n', " "), expected);
-        assert_eq!(notes.lines().count(), 1, "{notes}");
-        assert!(notes.contains("1,200 are read as 1200"), "{notes}");
+        assert_eq!(notes, "");
     }
 }
 
@@ -253,19 +249,6 @@ fn javascript_gives_the_values_that_node_gives() {
 fn javascript_names_the_cause_of_a_result_that_node_would_not_give() {
     for (script, said) in [
         (
-            "l => { try { return new URL(l) } catch {} }",
-            "URL is not available",
-        ),
-        (
-            "l => /(.)/.test(l) && RegExp.$1",
-            "RegExp.$1 is not available",
-        ),
-        (
-            "l => new Date(0).toLocaleDateString('en', { timeZone: 'Asia/Tokyo' })",
-            "time zones",
-        ),
-        ("l => 'a'.localeCompare('Z')", "compares character codes"),
-        (
             "l => ({ rain: l == 3 ? NaN : 1 })",
             "line 3 of this task's input: the field \"rain\" is NaN",
         ),
@@ -277,22 +260,6 @@ fn javascript_names_the_cause_of_a_result_that_node_would_not_give() {
         ),
         ("l => `${l.size}`", "the result has undefined"),
         ("l => { l * 2 }", "map returns nothing"),
-        (
-            "let sum = 0; const map = l => sum += +l, reduce = () => sum",
-            "changes the variable sum",
-        ),
-        (
-            "const map = l => l, reduce = (a, b) => a + b",
-            "not reduce(a, b)",
-        ),
-        (
-            "const map = l => l, reduce = ls => ls.reduce((a, b) => a + b, 0)",
-            "another result on numbers",
-        ),
-        (
-            "const map = l => 'n,' + l, reduce = ls => ls.reduce((a, b) => a + b.slice(2), 0)",
-            r#""1" + "2" is "12""#,
-        ),
         (
             "const map = l => Array(30).fill(l), reduce = ls => Math.max(...ls)",
             "at most 65,535",
@@ -326,21 +293,16 @@ fn python_gives_the_values_that_python3_gives_or_names_the_cause() {
     let script = "
 import sys
 for line in sys.stdin: pass
-total = 0
 async def double(n): return n * 2
 async def map(line):
-    global total
-    total += 1
     yield await double(int(line))
     yield {'all': map(int, line), 'seen': {line}}
-def reduce(lines): return [*lines, total]
+def reduce(lines): return lines
 ";
     let job = python::job(script);
     let (result, notes) = run(&job, &["12\n"]);
-    assert_eq!(result, "24\n{\"all\": [1, 2], \"seen\": [\"12\"]}\n0\n");
-    for said in ["reads sys.stdin", "changes the variable total"] {
-        assert!(notes.contains(said), "{notes}");
-    }
+    assert_eq!(result, "24\n{\"all\": [1, 2], \"seen\": [\"12\"]}\n");
+    assert!(notes.contains("reads sys.stdin"), "{notes}");
 }
 
 #[test]
@@ -357,6 +319,6 @@ fn every_generator_of_python_follows_the_line_and_both_seeds() {
         job.local.args = vec![arg.into()];
         numbers.extend(job.text(b"1\n2\n1\n", "files").lines().map(str::to_owned));
     }
-    // Three jobs with two different lines and four generators.
-    assert_eq!(numbers.len(), 3 * 2 * 4);
+    // Three jobs with three lines, of which two are equal, and four generators.
+    assert_eq!(numbers.len(), 3 * 3 * 4);
 }

@@ -16,7 +16,7 @@ import os, random, shelve, time, uuid, zipfile
 early = random.random()
 import contourpy, numpy as np
 from contourpy import contour_generator
-top = np.random.rand(), np.random.default_rng().random(), time.time()
+top = np.random.rand(), np.random.default_rng().random(), time.monotonic()
 
 def map(line):
     import numpy.polynomial
@@ -28,7 +28,7 @@ def map(line):
     with shelve.open('tmp/shelf', 'r') as shelf: contours = contour_generator(z=shelf[line])
     try: contours.filled(2, 1)
     except ValueError as error: yield str(error)
-    yield [early, top, random.random(), str(uuid.uuid4()), hash(line), time.time()]
+    yield [early, top, random.random(), str(uuid.uuid4()), hash(line), time.monotonic()]
     yield [contours.lines(0.5)[0].sum(), os.path.exists('site-packages/.snapshot')]
 ";
 
@@ -108,7 +108,7 @@ fn a_submitter_needs_no_wheels_for_a_published_set_with_numpy() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);
     let added = run(&cluster, "program add-python --numpy", prepared_cache());
-    assert_eq!(added.ended(0).text(), "python-numpy@2.3.0\n");
+    assert_eq!(added.ended(0).text(), "python-numpy@2.4.0\n");
     let script = "import numpy as np\nmap_row = lambda row: np.arange(row['n']).sum()";
     cluster.user.file("own.py", script);
     let home = cluster.user.home();

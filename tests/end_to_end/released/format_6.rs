@@ -154,6 +154,13 @@ fn repairs_wrong_results(cluster: &Cluster) {
     }
 }
 
+fn refuses_new_jobs_of_the_released_program(cluster: &Cluster) {
+    cluster.user.file("one.js", "(n) => n");
+    let submit = "job submit --program javascript@1.5.0 --common one.js --range 0..1";
+    let refused = run(cluster, submit).ended(2);
+    assert!(refused.stderr.contains("is too old"), "{}", refused.stderr);
+}
+
 fn opens_whole(user: CommandLine, more: &[&str]) {
     let _aggregator = user.start(&["storage", "--config", "manyhands.toml"], "aggregator.log");
     let mut cluster = serve(user, more);
@@ -184,6 +191,7 @@ fn opens_whole(user: CommandLine, more: &[&str]) {
     finishes_campaign(&cluster);
     completes_handovers(&cluster);
     repairs_wrong_results(&cluster);
+    refuses_new_jobs_of_the_released_program(&cluster);
     let _ = run(&cluster, "ledger verify").ended(0);
 }
 

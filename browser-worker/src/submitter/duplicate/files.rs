@@ -111,8 +111,8 @@ impl Download<'_> {
             };
         } else if job.input == Input::Chunks && lacks_input {
             let inputs = self.inputs(&verified).await?;
-            let function = self.copy.own_function().map(str::as_bytes);
-            let needs = FunctionNeeds::of(&manifest, &job.args, function);
+            // Only a run could tell whether a function reads rows, so its copy names the split csv.
+            let needs = FunctionNeeds::default();
             let usual = match default_split(&manifest, needs, &job.args, is_labelled) {
                 DefaultSplit::Data(split) => Some(split),
                 DefaultSplit::Range { .. } => None,

@@ -1,12 +1,13 @@
 //! Gives a [`JobDraft`](submitter::draft::JobDraft) the files and texts of the form.
 
 use super::input::DraftInput;
-use super::values::looks_like_table;
+use super::script::Guest;
+use super::values::prefers_table;
 use super::{InputCaches, Material, PreparedInput};
 use crate::submitter::api::Api;
 use crate::submitter::chunks;
 use crate::submitter::labels::DraftLabels;
-use crate::submitter::program::ChosenProgram;
+use crate::submitter::stop::Stop;
 use crate::submitter::table::{GUESSED_HEADER, NAMED_HEADER, TYPED_CELLS};
 use page_protocol::submit::{Cause, Draft, ErrorCode, InputDraft, PageError, SplitFacts};
 use shared::job::split::SplitSpec;
@@ -14,7 +15,7 @@ use shared::program::function::{TABLE_SPLIT, runs_functions};
 use shared::program::manifest::DefaultSplit;
 use std::rc::Rc;
 use std::sync::Arc;
-use submitter::draft::{DraftHost, InputPlan};
+use submitter::draft::{DraftHost, EntryQuery, InputPlan, QueryEnd};
 use submitter::trial::TrialInput;
 use submitter_core::input::{InputNotes, InputSurvey, Remark};
 use submitter_core::rows::reads_table;
@@ -24,7 +25,8 @@ pub(super) struct FormHost<'a, OnProgress> {
     pub(super) api: &'a Api,
     pub(super) draft: &'a Draft,
     pub(super) material: &'a Material,
-    pub(super) program: &'a ChosenProgram,
+    pub(super) guest: Guest<'a>,
+    pub(super) stop: &'a Stop,
     pub(super) caches: &'a InputCaches,
     pub(super) labels: Option<DraftLabels>,
     pub(super) notes: &'a mut InputNotes,
@@ -36,19 +38,25 @@ impl<OnProgress: Fn(u64, u64) -> bool> DraftHost for FormHost<'_, OnProgress> {
     type Input = (PreparedInput, SplitFacts, Rc<TrialInput>);
     type Error = PageError;
 
+    async fn load_script(&mut self, query: EntryQuery) -> Result<QueryEnd, PageError> {
+        let cache = &self.caches.script;
+        cache.load(self.api, self.guest, query, self.stop).await
+    }
+
     async fn open(&mut self, plan: &InputPlan) -> Result<Self::Input, PageError> {
         let files = input_files(self.draft, self.material, plan, self.notes)?;
         let mut splits = plan.manifest.splits.clone();
-        if plan.prefers_table(|| looks_like_table(self.draft, &files)) {
+        if prefers_table(plan, self.draft, &files) {
             splits.default = DefaultSplit::Data(TABLE_SPLIT);
         }
 
         let input = DraftInput {
             draft: self.draft,
-            program: self.program,
+            program: self.guest.program,
             splits,
             files,
             labels: self.labels.take(),
+            options: plan.reading,
         };
         input.cut(self.api, self.caches, &self.on_progress).await
     }

@@ -1,8 +1,9 @@
 //! Cuts the input of a draft into tasks.
 
+use super::script::ScriptCache;
 use super::values::SurveyCache;
 use crate::submitter::api::Api;
-use crate::submitter::chunks::{header_row, too_many_tasks};
+use crate::submitter::chunks::{no_header_row, too_many_tasks};
 use crate::submitter::files::CutFiles;
 use crate::submitter::labels::DraftLabels;
 use crate::submitter::program::ChosenProgram;
@@ -20,6 +21,7 @@ use std::num::NonZero;
 use std::rc::Rc;
 use submitter::input::{ChoiceError, choose_range, choose_split};
 use submitter::trial::TrialInput;
+use submitter_core::input::ReadOptions;
 use submitter_core::sizing::RangeList;
 use web_sys::Blob;
 
@@ -56,6 +58,7 @@ pub(in crate::submitter) struct InputCaches {
     counted: SplitCache,
     versions: VersionCache,
     pub(super) survey: SurveyCache,
+    pub(super) script: ScriptCache,
 }
 
 #[derive(Debug)]
@@ -66,6 +69,7 @@ pub(super) struct DraftInput<'a> {
     pub(super) splits: AcceptedSplits,
     pub(super) files: Vec<Blob>,
     pub(super) labels: Option<DraftLabels>,
+    pub(super) options: ReadOptions,
 }
 
 impl DraftInput<'_> {
@@ -80,7 +84,7 @@ impl DraftInput<'_> {
         let (limits, splits) = (&api.status().limits, &self.splits);
         let (data, split) = match &draft.input {
             InputDraft::Range { start, end, chunk } => {
-                header_row(draft, false)?;
+                check_header_row(draft, false)?;
                 // Only sizing writes counts that change.
                 let list = RangeList::of(&program.manifest, program.picture_notes().is_some());
                 let counts = chunk
@@ -106,14 +110,19 @@ impl DraftInput<'_> {
                     ));
                 };
                 let text = FilesOrText::Text(text);
-                let cutting = caches
-                    .counted
-                    .cut(text, split, None, None, limits, on_progress);
+                let cutting = caches.counted.cut(
+                    text,
+                    split,
+                    ReadOptions::default(),
+                    None,
+                    limits,
+                    on_progress,
+                );
                 let (cut, facts, _) = cutting.await?;
                 return Ok((PreparedInput::Chunks(cut), facts, Rc::new(first)));
             }
             InputDraft::Source { source } => {
-                header_row(draft, false)?;
+                check_header_row(draft, false)?;
                 let finding = caches
                     .versions
                     .find(api, source.trim(), &program.manifest.splits);
@@ -145,11 +154,19 @@ impl DraftInput<'_> {
         } else {
             &caches.files
         };
-        let row = header_row(draft, matches!(split, SplitSpec::Csv { .. }))?;
-        let cutting = cache.cut(data, split, row, self.labels, limits, on_progress);
+        check_header_row(draft, matches!(split, SplitSpec::Csv { .. }))?;
+        let cutting = cache.cut(data, split, self.options, self.labels, limits, on_progress);
         let (cut, facts, first) = cutting.await?;
         Ok((PreparedInput::Chunks(cut), facts, first))
     }
+}
+
+/// A header row needs a table as input or as parameters.
+fn check_header_row(draft: &Draft, is_input_table: bool) -> Result<(), PageError> {
+    if draft.header_row.trim().is_empty() || is_input_table || draft.sweep_file.is_some() {
+        return Ok(());
+    }
+    Err(no_header_row())
 }
 
 /// Parses the split that the user typed. An empty text means the default.

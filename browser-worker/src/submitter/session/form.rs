@@ -32,7 +32,6 @@ use shared::program::notes::{Notes, PythonSet};
 use shared::program::python::trusted_sets;
 use std::cell::RefCell;
 use std::rc::Rc;
-use submitter_core::input::is_system_file;
 use web_sys::Blob;
 
 /// Time without a change of the draft after which its tasks are sized, ms.
@@ -222,14 +221,7 @@ impl JobForm {
 
     async fn convert_input(&self, ConvertInput { encoding }: ConvertInput) -> Answer<ConvertInput> {
         let files = self.material.borrow().files.clone();
-        let stays = |file: &Blob| chunks::len(file) == 0 || is_system_file(&chunks::name(file));
-        let converted = files.iter().map(|file| {
-            if stays(file) {
-                Ok(file.clone())
-            } else {
-                chunks::to_utf8(file, &encoding)
-            }
-        });
+        let converted = files.iter().map(|file| chunks::to_utf8(file, &encoding));
         let converted = converted.collect::<Result<Vec<_>, _>>()?;
         let facts = converted.iter().map(draft::facts).collect();
         self.set_input(converted, Vec::new());
@@ -287,11 +279,11 @@ impl JobForm {
             version.report(&Preparation::Reading(ByteProgress { done, total }));
             !version.is_cancelled()
         };
-        match self.make_tasks(draft, material, on_progress).await {
+        match self.make_tasks(version, draft, material, on_progress).await {
             Err(error) if error.code == ErrorCode::NoKey && self.account.key().is_none() => {
                 version.stop().check()?;
                 self.account.make_key().await?;
-                self.make_tasks(draft, material, on_progress).await
+                self.make_tasks(version, draft, material, on_progress).await
             }
             made => made,
         }
@@ -344,8 +336,10 @@ impl JobForm {
         let made = match counts {
             Some(units) if self.is_newest(version) => {
                 let draft = with_units(prepared, units);
-                self.make_tasks(&draft, &prepared.material, |_, _| self.is_newest(version))
-                    .await
+                self.make_tasks(version, &draft, &prepared.material, |_, _| {
+                    self.is_newest(version)
+                })
+                .await
             }
             Some(_) => Err(PageError::new(ErrorCode::Stopped, "another draft came")),
             None => Ok(Prepared::clone(prepared)),
@@ -363,12 +357,21 @@ impl JobForm {
 
     async fn make_tasks(
         &self,
+        version: &Version,
         draft: &Draft,
         material: &Material,
         on_progress: impl Fn(u64, u64) -> bool,
     ) -> Result<Prepared, PageError> {
         let api = self.account.api().await?;
-        Prepared::make(&api, draft, material.clone(), &self.caches, on_progress).await
+        Prepared::make(
+            &api,
+            draft,
+            material.clone(),
+            &self.caches,
+            version.stop(),
+            on_progress,
+        )
+        .await
     }
 
     /// The tasks of the newest draft, once their size is known.

@@ -357,17 +357,22 @@ async fn run_function(
     let manifest = Manifest::parse(&view.manifest).map_err(|error| unusable(error.to_string()))?;
     let (sandbox_code, program) =
         made_ready(&cached_module(api, view.module_sha256).await?).await?;
-    let runner = Runner {
+    let mut runner = Runner {
         sandbox_code,
         program,
         argv_mode: manifest.argv_mode,
-        args: submitter::sums::function::args(&manifest, script, (columns, input))
-            .map_err(|error| unusable(error.to_string()))?,
+        args: Vec::new(),
         seed: JobSeed([0; 32]),
         common: Some(script.as_bytes().to_vec()),
         files: None,
     };
     let stop = Stop::default();
+
+    let query = submitter::sums::function::entry_query();
+    let loaded = runner.load_script(query, &stop).await?;
+    runner.args = submitter::sums::function::args(&manifest, &loaded, (columns, input))
+        .map_err(|error| unusable(error.to_string()))?;
+
     let run = runner
         .run_within(stage, (runner.seed, 0), input, &FunctionRun::LIMITS, &stop)
         .await?;

@@ -29,7 +29,7 @@ use shared::api::verdict::{Evidence, Verdict};
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{Digest, JobId, LeaderKey, NodeKey, StandingJobId, SubmitterKey, UnixMs};
 use shared::job::{Listing, NotReused, Shown};
-use shared::program::notes::ChartNotes;
+use shared::program::notes::{ChartNotes, PythonSet};
 use shared::program::picture::PictureShape;
 use shared::vote::outcome::Outcome;
 use std::fmt::Debug;
@@ -258,14 +258,13 @@ fn a_disputed_task_is_read_back_with_its_outputs() {
 #[test]
 fn the_tasks_of_a_draft_are_read_back_with_notes_and_advice() {
     let note = InputNote {
-        text: "not UTF-8: a.txt".into(),
+        text: "2 doubtful rows left out: a.txt".into(),
         remarks: vec![(
-            Remark::NotUtf8(None),
+            Remark::RowsSkipped(2),
             RemarkedFiles {
                 names: vec!["a.txt".into()],
                 more: 0,
                 line: Some(3),
-                column: None,
             },
         )],
     };
@@ -547,6 +546,11 @@ fn rows_and_programs_are_read_back() {
         name: "wordcount@1.0.0".into(),
         summary: "Counts words.".into(),
         titles: [("en".into(), titles)].into(),
-        python: Some(shared::program::python::released_numpy()),
+        python: Some(PythonSet {
+            version: "3.14.2".to_owned(),
+            packages: [("numpy".to_owned(), "2.5.5".to_owned())].into(),
+            modules: ["numpy".to_owned()].into(),
+            native: ["numpy".to_owned()].into(),
+        }),
     });
 }

@@ -15,7 +15,7 @@ use shared::ids::{Digest, StandingJobId};
 use shared::job::{ArgvMode, Policy};
 use shared::program::manifest::{ArgError, Manifest, ManifestError};
 use shared::standing_job::{PublishedAs, StandingJob};
-use submitter_core::function::{FunctionError, FunctionNeeds};
+use submitter_core::function::{FunctionError, FunctionNeeds, check_version};
 use submitter_core::job_request::JobRequest;
 
 /// Why a standing job is not renewed. `program` is `name@version`.
@@ -119,6 +119,7 @@ impl Renewal {
             Ok(manifest) => manifest,
             Err(error) => return Err(RenewError::Manifest { program, error }),
         };
+        check_version(&manifest)?;
         self.newest.check_split(&manifest)?;
         if manifest.argv_mode != self.request.argv_mode {
             return Err(RenewError::ArgvMode { program });

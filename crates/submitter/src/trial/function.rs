@@ -1,37 +1,31 @@
 //! Checks the user's own function. It runs as in the job: `map` over the first lines, then `reduce`
-//! over what `map` returned. Then it runs over the same lines cut in two, which should give the
-//! same result.
+//! over what `map` returned.
 
 use super::likely_faults::TrialTexts;
-use super::rounding::differs_beyond_rounding;
 use super::{Findings, Run, Sandbox, Trial};
 use shared::guest::argv::Stage;
 use shared::job::MAX_FUEL;
 use submitter_core::folding::joining::is_open_text;
+use submitter_core::function::EntryPoint;
 use submitter_core::reports::LikelyFault;
 use submitter_core::sizing::QUICK_FUEL;
 
-/// Functions that get all lines of a task at once, in JavaScript and in Python.
-const OF_MANY_LINES: [&str; 6] = [
-    "mapBatch",
-    "map_batch",
-    "mapLines",
-    "map_lines",
-    "mapRows",
-    "map_rows",
-];
 /// Characters of what `map` returned that are kept for the user.
 const SHOWN_CHARS: usize = 2_000;
 
 impl<S: Sandbox> Trial<'_, S> {
-    /// Checks the function with this `source` on whole tasks and with the job's limits, for a user
+    /// Checks the function on whole tasks and with the job's limits, for a user
     /// who has asked for it and can stop it. `program` is the name of the program that runs it.
-    pub async fn check_function(&self, program: &str, source: &str) -> Result<Findings, S::Error> {
+    pub async fn check_function(
+        &self,
+        program: &str,
+        entry_point: EntryPoint,
+    ) -> Result<Findings, S::Error> {
         let data = self.input.data();
         let mut found = self.run_first(data, MAX_FUEL).await?;
         // `reduce` should get several results, as in the job. One task gives these if it has
         // several lines, and the function gets them one by one.
-        let gets_many = OF_MANY_LINES.iter().any(|name| source.contains(name));
+        let gets_many = entry_point.gets_whole_task();
         if let Some(second) = &self.input.second
             && self.has_reduce
             && found.map.is_success
@@ -94,50 +88,17 @@ impl<S: Sandbox> Trial<'_, S> {
         if reduced.is_success {
             report.reduce_faults =
                 texts.faults_of_reduce(&String::from_utf8_lossy(&reduced.output));
-            let uncut = (mapped.as_slice(), reduced.output.as_slice());
-            if self.depends_on_cut(data, second, uncut, fuel).await? {
-                report.map_faults.push(LikelyFault::DependsOnCut);
-            }
         }
         found.reduce = Some(reduced);
         Ok(found)
     }
 
-    /// Whether there is another result, or an error, if `data` is cut into two tasks. `false` if
-    /// a run uses up its fuel. `mapped` and `reduced` are the outputs without that cut.
-    async fn depends_on_cut(
-        &self,
-        data: &[u8],
-        second: Option<&Run>,
-        (mapped, reduced): (&[u8], &[u8]),
-        fuel: u64,
-    ) -> Result<bool, S::Error> {
-        let Some(halves) = self.input.halves(data) else {
-            return Ok(false);
-        };
-        let mut runs = Vec::new();
-        for half in halves {
-            let (run, _) = self.map(0, &half, fuel).await?;
-            if !run.is_success {
-                return Ok(run.has_failed());
-            }
-            runs.push(run);
-        }
-        let outputs = join_outputs(runs.iter().chain(second));
-        if outputs == mapped {
-            return Ok(false);
-        }
-        let again = self.reduce(outputs, fuel).await?;
-        let differs = differs_beyond_rounding(&again.output, reduced);
-        Ok(again.has_failed() || (again.is_success && differs))
-    }
-
-    async fn reduce(&self, outputs: Vec<u8>, fuel: u64) -> Result<Run, S::Error> {
+    pub(super) async fn reduce(&self, outputs: Vec<u8>, fuel: u64) -> Result<Run, S::Error> {
         self.sandbox.run(Stage::Reduce, 0, outputs, fuel).await
     }
 }
 
-fn join_outputs<'a>(runs: impl Iterator<Item = &'a Run>) -> Vec<u8> {
+pub(super) fn join_outputs<'a>(runs: impl Iterator<Item = &'a Run>) -> Vec<u8> {
     let mut joined = Vec::new();
     for run in runs {
         if is_open_text(&joined) && !run.output.is_empty() {

@@ -8,8 +8,9 @@ use shared::job::MAX_FUEL;
 use shared::job::leaf::RangeInput;
 use shared::program::JAVASCRIPT;
 use std::convert::Infallible;
+use submitter_core::function::EntryPoint;
 use submitter_core::reports::LikelyFault;
-use submitter_core::sizing::QUICK_FUEL;
+use submitter_core::sizing::{QUICK_FUEL, TaskSize};
 
 /// Each stage returns its output and its fuel, or `None` if it fails.
 #[derive(Clone, Copy)]
@@ -57,6 +58,15 @@ impl Sandbox for Stages {
             stderr: String::new(),
         })
     }
+
+    async fn run_reseeded(
+        &self,
+        stage: Stage,
+        input: Vec<u8>,
+        fuel: u64,
+    ) -> Result<Run, Infallible> {
+        self.run(stage, 0, input, fuel).await
+    }
 }
 
 fn trial(sandbox: Stages, input: &TrialInput) -> Trial<'_, Stages> {
@@ -88,19 +98,10 @@ fn the_quick_and_the_full_check_find_the_same_faults() {
             with_map(|_| Some((String::new(), 1))),
             Some(LikelyFault::Nothing),
         ),
-        // It takes its first line for a header.
-        (
-            with_map(|lines| Some((lines[2..].into(), 1))),
-            Some(LikelyFault::DependsOnCut),
-        ),
-        (
-            with_map(|lines| (lines.len() > 2).then(|| (lines.into(), 1))),
-            Some(LikelyFault::DependsOnCut),
-        ),
     ] {
         let input = two_tasks();
         let trial = trial(stages, &input);
-        let report = found(trial.check_function(JAVASCRIPT, "")).function;
+        let report = found(trial.check_function(JAVASCRIPT, EntryPoint::Map)).function;
         assert_eq!(
             found(trial.check_function_quickly(JAVASCRIPT)).function,
             report
@@ -112,29 +113,89 @@ fn the_quick_and_the_full_check_find_the_same_faults() {
     }
 }
 
+fn split_fault(
+    stages: Stages,
+    input: &TrialInput,
+    source: &str,
+    size: TaskSize,
+) -> Option<SplitFault> {
+    let trial = trial(stages, input);
+    trial
+        .check_split(source, size)
+        .now_or_never()
+        .unwrap()
+        .unwrap()
+}
+
+fn input_of(text: &'static str, split: &str) -> TrialInput {
+    let tasks = reader(&[("a", text)], split).map(Result::unwrap);
+    TrialInput::of_tasks(split.parse().unwrap(), tasks).unwrap()
+}
+
 #[test]
-fn a_sum_of_fractions_does_not_depend_on_the_cut() {
+fn a_result_may_depend_on_the_cut_only_by_rounding_or_in_a_job_of_one_task() {
     let add = |lines: &str| {
         let sum: f64 = lines.lines().flat_map(str::parse::<f64>).sum();
         Some((format!("{sum}\n"), 1))
     };
-    // In one task the sum is 0.7000000000000001. Cut in the middle, it is 0.7.
-    let amounts = b"0.1\n0.1\n0.4\n0.1\n".to_vec();
-    let input = TrialInput::of_source("lines:1MiB".parse().unwrap(), amounts, "data");
-    let stages = Stages {
-        map: add,
-        reduce: add,
+    let mean = |lines: &str| {
+        let numbers: Vec<f64> = lines.lines().flat_map(str::parse).collect();
+        let count: f64 = numbers.iter().map(|_| 1.0).sum();
+        Some((format!("{}\n", numbers.iter().sum::<f64>() / count), 1))
     };
-    let report = found(trial(stages, &input).check_function(JAVASCRIPT, "")).function;
-    assert_eq!(report.map_faults, []);
+    let amounts = "0.1\n0.1\n0.4\n0.1\n0.7\n0.2\n";
+    let check = |map: fn(&str) -> _, reduce: fn(&str) -> _, split| {
+        let input = input_of(amounts, split);
+        split_fault(Stages { map, reduce }, &input, "", TaskSize::Default)
+    };
+    assert_eq!(check(add, add, "lines:16"), None);
+    assert_eq!(
+        check(mean, mean, "lines:16"),
+        Some(SplitFault::DependsOnCut)
+    );
+    assert_eq!(check(mean, mean, "lines:99"), None);
+}
+
+#[test]
+fn records_that_a_count_keeps_together_are_not_cut() {
+    let map = |lines: &str| {
+        let names = lines.lines().step_by(4).flat_map(|name| [name, "\n"]);
+        Some((names.collect(), 1))
+    };
+    let records: &str = "@a\nAC\n+\nII\n@b\nGT\n+\nII\n".repeat(3).leak();
+    let check = |split| {
+        let input = input_of(records, split);
+        split_fault(Stages { map, ..COPY }, &input, "", TaskSize::Default)
+    };
+    assert_eq!(check("lines:count=8"), None);
+    assert_eq!(check("lines:22"), Some(SplitFault::DependsOnCut));
+}
+
+#[test]
+fn a_function_that_is_too_slow_to_be_tried_is_judged_by_its_source() {
+    let slow = Stages {
+        map: |_| Some((String::new(), QUICK_FUEL + 1)),
+        ..COPY
+    };
+    let smaller = TaskSize::Smaller { is_checked: false };
+    let check = |text, source| split_fault(slow, &input_of(text, "lines:99"), source, smaller);
+    let equal = SplitFault::EqualRows("run".to_owned());
+    assert_eq!(check("run\nrun\n", "Math.random()"), Some(equal));
+    assert_eq!(check("run 1\nrun 2\n", "Math.random()"), None);
+    assert_eq!(check("run\nrun\n", "Math.sqrt(2)"), None);
+    let seeded = "rng = Random(1)\ndef map(line):\n  return rng.random()";
+    assert_eq!(check("1\n2\n", seeded), Some(SplitFault::DependsOnCut));
 }
 
 #[test]
 fn the_second_task_is_tried_if_the_first_may_give_only_one_result() {
     let input = two_tasks();
-    let result = |source| found(trial(COPY, &input).check_function(JAVASCRIPT, source)).reduce;
-    assert_eq!(result("line => line").unwrap().output, b"1\n2\n");
-    assert_eq!(result("function mapLines").unwrap().output, b"1\n2\n3\n4\n");
+    let result = |entry| found(trial(COPY, &input).check_function(JAVASCRIPT, entry)).reduce;
+    assert_eq!(result(EntryPoint::Map).unwrap().output, b"1\n2\n");
+    assert_eq!(
+        result(EntryPoint::MapLines).unwrap().output,
+        b"1\n2\n3\n4\n"
+    );
 }
 
 #[test]

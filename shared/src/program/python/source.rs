@@ -53,7 +53,7 @@ pub fn imports(source: &str) -> Vec<Import> {
 }
 
 /// Empties the strings, removes the comments, and joins lines that end with a backslash.
-pub fn without_strings(source: &str) -> String {
+fn without_strings(source: &str) -> String {
     let source = source.replace("\r\n", "\n").replace('\r', "\n");
     let mut rest = source.trim_start_matches('\u{feff}');
     let (mut code, mut open) = (String::new(), Vec::new());
