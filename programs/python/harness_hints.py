@@ -16,8 +16,6 @@ PACKAGE = "give a package with --with NAME, or its wheel as a file"
 NO_BROWSER = "tasks have no JavaScript, although sys.platform is 'emscripten'"
 NARROW = "numpy's default integers have 32 bits here: use dtype=np.int64"
 BROWSER_MODULES = ("js", "pyodide", "pyodide_js", "_pyodide")
-# Source code with one of these reads the clock.
-CLOCKS = "monotonic now( perf_counter process_time time() time_ns( timeit".split()
 # The innermost frames of a failed import that are shown.
 MOST_FRAMES = 8
 # Parts of errors that Python on the user's machine would not raise, and their causes.
@@ -85,35 +83,36 @@ def copy_stdin() -> None:
     sys.stdin = io.TextIOWrapper(io.BufferedReader(InputCopy()), "utf-8", "replace")
 
 
-def warn_of_variables(name: str, before: dict[str, str], after: dict[str, str]) -> None:
+def steps_of(code: "Any") -> "list[Any]":
+    from dis import get_instructions
+
+    inner = [part for part in code.co_consts if isinstance(part, type(code))]
+    return [*get_instructions(code), *(step for one in inner for step in steps_of(one))]
+
+
+def is_only_read(code: "Any", variable: str) -> bool:
+    """Whether the code reads the variable, and neither sets it nor fills it as a cache."""
+    steps = steps_of(code)
+    uses = {step.opname for step in steps if step.argval == variable}
+    # The container comes before the key, if that is a single name.
+    is_cache = any(
+        container.argval == variable and store.opname == "STORE_SUBSCR"
+        for container, store in zip(steps, steps[2:])
+    )
+    return "LOAD_GLOBAL" in uses and "STORE_GLOBAL" not in uses and not is_cache
+
+
+def check_variables(
+    name: str, of_reduce: "Any", before: dict[str, str], after: dict[str, str]
+) -> None:
+    """`before` and `after` have the variables of reduce around the map stage."""
     for variable, value in after.items():
-        if value != before.get(variable):
-            warn(
+        if value != before.get(variable) and is_only_read(of_reduce, variable):
+            harness.fail(
                 f"{name} changes the variable {variable}, but reduce runs elsewhere "
                 "and sees its first value: return the values, and add them up in "
                 + ("reduce_values(values)" if harness.write_values else "reduce(lines)")
             )
-
-
-def check_timing(script: str) -> None:
-    """The clock has advanced, but `logging` and `sleep` do that too."""
-    sources = [script]
-    for module in list(sys.modules.values()):
-        path = str(vars(module).get("__file__")) if type(module) is type(sys) else ""
-        # The Python client's modules give their own warning.
-        if path.endswith(".py") and not path.startswith(
-            (*harness.LIBRARIES, "/manyhands")
-        ):
-            try:
-                with open(path, encoding="utf-8", errors="replace") as file:
-                    sources.append(file.read())
-            except OSError:
-                continue
-    if any(word in source for source in sources for word in CLOCKS):
-        warn(
-            "the function reads the clock, which is simulated: it advances by 1 ms at each "
-            "reading, so durations and time limits are not real. Count steps instead"
-        )
 
 
 def check_returns(script: str, functions: list[object]) -> None:

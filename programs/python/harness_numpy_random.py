@@ -89,10 +89,11 @@ class Generators:
                 self.search()
                 self.seeded = seeded
             else:
-                harness.warn(
-                    f"more than {MAX_SEARCHES} calls have kept a new generator of numpy. "
-                    "If later calls use them, different lines may get the same numbers: "
-                    "make them outside the function, or keep them in local variables"
+                report = harness.warn if harness.is_for_client() else harness.fail
+                report(
+                    f"more than {MAX_SEARCHES} calls have kept a new generator of numpy, so "
+                    "different lines may get the same numbers: make them outside the "
+                    "function, or keep them in local variables"
                 )
         self.entropies.clear()
 

@@ -148,6 +148,18 @@ def start() -> None:
         numpy.begin(prefix, "")
 
 
+def forget_generators() -> None:
+    """Prepares for a script that is loaded again."""
+    global is_top_level, task_hash
+    is_top_level = True
+    task_hash = ""
+    for generators in (unseeded, seeded, kept):
+        generators.clear()
+    if numpy:
+        numpy.prefix = ""
+        numpy.unseeded.clear()
+
+
 def reseed_kept() -> None:
     """Seeds the generators that have outlived their call from the task's whole input.
 

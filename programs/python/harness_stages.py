@@ -47,6 +47,7 @@ def packed(content: bytes) -> bytes:
 def prepare_snapshot(names: list[str]) -> None:
     """Imports what a script will import. A name may also be that of a function."""
     harness_packages.install()
+    import harness_clock  # noqa: F401
     import harness_hints  # noqa: F401
     import harness_points  # noqa: F401
     import harness_random

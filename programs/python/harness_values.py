@@ -95,6 +95,14 @@ def plain_of_numpy(numpy: "Any", value: "Any") -> object:
     )
 
 
+def has_address(text: str) -> bool:
+    """Whether it has the default text of an object, such as `<map object at 0x1f>`."""
+    return any(
+        part.lstrip("0123456789abcdefABCDEF").startswith(">")
+        for part in text.split(" at 0x")[1:]
+    )
+
+
 def text_of(value: object) -> str:
     """Fails if the text only says which object it is, or is cut."""
     kind: Any = type(value)
@@ -110,11 +118,7 @@ def text_of(value: object) -> str:
     # Classes in C put what is no value in angle brackets: `<re.Match object; …>`.
     is_in_c = type(kind.__repr__) is type(object.__repr__) and kind is not type
     is_label = is_in_c and kind.__str__ is object.__str__ and text.startswith("<")
-    has_address = any(
-        part.lstrip("0123456789abcdefABCDEF").startswith(">")
-        for part in text.split(" at 0x")[1:]
-    )
-    if is_label or has_address:
+    if is_label or has_address(text):
         raise TypeError(
             f"the result has a value of the type {kind.__name__}, which has no complete "
             "text: return numbers, texts, lists or dictionaries instead"

@@ -90,7 +90,8 @@ impl VersionCache {
             source: Some(name),
             ..empty_facts(source.split.clone())
         };
-        let first = TrialInput::of_source(split.clone(), first.to_vec(), DATA);
+        let mut first = TrialInput::of_source(split.clone(), first.to_vec(), DATA);
+        first.has_unread_tasks = chunks.len() > 1;
         let version = Version {
             id,
             source: Rc::new(source),

@@ -408,10 +408,22 @@ impl LocalJob {
 
     /// Runs a stage once with so much fuel, for a trial.
     pub fn try_stage(&self, stage: Stage, input: Vec<u8>, fuel: u64) -> RunEnd {
+        self.try_with_args(&self.args, stage, input, fuel)
+    }
+
+    /// The same with other args than the job has.
+    pub fn try_with_args(
+        &self,
+        args: &[Vec<u8>],
+        stage: Stage,
+        input: Vec<u8>,
+        fuel: u64,
+    ) -> RunEnd {
         let mut spec = match stage {
             Stage::Map => self.map_spec(input),
             Stage::Reduce => self.reduce_spec(input.into()),
         };
+        spec.argv = argv(self.argv_mode, stage, args);
         spec.fuel = fuel;
         let end = self.run_stage(stage, &spec);
         if matches!(&end, RunEnd::Finished { outcome, .. } if outcome.status == Status::Trap) {

@@ -83,7 +83,7 @@ pub struct FunctionReport {
     pub reduce_faults: Vec<LikelyFault>,
 }
 
-/// A sign that a function has a fault. It can be wrong, so pages show it as a hint.
+/// A sign that a function has a fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum LikelyFault {
@@ -95,8 +95,20 @@ pub enum LikelyFault {
     ObjectAsText,
     /// `undefined` in JavaScript, `None` in Python.
     MissingValue,
-    /// The same lines give another result, or none, if they are cut into two tasks.
+    /// The same lines give another result if they are cut into two tasks.
     DependsOnCut,
+    /// Equal rows in different tasks would get the same random numbers.
+    EqualRows,
     /// A number of the input twice in a row, as multiplying its text gives in Python.
     RepeatedNumber,
+}
+
+impl LikelyFault {
+    /// Whether the result would look right and be wrong. The other faults show in the result.
+    pub const fn is_error(self) -> bool {
+        matches!(
+            self,
+            Self::DependsOnCut | Self::EqualRows | Self::RepeatedNumber
+        )
+    }
 }

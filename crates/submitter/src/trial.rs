@@ -9,15 +9,18 @@ mod input;
 mod likely_faults;
 mod rounding;
 mod sizing;
+mod split;
 #[cfg(test)]
 mod tests;
 
 pub use input::{InputCut, TrialInput};
 pub use sizing::{Sizing, can_measure};
+pub use split::{SplitFault, with_other_seed};
 
 use shared::guest::argv::Stage;
 use shared::guest::files::TaskOutput;
 use shared::vote::outcome::{Outcome, Status};
+use submitter_core::lost_files::LostByStage;
 use submitter_core::reports::FunctionReport;
 
 /// Runs the program of one job, with its arguments, seed and files.
@@ -31,6 +34,14 @@ pub trait Sandbox {
         &self,
         stage: Stage,
         task: u32,
+        input: Vec<u8>,
+        fuel: u64,
+    ) -> impl Future<Output = Result<Run, Self::Error>>;
+
+    /// Runs a stage of the first task with the args of [`with_other_seed`].
+    fn run_reseeded(
+        &self,
+        stage: Stage,
         input: Vec<u8>,
         fuel: u64,
     ) -> impl Future<Output = Result<Run, Self::Error>>;
@@ -82,6 +93,13 @@ pub struct Findings {
     pub reduce: Option<Run>,
     /// Empty unless the program runs the user's own function.
     pub function: FunctionReport,
+}
+
+impl Findings {
+    /// Whether the first task has written files, and none of its results would be kept.
+    pub fn has_only_lost_files(&self, lost: &LostByStage) -> bool {
+        self.map.output.is_empty() && self.files.is_empty() && !lost.map.is_empty()
+    }
 }
 
 impl<S: Sandbox> Trial<'_, S> {

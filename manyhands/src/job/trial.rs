@@ -8,6 +8,7 @@ use crate::coordinator_args::Session;
 use crate::crash::Debuggee;
 use crate::module_file::{is_module_path, original_module};
 use crate::own_function::OwnFunction;
+use crate::split_check::check_split;
 use crate::task_size::{size_tasks, warn_of_long_tasks};
 use anyhow::{Context as _, Result};
 use bytes::Bytes;
@@ -98,7 +99,6 @@ struct TrialOptions {
     /// The limits that the user has set. `None` unless the command waits, and so raises the others.
     kept_limits: Option<Vec<LimitKind>>,
     is_source: bool,
-    is_one_task: bool,
     /// Whether everybody can read the result.
     is_public: bool,
 }
@@ -136,7 +136,6 @@ pub(super) async fn try_job(
                 .wait
                 .then(|| args.limits.iter().map(|limit| limit.kind()).collect()),
             is_source,
-            is_one_task: args.is_one_task,
             is_public: args.listing.shows_result(),
         };
         input.range_list = RangeList::of(&options.manifest, needs_signed_range(session, program));
@@ -254,6 +253,9 @@ impl TrialOptions {
             self.max_tasks.is_some() && trial.input.second.is_some() && trial.input.is_divisible();
         if measures && (choice.fuel.is_none() || may_cut_others) {
             choice = self.measure(trial, debuggee);
+        }
+        if let Some(function) = &self.function {
+            check_split(trial, function, choice.size)?;
         }
         for warning in trial.sandbox.lost_files().warnings() {
             self.console.report(Code::LostFiles, &warning);

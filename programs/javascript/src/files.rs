@@ -2,6 +2,7 @@
 
 use crate::bytes::latin1;
 use crate::input::text;
+use crate::stages::Job;
 use rquickjs::{Ctx, Exception, Function, Module, Object, TypedArray};
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write as _};
@@ -22,14 +23,22 @@ pub(crate) fn is_named_in(script: &str) -> bool {
 }
 
 /// Defines `fs` for `require` and `import`. `bytes` is what `bytes.js` returns.
-pub(crate) fn define_module<'js>(ctx: &Ctx<'js>, bytes: Object<'js>) -> rquickjs::Result<()> {
+pub(crate) fn define_module<'js>(
+    ctx: &Ctx<'js>,
+    bytes: Object<'js>,
+    job: &Job<'_>,
+) -> rquickjs::Result<()> {
+    let is_replay = job.is_replay;
     let read_bytes = |ctx: Ctx<'js>, path: String| {
         let bytes = or_throw(&ctx, &path, fs::read(&path))?;
         // A copy is in the engine's memory, whose growth starts its garbage collector.
         TypedArray::<u8>::new_copy(ctx, bytes)
     };
     let read_text = |ctx: Ctx<'js>, path: String| or_throw(&ctx, &path, fs::read(&path).map(text));
-    let write = |ctx: Ctx<'js>, path: String, data: String, is_latin1: bool, appends: bool| {
+    let write = move |ctx: Ctx<'js>, path: String, data: String, is_latin1: bool, appends: bool| {
+        if is_replay {
+            return Ok(());
+        }
         let bytes = if is_latin1 {
             latin1(&data)
         } else {

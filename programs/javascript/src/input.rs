@@ -1,13 +1,22 @@
 //! Standard input.
 
 use std::io::{self, Read as _};
+use std::sync::OnceLock;
+
+/// The engine keeps references to it until the program ends.
+static TEXT: OnceLock<String> = OnceLock::new();
 
 /// Reads all of it.
-pub(crate) fn read() -> Result<String, String> {
+pub(crate) fn read() -> Result<&'static str, String> {
     let mut input = Vec::new();
     let read = io::stdin().lock().read_to_end(&mut input);
     read.map_err(|error| format!("cannot read the input: {error}"))?;
-    Ok(text(input))
+    Ok(TEXT.get_or_init(|| text(input)))
+}
+
+/// What [`read`] has returned. Empty before that.
+pub(crate) fn kept() -> &'static str {
+    TEXT.get().map_or("", String::as_str)
 }
 
 /// Bytes that are not UTF-8 become U+FFFD, as in browsers.

@@ -20,6 +20,12 @@ pub(crate) struct Warnings {
 }
 
 impl Warnings {
+    pub(crate) fn muted() -> Self {
+        let warnings = Self::default();
+        warnings.is_muted.set(true);
+        warnings
+    }
+
     pub(crate) fn add(&self, warning: String) {
         if self.is_muted.get() {
             return;

@@ -1,24 +1,29 @@
-//! What surrounds a script: `prelude.js`, `hints.js`, `json.js`, `values.js`, and what they need
-//! from outside.
+//! What surrounds a script: the parts in JavaScript, and what they need from outside.
 
 use crate::number::NumberReader;
 use crate::random::Random;
 use crate::stages::Job;
-use crate::{bytes, files, script};
+use crate::{bytes, files, input, script};
 use rquickjs::function::IntoArgs;
 use rquickjs::{
     Ctx, Error, Exception, FromJs, Function, IntoJs, Object, String as JsString, Value,
 };
+use std::rc::Rc;
 
 const SOURCE: &str = include_str!("prelude.js");
+const DATES: &str = include_str!("dates.js");
+const LOCALE: &str = include_str!("locale.js");
+const SAMPLE: &str = include_str!("sample.js");
 const HINTS: &str = include_str!("hints.js");
 const JSON: &str = include_str!("json.js");
 const VALUES: &str = include_str!("values.js");
 
 /// Calls functions of the script and explains what they throw.
+#[derive(Clone)]
 pub(crate) struct Prelude<'js> {
     ctx: Ctx<'js>,
-    random: Random,
+    random: Rc<Random>,
+    is_table: bool,
     /// `call` in `prelude.js`, or `callWithValue` for functions on values.
     call: Function<'js>,
     /// All functions that `prelude.js` and `hints.js` return.
@@ -65,6 +70,40 @@ fn run_jobs(ctx: &Ctx<'_>) -> rquickjs::Result<()> {
     }
 }
 
+/// Whether the submitter has found a column of dates that may have the day first. Its type is `f`
+/// (GUEST.md section 1, "Functions on values").
+fn has_day_first_column(job: &Job<'_>) -> bool {
+    let schemas = job.values.unwrap_or_default().split(' ');
+    let mut types = schemas.filter_map(|schema| schema.rsplit_once(':'));
+    types.any(|(_, letters)| letters.contains('f'))
+}
+
+/// Whether lines of text or JSON are worth a look by `sample.js`, which is much slower than this.
+fn may_have_gap_or_code(lines: &str) -> bool {
+    let begins_with_digit = |text: &str| {
+        let mut bytes = text.trim_start_matches(['+', '-']).bytes();
+        bytes.next().is_some_and(|byte| byte.is_ascii_digit())
+    };
+    // The marks of a missing number in a list of numbers, such as `NA`, are short.
+    let may_be_gap = |line: &str| line.len() <= 4 || line.contains("null");
+    lines.lines().any(may_be_gap) || lines.split('"').any(begins_with_digit)
+}
+
+/// Runs `dates.js` and `locale.js`. Returns the sample of `sample.js`, which watches the clock.
+fn define_dates_and_locale<'js>(
+    host: &Object<'js>,
+    hints: &Object<'js>,
+    source: &str,
+) -> rquickjs::Result<Object<'js>> {
+    let load = |code| host.ctx().eval::<Function<'js>, _>(code);
+    let refuse: Function<'js> = hints.get("refuse")?;
+    let clock: Object<'js> = load(DATES)?.call((host.clone(), refuse.clone()))?;
+    if source.contains("localeCompare") || source.contains("toLocale") {
+        load(LOCALE)?.call::<_, ()>((refuse,))?;
+    }
+    load(SAMPLE)?.call((host.clone(), clock))
+}
+
 impl<'js> Prelude<'js> {
     /// Runs `prelude.js` and `hints.js` for the script of a job.
     pub(crate) fn run(
@@ -76,11 +115,13 @@ impl<'js> Prelude<'js> {
             source, warnings, ..
         } = *job;
         let random = Random::new(job.seed);
-        let sequence = random.clone();
+        let sequence = Rc::clone(&random);
+        let restarted = Rc::clone(&random);
+        let begin_random = move |text: String| restarted.begin(&text);
         let note = |text: JsString<'js>| text.to_string_lossy().map(|text| warnings.note(&text));
         let warn = |text: JsString<'js>| text.to_string_lossy().map(|text| warnings.add(text));
         let number = move |ctx: Ctx<'js>, text: String, mark: String| {
-            numbers.read(&text, &mark, warnings).or_else(|problem| {
+            numbers.read(&text, &mark).or_else(|problem| {
                 let error = Exception::from_message(ctx, &problem)?;
                 error.as_object().set("cell", text)?;
                 Err(error.throw())
@@ -88,9 +129,19 @@ impl<'js> Prelude<'js> {
         };
         let host = Object::new(ctx.clone())?;
         host.set("source", source)?;
+        host.set("now", job.now)?;
+        host.set("isSummed", job.is_summed)?;
+        host.set("isTable", job.is_table)?;
+        host.set("hasDayFirstColumn", has_day_first_column(job))?;
         for (name, function) in [
             ("note", Function::new(ctx.clone(), note)),
             ("warn", Function::new(ctx.clone(), warn)),
+            ("beginRandom", Function::new(ctx.clone(), begin_random)),
+            ("stageInput", Function::new(ctx.clone(), input::kept)),
+            (
+                "lineNumber",
+                Function::new(ctx.clone(), || warnings.line.get()),
+            ),
             ("readNumber", Function::new(ctx.clone(), number)),
             (
                 "random",
@@ -104,12 +155,13 @@ impl<'js> Prelude<'js> {
             host.set(name, function?)?;
         }
         if files::is_named_in(source) {
-            files::define_module(ctx, bytes::define_classes(ctx)?)?;
+            files::define_module(ctx, bytes::define_classes(ctx)?, job)?;
         } else if bytes::is_named_in(source) {
             bytes::define_classes(ctx)?;
         }
         host.set("makeJson", ctx.eval::<Function<'js>, _>(JSON)?)?;
         let hints: Object<'js> = ctx.eval::<Function<'js>, _>(HINTS)?.call((host.clone(),))?;
+        let sample = define_dates_and_locale(&host, &hints, source)?;
         let (values, call) = match job.values {
             Some(_) => (
                 Some(
@@ -122,12 +174,13 @@ impl<'js> Prelude<'js> {
         };
         let functions: Object<'js> = ctx
             .eval::<Function<'js>, _>(SOURCE)?
-            .call((host, hints, values))?;
+            .call((host, hints, values, sample))?;
         let track: Function<'js> = functions.get("trackRejection")?;
         ctx.store_userdata(track).map_err(|_| Error::Unknown)?;
         Ok(Self {
             ctx: ctx.clone(),
             random,
+            is_table: job.is_table,
             call: functions.get(call)?,
             functions,
         })
@@ -151,12 +204,16 @@ impl<'js> Prelude<'js> {
         input: impl IntoJs<'js>,
         text: &str,
     ) -> rquickjs::Result<String> {
-        self.random.begin(text);
+        match role {
+            Role::MapOne => self.random.begin_unused(text),
+            Role::MapAll | Role::Reduce => self.random.begin(text),
+        }
         let lines: JsString<'js> = self.call.call((
             function.clone(),
             input,
             role != Role::MapOne,
             role == Role::Reduce,
+            role != Role::Reduce && (self.is_table || may_have_gap_or_code(text)),
         ))?;
         lines.to_string_lossy()
     }

@@ -1,31 +1,60 @@
-//! Random numbers of a script. They depend only on the job's seed and the text that a function is
-//! called with, so the split does not change them.
+//! Random numbers of a script. They depend on the job's seed and the text that a function is called
+//! with, so the split does not change them. If a task has a text several times, each further one
+//! gets numbers of its own.
 
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// The generator SplitMix64. Clones share their state.
-#[derive(Debug, Clone)]
+/// The generator SplitMix64.
+#[derive(Debug)]
 pub(crate) struct Random {
     /// 0 for the empty seed.
     seed: u64,
-    state: Rc<Cell<u64>>,
+    state: Cell<u64>,
+    /// Whether the present sequence is counted once it gives a number.
+    is_uncounted: Cell<bool>,
+    /// How often each first state has been used.
+    uses: RefCell<BTreeMap<u64, u64>>,
 }
 
 impl Random {
-    pub(crate) fn new(seed: &str) -> Self {
+    pub(crate) fn new(seed: &str) -> Rc<Self> {
         let seed = hash(0, seed);
-        let state = Rc::new(Cell::new(seed));
-        Self { seed, state }
+        Rc::new(Self {
+            seed,
+            state: Cell::new(seed),
+            is_uncounted: Cell::new(false),
+            uses: RefCell::default(),
+        })
     }
 
-    /// Begins the sequence of numbers that belongs to this text.
+    /// Begins the first sequence of numbers that belongs to this text.
     pub(crate) fn begin(&self, text: &str) {
         self.state.set(hash(self.seed, text));
+        self.is_uncounted.set(false);
+    }
+
+    /// Begins the first of its sequences that is still unused.
+    pub(crate) fn begin_unused(&self, text: &str) {
+        self.begin(text);
+        self.is_uncounted.set(true);
+    }
+
+    fn count_use(&self) {
+        let mut uses = self.uses.borrow_mut();
+        let earlier = uses.entry(self.state.get()).or_default();
+        if *earlier > 0 {
+            self.state.update(|state| mix(state ^ mix(*earlier)));
+        }
+        *earlier += 1;
     }
 
     /// The next number, at least 0 and below 1.
     pub(crate) fn number(&self) -> f64 {
+        if self.is_uncounted.take() {
+            self.count_use();
+        }
         let state = self.state.get().wrapping_add(0x9e37_79b9_7f4a_7c15);
         self.state.set(state);
         // The highest 52 bits as the fraction of a number from 1 to 2.

@@ -1,68 +1,40 @@
-//! Checks whether a `reduce(lines)` takes its lines for numbers: it then gives another result on
-//! numbers than on their text. `programs/python/harness_text_check.py` does the same.
+//! Runs `text_check.js` on a sample of the lines that a `reduce(lines)` gets.
 
 use crate::prelude::Role;
-use crate::stages::Run;
-use rquickjs::{Function, IntoJs};
-use std::cell::Cell;
+use crate::stages::{Job, Run};
+use crate::steps::CHECK_TICKS;
+use rquickjs::{Function, Value};
 
-const WARNING: &str = "reduce gets text, and gives another result on numbers: as text, \"9\" is \
-    more than \"10\", and \"1\" + \"2\" is \"12\". Use mapValue and reduceValues instead";
-/// Lines on which `reduce` is called again.
+const SOURCE: &str = include_str!("text_check.js");
+pub(crate) const PROBLEM: &str = "reduce gets text, and gives another result on the values that \
+    its lines spell: as text, \"9\" is more than \"10\", \"1\" + \"2\" is \"12\", \"false\" is true, and \
+    an object has no fields. Use mapValue and reduceValues instead";
+/// Most lines on which `reduce` is called again.
 const SAMPLE_LINES: usize = 2_000;
-/// QuickJS asks whether to stop after every 10,000 calls and jumps (`JS_INTERRUPT_COUNTER_INIT`).
-const CHECK_STEPS: u32 = 200;
 
-/// Ends the calls of the check. On numbers, a script may loop for ever.
-#[derive(Debug, Default)]
-pub(crate) struct StepLimit {
-    /// `None` outside the check.
-    left: Cell<Option<u32>>,
-}
-
-impl StepLimit {
-    pub(crate) fn is_exceeded(&self) -> bool {
-        self.left
-            .update(|left| left.map(|left| left.saturating_sub(1)));
-        self.left.get() == Some(0)
-    }
-}
-
-/// Evenly spaced lines of the input, if all of these are numbers as JavaScript prints them.
-pub(crate) fn sample_of_numbers(input: &str) -> Option<Vec<(&str, f64)>> {
-    let step = input.lines().count().div_ceil(SAMPLE_LINES).max(1);
-    let with_number = |line| Some((line, number_of(line)?));
-    input.lines().step_by(step).map(with_number).collect()
-}
-
-fn number_of(line: &str) -> Option<f64> {
-    let number: f64 = line.parse().ok()?;
-    // Rust prints the same digits, but never an exponent.
-    let is_printed = number.to_string() == line || line.contains("e+") || line.contains("e-");
-    (is_printed && number.is_finite()).then_some(number)
-}
-
-/// The result is complete by now, so nothing that these calls change has an effect on it.
-pub(crate) fn warn_if_text_matters<'js>(
+/// Whether `reduce` takes its lines for values. A check that takes too long finds nothing.
+pub(crate) fn text_matters<'js>(
     run: &Run<'js>,
     reduce: &Function<'js>,
-    sample: &[(&str, f64)],
-    steps: &StepLimit,
-) {
-    let (lines, numbers): (Vec<&str>, Vec<f64>) = sample.iter().copied().unzip();
-    run.warnings.is_muted.set(true);
-    steps.left.set(Some(CHECK_STEPS));
-    let on_text = result(run, reduce, lines.clone());
-    let on_numbers = result(run, reduce, numbers);
-    // A `reduce` that changes the script's variables gives another result each time.
-    let is_repeatable = result(run, reduce, lines) == on_text;
-    let has_finished = steps.left.take() != Some(0);
-    run.warnings.is_muted.set(false);
-    if has_finished && is_repeatable && on_numbers.is_some() && on_numbers != on_text {
-        run.warnings.add(WARNING.to_owned());
-    }
-}
+    input: &str,
+    job: &Job<'_>,
+) -> bool {
+    let step = input.lines().count().div_ceil(SAMPLE_LINES).max(1);
+    let lines: Vec<&str> = input.lines().step_by(step).collect();
+    let check = || {
+        let prelude = run.prelude.clone();
+        let called = reduce.clone();
+        let result_of = Function::new(run.ctx.clone(), move |input: Value<'js>| {
+            let result = prelude.call(&called, Role::Reduce, input, "");
+            result.map_err(|error| prelude.explain(&error)).ok()
+        })?;
+        let check: Function<'js> = run.ctx.eval(SOURCE)?;
+        let map = run.script.map.clone();
+        check.call((job.source, map, reduce.clone(), result_of, lines))
+    };
 
-fn result<'js>(run: &Run<'js>, reduce: &Function<'js>, input: impl IntoJs<'js>) -> Option<String> {
-    run.call(reduce, Role::Reduce, input, "").ok()
+    run.warnings.is_muted.set(true);
+    let found = job.steps.within(4 * CHECK_TICKS, check);
+    run.warnings.is_muted.set(false);
+    run.explained(found).unwrap_or(false)
 }

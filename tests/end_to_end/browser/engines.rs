@@ -78,7 +78,7 @@ fn assert_each_browser_agrees(cluster: &Cluster, job: &[&str], expected: &[u8]) 
 fn a_function_in_javascript_gives_the_same_bytes_in_browsers_and_on_native_volunteers() {
     let script = "function map(line) {
         const words = [...new Set(line.split(' '))].sort();
-        return JSON.stringify([Math.random(), new Date(), Math.sin(line.length), words]);
+        return JSON.stringify([Math.random(), new Date(1e12), Math.sin(line.length), words]);
     }";
     let here = ["--function", "own.js"];
     assert_function_gives_the_same_bytes(Cluster::start(&[]), ("own.js", script), &here, &here);

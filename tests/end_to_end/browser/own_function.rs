@@ -1,5 +1,6 @@
 //! A function that a person types into the submit page.
 
+use crate::cli::wrong_values::{AGE, COLD};
 use serde_json::json;
 use tests::browser::Browser;
 use tests::cluster::Cluster;
@@ -236,10 +237,6 @@ fn typical_mistakes_are_found_in_the_test_with_a_way_out() {
             "line => `${{ line }}`".to_owned(),
             "Return the object itself",
         ),
-        (
-            "const mapLines = lines => lines.slice(1);".to_owned(),
-            "depends on where your data is split",
-        ),
         (reduce("lines.length"), "reduce: It returned nothing"),
         (
             reduce("let sum = 0; for (const line of lines) sum += line.size; return sum;"),
@@ -256,12 +253,36 @@ fn typical_mistakes_are_found_in_the_test_with_a_way_out() {
         &reduce("return lines.reduce((sum, line) => sum + line);"),
     );
     browser.until_text("#tried", "Use mapValue and reduceValues");
-    browser.until_text("#tried-result pre", "12");
+    browser.until_text("#tried", "reduce stopped with an error");
     let right = reduce("return lines.reduce((sum, line) => sum + Number(line), 0);");
     browser.fill("#function", &right);
     browser.until_text("#tried", "It works");
     browser.until_text("#tried-result pre", "3");
     assert!(!browser.has("#hints"));
+}
+
+#[test]
+fn a_function_whose_result_would_be_wrong_fails_in_the_test() {
+    let cluster = Cluster::start(&[]);
+    let browser = Browser::start();
+    writes_function(&browser, &cluster);
+    browser.fill("#input-text", "place,temp\nUlm,12\nRome,NA\nOslo,18");
+    for (function, said) in [
+        (COLD, "line 3 of your data: \"temp\" is missing"),
+        (AGE, "depends on the current time"),
+    ] {
+        browser.fill("#function", function);
+        browser.until_text("#tried", said);
+        browser.until_text("#submit-job", "Post anyway");
+    }
+
+    browser.press("Numbers");
+    browser.fill("#function", "let n = 0; const mapValue = () => ++n;");
+    browser.fill("#range-start", "0");
+    browser.fill("#range-end", "1000000");
+    browser.until_text("#hints", "depends on where your data is split");
+    browser.until_text("#tried", "The result would be wrong.");
+    browser.until_text("#submit-job", "Post anyway");
 }
 
 #[test]

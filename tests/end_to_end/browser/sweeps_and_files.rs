@@ -151,8 +151,7 @@ fn tasks_and_reduce_read_the_files_of_the_form_and_the_page_gives_a_zip() {
 #[test]
 fn the_pages_warn_of_lost_files_and_equal_runs() {
     let cluster = cluster();
-    let function =
-        "const mapRow = row => (require('fs').writeFileSync('plot.svg', ''), Date.now() + 343);";
+    let function = "const mapRow = row => (require('fs').writeFileSync('plot.svg', ''), 343);";
     let browser = writes_function(&cluster, function);
     browser.press("Parameters");
     browser.fill("#sweep", "run=0..3\nof=a.jpg");

@@ -111,21 +111,19 @@ fn a_function_that_fails_on_the_first_lines_is_not_posted_and_a_slow_one_is() {
 fn a_function_with_likely_faults_is_posted_with_hints() {
     let cluster = Cluster::start(&[]);
     cluster.user.file("numbers", "7\n1\n2\n");
-    let script = "const mapLines = lines => lines.slice(1);
-        const reduce = lines => lines.reduce((sum, line) => sum + line);";
-    cluster.user.file("sum.js", script);
+    let script = "const map = line => `${line.size}`;";
+    cluster.user.file("own.js", script);
     let args = [
         "job",
         "submit",
         "--function",
-        "sum.js",
+        "own.js",
         "--input",
         "numbers",
     ];
     let ran = cluster.run(&[&args[..], &INTERPRETED].concat()).ended(0);
-    for part in ["gives another result on numbers", "depends on where"] {
-        assert!(ran.stderr.contains(part), "{}", ran.stderr);
-    }
+    let hint = "Hint: for the first lines, map returned undefined";
+    assert!(ran.stderr.contains(hint), "{}", ran.stderr);
 }
 
 #[test]

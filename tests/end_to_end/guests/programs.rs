@@ -49,7 +49,7 @@ function map(line) {
     return [
         numbers.sort((one, other) => one - other), numbers.map(Math.fround).reverse(),
         [0 / 0, -0, Math.cbrt(2), Math.atan2(1, 3), Math.exp(700), 2 ** 0.5, 1e21, 5e-324],
-        new Set(words.concat(words)).size, Math.random(), new Date(), new Date(1e12).toString(),
+        new Set(words.concat(words)).size, Math.random(), new Date(1e12).toString(),
         (2n ** 200n).toString(36), [...new Float32Array([0.1, 1 / 3])], error,
     ].map(String);
 }

@@ -3,7 +3,7 @@
 use crate::connection::ApiClient;
 use crate::error::ClientError;
 use crate::submission::SubmissionInput;
-use crate::trial::{Run, Sandbox, Trial, TrialInput};
+use crate::trial::{Run, Sandbox, Trial, TrialInput, with_other_seed};
 use futures_util::FutureExt as _;
 use guest_runner::RunEnd;
 use guest_runner::local_run::{GuestFailed, LocalJob};
@@ -47,20 +47,34 @@ impl Sandbox for &LocalJob {
         input: Vec<u8>,
         fuel: u64,
     ) -> Result<Run, GuestFailed> {
-        match self.try_stage(stage, input, fuel) {
-            RunEnd::Finished {
-                outcome,
-                output,
-                stderr_tail,
-                ..
-            } => Ok(Run {
-                is_success: self.success.accept(&outcome),
-                outcome,
-                output,
-                stderr: String::from_utf8_lossy(&stderr_tail).into_owned(),
-            }),
-            RunEnd::Unable(reason) => Err(GuestFailed::unable(WHAT.to_owned(), reason)),
-        }
+        run_of(self, self.try_stage(stage, input, fuel))
+    }
+
+    async fn run_reseeded(
+        &self,
+        stage: Stage,
+        input: Vec<u8>,
+        fuel: u64,
+    ) -> Result<Run, GuestFailed> {
+        let args = with_other_seed(&self.args);
+        run_of(self, self.try_with_args(&args, stage, input, fuel))
+    }
+}
+
+fn run_of(job: &LocalJob, end: RunEnd) -> Result<Run, GuestFailed> {
+    match end {
+        RunEnd::Finished {
+            outcome,
+            output,
+            stderr_tail,
+            ..
+        } => Ok(Run {
+            is_success: job.success.accept(&outcome),
+            outcome,
+            output,
+            stderr: String::from_utf8_lossy(&stderr_tail).into_owned(),
+        }),
+        RunEnd::Unable(reason) => Err(GuestFailed::unable(WHAT.to_owned(), reason)),
     }
 }
 
@@ -89,7 +103,8 @@ impl SubmissionInput {
             return Ok(None);
         };
         let first = client.source_blob(id, *sha256, *len).await?.to_vec();
-        let input = TrialInput::of_source(split, first, "the source");
+        let mut input = TrialInput::of_source(split, first, "the source");
+        input.has_unread_tasks = chunks.len() > 1;
         Ok(Some(input))
     }
 }

@@ -19,6 +19,8 @@ pub struct TrialInput {
     pub first: TaskInput,
     /// `None` if there is none, and for ranges and shared data.
     pub second: Option<TaskInput>,
+    /// Whether it is shared data that has further chunks.
+    pub has_unread_tasks: bool,
     /// The data of later tasks, each after the number of lines or rows before it.
     later: Vec<(u64, Vec<u8>)>,
     /// Lines, rows or numbers that were seen.
@@ -55,6 +57,7 @@ impl TrialInput {
             bytes: first.bytes.len(),
             first,
             second: None,
+            has_unread_tasks: false,
             later: Vec::new(),
             unit_count,
             is_divisible: unit_count > 1,
@@ -120,6 +123,18 @@ impl TrialInput {
             tasks.push(TaskUnits::of_chunk(data, split, *offset));
         }
         tasks
+    }
+
+    /// The data of the first two tasks, and of the later ones that have samples.
+    pub(super) fn kept_tasks(&self) -> impl Iterator<Item = &[u8]> {
+        let second = self.second.as_ref().map(|task| task.parts().1);
+        let mut later = self
+            .later
+            .iter()
+            .map(|(_, data)| data.as_slice())
+            .peekable();
+        later.next_if(|data| Some(*data) == second);
+        [self.data()].into_iter().chain(second).chain(later)
     }
 
     /// The input of the first task, without its label.

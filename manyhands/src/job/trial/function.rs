@@ -17,15 +17,8 @@ use submitter_core::sizing::TaskFuel;
 /// a function, at most five, are the last ones.
 const LOG_LINES: usize = 5;
 
-/// How the programs for functions warn of a column that does not exist.
-const NO_COLUMN: &str = "the table has no column";
-
 const UNCHECKED: &str =
     "The function takes too long for a quick check of its messages and its result.";
-const DEPENDS_ON_CUT: &str = "Warning: the result depends on where the input is cut into tasks: \
-    the first lines give another result, or an error, when they are cut in two. Each task sees only \
-    its own lines. Combine them in reduceValues or reduce_values, or keep each file \
-    whole with --split files.";
 
 impl TrialOptions {
     /// Fails if the function does. A function that is not done in time may be posted. Returns the
@@ -56,15 +49,20 @@ impl TrialOptions {
                 return Ok(None);
             }
         };
-        let gives_nan = found.function.map_faults.contains(&LikelyFault::NotANumber);
-        let log = function.translate(&found.map.stderr, place);
-        if gives_nan && let Some(warning) = log.lines().find(|line| line.contains(NO_COLUMN)) {
+        tell_log(
+            console,
+            "map",
+            &function.translate(&found.map.stderr, place),
+        );
+        let lost = trial.sandbox.lost_files().clone();
+        if found.has_only_lost_files(&lost) {
             return Err(usage(format!(
-                "{}\nNothing was posted, because the function then returned NaN. To post it anyway, add --no-trial.",
-                warning.trim_start_matches("Warning: ")
+                "{} returns nothing, and the files that it writes outside out/ would be lost: {}. \
+                 Write them below out/, and add --output-dir.\nNothing was posted.",
+                function.path.display(),
+                lost.map.list()
             )));
         }
-        tell_log(console, "map", &log);
         if self.is_public {
             let heading = "With --show result, everybody can read what map returns:";
             say_first_lines(console, heading, &found.map.output);
@@ -83,23 +81,24 @@ impl TrialOptions {
             }
             _ => {}
         }
-        self.tell_faults("map", &found.function.map_faults, function);
-        self.tell_faults("reduce", &found.function.reduce_faults, function);
+        self.tell_faults("map", &found.function.map_faults, function)?;
+        self.tell_faults("reduce", &found.function.reduce_faults, function)?;
         Ok(found.is_whole_task.then_some(TaskFuel {
             fuel: found.map.outcome.fuel,
             is_lower_bound: false,
         }))
     }
 
-    fn tell_faults(&self, stage: &str, faults: &[LikelyFault], function: &OwnFunction) {
+    fn tell_faults(
+        &self,
+        stage: &str,
+        faults: &[LikelyFault],
+        function: &OwnFunction,
+    ) -> Result<()> {
         for fault in faults {
             let hint = match fault {
-                LikelyFault::DependsOnCut => {
-                    if !self.is_one_task {
-                        self.console.say(DEPENDS_ON_CUT);
-                    }
-                    continue;
-                }
+                // `check_split` finds and explains these.
+                LikelyFault::DependsOnCut | LikelyFault::EqualRows => continue,
                 LikelyFault::Nothing => "nothing. Does it end with return and a value?",
                 LikelyFault::NotANumber => {
                     "NaN. A value in the calculation was missing or was not a number."
@@ -115,10 +114,13 @@ impl TrialOptions {
                 }
                 LikelyFault::MissingValue => "undefined as text. Check the names of the fields.",
             };
-            self.console.say(&format!(
-                "Hint: for the first lines, {stage} returned {hint}"
-            ));
+            let finding = format!("for the first lines, {stage} returned {hint}");
+            if fault.is_error() {
+                return Err(usage(format!("{finding}\nNothing was posted.")));
+            }
+            self.console.say(&format!("Hint: {finding}"));
         }
+        Ok(())
     }
 }
 

@@ -5,15 +5,21 @@ use crate::submitter::form::Form;
 use crate::submitter::function::FunctionLanguage;
 use crate::texts::Texts;
 use page_protocol::submit::{LikelyFault, TryReport};
+use shared::vote::outcome::Status;
 use yew::prelude::*;
 
 /// Names of the functions, in JavaScript and in Python.
 const MAP: &str = "map";
 const REDUCE: &str = "reduce";
 
+/// Whether a run has failed. A trial also fails if its runs show that the result would be wrong.
+pub(super) fn has_crashed(report: &TryReport) -> bool {
+    report.has_failed && report.outcome.status != Status::Ok
+}
+
 /// Whether `reduce` has failed. If `map` fails, `reduce` does not run.
 pub(super) fn has_reduce_failed(report: &TryReport) -> bool {
-    report.has_failed && report.function.mapped.is_some()
+    has_crashed(report) && report.function.mapped.is_some()
 }
 
 /// What `map` returned, unless that is the result.
@@ -57,6 +63,7 @@ fn fault_words(texts: &Texts, language: FunctionLanguage, fault: LikelyFault) ->
     match fault {
         LikelyFault::Nothing => texts.say("submit-hint-nothing"),
         LikelyFault::DependsOnCut => texts.say("submit-hint-cut"),
+        LikelyFault::EqualRows => texts.say("submit-hint-equal-rows"),
         LikelyFault::NotANumber => texts.say("submit-hint-not-a-number"),
         LikelyFault::RepeatedNumber => texts.say("submit-hint-repeated"),
         LikelyFault::ObjectAsText => texts.say("submit-hint-object"),

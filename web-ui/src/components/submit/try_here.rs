@@ -2,7 +2,7 @@
 
 use super::crash::crash;
 use super::function::EDITOR;
-use super::function_trial::{has_reduce_failed, hints, mapped};
+use super::function_trial::{has_crashed, has_reduce_failed, hints, mapped};
 use super::hints::with_hints;
 use crate::browser;
 use crate::components::error::ErrorBox;
@@ -81,7 +81,7 @@ fn outcome(texts: &Texts, form: &Form) -> Html {
             { state_mark(icon, &words) }
             if let Some(report) = form.trial.report() {
                 // After an exit code, its messages say why.
-                if report.has_failed && (report.outcome.status != Status::Exit || report.stderr.is_empty()) {
+                if has_crashed(report) && (report.outcome.status != Status::Exit || report.stderr.is_empty()) {
                     { " " }{ texts.say_with("submit-try-why", [("why", outcome_words(texts, &report.outcome).into())]) }
                 }
                 { " " }<span class="note">{ used(texts, report) }</span>
@@ -93,8 +93,10 @@ fn outcome(texts: &Texts, form: &Form) -> Html {
 fn verdict(texts: &Texts, report: &TryReport) -> (IconName, String) {
     if has_reduce_failed(report) {
         (IconName::Failed, texts.say("submit-try-reduce-failed"))
-    } else if report.has_failed {
+    } else if has_crashed(report) {
         (IconName::Failed, texts.say("submit-try-failed"))
+    } else if report.has_failed {
+        (IconName::Failed, texts.say("submit-try-wrong"))
     } else if is_doubtful(report) {
         (IconName::Disputed, texts.say("submit-try-doubtful"))
     } else if report.is_unfinished {

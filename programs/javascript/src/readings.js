@@ -1,0 +1,240 @@
+// Finds results that would be wrong without an error. After the last call of a stage, the script
+// runs again on a sample, with another reading of its gaps, of its codes or of the clock. The stage
+// fails if only a mistake explains how the result changes. A replay that fails shows nothing.
+"use strict";
+(function ({ source, replay, ticks }, sample, { codeOf, valueOf }, script) {
+  // A script may declare these names for itself.
+  const { Map, Date } = globalThis;
+  const { isObject, changed, isCode } = sample;
+
+  // A sample has the values that take about so many ticks (`steps.rs`), but at least one.
+  const SAMPLE_TICKS = 100;
+  // Most fields that are tried one by one.
+  const MAX_FIELDS = 16;
+  const MAX_CODE_VALUES = 32;
+
+  const affordable = Math.floor((SAMPLE_TICKS * sample.count) / Math.max(ticks, 1));
+
+  // The `entries`, and the first values if they are cheap, in the order of the input.
+  const withFirst = (entries) => {
+    const byId = {};
+    for (const entry of [...entries, ...sample.first].slice(0, Math.max(affordable, 1))) {
+      if (!byId[entry.id] || sample.first.includes(entry)) byId[entry.id] = entry;
+    }
+    return Object.values(byId);
+  };
+
+  // Lines and sentences are compared word by word, because one may have a sum beside a count.
+  const wordsOf = (line) =>
+    line
+      .replaceAll('"', "")
+      .split(/[^\w.-]/)
+      .map((word) => (isCode(word) ? Number(word) : word));
+
+  // The values that the script gives in the end. `undefined` if it fails.
+  const resultOf = (entries, plan, code = source, now = 0) => {
+    const result = replay(code, now, codeOf({ entries, ...plan }));
+    if (result === undefined) return undefined;
+    return script.getsValues ? valueOf(result) : valueOf(result).map(wordsOf);
+  };
+  const BOTH_STAGES = { maps: true, reduces: true };
+
+  const wordsOfResult = (entries, plan = BOTH_STAGES, code = source) => {
+    const isSentence = (part) => typeof part === "string" && part.includes(" ");
+    const result = resultOf(entries, plan, code);
+    return result && changed(result, (part) => (isSentence(part) ? wordsOf(part) : part));
+  };
+
+  const withValues = (entries, change) =>
+    entries.map((entry) => ({ ...entry, value: changed(entry.value, change) }));
+
+  const once = (compute) => {
+    let result;
+    return () => (result ??= [compute()])[0];
+  };
+
+  const isSame = (one, other) => codeOf(one, "null") === codeOf(other, "null");
+  const haveSameShape = (one, other) =>
+    isObject(one) &&
+    isObject(other) &&
+    (Array.isArray(one) ? one.length === other.length : !Array.isArray(other));
+  const areReordered = (one, other) => {
+    const sorted = (items) => items.map((item) => codeOf(item, "null")).sort();
+    return Array.isArray(one) && isSame(sorted(one), sorted(other));
+  };
+
+  // Whether `isWrong` holds at a place where two results differ in more than their order. It gets a
+  // function that finds this place in any result, and returns a symbol if there is no such place.
+  const NO_PLACE = Symbol("no place");
+  const differsWhere = (one, other, isWrong, find = (result) => result ?? NO_PLACE) => {
+    if (isSame(one, other)) return false;
+    if (!haveSameShape(one, other)) return isWrong(find);
+    if (areReordered(one, other)) return false;
+    return Object.keys({ ...one, ...other }).some((key) => {
+      const findPart = (result) => {
+        const whole = find(result);
+        return haveSameShape(one, whole) ? whole[key] : NO_PLACE;
+      };
+      return differsWhere(one[key], other[key], isWrong, findPart);
+    });
+  };
+
+  // The simple values that the `entries` have in a field.
+  const cellsOf = (entries, wanted) => {
+    const cells = [];
+    withValues(entries, (cell, field) => field === wanted && cells.push(cell));
+    return cells;
+  };
+
+  const fail = (entry, field, problem) => {
+    const line = entry?.line === undefined ? "" : `line ${entry.line} of this task's input: `;
+    throw line + problem(field === "" ? "the value" : `"${field}"`);
+  };
+
+  // JavaScript calculates with null as with 0, and with undefined as with NaN. So the gaps are read
+  // as undefined, by a script whose tests for null also accept that.
+  const LOOSE_SOURCE = source.replace(/([=!]=)=(?=\s*null\b)|(?<=\bnull\s*)([=!]=)=/g, "$1$2");
+  const TESTS_FOR_EMPTY = /[=!]=\s*(""|'')|\?\?|\.length\s*[=<]/;
+  const cellOf = (number) => (script.getsValues ? number : `${number}`);
+  const isNumeric = (cell) => (script.getsValues ? typeof cell === "number" : isCode(cell));
+
+  // Whether a result takes the gaps of a field for 0, where 0 is not the same as no value. With
+  // several fields, this is only a suspicion.
+  const countsGaps = (entries, fields) => {
+    const isGap = (cell, field) => cell === sample.gap && fields.includes(field);
+    const largest = new Map();
+    for (const field of fields) {
+      const cells = cellsOf(entries, field).filter((cell) => cell !== sample.gap);
+      largest.set(field, cells.sort((one, other) => Number(other) - Number(one))[0] ?? cellOf(1));
+    }
+
+    // Each value with a gap follows a complete twin. So no group of values has only gaps, just
+    // because the sample is small, and no group disappears with them.
+    const complete = withValues(entries, (cell, at) => (isGap(cell, at) ? largest.get(at) : cell));
+    const all = entries.flatMap((entry, at) =>
+      isSame(entry.value, complete[at].value) ? [entry] : [complete[at], entry],
+    );
+    const readAs = (gap, otherwise = (cell) => cell) =>
+      withValues(all, (cell, field) => (isGap(cell, field) ? gap : otherwise(cell)));
+    const withNumbers = (gap, number) =>
+      readAs(cellOf(gap), (cell) => (isNumeric(cell) ? cellOf(number) : cell));
+
+    const given = wordsOfResult(all);
+    if (given === undefined) return false;
+    const plan = { ...BOTH_STAGES, hasUndefinedGaps: script.getsValues };
+    const strict = wordsOfResult(readAs(script.getsValues ? undefined : NaN), plan, LOOSE_SOURCE);
+    const withZeros = once(() => wordsOfResult(readAs(cellOf(0))));
+    const withoutGaps = once(() => wordsOfResult(complete));
+    const allZero = once(() => wordsOfResult(withNumbers(0, 0)));
+    const othersOne = once(() => wordsOfResult(withNumbers(0, 1)));
+    const allOne = once(() => wordsOfResult(withNumbers(1, 1)));
+
+    const actsAsZero = (find) =>
+      isObject(find(given))
+        ? haveSameShape(find(given), find(withZeros()))
+        : isSame(find(given), find(withZeros()));
+    // If all numbers are 1, a sum counts its terms. Its row may have other terms beside the gap.
+    const isSum = (find) => {
+      const terms = find(othersOne());
+      if (!Number.isInteger(terms) || terms <= 0 || find(allZero()) !== 0) return false;
+      return Number.isInteger(find(allOne())) && find(allOne()) > terms;
+    };
+    // Zeros would also change what the script rightly makes of the gaps of another field.
+    const isWrong = (find) =>
+      !isSame(find(given), find(withoutGaps())) &&
+      (fields.length > 1 || actsAsZero(find)) &&
+      !isSum(find);
+    return strict !== undefined && differsWhere(given, strict, isWrong);
+  };
+
+  const checkGaps = () => {
+    if (!script.getsValues && TESTS_FOR_EMPTY.test(source)) return;
+    const fields = [...sample.gapFields].filter((field) => !sample.textFields.has(field));
+    const entries = withFirst(sample.withGaps.entries);
+    if (fields.length === 0 || !countsGaps(entries, fields)) return;
+
+    const isCause = (field) => fields.length === 1 || countsGaps(entries, [field]);
+    const field = fields.slice(0, MAX_FIELDS).find(isCause);
+    if (field === undefined) return;
+    const entry = entries.find((one) => cellsOf([one], field).includes(sample.gap));
+    fail(
+      entry,
+      field,
+      (name) =>
+        `${name} is missing${entry?.line ? "" : " in some rows"}, and the function calculates ` +
+        `with it as if it were 0: skip missing values with a test for === ${codeOf(sample.gap)}, ` +
+        `or write ${script.getsValues ? "??" : "||"} 0 if they mean 0`,
+    );
+  };
+
+  // Whether `+` has joined the digits of this field where numbers would give a sum. A space after
+  // the digits then gets into the middle of that number.
+  const joinsCodes = (entries, wanted, given) => {
+    const readAs = (read) => {
+      const change = (cell, field) => (field === wanted && isCode(cell) ? read(cell) : cell);
+      return resultOf(withValues(entries, change), BOTH_STAGES);
+    };
+    const withNumbers = readAs(Number);
+    const withSpaces = once(() => readAs((digits) => `${digits} `));
+    const isSimple = (value) => typeof value === "string" || typeof value === "number";
+    const isWrong = (find) => {
+      const sum = find(withNumbers);
+      const joined = find(given);
+      if (!Number.isFinite(sum) || !isSimple(joined) || Number(joined) === sum) return false;
+      const spaced = find(withSpaces());
+      return isSimple(spaced) && Number.isNaN(Number(spaced));
+    };
+    return withNumbers !== undefined && differsWhere(given, withNumbers, isWrong);
+  };
+
+  const checkCodes = () => {
+    if (sample.codeFields.size === 0 || affordable === 0) return;
+    const entries = withFirst(sample.withCodes.entries.slice(0, MAX_CODE_VALUES));
+    const given = resultOf(entries, BOTH_STAGES);
+    for (const [field, digits] of [...sample.codeFields].slice(0, MAX_FIELDS)) {
+      if (given === undefined || !joinsCodes(entries, field, given)) continue;
+      fail(
+        entries.find((one) => cellsOf([one], field).includes(digits)),
+        field,
+        (name) =>
+          `${name} is text, such as "${digits}", so + joins its digits instead of adding them. ` +
+          "If it is a number, choose its type with --column-type NAME=TYPE. " +
+          "To join texts, write `${a}${b}`",
+      );
+    }
+  };
+
+  // It differs from the beginning of 1970 in every field.
+  const LATE_TIME = Date.UTC(2101, 6, 17, 13, 47, 29, 123);
+
+  const checkClock = (plan, hasLogged) => {
+    if (sample.timedCalls === 0) return;
+    // Slow functions are often timed, and replays would multiply their work.
+    if (affordable === 0 && (sample.clock.readings > sample.timedCalls || hasLogged)) return;
+
+    const entries = withFirst(sample.withClock.entries);
+    const resultAt = (now) => resultOf(entries, { ...plan, goesOn: true }, source, now);
+    // A period in the input contains neither of the other two times.
+    const ownDay = codeOf(entries).match(/\d{4}-\d\d-\d\d/)?.[0];
+    const times = [LATE_TIME, Date.parse(`${ownDay}T12:00Z`)].filter(Number.isFinite);
+    const given = resultAt(0);
+    if (given !== undefined && times.some((now) => !isSame(resultAt(now) ?? given, given))) {
+      throw (
+        "the result depends on the current time, which functions do not know: their clock " +
+        'stands in 1970. Write the date into the script, as in new Date("2030-01-31"), ' +
+        `at ${[...sample.clock.places].join(" or ")}`
+      );
+    }
+  };
+
+  return (stage, hasLogged) => {
+    try {
+      checkClock({ maps: stage === "map", reduces: stage === "reduce" }, hasLogged);
+      checkGaps();
+      checkCodes();
+    } catch (error) {
+      // Values may be nested too deeply to be compared.
+      if (!(error instanceof RangeError)) throw error;
+    }
+  };
+})
