@@ -7,7 +7,7 @@ use page_protocol::wire;
 use serde::{Deserialize, Serialize};
 use submitter::input::workbook::{self as reader, read_sheet};
 use submitter::spreadsheet::workbook;
-use submitter_core::input::{HiddenCells, SheetReport};
+use submitter_core::input::{SheetOptions, SheetReport};
 use submitter_core::rows::Layout;
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::Blob;
@@ -19,8 +19,7 @@ enum ToSpreadsheet {
     /// The answer is an array: a [`SheetAnswer`], and the CSV as a blob.
     Read {
         file: Vec<u8>,
-        sheet: Option<String>,
-        hidden_cells: Option<HiddenCells>,
+        options: SheetOptions,
     },
     /// The answer is a boolean.
     FindHiddenCells { file: Vec<u8> },
@@ -36,24 +35,18 @@ pub fn start() {
                 Ok(bytes) => Uint8Array::from(bytes.as_slice()).into(),
                 Err(error) => error.to_string().into(),
             },
-            Some(ToSpreadsheet::Read {
-                file,
-                sheet,
-                hidden_cells,
-            }) => answer_with_sheet(&file, sheet.as_deref(), hidden_cells).unwrap_or(JsValue::NULL),
+            Some(ToSpreadsheet::Read { file, options }) => {
+                answer_with_sheet(&file, &options).unwrap_or(JsValue::NULL)
+            }
             Some(ToSpreadsheet::FindHiddenCells { file }) => reader::has_hidden_cells(&file).into(),
             None => JsValue::NULL,
         }
     });
 }
 
-fn answer_with_sheet(
-    file: &[u8],
-    sheet: Option<&str>,
-    hidden_cells: Option<HiddenCells>,
-) -> Result<JsValue, JsValue> {
+fn answer_with_sheet(file: &[u8], options: &SheetOptions) -> Result<JsValue, JsValue> {
     let mut report = SheetReport::default();
-    let (answer, csv) = match read_sheet(file, sheet, hidden_cells, &mut report) {
+    let (answer, csv) = match read_sheet(file, options, &mut report) {
         Ok(csv) => (SheetAnswer::Read(report), csv),
         Err(problem) => (SheetAnswer::Refused(report, problem), Vec::new()),
     };
@@ -72,17 +65,8 @@ pub async fn make(layout: &Layout, result: &[u8]) -> Result<Uint8Array, PageErro
 }
 
 /// Reads a sheet in a new worker. Also returns the CSV.
-pub async fn read(
-    file: Vec<u8>,
-    sheet: Option<String>,
-    hidden_cells: Option<HiddenCells>,
-) -> Result<(SheetAnswer, Blob), PageError> {
-    let parts = ask(ToSpreadsheet::Read {
-        file,
-        sheet,
-        hidden_cells,
-    })
-    .await?;
+pub async fn read(file: Vec<u8>, options: SheetOptions) -> Result<(SheetAnswer, Blob), PageError> {
+    let parts = ask(ToSpreadsheet::Read { file, options }).await?;
     let parts: Array = parts.dyn_into().map_err(|_| out_of_memory())?;
     let answer = wire::from_bytes(&Uint8Array::new(&parts.get(0)).to_vec());
     Ok((

@@ -9,7 +9,7 @@ const BRIEF_EXAMPLE_LINES: usize = 3;
 const SEE_MORE: &str = "Use --help to see all options and examples.";
 
 /// The options that `-h` shows for the commands that have many.
-const MAIN_OPTIONS: [(&str, &str); 10] = [
+const MAIN_OPTIONS: [(&str, &str); 11] = [
     ("call", "function arg output url"),
     ("job results", "wait output output-dir partial url"),
     ("job submit", "program function input wait output url"),
@@ -18,6 +18,7 @@ const MAIN_OPTIONS: [(&str, &str); 10] = [
         "serve",
         "data config listen volunteers public-url tls submitters",
     ),
+    ("source check", "input repair url"),
     ("source publish", "input title everybody readers url"),
     ("storage", "data config listen name accept-policy"),
     ("sum ask", "count sum histogram by purpose wait"),

@@ -13,6 +13,7 @@ use super::failure::{Exit, unreadable, usage, with_exit};
 use super::print::plain;
 use super::read_files::ReadFiles;
 use super::screening_args::ScreeningArgs;
+use super::table_args::TableArgs;
 use anyhow::Result;
 use clap::Args;
 use platform::files::STANDARD_OUTPUT;
@@ -24,7 +25,6 @@ use shared::program::manifest::{DefaultSplit, Manifest, SplitKind};
 use shared::program::notes::{Notes, check_range, whole_range_end};
 use std::fs::File;
 use std::io::Read as _;
-use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use submitter::draft::InputPlan;
@@ -32,7 +32,7 @@ use submitter::input::{ChoiceError, choose_range, choose_split};
 use submitter::input_files::{InputEncoding, InputFiles, STANDARD_INPUT, WorkbookFile};
 use submitter::submission::SubmissionInput;
 use submitter_core::function::FunctionInput;
-use submitter_core::input::{ChunkPlace, InputNotes, TypeChoice, note_unchanged};
+use submitter_core::input::{ChunkPlace, InputNotes, ReadOptions, TypeChoice, note_unchanged};
 use submitter_core::job_request::{NamedArg, RangeArg};
 
 #[derive(Debug, Clone, Args)]
@@ -53,23 +53,22 @@ pub(super) struct InputArgs {
     /// they are slow to compute]
     #[arg(long, value_name = "SPLIT", conflicts_with = "range")]
     split: Option<SplitSpec>,
-    /// Convert the input to UTF-8 from this older encoding, such as windows-1252, gbk or shift_jis
+    /// Convert the input to UTF-8 from this older encoding, such as windows-1252, gbk or shift_jis.
+    /// With unchanged, bytes that are not UTF-8 are passed on
     #[arg(long, value_name = "NAME", conflicts_with = "range")]
     encoding: Option<InputEncoding>,
     /// Sheet to read from an .xlsx file [default: the first visible sheet]
     #[arg(long, value_name = "NAME", conflicts_with = "range")]
     sheet: Option<String>,
-    /// Row of a table that has the column names, counted from 1; rows above it are left out
-    /// [default: found automatically]
-    #[arg(long, value_name = "N", conflicts_with = "range")]
-    header_row: Option<NonZeroU32>,
-    /// Type of a table's column for mapValue or map_value: text, integer, number, decimal-comma or
-    /// boolean; can be repeated. Without NAME= it applies to all other columns [default: decided
-    /// from all cells of the column]
-    #[arg(long, value_name = "[NAME=]TYPE", conflicts_with_all = ["range", "sweep"])]
+    #[command(flatten)]
+    table: TableArgs,
+    /// Type of a column for mapValue, map_value or a sweep's file: text, integer, number,
+    /// decimal-comma, boolean, date, day-first or month-first; can be repeated. Without NAME= it
+    /// applies to all other columns [default: decided from all cells of the column]
+    #[arg(long, value_name = "[NAME=]TYPE", conflicts_with = "range")]
     column_type: Vec<TypeChoice>,
     /// Range of numbers to process instead of an input; END is not included
-    #[arg(long, value_name = "START..END", allow_hyphen_values = true)]
+    #[arg(long, value_name = "START..END", allow_hyphen_values = true, conflicts_with_all = ["header_row", "doubtful_rows"])]
     range: Option<RangeArg>,
     /// How many numbers of the range each task gets [default: the program's setting, or fewer if
     /// they are slow to compute]
@@ -136,7 +135,7 @@ impl InputArgs {
             split: None,
             encoding: None,
             sheet: None,
-            header_row: None,
+            table: TableArgs::default(),
             column_type: Vec::new(),
             range: None,
             chunk: None,
@@ -188,7 +187,7 @@ impl InputArgs {
     }
 
     pub(super) const fn has_header_row(&self) -> bool {
-        self.header_row.is_some()
+        self.table.header_row.is_some()
     }
 
     /// Whether the user has chosen the size of tasks.
@@ -217,8 +216,14 @@ impl InputArgs {
         if self.input.is_empty() && self.split.is_some() {
             return Err(usage("--split needs --input"));
         }
-        if self.input.is_empty() && self.has_header_row() && !self.sweeps_file() {
-            return Err(usage("--header-row needs --input, or --sweep with a file"));
+        if let Some(option) = self
+            .table
+            .given()
+            .filter(|_| self.input.is_empty() && !self.sweeps_file())
+        {
+            return Err(usage(format!(
+                "{option} needs --input, or --sweep with a file"
+            )));
         }
         if self.input.is_empty() && self.encoding.is_some() && !self.sweeps_file() {
             return Err(usage("--encoding needs --input, or --sweep with a file"));
@@ -244,17 +249,21 @@ impl InputArgs {
         Ok(())
     }
 
-    /// Applies `--encoding`, `--sheet` and `--header-row`.
+    /// Applies `--encoding`, `--sheet` and the options for tables.
     fn converted(&self, mut files: InputFiles, plan: &InputPlan) -> Result<ProgramInput> {
-        if self.split.is_none() && plan.prefers_table(|| files.are_tables()) {
+        if self.split.is_none() && files.are_tables(plan) {
             files.split_as_tables();
         }
         let is_for_input = files.has_workbook() || !self.sweeps_workbook();
         let sheet = self.sheet.as_deref().filter(|_| is_for_input);
         let files = files.in_encoding(self.encoding)?.with_sheet(sheet)?;
         let is_table = matches!(files.split(), SplitSpec::Csv { .. });
-        let header_row = self.header_row.filter(|_| is_table || !self.sweeps_file());
-        Ok(ProgramInput::Files(files.with_header_row(header_row)?))
+        let options = if is_table || !self.sweeps_file() {
+            plan.reading
+        } else {
+            ReadOptions::default()
+        };
+        Ok(ProgramInput::Files(files.with_options(options)?))
     }
 
     fn sweeps_file(&self) -> bool {

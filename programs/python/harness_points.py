@@ -51,12 +51,21 @@ def map_point(name: str, function: "Callable[..., object]", text: str) -> str:
 
         make_row = harness_typed.Row
     table = Table(lines_of(text), ",", may_be_exact=False)
-    _, row_text, cells = next(table.records())
+    (_, row_text, cells), *marked = table.records()
     # Quotes keep a text. Without what is between them, every comma ends a cell.
     outlines = '"'.join(row_text.split('"')[::2]).split(",")
     values = [
         cell if '"' in of else parameter(cell) for cell, of in zip(cells, outlines)
     ]
+    # A second row says which values are missing or ambiguous.
+    for at, mark in enumerate(marked[0][2] if marked else []):
+        if mark == "missing":
+            values[at] = None
+        elif mark == "ambiguous":
+            from harness_typed import UNREADABLE, GuardedRow
+
+            values[at] = UNREADABLE
+            make_row = GuardedRow
     row = make_row(zip(table.names, values))
     place = ", ".join(map("=".join, zip(table.names, cells)))
     return call_for(place, function, [row] if name in BATCH_NAMES else row, row_text)

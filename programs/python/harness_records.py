@@ -65,3 +65,15 @@ def enclosed(
             return None
         else:
             return "".join(parts), at, rest
+
+
+def quoted_cells(text: str, separator: str) -> list[str | None]:
+    """For each cell of one record, what its quotes enclose, or None if it has none."""
+    cells: list[str | None] = []
+    has_more = separator
+    while has_more:
+        text = text.lstrip(" ")
+        found = text.startswith('"') and enclosed([text], 0, text, separator)
+        cells.append(found[0] if found else None)
+        _, has_more, text = (found[2] if found else text).partition(separator)
+    return cells

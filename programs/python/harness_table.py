@@ -19,24 +19,17 @@ if TYPE_CHECKING:
 NO_SEPARATOR = "\ud800"
 # Thousands separators besides the point and the comma.
 SEPARATORS = " \u00a0\u2009\u202f'\u2019"
-# Words in the labels of rows that sum up others.
-TOTALS = {"total", "totals", "subtotal", "sum", "summe", "gesamt", "gesamtergebnis"}
-TOTALS |= {"合计", "总计", "汇总", "小计", "平均", "平均值"}
-TOTALS |= {"average", "mean", "ergebnis", "mittelwert"}
-MAX_LABEL_CHARS = 40
-# Cells without a value, in upper case.
-MISSING = {"", "NA", "N/A", "#N/A", "NULL", "NAN"}
 # Rows from which the separator and the kinds of columns are decided.
 SAMPLE_ROWS = 100
 OTHER_MARK = {".": ",", ",": "."}
 DIGITS = "0123456789"
 NAME_THE_MARK = 'name the decimal mark with number(text, ",") or number(text, ".")'
+TWO_WAYS = f"can be read in two ways: {NAME_THE_MARK}"
 NAME_ALL = "name every column, or put quotes around a cell that contains the separator"
 CLOSED_LATER = (
     "a quote in this row is closed in a later row: "
     "remove that quote, or save the table as CSV if these lines are one cell"
 )
-EMPTY_CELL = "the cell is empty, but other cells in its column are numbers"
 
 # The table of this task.
 table: "Table | None" = None
@@ -52,11 +45,14 @@ class Row(dict[str, object]):
         warn(f'the table has no column "{name}"; it has: {known}')
         raise KeyError(name)
 
-    def get(self, name: str, default: "Any" = None) -> "Any":
+    def get(self, name: str, *default: "Any") -> "Any":
+        """Only a default of the caller's own shows that the column may be missing."""
         try:
             return self[name]
         except KeyError:
-            return default
+            if not default:
+                raise
+            return default[0]
 
 
 class Table:
@@ -82,12 +78,7 @@ class Table:
         # Whether a row of empty quoted cells counts.
         self.keeps_empty = self.is_exact
         self.marks: dict[str | None, set[str]] = {}
-        self.has_hash_values: bool | None = None
         self.beside_lists: set[str] | None = None
-
-    def warn_of_header(self) -> None:
-        if not self.is_exact and any(map(is_number, self.names)):
-            warn("the first row has a number, but is taken as the names of the columns")
 
     def sample(self, separator: str, count: int = SAMPLE_ROWS) -> list[list[str]]:
         """The header, and so many rows that are not empty."""
@@ -130,59 +121,6 @@ class Table:
             width,
         )
 
-    def is_comment(self, text: str, first: str) -> bool:
-        if not text.startswith("#"):
-            return text == "```"
-        is_error = first.upper() == "#N/A" or (first[-1] in "!?" and " " not in first)
-        if self.has_hash_values is None:
-            self.has_hash_values = all(cell[0] == "#" for cell in self.columns()[0])
-        return first.startswith("# ") or not (self.has_hash_values or is_error)
-
-    def are_units(self, first: list[str]) -> bool:
-        """Whether the first row has no number, and a word above nothing but numbers."""
-        return not any(map(is_number, first)) and any(
-            word.upper() not in MISSING
-            and len(column) > 2
-            and all(map(is_number, column[1:]))
-            for word, column in zip(first, self.columns())
-        )
-
-    def covers_rows(self, text: str) -> bool:
-        """Whether each line of a record would be a whole row without quotes."""
-        counts = {line.count(self.separator) + 1 for line in text.split("\n") if line}
-        return len(self.names) > 1 and counts == {len(self.names)}
-
-    def warn_of_row(self, text: str, cells: list[str], is_first: bool) -> None:
-        if self.is_exact or not any(cells):
-            return
-        label = cells[0] or next(filter(None, cells))
-        if cells == self.header:
-            warn("this row repeats the header")
-        elif text[0] in "#`" and self.is_comment(text, label):
-            warn("this row may be a comment, but counts like the others")
-        elif "\n" in text and self.covers_rows(text):
-            warn(
-                "a quoted cell spans lines that look like rows, and counts as one cell"
-            )
-        elif len(label) <= MAX_LABEL_CHARS and not TOTALS.isdisjoint(
-            label.lower().rstrip(":\uff1a").split(" ")
-        ):
-            warn("this row may be a total, but counts like the others")
-        elif is_first and self.are_units(cells):
-            warn("this row may contain units or more column names, but is read as data")
-
-    def unchecked_numbers(self) -> list[int]:
-        """The columns of numbers that the script names, unless it calls `number`."""
-        script = harness.source()
-        if "number(" in script:
-            return []
-        return [
-            at
-            for at, cells in enumerate(self.columns())
-            if self.names[at] in script
-            and 0 < len(cells) <= 2 * sum(map(is_number, cells))
-        ]
-
     def records(self) -> "Iterator[Record]":
         """The records that are not empty, each with a cell for each column."""
         reader, width = read_records(self.lines, self.separator), len(self.names)
@@ -197,9 +135,7 @@ class Table:
                     fail_in_line(line, text, CLOSED_LATER)
             if any(cells[width:]):
                 problem = f"has {len(cells)} cells, and the header only {width}"
-                is_comment = self.is_comment(text, cells[0])
-                advice = "remove it if it is a comment" if is_comment else NAME_ALL
-                fail_in_line(line, text, f"this row {problem}: {advice}")
+                fail_in_line(line, text, f"this row {problem}: {NAME_ALL}")
             if any(cells) or (self.keeps_empty and '"' in text):
                 yield line, text, cells + [""] * (width - len(cells))
             line = end + 1
@@ -207,16 +143,8 @@ class Table:
     def map(self, function: "Callable[..., object]", gets_all: bool) -> str:
         """The lines that `map_row` or `map_rows` makes of the table."""
         output, rows = [], []
-        unchecked: list[int] | None = None
-        for count, (line, text, cells) in enumerate(self.records()):
+        for line, text, cells in self.records():
             harness.line_number = line
-            self.warn_of_row(text, cells, count == 0)
-            if "" in cells:
-                unchecked = self.unchecked_numbers() if unchecked is None else unchecked
-                if empty := [self.names[at] for at in unchecked if not cells[at]]:
-                    warn(f"column {empty[0]}: {EMPTY_CELL}")
-                    # Further columns would displace other warnings.
-                    unchecked = []
             row = Row(zip(self.names, cells))
             if gets_all:
                 rows.append(row)
@@ -351,7 +279,7 @@ def choose_mark(text: str) -> str:
     if (separator == "," and not is_after_stage) or not has_mark(text):
         return "."
     if table and "," in text and table.is_beside_lists(text):
-        warn("cells like 64,32 are read as one number, but may be lists")
+        raise unreadable(text, TWO_WAYS)
     if len(marks := marks_of(text)) < 2:
         return marks or "."
     if table and len(shown := table.shown_marks(text)) == 1:
@@ -365,8 +293,7 @@ def choose_mark(text: str) -> str:
         mark = min(shown) if len(shown) == 1 else usual
         is_guess = len(shown) > 1 or (mark not in text and shown != {usual})
     if is_guess:
-        reading = f"1{OTHER_MARK[mark]}200 are read as 1200, and 1{mark}200 as 1.2"
-        warn(f"numbers like {reading}: {NAME_THE_MARK}")
+        raise unreadable(text, TWO_WAYS)
     return mark
 
 
@@ -379,9 +306,13 @@ def number(given: object, mark: str) -> float:
     value = read(text, (mark or choose_mark(text)) if isinstance(given, str) else ".")
     if value is not None:
         return value
-    problem = f'"{shortened(text)}" is not a number'
+    problem = "is not a number"
     if not mark and marks_of(text):
         problem += f" with a decimal point: {NAME_THE_MARK}"
-    error = NumberError(problem)
+    raise unreadable(text, problem)
+
+
+def unreadable(text: str, problem: str) -> NumberError:
+    error = NumberError(f'"{shortened(text)}" {problem}')
     error.cell = text
-    raise error
+    return error

@@ -24,10 +24,12 @@ OTHER_HEADER = (
     "posted: post the job again"
 )
 TYPE_NAMES = {"i": "integer", "n": "number", "c": "decimal-comma", "b": "boolean"}
+TYPE_NAMES |= {"D": "date", "d": "day-first", "m": "month-first"}
+EXACT_TEXT = "s"
 AMBIGUOUS = "a"
 # Marks for a missing number or boolean, in upper case.
 GAPS = {"", "NA", "N/A", "#N/A", "NULL", "NAN", "NONE", "<NA>", "\\N", "?", ".", ".."}
-GAPS |= {"-", "--", "\u2013", "\u2014"}
+GAPS |= {"-NAN", "-", "--", "\u2013", "\u2014"}
 BOOLEANS = dict.fromkeys(("true", "t", "yes", "y", "1"), True)
 BOOLEANS |= dict.fromkeys(("false", "f", "no", "n", "0"), False)
 
@@ -83,6 +85,13 @@ class GuardedRow(Row):
         return super().pop(name, *default)
 
 
+class GuardedObject(GuardedRow):
+    """An object of JSON Lines with an ambiguous field. Other objects may lack a field."""
+
+    def get(self, name: str, *default: "Any") -> "Any":
+        return super().get(name, *(default or (None,)))
+
+
 def gap(cell: str) -> object:
     """None for a missing value. Any other cell does not fit its type."""
     if cell.strip().upper() in GAPS:
@@ -129,12 +138,39 @@ def read_boolean(cell: str) -> object:
     return gap(cell) if value is None else value
 
 
+def read_date(cell: str, order: str) -> object:
+    from harness_dates import iso_date
+
+    try:
+        return iso_date(cell.strip(), order)
+    except ValueError:
+        return gap(cell)
+
+
+def read_exact_text(cell: str) -> str:
+    """Removes the apostrophe that keeps a spreadsheet from running a formula."""
+    start = cell.lstrip("'").replace('"', " ").lstrip()
+    return cell.removeprefix("'") if start.startswith(("=", "+", "-", "@")) else cell
+
+
+def misfit(cell: str, letter: str) -> str:
+    return (
+        f'"{shortened(cell)}" does not fit the type {TYPE_NAMES[letter]}: {CHOOSE_TYPE}'
+    )
+
+
 READERS: "dict[str, Callable[[str], object]]" = {
     "t": read_text,
     "i": read_integer,
     "n": read_number,
     "c": lambda cell: read_decimal(cell, ","),
     "b": read_boolean,
+    "D": lambda cell: read_date(cell, "D"),
+    "d": lambda cell: read_date(cell, "d"),
+    "m": lambda cell: read_date(cell, "m"),
+    # Dates with the day first matter only to JavaScript.
+    "f": read_text,
+    EXACT_TEXT: lambda cell: read_exact_text(cell) or None,
     AMBIGUOUS: lambda _: UNREADABLE,
 }
 
@@ -173,34 +209,80 @@ def find_table(text: str) -> "tuple[Table, str]":
 
 def rows(text: str) -> "Iterator[Item]":
     import harness_table
+    from harness_records import quoted_cells
 
     table, types = find_table(text)
     harness_table.table = table
     table.keeps_empty |= len(types) == 1
-    table.warn_of_header()
     columns = list(zip(table.names, [READERS[letter] for letter in types]))
     make_row = GuardedRow if AMBIGUOUS in types else Row
-    for count, (line, row_text, cells) in enumerate(table.records()):
+    has_exact_text = EXACT_TEXT in types
+    for line, row_text, cells in table.records():
         harness.line_number = line
-        table.warn_of_row(row_text, cells, count == 0)
         row = make_row()
         for (name, read), cell in zip(columns, cells):
             try:
                 row[name] = read(cell)
             except ValueError:
-                wanted = TYPE_NAMES[types[len(row)]]
-                problem = f'"{shortened(cell)}" does not fit the type {wanted}'
-                fail_in_line(line, row_text, f"column {name}: {problem}: {CHOOSE_TYPE}")
+                problem = misfit(cell, types[len(row)])
+                fail_in_line(line, row_text, f"column {name}: {problem}")
+        if has_exact_text and '"' in row_text:
+            quoted = quoted_cells(row_text, table.separator)
+            for name, letter, inside in zip(table.names, types, quoted):
+                if letter == EXACT_TEXT and inside is not None:
+                    row[name] = read_exact_text(inside)
         yield line, row_text, row
 
 
-def json_lines(text: str) -> "Iterator[Item]":
+def with_typed_fields(value: dict[str, object], fields: dict[str, str]) -> object:
+    """Converts or guards the fields for which the submitter has decided a type."""
+    from zlib import crc32
+
+    for name, given in value.items():
+        checksum = crc32(name.encode(errors="replace"))
+        letter = fields.get(f"{checksum:08x}:n", "f")
+        if letter == AMBIGUOUS:
+            value[name] = UNREADABLE
+        elif letter != "f" and isinstance(given, str):
+            try:
+                value[name] = READERS[letter](given)
+            except ValueError:
+                raise ValueError(f"field {name}: {misfit(given, letter)}") from None
+    return GuardedObject(value) if UNREADABLE in value.values() else value
+
+
+def line_reader(form: str) -> "Callable[[str], object]":
+    """Reads a line as the arg `values` says. It raises ValueError with the whole problem."""
+    kind, *schemas = form.split()
+    fields = dict(schema.rsplit(":", 1) for schema in schemas)
+    letter = next((key for key, name in TYPE_NAMES.items() if name == kind), "")
+
+    def read_cell(line: str) -> object:
+        try:
+            return READERS[letter](line)
+        except ValueError:
+            raise ValueError(misfit(line, letter)) from None
+
+    def read_json(line: str) -> object:
+        try:
+            value = decode(line)
+        except ValueError as error:
+            raise ValueError(f"it is not JSON: {error}") from None
+        if fields and isinstance(value, dict):
+            return with_typed_fields(value, fields)
+        return value
+
+    return read_cell if letter else read_json
+
+
+def typed_lines(text: str) -> "Iterator[Item]":
+    read = line_reader(harness.args["values"])
     for number, line in enumerate(lines_of(text), 1):
         if line.strip():
             try:
-                value = decode(line)
+                value = read(line)
             except ValueError as error:
-                fail_in_line(number, line, f"it is not JSON: {error}")
+                fail_in_line(number, line, str(error))
             yield number, line, value
 
 
@@ -209,8 +291,8 @@ def map_values(function: "Callable[..., object]", text: str, gets_all: bool) -> 
     items: Iterable[Item]
     if harness.args.get("table") == "true":
         items = rows(text)
-    elif harness.args["values"] == "json":
-        items = json_lines(text)
+    elif harness.args["values"] != "text":
+        items = typed_lines(text)
     else:
         items = [(number, line, line) for number, line in enumerate(lines_of(text), 1)]
     if gets_all:

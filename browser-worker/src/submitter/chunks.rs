@@ -2,14 +2,14 @@
 
 use crate::fetch::words;
 use js_sys::{Array, Uint8Array};
-use page_protocol::submit::{Cause, Draft, ErrorCode, PageError, TEXT_FILE};
+use page_protocol::submit::{Cause, ErrorCode, PageError, TEXT_FILE};
 use shared::job::MAX_TASKS;
 use shared::job::split::{MAX_CHUNK_LIMIT, SplitError, SplitSpec};
 use std::io::{self, BufReader, Read};
-use std::num::NonZeroU32;
 use submitter::input::{InputFile, ReadError, TaskReader};
 use submitter_core::input::{
-    InputCutter, InputProblem, LegacyDecoder, PASTED_TEXT, Remark, is_system_file,
+    DoubtfulRows, InputCutter, InputProblem, LegacyDecoder, PASTED_TEXT, ReadOptions,
+    UNCHANGED_ENCODING, is_system_file,
 };
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -42,20 +42,25 @@ pub(super) fn cutter(split: &SplitSpec, limit: u64) -> Result<InputCutter<'stati
     InputCutter::new(split, chunk_limit(limit)).map_err(|error| of_split(&error))
 }
 
-/// The header row that the user has typed, if any. It needs a table as input or as parameters.
-pub(super) fn header_row(
-    draft: &Draft,
-    is_input_table: bool,
-) -> Result<Option<NonZeroU32>, PageError> {
-    let typed = draft.header_row.trim();
-    match typed.parse() {
-        _ if typed.is_empty() => Ok(None),
-        Ok(row) if is_input_table || draft.sweep_file.is_some() => Ok(Some(row)),
-        _ => Err(
-            PageError::new(ErrorCode::Split, format!("no table has a row {typed}"))
-                .caused_by(Cause::HeaderRow),
-        ),
-    }
+/// The options that the fields of a form stand for.
+pub(super) fn read_options(
+    header_row: &str,
+    doubtful_rows: Option<DoubtfulRows>,
+    encoding: &str,
+) -> Result<ReadOptions, PageError> {
+    let typed = Some(header_row.trim()).filter(|typed| !typed.is_empty());
+    let header_row = typed.map(str::parse).transpose();
+    Ok(ReadOptions {
+        header_row: header_row.map_err(|_| no_header_row())?,
+        doubtful_rows,
+        keeps_bytes: encoding == UNCHANGED_ENCODING,
+        ..ReadOptions::default()
+    })
+}
+
+/// The error for a header row that is no number, or has no table.
+pub(super) fn no_header_row() -> PageError {
+    PageError::new(ErrorCode::Split, "no table has this row").caused_by(Cause::HeaderRow)
 }
 
 /// Reads the blobs in this order. System files such as `.DS_Store` are left out, unless there are
@@ -154,6 +159,7 @@ pub(super) fn of_reading(error: ReadError) -> PageError {
         ReadError::Unfit { problem, .. } => {
             let code = match problem {
                 InputProblem::Unreadable(_) => ErrorCode::InputChanged,
+                InputProblem::InvalidCharacters => ErrorCode::Encoding,
                 _ => ErrorCode::Split,
             };
             PageError::new(code, problem.to_string()).caused_by(Cause::of_input(&problem))
@@ -253,27 +259,21 @@ impl LegacyDecoder for Decoder {
     }
 }
 
-/// A file of the same name in UTF-8. `label` names its present encoding.
+/// A file of the same name in UTF-8. `label` names its present encoding. Empty files and system
+/// files stay as they are.
 pub(super) fn to_utf8(file: &Blob, label: &str) -> Result<Blob, PageError> {
+    if len(file) == 0 || is_system_file(&name(file)) {
+        return Ok(file.clone());
+    }
     let failed = |error| PageError::new(ErrorCode::Browser, words(&error));
     // After the last piece of a file a decoder is as new, so one is enough.
     let decoder = TextDecoder::new_with_label(label).map_err(failed)?;
     let split: SplitSpec = "lines:1MiB".parse().expect("this is a split");
     let mut cutter = cutter(&split, MAX_CHUNK_LIMIT)?;
     cutter.convert_with(Box::new(move || Box::new(Decoder(decoder.clone()))));
-    let mut pieces = read(std::slice::from_ref(file), cutter);
     let parts = Array::new();
-    for piece in &mut pieces {
+    for piece in read(std::slice::from_ref(file), cutter) {
         parts.push(&blob_of(&piece.map_err(of_reading)?.bytes)?.into());
-    }
-    let notes = pieces.notes().list();
-    if notes
-        .iter()
-        .flat_map(|note| &note.remarks)
-        .any(|(remark, _)| *remark == Remark::DamagedCharacters)
-    {
-        let detail = format!("{} has bytes that {label} does not know", path(file));
-        return Err(PageError::new(ErrorCode::Encoding, detail));
     }
     Ok(File::new_with_blob_sequence(&parts, &path(file))
         .map_err(failed)?

@@ -8,11 +8,11 @@ use page_protocol::submit::PageError;
 use shared::job::leaf::Leaf;
 use shared::job::split::SplitSpec;
 use std::cell::Cell;
-use std::num::NonZeroU32;
 use std::rc::Rc;
 use submitter::error::ClientError;
 use submitter::input::TaskReader;
 use submitter::upload::{Chunk, SubmitError};
+use submitter_core::input::ReadOptions;
 use web_sys::Blob;
 
 /// Progress is told after each of these parts of an upload.
@@ -23,8 +23,8 @@ const PROGRESS_PARTS: u64 = 256;
 pub(super) struct Files {
     pub(super) blobs: Vec<Blob>,
     pub(super) split: SplitSpec,
-    /// Also applies to the file of parameters in `labels`.
-    pub(super) header_row: Option<NonZeroU32>,
+    /// They also apply to the file of parameters in `labels`.
+    pub(super) options: ReadOptions,
     /// Whether the upload was started by a version that did not convert files.
     pub(super) is_unchanged: bool,
     /// Set in a job with files.
@@ -40,8 +40,7 @@ impl Files {
         } else if self.is_unchanged {
             chunks::read_unchanged(&self.blobs, &self.split, limit)?
         } else {
-            let mut cutter = chunks::cutter(&self.split, limit)?;
-            cutter.set_header_row(self.header_row);
+            let cutter = chunks::cutter(&self.split, limit)?.with_options(self.options);
             chunks::read(&self.blobs, cutter)
         };
         Ok(reader.with_labels(labels, limit))

@@ -6,8 +6,8 @@ use page_protocol::submit::{Cause, Draft, ErrorCode, InputDraft, PageError};
 use shared::guest::files::check_path;
 use shared::program::function::runs_functions;
 use shared::program::manifest::Manifest;
-use std::num::NonZeroU32;
 use submitter::input::Labels;
+use submitter_core::input::{ReadOptions, TypeChoice, ValueReport};
 use submitter_core::sweep::{Axis, Sweep, SweepError};
 use web_sys::Blob;
 
@@ -17,6 +17,8 @@ pub(super) struct DraftLabels {
     pub(super) typed: String,
     /// A CSV file with further parameters.
     pub(super) table: Option<Blob>,
+    /// The types chosen for its columns, each as for `--column-type`.
+    pub(super) column_types: Vec<String>,
     pub(super) labels: Labels,
 }
 
@@ -25,24 +27,39 @@ impl DraftLabels {
     pub(super) fn read(
         typed: String,
         table: Option<Blob>,
-        header_row: Option<NonZeroU32>,
+        options: ReadOptions,
+        column_types: Vec<String>,
         is_for_function: bool,
     ) -> Result<Self, PageError> {
         let lines = typed.lines().filter(|line| !line.trim().is_empty());
         let axes: Result<Vec<Axis>, _> = lines.map(str::parse).collect();
         let mut axes = axes.map_err(of_sweep)?;
+        let choices = type_choices(&column_types)?;
         if let Some(table) = &table {
             let source = BlobReader::open(table)?;
-            let read = Axis::from_csv_with_header(&chunks::name(table), source, None, header_row);
+            let read = Axis::from_csv(&chunks::name(table), source, None, options, &choices);
             axes.push(read.map_err(of_sweep)?);
         }
         let sweep = (!axes.is_empty()).then(|| Sweep::new(axes));
         let sweep = sweep.transpose().map_err(of_sweep)?;
+        if let Some(sweep) = sweep.as_ref().filter(|_| table.is_some()) {
+            sweep.check_choices(&choices).map_err(of_sweep)?;
+        }
         Ok(Self {
             typed,
             table,
+            column_types,
             labels: Labels::new(sweep, is_for_function),
         })
+    }
+
+    /// The columns of the file of parameters that have a chosen type, or that a function cannot read.
+    pub(super) fn report(&self) -> Option<ValueReport> {
+        let reports = self.labels.sweep()?.reports();
+        let shown =
+            reports.filter(|report| self.labels.is_for_function() || report.decided.is_ok());
+        let shown: Vec<_> = shown.cloned().collect();
+        (!shown.is_empty()).then_some(ValueReport::Table(shown))
     }
 
     /// `None` unless the draft has files, and chunks as its input. `table` is the file of
@@ -71,7 +88,8 @@ impl DraftLabels {
         let read = Self::read(
             draft.sweep.clone(),
             table.transpose()?,
-            chunks::header_row(draft, true)?,
+            chunks::read_options(&draft.header_row, draft.doubtful_rows, &draft.encoding)?,
+            draft.column_types.clone(),
             runs_functions(manifest),
         )?;
         if let Some(sweep) = read.labels.sweep() {
@@ -87,6 +105,11 @@ impl DraftLabels {
         }
         Ok(Some(read))
     }
+}
+
+pub(super) fn type_choices(column_types: &[String]) -> Result<Vec<TypeChoice>, PageError> {
+    let choices: Result<_, String> = column_types.iter().map(|choice| choice.parse()).collect();
+    choices.map_err(|error| PageError::new(ErrorCode::Split, error))
 }
 
 /// Sorts input files by their paths, as the command line does. Fails unless each can be a label.

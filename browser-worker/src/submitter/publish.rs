@@ -15,7 +15,7 @@ use shared::source::split::{has_table_name, next_split, parse_split};
 use shared::source::{Reach, Source, empty_chunk};
 use submitter::sources::SourceUpload;
 use submitter::upload::SubmitError;
-use submitter_core::input::begins_with_header;
+use submitter_core::input::{ReadOptions, begins_with_header};
 use web_sys::Blob;
 
 /// Cuts the files, uploads the chunks that the server is missing, and waits until the version is on
@@ -30,12 +30,23 @@ pub(super) async fn publish(
     let key = api.submitter_key().ok_or(SubmitError::NoKey)?;
     let earlier = api.own_source(&draft.name).await?;
     let earlier = earlier.as_ref().map(|(_, earlier)| earlier);
+    let options = chunks::read_options(&draft.header_row, draft.doubtful_rows, &draft.encoding)?;
+    if !draft.encoding.is_empty() && !options.keeps_bytes {
+        let converted = files
+            .iter()
+            .map(|file| chunks::to_utf8(file, &draft.encoding));
+        files = converted.collect::<Result<_, _>>()?;
+    }
+
     let is_open = draft.split.trim().is_empty() && earlier.and_then(Earlier::split).is_none();
     let split = if is_open && are_tables(&files, api.status().limits.chunk_bytes) {
         TABLE_SPLIT.with_steady_cuts()
     } else {
         split_of(&draft.split, earlier)?
     };
+    if options.header_row.is_some() && !matches!(split, SplitSpec::Csv { .. }) {
+        return Err(chunks::no_header_row());
+    }
     let next = next_version(&draft.name, key, earlier, changes(draft), &split);
     // A text that is too long is refused before the files are read.
     next.check().map_err(SubmitError::Source)?;
@@ -55,7 +66,7 @@ pub(super) async fn publish(
     let cutting = split_cache.cut(
         FilesOrText::Files(files),
         split,
-        None,
+        options,
         None,
         &limits,
         |_, _| true,
@@ -129,7 +140,9 @@ fn newly_published(version: Source, earlier: Option<&Earlier>) -> Published {
 fn are_tables(files: &[Blob], chunk_limit: u64) -> bool {
     let first = || {
         let cutter = chunks::cutter(&TABLE_SPLIT, chunk_limit).ok()?;
-        chunks::read(files, cutter).next()?.ok()
+        chunks::read(files, cutter.with_options(ReadOptions::UNCHECKED))
+            .next()?
+            .ok()
     };
     files.iter().all(|file| has_table_name(&name(file)))
         && first().is_some_and(|chunk| begins_with_header(&chunk.bytes))

@@ -11,10 +11,10 @@ use page_protocol::submit::{ErrorCode, PageError, PreviewTask, SplitFacts};
 use shared::api::status::ServerLimits;
 use shared::job::split::SplitSpec;
 use std::cell::RefCell;
-use std::num::NonZeroU32;
 use std::rc::Rc;
 use submitter::input::{TaskInput, leaf_of};
 use submitter::trial::TrialInput;
+use submitter_core::input::ReadOptions;
 use submitter_core::output_tree::label_text;
 use web_sys::Blob;
 
@@ -43,7 +43,7 @@ impl SplitCache {
         &self,
         input: FilesOrText,
         split: SplitSpec,
-        header_row: Option<NonZeroU32>,
+        options: ReadOptions,
         labels: Option<DraftLabels>,
         limits: &ServerLimits,
         on_progress: impl Fn(u64, u64) -> bool,
@@ -51,7 +51,7 @@ impl SplitCache {
         if let Some((last, cut)) = &*self.0.borrow()
             && *last == input
             && cut.0.files.split == split
-            && cut.0.files.header_row == header_row
+            && cut.0.files.options == options
             && cut.0.files.labels == labels
         {
             return Ok(cut.clone());
@@ -74,7 +74,7 @@ impl SplitCache {
         let files = Files {
             blobs,
             split,
-            header_row,
+            options,
             is_unchanged: false,
             labels,
         };

@@ -1,7 +1,7 @@
 //! Causes of errors that users can fix. The pages have a text with advice for each, in every
 //! language.
 
-use crate::input::{InputProblem, TypeError};
+use crate::input::{DoubtfulLine, InputProblem, TypeError};
 use crate::sweep::SweepError;
 use serde::{Deserialize, Serialize};
 use shared::guest::module_check::ModuleRefusal;
@@ -89,6 +89,8 @@ pub enum Cause {
     HeaderRow,
     /// A function on values cannot get its input with these types.
     Types(Box<TypeError>),
+    /// A line of the input needs a choice of the user.
+    Doubtful(Box<DoubtfulLine>),
 }
 
 impl Cause {
@@ -111,14 +113,17 @@ impl Cause {
             SweepError::TooManyPoints => Some(Self::TooManyPoints),
             SweepError::Unused(name) => Some(Self::UnusedParameter(name)),
             SweepError::FunctionWithInput => Some(Self::SweepWithData),
+            SweepError::Doubtful(line) => Some(Self::Doubtful(Box::new(line))),
+            SweepError::Types(error) => Some(Self::Types(error)),
             _ => None,
         }
     }
 
-    /// `None` if the file cannot be read at all.
-    pub const fn of_input(problem: &InputProblem) -> Option<Self> {
+    /// `None` if the file or its characters cannot be read at all.
+    pub fn of_input(problem: &InputProblem) -> Option<Self> {
         match problem {
-            InputProblem::Unreadable(_) => None,
+            InputProblem::Unreadable(_) | InputProblem::InvalidCharacters => None,
+            InputProblem::Doubtful(line) => Some(Self::Doubtful(Box::new(line.clone()))),
             InputProblem::Damaged { .. } => Some(Self::NotUnpacked),
             InputProblem::NotText { .. } => Some(Self::NotText),
             InputProblem::Json => Some(Self::JsonAsTable),

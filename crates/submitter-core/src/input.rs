@@ -4,48 +4,52 @@
 //! [`InputCutter`] unpacks, decodes and splits files as a stream, for the command line and the
 //! browser. [`InputNotes`] tell the submitter what was changed or left out.
 
+mod doubt;
 mod encoding;
 mod header;
 mod json;
+mod json_array;
 mod legacy;
 mod line_ends;
 mod non_text;
 mod notes;
 mod open_file;
+mod options;
 mod packing;
 mod place;
+mod rows;
 mod secret;
 mod sheet;
 mod survey;
 mod system_files;
-mod table_doubt;
 #[cfg(test)]
 mod tests;
 mod utf8;
 
+pub use doubt::{Doubt, DoubtfulLine};
 pub use encoding::Encoding;
 pub use legacy::{LegacyDecoder, LegacyEncoding, NewDecoder};
 pub use notes::{InputNote, InputNotes, PASTED_TEXT, Remark, RemarkedFiles, SHARED_FILE};
 pub use open_file::note_unchanged;
+pub use options::{DoubtfulRows, ReadOptions, UNCHANGED_ENCODING};
 pub use packing::Packing;
 pub use place::{ChunkPlace, QUOTED_LINE};
 pub use secret::Secret;
 pub use sheet::{
     CellDoubt, HiddenCells, HiddenParts, MAX_SHEET_CSV_MIB, MAX_UNPACKED_WORKBOOK_MIB,
-    MAX_WORKBOOK_MIB, SheetProblem, SheetReport,
+    MAX_WORKBOOK_MIB, SheetOptions, SheetProblem, SheetReport,
 };
+pub(crate) use survey::TableSurvey;
 pub use survey::{
     Ambiguity, ColumnReport, Example, InputSurvey, TypeChoice, TypeError, ValueInput, ValueReport,
-    is_table,
+    is_table, may_be_table,
 };
 pub use system_files::is_system_file;
-pub use table_doubt::TableDoubt;
-pub use tables::{ColumnType, is_gap};
+pub use tables::{ColumnType, is_gap, needs_quotes};
 
 use open_file::OpenFile;
 use shared::job::split::{SplitError, SplitSpec, Splitter};
 use std::io::{self, Read};
-use std::num::NonZeroU32;
 
 /// Number of bytes read at once. The first piece also shows what kind of file it is.
 const PIECE_BYTES: usize = 256 << 10;
@@ -76,7 +80,13 @@ pub enum InputProblem {
     #[error(
         "row {0} cannot be the header: it is empty, or not within the first 256 KiB of the file"
     )]
-    NoHeader(NonZeroU32),
+    NoHeader(u32),
+    #[error(
+        "it has bytes that are no characters in its encoding: name another one with --encoding, or save it again as UTF-8"
+    )]
+    InvalidCharacters,
+    #[error(transparent)]
+    Doubtful(#[from] DoubtfulLine),
     #[error(transparent)]
     Split(#[from] SplitError),
 }
@@ -119,16 +129,18 @@ impl Rules {
 /// - Splits `lines`, `csv` and `fasta`: files compressed with gzip, zstd, xz or bzip2 are unpacked,
 ///   with all their members. UTF-16 and UTF-32 become UTF-8. A byte-order mark is removed. If lines
 ///   end with CR alone, CR becomes LF. For `lines`, CR LF becomes LF too; CSV and FASTA allow it,
-///   so there it stays. Titles and comments above a CSV header are left out. A file with NUL
-///   bytes is not text, and nothing in it is changed. Archives, office documents and images are
-///   refused, and so is JSON for `csv`.
+///   so there it stays. Titles above a CSV header, comments and repeated headers are left out.
+///   Except for `csv`, a file with NUL bytes is not text, and nothing in it is changed. Archives,
+///   office documents and images are refused, and so is JSON for `csv`. So is each [`Doubt`] that
+///   the [`ReadOptions`] do not settle.
 /// - All other splits: the bytes stay as they are.
 /// - An empty file makes no chunk.
 pub struct InputCutter<'a> {
     splitter: Splitter,
     rules: Rules,
     legacy: Option<NewDecoder<'a>>,
-    header_row: Option<NonZeroU32>,
+    options: ReadOptions,
+    chunk_limit: usize,
     notes: InputNotes,
     file: Option<OpenFile<'a>>,
     /// Whether each file is a chunk.
@@ -143,7 +155,8 @@ impl<'a> InputCutter<'a> {
             splitter: Splitter::new(split, chunk_limit)?,
             rules: Rules::of(split),
             legacy: None,
-            header_row: None,
+            options: ReadOptions::default(),
+            chunk_limit,
             notes: InputNotes::default(),
             file: None,
             is_by_file: *split == SplitSpec::Files,
@@ -176,10 +189,11 @@ impl<'a> InputCutter<'a> {
         self.legacy = Some(legacy);
     }
 
-    /// Takes this row of each table as its header, instead of guessing. Rows count from 1, as in a
-    /// spreadsheet: empty rows count, and a quoted cell with several lines is in one row.
-    pub const fn set_header_row(&mut self, row: Option<NonZeroU32>) {
-        self.header_row = row;
+    /// Applies to the files that are opened from now on.
+    #[must_use]
+    pub const fn with_options(mut self, options: ReadOptions) -> Self {
+        self.options = options;
+        self
     }
 
     /// Notes that a system file in a folder was left out.
@@ -201,7 +215,7 @@ impl<'a> InputCutter<'a> {
         let Some(file) = &mut self.file else {
             return Ok(false);
         };
-        let has_more = file.read_piece(self.header_row, &mut self.notes)?;
+        let has_more = file.read_piece(self.options, self.chunk_limit, &mut self.notes)?;
         let mut emit = |chunk: Vec<u8>| {
             if self.is_by_file {
                 self.places.push(file.place.clone());

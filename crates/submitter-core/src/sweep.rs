@@ -3,7 +3,6 @@
 //! The input of a task depends only on its own point. So a sweep with one more value reuses the
 //! results of all earlier points.
 
-mod parameter_column;
 mod parameter_file;
 mod stepped_range;
 mod table;
@@ -17,7 +16,10 @@ pub use table::{SweepTable, TableFormat, as_text, is_formula, without_mark};
 pub use text_parameters::TextParameters;
 pub use value_rows::write_value_rows;
 
-use crate::input::{InputNote, LegacyEncoding, Remark};
+use crate::input::{
+    Ambiguity, ColumnReport, DoubtfulLine, InputNote, LegacyEncoding, TableSurvey, TypeChoice,
+    TypeError, is_gap,
+};
 use crate::job_request::RangeArg;
 use shared::guest::files::TaskLabel;
 use shared::job::{MAX_ARG_BYTES, MAX_TASKS};
@@ -48,6 +50,10 @@ pub enum SweepError {
     Value { name: String, problem: String },
     #[error("{file}: {problem}")]
     File { file: String, problem: String },
+    #[error("{}: {}", .0.place.file, .0)]
+    Doubtful(DoubtfulLine),
+    #[error(transparent)]
+    Types(Box<TypeError>),
     #[error("{file}: it is not UTF-8: save it as CSV in UTF-8")]
     NotUtf8 {
         file: String,
@@ -71,7 +77,7 @@ pub enum SweepError {
 }
 
 /// One dimension of a sweep: the values of a parameter, or the rows of a file with several.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Axis {
     /// At least one.
     names: Vec<String>,
@@ -79,7 +85,11 @@ pub struct Axis {
     values: Vec<String>,
     /// Parameters whose values are texts even if they look like numbers.
     texts: Vec<String>,
-    /// What was changed in the file, or is doubtful.
+    /// Columns of a file with another type than text. `05` is a number there, and `NA` is missing.
+    typed: Vec<String>,
+    /// Columns of a file that are ambiguous or have a chosen type.
+    reports: Vec<ColumnReport>,
+    /// What was changed in the file.
     notes: Vec<InputNote>,
 }
 
@@ -139,7 +149,7 @@ impl FromStr for Axis {
             texts: Vec::from_iter(is_padded.then(|| name.clone())),
             names: vec![name],
             values,
-            notes: Vec::new(),
+            ..Self::default()
         })
     }
 }
@@ -270,19 +280,38 @@ impl Sweep {
             parameters.extend(axis.names.iter().cloned().zip(values));
         }
         let texts = self.axes.iter().flat_map(|axis| &axis.texts);
+        let typed = self.axes.iter().flat_map(|axis| &axis.typed);
+        let ambiguous = self.reports().filter(|report| report.decided.is_err());
         Point {
             parameters,
             texts: texts.cloned().collect(),
+            typed: typed.cloned().collect(),
+            ambiguous: ambiguous.map(|report| report.name.clone()).collect(),
         }
     }
 
     /// What the user should know about the files of parameters.
-    pub fn notes(&self, is_for_function: bool) -> impl Iterator<Item = &InputNote> {
-        let notes = self.axes.iter().flat_map(|axis| &axis.notes);
-        notes.filter(move |note| match note.remarks.as_slice() {
-            [(Remark::InTable(doubt), _)] => is_for_function || !doubt.is_about_types(),
-            _ => true,
-        })
+    pub fn notes(&self) -> impl Iterator<Item = &InputNote> {
+        self.axes.iter().flat_map(|axis| &axis.notes)
+    }
+
+    /// The columns of its files that are ambiguous or have a chosen type.
+    pub fn reports(&self) -> impl Iterator<Item = &ColumnReport> {
+        self.axes.iter().flat_map(|axis| &axis.reports)
+    }
+
+    /// Fails if a type is chosen for a column that none of its files has.
+    pub fn check_choices(&self, choices: &[TypeChoice]) -> Result<(), SweepError> {
+        let mut names = choices.iter().filter_map(|choice| choice.column.as_ref());
+        let Some(unknown) = names.find(|name| self.reports().all(|report| report.name != **name))
+        else {
+            return Ok(());
+        };
+        let known = self.axes.iter().flat_map(|axis| &axis.names);
+        let known: Vec<&str> = known.map(String::as_str).collect();
+        Err(SweepError::Types(Box::new(TypeError::no_column(
+            unknown, &known,
+        ))))
     }
 
     /// Checks that a program can run the sweep. Returns the parameters that no argument of a tool
@@ -307,6 +336,20 @@ impl Sweep {
         let names = self.axes.iter().flat_map(|axis| &axis.names).cloned();
         let (used, unused): (Vec<_>, Vec<_>) =
             names.partition(|name| args.contains(&format!("{{{name}}}")));
+        // A tool gets texts, so only a doubtful decimal mark can give it a wrong value.
+        let is_misread = |report: &&ColumnReport| {
+            let has_mark = matches!(
+                report.decided,
+                Err(Ambiguity::TwoReadings(_) | Ambiguity::MayBeList(_))
+            );
+            has_mark && used.contains(&report.name)
+        };
+        if let Some(report) = self.reports().find(is_misread) {
+            return Err(SweepError::Types(Box::new(TypeError::Ambiguous(
+                report.clone(),
+            ))));
+        }
+
         match unused.first() {
             Some(name) if used.is_empty() => Err(SweepError::Unused(name.clone())),
             _ => Ok(unused),
@@ -321,6 +364,10 @@ pub struct Point {
     pub parameters: Vec<(String, String)>,
     /// Parameters whose values are texts even if they look like numbers.
     texts: Vec<String>,
+    /// See [`Axis::typed`].
+    typed: Vec<String>,
+    /// Parameters that a function must not read.
+    ambiguous: Vec<String>,
 }
 
 impl Point {
@@ -333,17 +380,57 @@ impl Point {
         label.wrap(data)
     }
 
-    /// The labelled input of a function's task: a table with one row, in which quotes keep a text.
+    /// The labelled input of a function's task: a table with a row of values, in which quotes keep a
+    /// text. If a value is `ambiguous` or `missing`, a second row has that word in its column.
     pub fn function_input(self) -> Vec<u8> {
         let names = self.parameters.iter().map(|(name, _)| name);
-        let cell = |(name, value): &(String, String)| {
-            if self.texts.contains(name) && number(value).is_some() {
-                return format!("\"{value}\"");
-            }
-            TableFormat::Csv.escape(value)
-        };
-        let cells: Vec<_> = self.parameters.iter().map(cell).collect();
-        let data = format!("{}{}\n", TableFormat::Csv.line(names), cells.join(","));
+        let cells = self
+            .parameters
+            .iter()
+            .map(|(name, value)| self.cell(name, value));
+        let cells: Vec<_> = cells.collect();
+        let mut data = format!("{}{}\n", TableFormat::Csv.line(names), cells.join(","));
+
+        let marks = self
+            .parameters
+            .iter()
+            .map(|(name, value)| self.mark(name, value));
+        // Readers skip a row without any text, and would take the marks for it.
+        if marks.clone().any(|mark| !mark.is_empty()) && !cells.concat().is_empty() {
+            data += &TableFormat::Csv.line(marks);
+        }
         self.tool_input("", data.as_bytes())
     }
+
+    fn cell(&self, name: &String, value: &str) -> String {
+        if self.texts.contains(name) && (number(value).is_some() || is_boolean(value)) {
+            return format!("\"{value}\"");
+        }
+        if self.typed.contains(name) && number(value).is_some() {
+            return without_padding(value);
+        }
+        TableFormat::Csv.escape(value)
+    }
+
+    fn mark(&self, name: &String, value: &str) -> &'static str {
+        if self.ambiguous.contains(name) {
+            "ambiguous"
+        } else if self.typed.contains(name) && is_gap(value) && !TableSurvey::is_word(value) {
+            "missing"
+        } else {
+            ""
+        }
+    }
+}
+
+fn is_boolean(value: &str) -> bool {
+    value.eq_ignore_ascii_case("true") || value.eq_ignore_ascii_case("false")
+}
+
+/// `5` for `05`, which programs would read as a text.
+fn without_padding(number: &str) -> String {
+    let unsigned = number.trim_start_matches(['+', '-']);
+    let sign = number.strip_suffix(unsigned).unwrap_or_default();
+    let zeros = digits(unsigned).saturating_sub(digits(unsigned.trim_start_matches('0')).max(1));
+    format!("{sign}{}", unsigned.split_at(zeros).1)
 }

@@ -1,6 +1,6 @@
 //! Reads the whole file of a contributor to a private sum.
 
-use crate::input::{InputCutter, Remark};
+use crate::input::{InputCutter, ReadOptions, Remark};
 use shared::program::function::TABLE_SPLIT;
 use shared::sum::{FileProblem, TableText};
 use std::io::Read;
@@ -16,7 +16,8 @@ pub fn read(file: impl Read) -> Result<TableText, FileProblem> {
     fn unreadable(error: impl std::fmt::Display) -> FileProblem {
         FileProblem::Unreadable(error.to_string())
     }
-    let mut cutter = InputCutter::whole(&TABLE_SPLIT).map_err(unreadable)?;
+    let cutter = InputCutter::whole(&TABLE_SPLIT).map_err(unreadable)?;
+    let mut cutter = cutter.with_options(ReadOptions::UNCHECKED);
     cutter.open("", file).map_err(unreadable)?;
     let (mut bytes, mut pieces) = (Vec::new(), 0);
     while cutter.read_on(|text| bytes = text).map_err(unreadable)? {

@@ -12,7 +12,7 @@ pub use columns::ValueColumns;
 use crate::sweep::is_formula;
 use shared::text::json;
 use std::io::{self, BufRead, Write};
-use tables::{ColumnType, Reading};
+use tables::{is_marked_formula, may_label_other_row, needs_quotes};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ValueFormat {
@@ -145,6 +145,7 @@ fn write_table<R: BufRead>(
         separator,
         out,
         marked_formulas: 0,
+        is_below_header: false,
     };
     let names: Vec<String> = columns
         .header()
@@ -163,18 +164,23 @@ struct TableWriter<'a> {
     separator: char,
     out: &'a mut dyn Write,
     marked_formulas: u64,
+    is_below_header: bool,
 }
 
 impl TableWriter<'_> {
     /// Each of the cells is a JSON value.
     fn write_row<'a>(&mut self, cells: impl IntoIterator<Item = &'a str>) -> io::Result<()> {
+        let is_data = std::mem::replace(&mut self.is_below_header, true);
         let mut line = String::new();
         for (at, value) in cells.into_iter().enumerate() {
             if at > 0 {
                 line.push(self.separator);
             }
             match value.bytes().next() {
-                Some(b'"') => self.push_string(&json::text_of(value), &mut line),
+                Some(b'"') => {
+                    let is_label = line.trim_matches(self.separator).is_empty();
+                    self.push_string(json::text_of(value), is_label && is_data, &mut line);
+                }
                 Some(b'[' | b'{') => push_quoted(value, &mut line),
                 Some(b'n') => {}
                 _ => line.push_str(value),
@@ -187,21 +193,18 @@ impl TableWriter<'_> {
         writeln!(self.out, "{line}")
     }
 
-    fn push_string(&mut self, text: &str, line: &mut String) {
-        if is_formula(text) {
+    /// `is_label` says that no cell before it in its row is filled.
+    fn push_string(&mut self, mut text: String, is_label: bool, line: &mut String) {
+        // A reader removes one apostrophe, so a text that has its own gets another.
+        if is_formula(&text) || is_marked_formula(&text) {
             self.marked_formulas += 1;
-            return self.push_string(&format!("'{text}"), line);
+            text.insert(0, '\'');
         }
-        // Quotes also show that `007`, `true` and the empty string are text.
-        let may_be_other = Reading::of(text).is_number()
-            || ColumnType::Number.read(text).is_some()
-            || ["true", "false"]
-                .iter()
-                .any(|word| text.eq_ignore_ascii_case(word));
-        if may_be_other || text.trim() != text || text.contains([',', ';', '\t', '"', '\n', '\r']) {
-            push_quoted(text, line);
+        // Quotes also show that `007`, `true` and the empty string are text, and that `total` is data.
+        if needs_quotes(&text) || (is_label && may_label_other_row(&text)) {
+            push_quoted(&text, line);
         } else {
-            line.push_str(text);
+            line.push_str(&text);
         }
     }
 }

@@ -10,7 +10,7 @@ mod tests;
 use bytes::Bytes;
 use shared::guest::files::TaskLabel;
 use shared::job::split::{Counts, MAX_CHUNK_LIMIT, SplitSpec};
-use submitter_core::input::{InputCutter, InputProblem};
+use submitter_core::input::{InputCutter, InputProblem, ReadOptions};
 use submitter_core::sweep::TextParameters;
 
 /// Name of the recovered table of parameters.
@@ -187,7 +187,8 @@ fn checked_files(
         files.push((name, file));
     }
     let limit = usize::try_from(MAX_CHUNK_LIMIT).unwrap_or(usize::MAX);
-    let mut cutter = InputCutter::new(&split, limit).ok()?;
+    let cutter = InputCutter::new(&split, limit).ok()?;
+    let mut cutter = cutter.with_options(ReadOptions::UNCHECKED);
     for ((name, file), chunks) in files.iter().zip(groups) {
         cutter.open(name, file.as_slice()).ok()?;
         if !is_cut_into(&mut cutter, chunks).ok()? {

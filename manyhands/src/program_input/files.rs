@@ -23,7 +23,7 @@ use std::io::Cursor;
 use std::path::{Component, Path, PathBuf};
 use submitter::input::Labels;
 use submitter::input_files::{InputEncoding, InputFiles, LocalFiles, WorkbookFile};
-use submitter_core::input::LegacyEncoding;
+use submitter_core::input::{ColumnReport, LegacyEncoding};
 use submitter_core::placeholders::foreign_placeholder;
 use submitter_core::sweep::{Axis, Sweep, SweepError};
 use terminal::progress::byte_bar;
@@ -60,7 +60,12 @@ impl InputArgs {
         } else {
             let axes = self.sweep.iter().map(|text| read_axis(text, self, console));
             let axes = axes.collect::<Result<_>>()?;
-            Some(Sweep::new(axes).map_err(|error| refused(&error))?)
+            let sweep = Sweep::new(axes).map_err(|error| refused(&error))?;
+            if self.sweeps_file() {
+                let checked = sweep.check_choices(&self.column_type);
+                checked.map_err(|error| refused(&error))?;
+            }
+            Some(sweep)
         };
         // The shell may have redirected stdout to a file.
         let results = [output, proof, output_dir, Some(Path::new(STANDARD_OUTPUT))];
@@ -161,6 +166,12 @@ impl FilesPlan {
             for note in labels.notes() {
                 console.say(&note.text);
             }
+            if labels.is_for_function() {
+                for warning in ColumnReport::warnings(&sweep.reports().cloned().collect::<Vec<_>>())
+                {
+                    console.say(&warning);
+                }
+            }
             let repeats = u64::from(sweep.point_count() - 1);
             let copied = input.total_bytes().saturating_mul(repeats);
             if copied > MANY_COPIED_BYTES {
@@ -207,17 +218,20 @@ pub(super) fn names_file(text: &str) -> bool {
 
 /// Reads `NAME=VALUES`, or the table in the file of this name.
 fn read_axis(text: &str, args: &InputArgs, console: &Console) -> Result<Axis> {
-    let (path, decoders) = (Path::new(text), args.encoding.map(InputEncoding::decoders));
+    let path = Path::new(text);
+    let decoders = args.encoding.and_then(InputEncoding::decoders);
+    let options = args.table.options();
     let axis = if let Some(workbook) = WorkbookFile::at(path) {
         let workbook = workbook.screened(&args.screening.screening()?);
         let workbook = workbook.with_sheet(args.sheet.as_deref());
+        let workbook = workbook.with_doubtful_rows(options.doubtful_rows);
         let csv = workbook.read()?;
         console.say(&workbook.notes().join("\n"));
-        Axis::from_csv_with_header(text, Cursor::new(csv), decoders, args.header_row)
+        Axis::from_csv(text, Cursor::new(csv), decoders, options, &args.column_type)
     } else if names_file(text) {
         let file =
             File::open(path).map_err(|error| unreadable(path, &error).context(SweepError::Form))?;
-        Axis::from_csv_with_header(text, file, decoders, args.header_row)
+        Axis::from_csv(text, file, decoders, options, &args.column_type)
     } else {
         text.parse()
     };

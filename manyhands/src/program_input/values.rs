@@ -17,8 +17,13 @@ const READING: &str = "reading";
 impl InputArgs {
     pub(super) fn options(&self) -> InputOptions {
         InputOptions {
-            column_types: self.column_type.clone(),
-            has_header_row: self.has_header_row(),
+            // The file of a sweep has been read with them.
+            column_types: if self.sweeps_file() {
+                Vec::new()
+            } else {
+                self.column_type.clone()
+            },
+            reading: self.table.options(),
         }
     }
 }

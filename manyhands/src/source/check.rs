@@ -9,6 +9,7 @@ use crate::failure::{Exit, unreadable, usage, with_exit};
 use crate::job::progress::UploadBars;
 use crate::print::size;
 use crate::screening_args::ScreeningArgs;
+use crate::table_args::TableArgs;
 use anyhow::Result;
 use clap::Args;
 use serde_json::json;
@@ -17,7 +18,6 @@ use shared::source::assembly::Assembly;
 use shared::source::difference::Difference;
 use std::fs::File;
 use std::io::Read as _;
-use std::num::NonZeroU32;
 use std::path::PathBuf;
 use std::sync::Arc;
 use submitter::input_chunks::{hash_leaves, or_empty};
@@ -26,6 +26,7 @@ use submitter::reader::Accept;
 use submitter::source_data::{CutFile, JoinedFile, repair};
 use submitter::submission::Progress;
 use submitter_core::input::Packing;
+use submitter_core::input::ReadOptions;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands source check logs --input my-copy.log\n  \
@@ -41,7 +42,8 @@ pub(crate) struct CheckArgs {
     /// File, directory (read recursively) or - for standard input; can be repeated
     #[arg(long, value_name = "FILE", required = true)]
     input: Vec<PathBuf>,
-    /// Convert the input to UTF-8 from this older encoding, such as windows-1252, gbk or shift_jis
+    /// Convert the input to UTF-8 from this older encoding, such as windows-1252, gbk or shift_jis.
+    /// With unchanged, bytes that are not UTF-8 are passed on
     #[arg(
         long,
         value_name = "NAME",
@@ -52,15 +54,13 @@ pub(crate) struct CheckArgs {
     /// Sheet to read from an .xlsx file [default: the first visible sheet]
     #[arg(long, value_name = "NAME", conflicts_with = "repair")]
     sheet: Option<String>,
-    /// Row of a table that has the column names, counted from 1; rows above it are left out
-    /// [default: found automatically]
-    #[arg(long, value_name = "N", conflicts_with = "repair")]
-    header_row: Option<NonZeroU32>,
+    #[command(flatten)]
+    table: TableArgs,
     #[command(flatten)]
     screening: ScreeningArgs,
     /// Replace the parts of the file that differ from the published data; only those parts are
     /// downloaded
-    #[arg(long)]
+    #[arg(long, conflicts_with_all = ["header_row", "doubtful_rows"])]
     repair: bool,
     /// With --repair: also take the data of a version that is known to be wrong
     #[arg(long, requires = "repair")]
@@ -86,7 +86,7 @@ impl CheckArgs {
         };
         warn_if_behind(console, &view);
         let joined = match self.input.as_slice() {
-            [path] if path.is_file() && self.encoding.is_none() && self.header_row.is_none() => {
+            [path] if path.is_file() && self.encoding.is_none() && self.table.given().is_none() => {
                 Some(path).zip(Assembly::new(&split))
             }
             _ => None,
@@ -98,7 +98,11 @@ impl CheckArgs {
         let screening = self.screening.on_this_machine().screening()?;
         let files = InputFiles::open_screened(&self.input, split, most, &screening)?;
         let files = files.in_encoding(self.encoding)?;
-        let files = files.with_header_row(self.header_row)?;
+        // A damaged copy is compared, and not refused.
+        let files = files.with_options(ReadOptions {
+            accepts_doubts: true,
+            ..self.table.options()
+        })?;
         let files = Arc::new(files.with_sheet(self.sheet.as_deref())?);
         if self.repair && files.has_workbook() {
             return Err(usage(

@@ -12,6 +12,7 @@ use crate::job::progress::UploadBars;
 use crate::job::reading::CheckArgs;
 use crate::screening_args::ScreeningArgs;
 use crate::short_id::IdArg;
+use crate::table_args::TableArgs;
 use anyhow::Result;
 use clap::{ArgGroup, Args};
 use shared::api::sources::SourceView;
@@ -24,7 +25,6 @@ use shared::source::readership::NextReaders;
 use shared::source::split::{has_table_name, next_split, parse_split};
 use shared::source::{KEEP_ALL, Reach, Source, bytes_of, empty_chunk};
 use std::collections::BTreeSet;
-use std::num::NonZeroU32;
 use std::path::PathBuf;
 use std::sync::Arc;
 use submitter::connection::ApiClient;
@@ -58,20 +58,19 @@ pub(crate) struct PublishArgs {
         conflicts_with = "outputs_of"
     )]
     input: Vec<PathBuf>,
-    /// Convert the input to UTF-8 from this older encoding, such as windows-1252, gbk or shift_jis
+    /// Convert the input to UTF-8 from this older encoding, such as windows-1252, gbk or shift_jis.
+    /// With unchanged, bytes that are not UTF-8 are passed on
     #[arg(long, value_name = "NAME", conflicts_with = "outputs_of")]
     encoding: Option<InputEncoding>,
     /// Sheet to read from an .xlsx file [default: the first visible sheet]
     #[arg(long, value_name = "NAME", conflicts_with = "outputs_of")]
     sheet: Option<String>,
-    /// Row of a table that has the column names, counted from 1; rows above it are left out
-    /// [default: found automatically]
-    #[arg(long, value_name = "N", conflicts_with = "outputs_of")]
-    header_row: Option<NonZeroU32>,
+    #[command(flatten)]
+    table: TableArgs,
     #[command(flatten)]
     screening: ScreeningArgs,
     /// Publish the outputs of one of your jobs, each as a file
-    #[arg(long, value_name = "JOB", conflicts_with_all = ["split", "exclude", "include_secret", "hidden_cells"])]
+    #[arg(long, value_name = "JOB", conflicts_with_all = ["split", "header_row", "doubtful_rows", "exclude", "include_secret", "hidden_cells"])]
     outputs_of: Option<IdArg<JobId>>,
     /// How to split the data into chunks, each of which becomes one task of a job: lines:SIZE,
     /// bytes:SIZE, records:SEP:SIZE, csv:SIZE, fasta:SIZE[:overlap=N] or files [default: unchanged;
@@ -231,7 +230,7 @@ impl PublishArgs {
         let files =
             InputFiles::open_screened(&self.input, split.clone(), limits.chunk_bytes, &screening)?;
         let files = files.in_encoding(self.encoding)?;
-        let files = files.with_header_row(self.header_row)?;
+        let files = files.with_options(self.table.options())?;
         let files = Arc::new(files.with_sheet(self.sheet.as_deref())?);
         let bars = Arc::new(UploadBars::new(&session.console, files.total_bytes()));
         let progress = Arc::clone(&bars) as Arc<dyn Progress>;
@@ -267,7 +266,7 @@ impl PublishArgs {
         let assembly = split.as_ref().and_then(Assembly::new);
         let is_converted = self.encoding.is_some()
             || self.sheet.is_some()
-            || self.header_row.is_some()
+            || self.table.given().is_some()
             || self.screening.leaves_out();
         let path = match self.input.as_slice() {
             [path] if path.is_file() && self.split.is_none() && !is_converted => Some(path),

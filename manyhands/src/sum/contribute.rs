@@ -32,6 +32,7 @@ use submitter::client::Client;
 use submitter::connection::HttpTransport;
 use submitter::input_files::{Destination, Screening, WorkbookFile};
 use submitter::sums::{AsContributor, VerifiedStudy};
+use submitter_core::input::DoubtfulRows;
 use submitter_core::input::HiddenCells;
 use submitter_core::table_text;
 
@@ -304,6 +305,7 @@ impl Contribution<'_> {
         let screening = Screening::new(&[], &[], self.args.hidden_cells, Destination::ThisMachine)?;
         let workbook = workbook.screened(&screening);
         let workbook = workbook.with_sheet(self.args.sheet.as_deref());
+        let workbook = workbook.with_doubtful_rows(Some(DoubtfulRows::Skip));
         let csv = workbook.read()?;
         self.session.console.say(&workbook.notes().join("\n"));
         Ok(Box::new(Cursor::new(csv)))

@@ -1,101 +1,91 @@
 //! The cells of a column, counted in each way that they can be read until the table shows which one
-//! is right. A task sees only its own records, so it warns if it must guess.
+//! is right. If a figure would rest on a guess or lack a cell, it is left empty.
 
 use crate::column::Column;
 use crate::decimal::Decimal;
-use tables::{Commas, MAY_BE_LISTS, Mark, Marks, Reading, Table};
+use tables::{
+    ColumnType, Mark, NumberDoubt, NumberStyle, Numbers, Reading, Value, is_amount, is_gap,
+};
 
-const COMMAS_IN_TEXTS: &str =
-    "cells like 1,5 count as texts; if they are numbers, separate the fields by semicolons";
+const TWO_READINGS: &str =
+    "numbers like 1,200 or 1.200 have two readings: set decimal-mark to point or comma";
+const MAY_BE_LISTS: &str = "cells like 64,32 or 640 480 may not be one number: if they are, set decimal-mark to point or comma";
+const UNREADABLE: &str = "this cell cannot be added up: write numbers like -3.25";
 
 /// A column while it is read.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Cells {
     /// Cells with one reading.
     certain: Column,
-    /// Numbers with one reading and a comma. They may turn out to be lists.
-    maybe_lists: Column,
     /// The other cells, read with a decimal point and with a decimal comma.
     with_point: Column,
     with_comma: Column,
-    pub(crate) shown: Marks,
-    /// Whether a number with two readings has a point, or a comma.
-    has_open_point: bool,
-    has_open_comma: bool,
-    /// Whether a text would be a number with the mark that the table does not have.
-    has_other_mark: bool,
+    pub(crate) numbers: Numbers,
+    /// Line of the first cell that has a number which cannot be read, such as `$12` or `<5`.
+    first_unreadable: Option<usize>,
 }
 
+/// Why the figures of a column are left empty, and the line that causes it.
+pub(crate) type Doubt = (&'static str, Option<usize>);
+
 impl Cells {
-    /// Adds a cell. Where commas separate the fields, none is a decimal mark.
-    pub(crate) fn add(&mut self, cell: &str, table: &Table<'_>) {
+    pub(crate) fn add(&mut self, cell: &str, line: usize, is_among_numbers: bool) {
         if cell.is_empty() {
             return self.certain.add_empty();
         }
+        // Most cells are plain numbers, which need not be compared with words.
+        let plain = Decimal::parse(cell.as_bytes());
+        if plain.is_none() && is_gap(cell) {
+            return self.certain.add_text();
+        }
+
         let read = |mark: Mark| Decimal::parse(mark.normalize(cell)?.as_bytes());
-        let has_comma = || cell.contains(',');
-        let has_no_decimal_commas = table.excludes_decimal_commas();
-        if has_no_decimal_commas || !cell.bytes().any(|byte| matches!(byte, b'.' | b',')) {
-            let number = Decimal::parse(cell.as_bytes()).or_else(|| read(Mark::Point));
-            self.has_other_mark |= number.is_none()
-                && has_no_decimal_commas
-                && Reading::of(cell) == Reading::One(Mark::Comma);
-            return self.certain.add(number);
-        }
-        match self.shown.add(cell) {
-            Reading::One(mark) if has_comma() => self.maybe_lists.add(read(mark)),
-            Reading::One(mark) => self.certain.add(read(mark)),
-            reading @ (Reading::Two | Reading::Address) => {
-                self.has_open_point |= reading == Reading::Two && !has_comma();
-                self.has_open_comma |= has_comma();
-                self.with_point.add(read(Mark::Point));
-                self.with_comma.add(read(Mark::Comma));
+        let number = match self.numbers.add(cell) {
+            Reading::Unmarked => plain.or_else(|| read(Mark::Point)),
+            Reading::One(mark) => plain.or_else(|| read(mark)),
+            Reading::Two => {
+                self.with_point.add_number(read(Mark::Point));
+                self.with_comma.add_number(read(Mark::Comma));
+                return;
             }
-            _ => self.certain.add(None),
+            _ if is_amount(cell, false) || is_infinity(cell) => None,
+            _ => {
+                if is_among_numbers && cell.contains(char::is_numeric) {
+                    self.first_unreadable.get_or_insert(line);
+                }
+                return self.certain.add_text();
+            }
+        };
+        if number.is_none() {
+            self.first_unreadable.get_or_insert(line);
         }
+        self.certain.add_number(number);
     }
 
-    /// The description, and what is doubtful about it.
+    /// `chosen` is the decimal mark that the user has named.
     pub(crate) fn finish(
-        mut self,
-        marks: Marks,
-        table: &Table<'_>,
-    ) -> (Column, Option<&'static str>) {
-        let separator = table.body.separator;
-        let choice = match (table.is_exact(), self.has_open_comma) {
-            (true, true) => self.shown.choose_after_stage(marks, Mark::Comma),
-            (true, false) => self.shown.choose_after_stage(marks, Mark::Point),
-            (false, _) => self.shown.choose(marks, separator),
+        self,
+        style: NumberStyle,
+        chosen: Option<Mark>,
+    ) -> (Column, Option<Doubt>) {
+        let mark = chosen.map_or_else(|| self.numbers.decimal_mark(style), Ok);
+        let mut column = self.certain;
+        column.merge(match mark {
+            Ok(Mark::Comma) => &self.with_comma,
+            _ => &self.with_point,
+        });
+
+        let doubt = match (self.first_unreadable, mark) {
+            (Some(line), _) => (UNREADABLE, Some(line)),
+            (None, Err(NumberDoubt::TwoReadings(_))) => (TWO_READINGS, None),
+            (None, Err(NumberDoubt::MayBeList)) => (MAY_BE_LISTS, None),
+            (None, Ok(_)) => return (column, None),
         };
-        let (open, has_thousands) = match choice.mark {
-            Mark::Point => (self.with_point, self.has_open_comma),
-            Mark::Comma => (self.with_comma, self.has_open_point),
-        };
-        // After a stage, decimal commas beside computed decimal points are no sign of lists.
-        let commas = self
-            .shown
-            .commas(marks, if table.is_exact() { b';' } else { separator });
-        if commas == Commas::Lists {
-            self.certain.merge(&self.maybe_lists.as_texts());
-            let open = if self.has_open_comma {
-                open.as_texts()
-            } else {
-                open
-            };
-            self.certain.merge(&open);
-            return (self.certain, None);
-        }
-        self.certain.merge(&self.maybe_lists);
-        self.certain.merge(&open);
-        let is_guessed = (has_thousands && choice.guesses_thousands)
-            || ((self.has_open_point || self.has_open_comma) && choice.guesses_decimals);
-        let doubt = if self.has_other_mark {
-            Some(COMMAS_IN_TEXTS)
-        } else if commas == Commas::Doubtful && (self.shown.comma || self.has_open_comma) {
-            Some(MAY_BE_LISTS)
-        } else {
-            is_guessed.then_some(choice.mark.warning())
-        };
-        (self.certain, doubt)
+        column.drop_figures();
+        (column, Some(doubt))
     }
+}
+
+fn is_infinity(cell: &str) -> bool {
+    matches!(ColumnType::Number.read(cell), Some(Value::Number(_)))
 }

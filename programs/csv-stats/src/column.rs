@@ -13,7 +13,7 @@ pub(crate) struct Column {
     /// Cells that are neither numbers nor empty.
     texts: u64,
     empty: u64,
-    /// The smallest and the largest number.
+    /// The smallest and the largest number. `None` if there is none, or if one cannot be read.
     range: Option<(Decimal, Decimal)>,
     sum: Decimal,
 }
@@ -23,40 +23,38 @@ impl Column {
         self.empty += 1;
     }
 
-    /// Adds a number, or else a text.
-    pub(crate) fn add(&mut self, number: Option<Decimal>) {
-        if let Some(number) = number {
-            self.merge(&Self {
-                numbers: 1,
-                range: Some((number, number)),
-                sum: number,
-                ..Self::default()
-            });
-        } else {
-            self.texts += 1;
-        }
+    pub(crate) fn add_text(&mut self) {
+        self.texts += 1;
     }
 
-    /// The same cells, if none of them is a number.
-    pub(crate) fn as_texts(&self) -> Self {
-        Self {
-            texts: self.texts + self.numbers,
-            empty: self.empty,
+    /// `None` is a number that cannot be read.
+    pub(crate) fn add_number(&mut self, number: Option<Decimal>) {
+        self.merge(&Self {
+            numbers: 1,
+            range: number.map(|number| (number, number)),
+            sum: number.unwrap_or_default(),
             ..Self::default()
-        }
+        });
+    }
+
+    /// Leaves minimum, maximum, sum and mean empty, also after other parts are added.
+    pub(crate) fn drop_figures(&mut self) {
+        self.range = None;
     }
 
     /// Adds another part of the same column.
     pub(crate) fn merge(&mut self, part: &Self) {
-        self.numbers = self.numbers.saturating_add(part.numbers);
-        self.texts = self.texts.saturating_add(part.texts);
-        self.empty = self.empty.saturating_add(part.empty);
         self.range = match (self.range, part.range) {
             (Some((min, max)), Some((part_min, part_max))) => {
                 Some((min.min(part_min), max.max(part_max)))
             }
-            (range, None) | (None, range) => range,
+            (range, None) if part.numbers == 0 => range,
+            (None, range) if self.numbers == 0 => range,
+            _ => None,
         };
+        self.numbers = self.numbers.saturating_add(part.numbers);
+        self.texts = self.texts.saturating_add(part.texts);
+        self.empty = self.empty.saturating_add(part.empty);
         self.sum = self.sum.plus(part.sum);
     }
 
@@ -72,7 +70,7 @@ impl Column {
             empty: empty.parse().ok()?,
             ..Self::default()
         };
-        if column.numbers > 0 {
+        if !sum.is_empty() && column.numbers > 0 {
             column.range = Some((Decimal::read(min)?, Decimal::read(max)?));
             column.sum = Decimal::read(sum)?;
         }

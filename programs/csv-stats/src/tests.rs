@@ -40,51 +40,54 @@ fn a_table_from_a_spreadsheet_is_read_with_its_semicolons_and_decimal_commas() {
     assert_eq!(described("a\n1,5\n\n"), ["a\t1\t0\t0\t1.5\t1.5\t1.5\t1.5"]);
 }
 
-/// The sum of the last column, and whether there is a warning.
-fn last_sum(table: &str) -> (String, bool) {
+/// The sum of the last column. If it is empty, a warning must say why.
+fn last_sum(table: &str, mark: Option<Mark>) -> String {
     let mut has_warned = false;
-    let output = describe(table.as_bytes(), |_| has_warned = true);
+    let output = describe(table.as_bytes(), mark, |_| has_warned = true).unwrap();
     let output = String::from_utf8(output).unwrap();
-    (output.rsplit('\t').nth(1).unwrap().to_owned(), has_warned)
+    let sum = output.rsplit('\t').nth(1).unwrap().to_owned();
+    assert!(has_warned || !sum.is_empty(), "{table}");
+    sum
 }
 
 #[test]
-fn thousands_are_told_from_decimals_and_a_guess_has_a_warning() {
-    for (table, sum, has_warned) in [
-        ("a;b\n3,5;1.200\n0,25;85\n1;4.300", "5585", false),
-        ("a;b\n3.5;1.200\n1;4.300", "5.5", false),
-        ("a;b\n3,5;1.200\n1;0.300", "1.5", false),
-        ("a;b\nx;1,200", "1.2", false),
-        ("a;b\nx;1.200", "1200", true),
-        ("a;b;c\n1,5;1.5;1,200", "1.2", true),
-        ("a,b\nx,\"1,200\"\ny,1.200", "1201.2", false),
-        ("a,b\n\"3,5\",1.200", "1.2", true),
-        ("a\tb\nx\t1,200", "1200", true),
-        ("a\tb\n7,8\t1.200", "1200", true),
-        ("a\tb\n192.168.100.200\t1.200", "1.2", false),
+fn thousands_are_told_from_decimals_and_a_guess_leaves_the_sum_empty() {
+    for (table, sum) in [
+        ("a;b\n3,5;1.200\n0,25;85\n1;4.300", "5585"),
+        ("a;b\n3.5;1.200\n1;4.300", "5.5"),
+        ("a;b\n3,5;1.200\n1;0.300", "1.5"),
+        ("a;b\nx;1,200", "1.2"),
+        ("a,b\nx,\"6,718\"\ny,776", "7494"),
+        ("a,b\nx,\"3,5\"\ny,2", "5.5"),
+        ("a\tb\n192.168.100.200\t1.200", "1.2"),
+        ("a;b\nx;1.200", ""),
+        ("a;b;c\n1,5;1.5;1,200", ""),
+        ("a,b\n\"3,5\",1.200", ""),
+        ("a\tb\nx\t1,200", ""),
+        ("a\tb\n7,8\t1.200", ""),
     ] {
-        let expected = (sum.to_owned(), has_warned);
-        assert_eq!(last_sum(table), expected, "{table}");
+        assert_eq!(last_sum(table, None), sum, "{table}");
     }
+    assert_eq!(last_sum("a;b\nx;1.200", Some(Mark::Comma)), "1200");
+    assert_eq!(last_sum("a;b\nx;1.200", Some(Mark::Point)), "1.2");
 }
 
 #[test]
-fn lists_are_no_numbers_and_a_doubt_has_a_warning() {
-    for (table, sum, has_warned) in [
-        ("a\tb\n0.5\t64,32\n1\t256,128\n1\t8,4,2\n1\t7", "7", false),
-        ("a;b\n1;64,32\n1;256,128,128\n1;7", "7", false),
-        ("a\tb\n0.5\t64,32", "64.32", true),
-        ("a;b\nx;3,5\ny;1,2,3", "3.5", true),
-        ("a;b\n1.2;3,5", "3.5", false),
+fn lists_are_not_added_up() {
+    for (table, sum) in [
+        ("a\tb\n0.5\t64,32\n1\t256,128\n1\t8,4,2\n1\t7", ""),
+        ("a;b\n1;64,32\n1;256,128,128\n1;7", ""),
+        ("a\tb\n0.5\t64,32", ""),
+        ("a,b\nx,640 480\ny,800 600", ""),
+        ("a;b\n1.2;3,5", "3.5"),
     ] {
-        let expected = (sum.to_owned(), has_warned);
-        assert_eq!(last_sum(table), expected, "{table}");
+        assert_eq!(last_sum(table, None), sum, "{table}");
     }
 }
 
 #[test]
 fn every_column_has_a_name_of_its_own_in_one_line() {
-    let names: Vec<_> = described("a,a,a (2),\"x\r\n\ty\",\n1,2,3,4,5,6\n")
+    let names: Vec<_> = described("a,a,a (2),\"x\r\n\ty\",\n1,2,3,4,5\n")
         .iter()
         .map(|line| line.split('\t').next().unwrap().to_owned())
         .collect();
@@ -173,7 +176,7 @@ fn an_empty_input_has_no_columns_and_lines_that_no_map_wrote_are_refused() {
     assert_eq!(map(&args, b"").unwrap(), b"");
     let refused = |input: &[u8]| reduce(&args, input).unwrap_err().to_string();
     let message = "line 1 of the input of reduce describes no column";
-    assert_eq!(refused(b"a\t1\t0\t0\t\t\t\t\n"), message);
+    assert_eq!(refused(b"a\t1\t0\t0\t\t\t1\t\n"), message);
     assert_eq!(refused(b"a\n"), message);
     assert_eq!(refused(b"\xff"), "the input of reduce is not UTF-8");
 }
@@ -207,18 +210,26 @@ proptest! {
         ),
     ) {
         let args = Args::default();
-        let output = map(&args, &table).unwrap();
-        prop_assert_eq!(reduce(&args, &output).unwrap(), output);
+        if let Ok(output) = map(&args, &table) {
+            prop_assert_eq!(reduce(&args, &output).unwrap(), output);
+        }
     }
 }
 
 #[test]
-fn an_amount_that_is_left_out_of_the_sum_gets_a_warning() {
-    for cell in ["(3.25)", "3.25-", "$1200.5", "\"-1,200 €\"", "5%", "12 EUR"] {
+fn a_number_that_cannot_be_read_leaves_the_figures_of_all_tasks_empty() {
+    for cell in [
+        "(3.25)", "3.25-", "$12", "5%", "12 EUR", "<5", "1e20", "inf",
+    ] {
         let table = format!("a,b\nx,1\ny,2\nz,{cell}\n");
-        assert_eq!(last_sum(&table), ("3".to_owned(), true), "{cell}");
+        assert_eq!(last_sum(&table, None), "", "{cell}");
     }
-    assert_eq!(last_sum("a,b\nx,$1\ny,$2\n"), (String::new(), true));
-    let plain = "a,b\nA1,-1\nB2,+.5\nC3,none\n2025-03-01,-\n";
-    assert_eq!(last_sum(plain), ("-0.5".to_owned(), false));
+    let plain = "a,b\nA1,-1\nB2,+.5\nC3,none\nD4,-\n";
+    assert_eq!(last_sum(plain, None), "-0.5");
+
+    let args = Args::default();
+    let outputs = ["$12", "(3.25)", "5"]
+        .map(|cell| map(&args, format!("amount\n{cell}").as_bytes()).unwrap());
+    let joined = String::from_utf8(reduce(&args, &outputs.concat()).unwrap()).unwrap();
+    assert_eq!(joined.lines().nth(1), Some("amount\t3\t0\t0\t\t\t\t"));
 }

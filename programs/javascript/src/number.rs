@@ -1,10 +1,10 @@
 //! `number(text)`: reads a number as its table writes it, by the rules of the crate `tables`.
 
-use crate::messages::{Warnings, shortened};
+use crate::messages::shortened;
 use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
-use tables::{MAY_BE_LISTS, Mark, Marks, NO_SEPARATOR, Reading, SAMPLE_ROWS, Table};
+use tables::{Mark, Marks, NO_SEPARATOR, Reading, SAMPLE_ROWS, Table};
 
 const NAME_THE_MARK: &str = r#"name the decimal mark with number(text, ",") or number(text, ".")"#;
 
@@ -34,12 +34,17 @@ impl NumberReader {
     }
 
     /// Reads a text with the decimal mark that the script names, or else with that of the table.
-    pub(crate) fn read(&self, text: &str, mark: &str, warnings: &Warnings) -> Result<f64, String> {
+    pub(crate) fn read(&self, text: &str, mark: &str) -> Result<f64, String> {
         let text = text.trim();
         let chosen = match mark {
             "." => Mark::Point,
             "," => Mark::Comma,
-            "" => self.choose_mark(text, warnings),
+            "" => self.choose_mark(text).ok_or_else(|| {
+                format!(
+                    "\"{}\" can be read in two ways: {NAME_THE_MARK}",
+                    shortened(text)
+                )
+            })?,
             _ => return Err(NAME_THE_MARK.to_owned()),
         };
         read(text, chosen).ok_or_else(|| {
@@ -51,21 +56,22 @@ impl NumberReader {
         })
     }
 
-    fn choose_mark(&self, text: &str, warnings: &Warnings) -> Mark {
+    /// `None` if the mark would be a guess, or if the text may be a list.
+    fn choose_mark(&self, text: &str) -> Option<Mark> {
         let separator = self
             .table
             .map_or(NO_SEPARATOR, |table| table.body.separator);
         if self.table.is_some_and(Table::excludes_decimal_commas) || !text.contains(['.', ',']) {
-            return Mark::Point;
+            return Some(Mark::Point);
         }
         let find = || self.table.map(cells_beside_lists).unwrap_or_default();
         if text.contains(',') && self.beside_lists.get_or_init(find).contains(text) {
-            warnings.add(MAY_BE_LISTS.to_owned());
+            return None;
         }
         match Reading::of(text) {
-            Reading::One(mark) => return mark,
+            Reading::One(mark) => return Some(mark),
             Reading::Two => {}
-            _ => return Mark::Point,
+            _ => return Some(Mark::Point),
         }
         let find = || self.table.map(ShownMarks::of).unwrap_or_default();
         let shown = self.shown.get_or_init(find);
@@ -76,10 +82,8 @@ impl NumberReader {
             (false, _) => column.choose(shown.of_table, separator),
         };
         let has_thousands = !text.contains(choice.mark.sign());
-        if choice.guesses_decimals || (has_thousands && choice.guesses_thousands) {
-            warnings.add(format!("{}: {NAME_THE_MARK}", choice.mark.warning()));
-        }
-        choice.mark
+        let is_guess = choice.guesses_decimals || (has_thousands && choice.guesses_thousands);
+        (!is_guess).then_some(choice.mark)
     }
 }
 

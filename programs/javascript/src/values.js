@@ -109,14 +109,5 @@
       plainPrototypes.add(prototype);
       return prototype;
     },
-
-    // Makes reading this column of a row an error. A new value can still be assigned.
-    guardColumn(row, name, problem) {
-      const get = () => {
-        throw new Error(problem);
-      };
-      const set = (value) => void Object.defineProperty(row, name, { value, writable: true });
-      Object.defineProperty(row, name, { get, set, enumerable: true, configurable: true });
-    },
   };
 })

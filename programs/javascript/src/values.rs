@@ -56,21 +56,33 @@ pub(crate) fn map_rows<'js>(
     map_each(run, map, rows, table.body.rest)
 }
 
-/// Calls the map function with each line as a string, or with the value that it has as JSON.
+/// Calls the map function with each line, read as the arg `values` says in `form`.
 pub(crate) fn map_lines<'js>(
     run: &Run<'js>,
     map: &Function<'js>,
     input: &str,
-    is_json: bool,
+    form: &str,
 ) -> Result<String, String> {
+    let fields = form
+        .split(' ')
+        .filter_map(|schema| Schema::parse(schema, 1));
+    let fields: Vec<Schema> = fields.collect();
+    let line_type = ColumnType::named(form);
+    let read = |line: &str| match line_type {
+        Some(ColumnType::Text) => run.explained(line.into_js(&run.ctx)),
+        Some(wanted) => read_as(run, line, wanted),
+        None => {
+            let value = decode(run, line)?;
+            type_fields(run, &value, &fields)?;
+            Ok(value)
+        }
+    };
+
     let lines = (1..).zip(input.lines());
-    let lines = lines.filter(|(_, line)| !(is_json && line.trim().is_empty()));
+    let lines =
+        lines.filter(|(_, line)| line_type == Some(ColumnType::Text) || !line.trim().is_empty());
     let values = lines.map(|(number, line)| {
-        let value = if is_json {
-            decode(run, line).map_err(|problem| in_line(number, line, &problem))?
-        } else {
-            run.explained(line.into_js(&run.ctx))?
-        };
+        let value = read(line).map_err(|problem| in_line(number, line, &problem))?;
         Ok((number, line, value))
     });
     map_each(run, map, values, input)
@@ -149,17 +161,12 @@ impl<'js> Columns<'js, '_> {
         let columns = self.names.iter().zip(&self.atoms).zip(self.types);
         for (at, ((name, atom), column_type)) in columns.enumerate() {
             let Some(column_type) = column_type else {
-                let problem = format!("the column \"{name}\" is ambiguous: {CHOOSE_TYPE}");
-                run.explained(
-                    run.prelude
-                        .invoke::<()>("guardColumn", (row.clone(), name, problem)),
-                )?;
+                guard(run, &row, name)?;
                 continue;
             };
-            let cell = record.cell(at);
-            let value = column_type.read(cell).ok_or_else(|| {
-                let (cell, wanted) = (shortened(cell), column_type.name());
-                format!("column {name}: \"{cell}\" does not fit the type {wanted}: {CHOOSE_TYPE}")
+            let value = column_type.read_in(record, at);
+            let value = value.ok_or_else(|| {
+                format!("column {name}: {}", misfit(record.cell(at), *column_type))
             })?;
             // An assignment would lose a column that is called `__proto__`.
             let property = Property::from(js_value(run, value)?);
@@ -172,11 +179,50 @@ impl<'js> Columns<'js, '_> {
     }
 }
 
+fn guard<'js>(run: &Run<'js>, row: &Object<'js>, name: &str) -> Result<(), String> {
+    run.explained(run.prelude.invoke::<()>("guardColumn", (row.clone(), name)))
+}
+
+fn misfit(cell: &str, wanted: ColumnType) -> String {
+    let (cell, wanted) = (shortened(cell), wanted.name());
+    format!("\"{cell}\" does not fit the type {wanted}: {CHOOSE_TYPE}")
+}
+
+fn read_as<'js>(run: &Run<'js>, cell: &str, wanted: ColumnType) -> Result<Value<'js>, String> {
+    js_value(run, wanted.read(cell).ok_or_else(|| misfit(cell, wanted))?)
+}
+
+/// Converts or guards the fields of a JSON object for which the submitter has decided a type.
+fn type_fields<'js>(run: &Run<'js>, value: &Value<'js>, fields: &[Schema]) -> Result<(), String> {
+    let object = value.as_object();
+    let Some(object) = object.filter(|_| !fields.is_empty() && !value.is_array()) else {
+        return Ok(());
+    };
+    let names: Vec<String> = run.explained(object.keys().collect())?;
+    for name in names {
+        let key = HeaderKey::of_field(&name);
+        let field = fields.iter().find(|field| field.header == key);
+        match field.and_then(|field| field.types.first()) {
+            None | Some(Some(ColumnType::DayFirstText)) => {}
+            Some(None) => guard(run, object, &name)?,
+            Some(Some(wanted)) => {
+                let given: Value<'js> = run.explained(object.get(&name))?;
+                if let Some(text) = given.as_string() {
+                    let typed = read_as(run, &run.explained(text.to_string())?, *wanted);
+                    let typed = typed.map_err(|problem| format!("field {name}: {problem}"))?;
+                    run.explained(object.set(&name, typed))?;
+                }
+            }
+        }
+    }
+    Ok(())
+}
+
 fn js_value<'js>(run: &Run<'js>, value: tables::Value<'_>) -> Result<Value<'js>, String> {
     let ctx = run.ctx.clone();
     match value {
         tables::Value::Null => Ok(Value::new_null(ctx)),
-        tables::Value::Text(text) => run.explained(text.into_js(&ctx)),
+        tables::Value::Text(text) => run.explained((&*text).into_js(&ctx)),
         tables::Value::Boolean(value) => Ok(Value::new_bool(ctx, value)),
         tables::Value::Number(number) => Ok(Value::new_float(ctx, number)),
         tables::Value::Integer(digits) => {

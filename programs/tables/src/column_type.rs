@@ -1,13 +1,15 @@
 //! The types of columns, and the value that a cell has in each. `programs/python/harness_typed.py`
 //! repeats these rules.
 
+use crate::date::{DateOrder, iso_date};
 use crate::number::Mark;
+use crate::record::Record;
 use crate::row_kind::is_missing;
 use std::borrow::Cow;
 
 /// Marks for a missing number or boolean, besides the words of [`is_missing`].
-const GAPS: [&str; 12] = [
-    "", "NaN", "None", "<NA>", "\\N", "?", ".", "..", "-", "--", "–", "—",
+const GAPS: [&str; 13] = [
+    "", "NaN", "-NaN", "None", "<NA>", "\\N", "?", ".", "..", "-", "--", "–", "—",
 ];
 const TRUE: [&str; 5] = ["true", "t", "yes", "y", "1"];
 const FALSE: [&str; 5] = ["false", "f", "no", "n", "0"];
@@ -21,13 +23,25 @@ pub enum ColumnType {
     /// The same with a decimal comma.
     DecimalComma,
     Boolean,
+    /// Dates that have one reading. Their value is text in ISO 8601.
+    Date,
+    /// Also dates such as `31/01/2024`.
+    DayFirst,
+    /// Also dates such as `1/31/2024`.
+    MonthFirst,
+    /// Text as our own results write it: quotes keep white space and the empty string, and an
+    /// apostrophe protects a formula. The submitter chooses it in the place of [`Self::Text`].
+    ExactText,
+    /// Text such as `31/01/2024`, which JavaScript's `Date` would read with the month first. The
+    /// submitter chooses this too.
+    DayFirstText,
 }
 
 /// The value of a cell.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Value<'a> {
     Null,
-    Text(&'a str),
+    Text(Cow<'a, str>),
     /// Decimal digits of any length, perhaps after a sign.
     Integer(Cow<'a, str>),
     Number(f64),
@@ -35,23 +49,30 @@ pub enum Value<'a> {
 }
 
 impl ColumnType {
-    pub const ALL: [Self; 5] = [
+    /// The types that users can choose.
+    pub const ALL: [Self; 8] = [
         Self::Text,
         Self::Integer,
         Self::Number,
         Self::DecimalComma,
         Self::Boolean,
+        Self::Date,
+        Self::DayFirst,
+        Self::MonthFirst,
     ];
 
     /// Its name in options and messages.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
-            Self::Text => "text",
+            Self::Text | Self::ExactText | Self::DayFirstText => "text",
             Self::Integer => "integer",
             Self::Number => "number",
             Self::DecimalComma => "decimal-comma",
             Self::Boolean => "boolean",
+            Self::Date => "date",
+            Self::DayFirst => "day-first",
+            Self::MonthFirst => "month-first",
         }
     }
 
@@ -65,9 +86,13 @@ impl ColumnType {
     #[must_use]
     pub fn read(self, cell: &str) -> Option<Value<'_>> {
         let trimmed = cell.trim();
+        let date = |order| iso_date(trimmed, order).map(|text| Value::Text(text.into()));
         let value = match self {
-            Self::Text if cell.is_empty() => None,
-            Self::Text => Some(Value::Text(cell)),
+            Self::Text | Self::ExactText | Self::DayFirstText if cell.is_empty() => None,
+            Self::Text | Self::ExactText | Self::DayFirstText => Some(Value::Text(cell.into())),
+            Self::Date => date(DateOrder::Unknown),
+            Self::DayFirst => date(DateOrder::DayFirst),
+            Self::MonthFirst => date(DateOrder::MonthFirst),
             Self::Integer => integer(trimmed).map(Value::Integer),
             Self::Number => number(trimmed, Mark::Point).map(Value::Number),
             Self::DecimalComma => number(trimmed, Mark::Comma).map(Value::Number),
@@ -76,6 +101,31 @@ impl ColumnType {
         };
         value.or_else(|| is_gap(trimmed).then_some(Value::Null))
     }
+
+    /// Like [`read`](Self::read), for the cell of a record in this column.
+    #[must_use]
+    pub fn read_in<'a>(self, record: &'a Record<'_>, column: usize) -> Option<Value<'a>> {
+        let cell = record.cells.get(column);
+        let Some(cell) = cell.filter(|_| self == Self::ExactText) else {
+            return self.read(record.cell(column));
+        };
+        let mut text = cell.exact_text();
+        if is_marked_formula(&text) {
+            text.to_mut().remove(0);
+        }
+        if text.is_empty() && !cell.is_quoted {
+            return Some(Value::Null);
+        }
+        Some(Value::Text(text))
+    }
+}
+
+/// Whether an apostrophe keeps a spreadsheet from running this text as a formula.
+#[must_use]
+pub fn is_marked_formula(text: &str) -> bool {
+    let is_ignored = |char: char| char.is_whitespace() || char == '"';
+    let start = text.trim_start_matches('\'').trim_start_matches(is_ignored);
+    text.starts_with('\'') && start.starts_with(['=', '+', '-', '@'])
 }
 
 /// Whether a cell among numbers or booleans stands for a missing value.

@@ -5,9 +5,12 @@
 //! and `javascript`, which then need new versions.
 
 mod column_type;
+mod date;
+mod doubts;
 mod header;
 mod marks;
 mod number;
+mod numbers;
 mod quote;
 mod record;
 mod row_kind;
@@ -15,15 +18,17 @@ mod schema;
 mod separator;
 mod table;
 
-pub use column_type::{ColumnType, Value, is_gap};
+pub use column_type::{ColumnType, Value, is_gap, is_marked_formula};
+pub use doubts::{HeaderDoubt, RowCheck, RowDoubt, may_label_other_row, needs_quotes};
 pub use header::{begins_with_header, lines_above_header, separator_before_header};
-pub use marks::{Choice, Commas, MAY_BE_LISTS, Marks};
+pub use marks::{Choice, Commas, Marks};
 pub use number::{Mark, Reading, is_amount};
+pub use numbers::{NumberDoubt, NumberStyle, Numbers};
 pub use quote::Quote;
 pub use record::{Cell, NO_SEPARATOR, Record, Records, is_exact};
-pub use row_kind::{RowDoubt, Summary, is_missing};
+pub use row_kind::{Summary, is_missing};
 pub use schema::{HeaderKey, Schema};
-pub use table::{EMPTY_CELL, Table};
+pub use table::Table;
 
 /// Rows below the header from which the separator and the kinds of columns are decided.
 pub const SAMPLE_ROWS: usize = 100;

@@ -6,9 +6,6 @@
 
 use crate::number::{Mark, Reading};
 
-/// The warning for [`Commas::Doubtful`].
-pub const MAY_BE_LISTS: &str = "cells like 64,32 are read as one number, but may be lists";
-
 /// What the cells of a column or of a table show.
 #[derive(Debug, Clone, Copy, Default)]
 #[expect(

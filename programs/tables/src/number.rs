@@ -39,15 +39,6 @@ impl Mark {
         }
     }
 
-    /// The warning that this mark is a guess.
-    #[must_use]
-    pub const fn warning(self) -> &'static str {
-        match self {
-            Self::Point => "numbers like 1,200 are read as 1200, and 1.200 as 1.2",
-            Self::Comma => "numbers like 1.200 are read as 1200, and 1,200 as 1.2",
-        }
-    }
-
     /// A number as programs write it: `-1200.5` for `−1.200,5`. `None` if the text is no number
     /// with this mark.
     #[must_use]

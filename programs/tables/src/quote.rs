@@ -70,6 +70,7 @@ mod tests {
         let table = Table::new(&text);
         let record = table.records().next().unwrap();
         assert_eq!(table.check(&record), Ok(()));
-        assert_eq!(table.doubt(&record), Some(crate::RowDoubt::Quotes));
+        let doubt = crate::RowCheck::of(&table).doubt(&record);
+        assert_eq!(doubt, Some(crate::RowDoubt::Quotes));
     }
 }

@@ -13,6 +13,20 @@ pub struct Cell<'a> {
     pub is_quoted: bool,
     /// Whether a space stands before it.
     pub(crate) is_padded: bool,
+    /// What stands between its quotes.
+    inside: &'a str,
+}
+
+impl<'a> Cell<'a> {
+    /// Its text with the white space inside its quotes.
+    #[must_use]
+    pub fn exact_text(&self) -> Cow<'a, str> {
+        if self.inside.trim().len() == self.inside.len() {
+            return self.text.clone();
+        }
+        let text = self.inside.replace("\"\"", "\"");
+        text.replace("\r\n", "\n").into()
+    }
 }
 
 #[derive(Debug, Clone)]
@@ -80,7 +94,7 @@ impl<'a> Records<'a> {
             .rest
             .starts_with('"')
             .then(|| Quote::at_start_of(self.rest.as_bytes(), &[self.separator]));
-        let quoted = match quote {
+        let inside = match quote {
             Some(Quote::Encloses(len)) => Some(self.take_quoted(len)),
             _ => None,
         };
@@ -89,19 +103,24 @@ impl<'a> Records<'a> {
         let (plain, rest) = self.rest.split_at(end.unwrap_or(self.rest.len()));
         self.rest = rest;
         let cell = Cell {
-            is_quoted: quoted.is_some(),
-            text: quoted.unwrap_or_else(|| plain.trim().into()),
+            is_quoted: inside.is_some(),
+            text: inside.map_or_else(|| plain.trim().into(), |inside| self.unescaped(inside)),
             is_padded,
+            inside: inside.unwrap_or_default(),
         };
         (cell, quote)
     }
 
-    /// Reads a cell that has `len` bytes with its quotes.
-    fn take_quoted(&mut self, len: usize) -> Cow<'a, str> {
+    /// Reads a cell that has `len` bytes with its quotes, and returns what is between them.
+    fn take_quoted(&mut self, len: usize) -> &'a str {
         let (quoted, rest) = self.rest.split_at(len);
         self.rest = rest;
         let inside = quoted.get(1..len - 1).unwrap_or_default();
         self.line += inside.matches('\n').count();
+        inside
+    }
+
+    fn unescaped(&self, inside: &'a str) -> Cow<'a, str> {
         let mut text = Cow::from(if self.is_exact { inside } else { inside.trim() });
         if text.contains('"') {
             text = text.replace("\"\"", "\"").into();

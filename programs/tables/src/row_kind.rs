@@ -1,5 +1,7 @@
 //! Rows and cells that are probably no data: totals, comments, units, and words for a missing value.
 
+use crate::record::Record;
+
 /// Labels of rows that add up other rows.
 const TOTALS: [&str; 12] = [
     "total",
@@ -29,30 +31,6 @@ const MAX_LABEL_CHARS: usize = 40;
 /// What R, spreadsheets and databases write for a missing value.
 const MISSING: [&str; 4] = ["NA", "N/A", "#N/A", "NULL"];
 
-/// Why a row may not be data.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum RowDoubt {
-    RepeatsHeader,
-    Comment,
-    Total,
-    Units,
-    /// Two quotes in different rows may have made one cell of these rows.
-    Quotes,
-}
-
-impl RowDoubt {
-    #[must_use]
-    pub const fn warning(self) -> &'static str {
-        match self {
-            Self::RepeatsHeader => "this row repeats the header",
-            Self::Comment => "this row may be a comment, but counts like the others",
-            Self::Total => "this row may be a total, but counts like the others",
-            Self::Units => "this row may contain units or more column names, but is read as data",
-            Self::Quotes => "a quoted cell spans lines that look like rows, and counts as one cell",
-        }
-    }
-}
-
 /// How clearly a row sums up others.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Summary {
@@ -77,6 +55,16 @@ impl Summary {
         }
         label.split(' ').any(is_summary).then_some(Self::Possible)
     }
+}
+
+/// Whether a record may be a comment line, or the fence of a code block in Markdown.
+pub(crate) fn is_comment(record: &Record<'_>, has_hash_values: bool) -> bool {
+    let first = record.cell(0);
+    // Spreadsheets write errors such as `#DIV/0!` and `#NAME?`.
+    let is_error = || is_missing(first) || (first.ends_with(['!', '?']) && !first.contains(' '));
+    let has_hash = record.text.starts_with('#')
+        && (first.starts_with("# ") || !(has_hash_values || is_error()));
+    has_hash || record.text == "```"
 }
 
 /// Whether a cell is a word for a missing value, such as `NA`.

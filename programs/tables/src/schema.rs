@@ -9,12 +9,17 @@ use crate::table::Table;
 use std::fmt;
 
 const SEPARATORS: [(char, u8); 4] = [('c', b','), ('s', b';'), ('t', b'\t'), ('n', NO_SEPARATOR)];
-const TYPES: [(char, Option<ColumnType>); 6] = [
+const TYPES: [(char, Option<ColumnType>); 11] = [
     ('t', Some(ColumnType::Text)),
     ('i', Some(ColumnType::Integer)),
     ('n', Some(ColumnType::Number)),
     ('c', Some(ColumnType::DecimalComma)),
     ('b', Some(ColumnType::Boolean)),
+    ('D', Some(ColumnType::Date)),
+    ('d', Some(ColumnType::DayFirst)),
+    ('m', Some(ColumnType::MonthFirst)),
+    ('s', Some(ColumnType::ExactText)),
+    ('f', Some(ColumnType::DayFirstText)),
     ('a', None),
 ];
 
@@ -39,6 +44,15 @@ impl HeaderKey {
         Self {
             checksum: crc32(table.names.join("\n").as_bytes()),
             separator: table.body.separator,
+        }
+    }
+
+    /// A field of JSON objects is named like a table with only that column.
+    #[must_use]
+    pub fn of_field(name: &str) -> Self {
+        Self {
+            checksum: crc32(name.as_bytes()),
+            separator: NO_SEPARATOR,
         }
     }
 

@@ -1,14 +1,13 @@
-//! A text that begins with its header: the names of its columns, its rows, and what is doubtful.
+//! A text that begins with its header: the names of its columns, its rows, and their shape.
 
 use crate::SAMPLE_ROWS;
+use crate::doubts::{may_label_other_row, needs_quotes};
 use crate::number::Reading;
-use crate::record::{Record, Records, is_exact};
-use crate::row_kind::{RowDoubt, Summary, is_missing};
+use crate::record::{Cell, Record, Records, is_exact};
+use crate::row_kind::is_comment;
 use crate::separator::separator_of;
 use std::collections::BTreeMap;
 
-/// The warning for an empty cell in a column of numbers.
-pub const EMPTY_CELL: &str = "the cell is empty, but other cells in its column are numbers";
 const CLOSED_LATER: &str = "a quote in this row is closed in a later row: remove that quote, or \
     save the table as CSV if these lines are one cell";
 
@@ -21,9 +20,8 @@ pub struct Table<'a> {
     /// What follows the header.
     pub body: Records<'a>,
     /// Whether the values of the first column begin with `#`, as colours and tickets do.
-    has_hash_values: bool,
-    /// Line of the first row, if it looks like units or like the second row of a header.
-    units_line: Option<usize>,
+    pub(crate) has_hash_values: bool,
+    pub(crate) header_cells: Vec<Cell<'a>>,
     /// Whether `""` is a row. Programs write a missing value so if the table has one column.
     keeps_empty_cell: bool,
 }
@@ -53,12 +51,11 @@ impl<'a> Table<'a> {
             header,
             body,
             has_hash_values: false,
-            units_line: None,
+            header_cells: first.map(|first| first.cells).unwrap_or_default(),
             keeps_empty_cell: false,
         };
         let has_hash = |row: Record<'_>| row.cell(0).chars().next().is_none_or(|char| char == '#');
         table.has_hash_values = table.records().take(SAMPLE_ROWS).all(has_hash);
-        table.units_line = table.find_units();
         table
     }
 
@@ -69,23 +66,6 @@ impl<'a> Table<'a> {
         self
     }
 
-    /// The line of the first row, if it has no number, and a word above nothing but numbers.
-    fn find_units(&self) -> Option<usize> {
-        let is_number = |cell: &str| Reading::of(cell).is_number();
-        let mut rows = self.records().take(SAMPLE_ROWS);
-        let first = rows.next().filter(|row| !row.texts().any(is_number))?;
-        let below: Vec<_> = rows.collect();
-        let is_unit = |(at, word): (usize, &str)| {
-            let cells = below.iter().map(|row| row.cell(at));
-            let mut filled = cells.filter(|cell| !cell.is_empty());
-            !(word.is_empty() || is_missing(word) || word.eq_ignore_ascii_case("NaN"))
-                && filled.clone().count() > 1
-                && filled.all(is_number)
-        };
-        let has_unit = first.texts().enumerate().any(is_unit);
-        has_unit.then_some(first.line)
-    }
-
     /// The records that are not empty. In an exact table, empty cells make a row too.
     pub fn records(&self) -> impl Iterator<Item = Record<'a>> + use<'a> {
         let keeps_empty = self.body.is_exact || self.keeps_empty_cell;
@@ -94,12 +74,17 @@ impl<'a> Table<'a> {
             .filter(move |record| record.width() > 0 || (keeps_empty && record.text.contains('"')))
     }
 
-    /// The warning for a header that may be a row of data.
+    /// Whether the table has quotes only where they change the meaning, as our own results do.
     #[must_use]
-    pub fn header_warning(&self) -> Option<&'static str> {
-        let has_number = self.names.iter().any(|name| Reading::of(name).is_number());
-        (has_number && !self.body.is_exact)
-            .then_some("the first row has a number, but is taken as the names of the columns")
+    pub fn quotes_sparingly(&self) -> bool {
+        let is_needless = |cell: &Cell<'_>| {
+            cell.is_quoted && !needs_quotes(&cell.exact_text()) && !may_label_other_row(&cell.text)
+        };
+        let is_needless_name = |name: &Cell<'_>| name.is_quoted && !needs_quotes(&name.text);
+        let mut rows = self.records().take(SAMPLE_ROWS);
+        !self.is_exact()
+            && !self.header_cells.iter().any(is_needless_name)
+            && !rows.any(|row| row.cells.iter().any(is_needless))
     }
 
     /// Checks the shape of a record.
@@ -112,43 +97,15 @@ impl<'a> Table<'a> {
         if record.width() <= columns {
             return Ok(());
         }
-        let advice = if self.is_comment(record) {
-            "remove it if it is a comment"
-        } else {
-            "name every column, or put quotes around a cell that contains the separator"
-        };
         Err(format!(
-            "this row has {cells} cells, and the header only {columns}: {advice}"
+            "this row has {cells} cells, and the header only {columns}: name every column, or put \
+            quotes around a cell that contains the separator"
         ))
-    }
-
-    #[must_use]
-    pub fn doubt(&self, record: &Record<'_>) -> Option<RowDoubt> {
-        if self.body.is_exact {
-            return None;
-        }
-        if record.texts().eq(&self.header) {
-            return Some(RowDoubt::RepeatsHeader);
-        }
-        if self.is_comment(record) {
-            return Some(RowDoubt::Comment);
-        }
-        if self.covers_rows(record) {
-            return Some(RowDoubt::Quotes);
-        }
-        let label = record.texts().find(|cell| !cell.is_empty())?;
-        if Summary::of(label).is_some() {
-            return Some(RowDoubt::Total);
-        }
-        (self.units_line == Some(record.line)).then_some(RowDoubt::Units)
     }
 
     /// Checks that no two quotes of plain TSV have made one record of several rows. Text has commas
     /// often enough, but hardly ever tabs and line breaks in one cell.
-    ///
-    /// # Errors
-    /// If its first and its last line would each be a whole row without quotes.
-    pub fn check_quotes(&self, record: &Record<'_>) -> Result<(), String> {
+    fn check_quotes(&self, record: &Record<'_>) -> Result<(), String> {
         let is_row = |line: &str| line.split('\t').count() >= self.names.len();
         let lines = record
             .text
@@ -159,14 +116,6 @@ impl<'a> Table<'a> {
             return Err(CLOSED_LATER.to_owned());
         }
         Ok(())
-    }
-
-    /// Whether a record has several lines, each of which would be a whole row without quotes.
-    fn covers_rows(&self, record: &Record<'_>) -> bool {
-        let separator = char::from(self.body.separator);
-        let is_row =
-            |line: &str| line.is_empty() || line.split(separator).count() == self.names.len();
-        self.names.len() > 1 && record.text.contains('\n') && record.text.lines().all(is_row)
     }
 
     /// Whether an earlier stage has written this table. See [`is_exact`].
@@ -182,29 +131,10 @@ impl<'a> Table<'a> {
         self.body.separator == b',' && !self.body.is_exact
     }
 
-    /// Whether the table has one column, although most of its rows seem to have several.
-    #[must_use]
-    pub fn may_have_more_columns(&self) -> bool {
-        let is_uncut = |record: &Record<'_>| {
-            let cell = record.text;
-            // Prose has a space after its commas.
-            let has_separator = cell.contains([',', ';', '\t', '|']) && !cell.contains(", ");
-            has_separator && !cell.starts_with('"') && Reading::of(cell) == Reading::Text
-        };
-        let rows = || self.records().take(SAMPLE_ROWS);
-        self.names.len() == 1 && 2 * rows().filter(is_uncut).count() > rows().count()
-    }
-
     /// Whether a record may be a comment line, or the fence of a code block in Markdown.
     #[must_use]
     pub fn is_comment(&self, record: &Record<'_>) -> bool {
-        let first = record.cell(0);
-        // Spreadsheets write errors such as `#DIV/0!` and `#NAME?`.
-        let is_error =
-            || is_missing(first) || (first.ends_with(['!', '?']) && !first.contains(' '));
-        let has_hash = record.text.starts_with('#')
-            && (first.starts_with("# ") || !(self.has_hash_values || is_error()));
-        has_hash || record.text == "```"
+        is_comment(record, self.has_hash_values)
     }
 
     /// For each column, whether at least half of its filled cells in the first rows are numbers.

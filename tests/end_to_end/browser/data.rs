@@ -196,6 +196,37 @@ fn the_owner_lets_a_key_in_limits_the_versions_and_takes_the_data_down() {
 }
 
 #[test]
+fn the_form_publishes_a_table_only_after_its_encoding_and_its_total_are_settled() {
+    let cluster = Cluster::start(&[]);
+    cluster.user.file("data.csv", "place,rain\nUlm,1\n");
+    let args = [
+        "source", "publish", "rain", "--input", "data.csv", "--split", "csv:1MiB",
+    ];
+    let _ = cluster.run(&args).ended(0);
+    let browser = Browser::start();
+    // The page asks for the new version until it is on the ledger.
+    browser.expect_on_console("Failed to load resource");
+    browser.open(&format!("{}/data/rain", cluster.url()));
+    browser.upload(
+        "#load-submitter-key",
+        &cluster.user.data().join("submitter.key"),
+    );
+
+    let table = cluster
+        .user
+        .file("data.csv", b"place,rain\nM\xfcnchen,3\nTotal,3\n");
+    browser.upload("#data-files", &table);
+    browser.click("#publish-now");
+    browser.until_text("#publish .problem", "Line 2 of data.csv is not UTF-8");
+    browser.until_has("#data-encoding");
+    browser.click("#publish-now");
+    browser.until_text("#publish .problem", "may be a total");
+    browser.choose("#doubtful-rows", "Leave them out");
+    browser.click("#publish-now");
+    browser.until_text("main", "München");
+}
+
+#[test]
 fn the_owner_lets_in_who_asks_and_takes_that_back() {
     let cluster = with_diary(40_000);
     let page = format!("{}/data/diary", cluster.url());

@@ -40,20 +40,23 @@ fn a_file_in_utf_16_is_drafted_as_plain_text_and_the_page_says_so() {
 }
 
 #[test]
-fn a_file_in_a_legacy_encoding_gets_a_warning_in_the_language_of_the_page() {
+fn a_legacy_encoding_and_a_total_row_stop_the_form_until_its_fields_settle_them() {
     let cluster = Cluster::start(&[]);
-    let input = cluster.user.file("old.txt", b"menu\ncaf\xe9 noir\n");
-    let browser = Browser::start();
-    browser.drafts_word_count(&cluster.url(), &input, "lines:16KiB");
-    browser.until_text(
-        ".input-note",
-        "Warning: not UTF-8: old.txt (line 2); its bytes stay as they are. It may be Windows-1252.",
-    );
-    browser.press("中文");
-    browser.until_text(
-        ".input-note",
-        "old.txt（第 2 行）；其字节保持不变。它可能是 Windows-1252",
-    );
+    let input = cluster
+        .user
+        .file("old.csv", b"place,rain\nM\xfcnchen,3\nRome,4\nTotal,7\n");
+    let browser = Browser::start_at(&format!("{}/jobs/new", cluster.url()));
+    browser.press("Your own function");
+    browser.fill("#function", "const mapValue = (row) => row.place + row.rain;\nconst reduceValues = (all) => all.join();");
+    browser.press("Files");
+    browser.upload("#files", &input);
+    browser.until_text("#tasks", "Line 2 of old.csv is not UTF-8");
+    browser.click("#convert");
+    browser.until_text("#tasks", "“Total,7” in line 4 of old.csv may be a total");
+    browser.assert_is_in_order_in_both_languages("doubtful-row");
+    browser.choose("#doubtful-rows", "Leave them out");
+    browser.until_text("#tried-result pre", "München3,Rome4");
+    browser.opens_until_text("#submit-line", "--doubtful-rows skip");
 }
 
 #[test]

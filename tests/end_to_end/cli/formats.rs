@@ -207,11 +207,11 @@ fn an_older_encoding_is_converted_only_on_request() {
             "gbk",
         ])
         .ended(2);
-    let untouched = grep(&["old.txt"]).ended(0);
+    let refused = grep(&["old.txt"]).ended(2);
     assert!(
-        untouched.stderr.contains("--encoding windows-1252"),
+        refused.stderr.contains("--encoding windows-1252"),
         "{}",
-        untouched.stderr
+        refused.stderr
     );
     for (file, encoding, text) in [
         ("old.txt", "windows-1252", "café noir"),
@@ -236,13 +236,12 @@ fn the_header_row_is_suggested_and_then_honoured_or_refused() {
     user.file("b.xlsx", spreadsheet::workbook(&[("Rain", &rows[..])]));
     user.file("t.jsonl", "{\"mm\":1}\n{\"mm\":2}\n");
     let script = "const mapRow = row => row.mm";
-    let (_, said) = written(&user, script, "--input b.xlsx", "r");
-    assert!(said.contains("add --header-row N"), "{said}");
     let (file, _) = written(&user, script, "--input b.xlsx --header-row 2", "r");
     assert_eq!(file, b"10\n");
     let (file, _) = written(&user, script, "--sweep b.xlsx --header-row 2", "r.csv");
     assert_eq!(file, b"place,mm,days,result\nUlm,10,1,10\n");
     for (flags, cause) in [
+        ("csv-stats --input b.xlsx", "as --header-row N"),
         ("wordcount --input b.xlsx --header-row 2", "a split by csv"),
         ("csv-stats --input b.xlsx --header-row 9", "row 9 cannot"),
         (

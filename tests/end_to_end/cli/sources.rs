@@ -417,7 +417,7 @@ fn data_of_several_files_or_of_a_sheet_is_the_same_in_one_file() {
             "sheet \"Sales\"",
         ),
         (
-            "check sales --input book.xlsx",
+            "check sales --input book.xlsx --sheet Notes",
             7,
             "the sheet's data is not",
         ),

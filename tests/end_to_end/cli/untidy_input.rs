@@ -208,7 +208,7 @@ fn an_error_of_a_function_names_the_file_and_its_line() {
 }
 
 #[test]
-fn a_file_of_parameters_is_converted_on_request_and_its_doubts_are_told() {
+fn a_file_of_parameters_is_converted_on_request_and_an_unread_doubt_costs_nothing() {
     let user = CommandLine::default();
     user.file(
         "own.js",
@@ -227,19 +227,51 @@ fn a_file_of_parameters_is_converted_on_request_and_its_doubts_are_told() {
         ran.text(),
         "id\ttown\tn\tfile\n12E3\tKöln\t1\t12E3.txt\n1.50\tUlm\t\t1.50.txt\n"
     );
-    assert_says(&ran, "p.csv (line 3), column n: the cell is empty");
+    assert_says(&ran, "the column n is ambiguous");
 }
 
 #[test]
-fn csv_stats_names_the_line_of_a_total_in_its_file() {
+fn a_total_row_stops_every_reader_of_tables_until_it_is_kept_or_skipped() {
     let user = CommandLine::default();
     user.file(
         "t.csv",
         "# sales\nplace,amount\nPier,10\nMill,20\nTotal,30\n",
     );
-    let command = "program run csv-stats --input t.csv --split csv:1 --engine wasmi";
-    let ran = user.run(&words(command)).ended(0);
-    assert_says(&ran, "line 5 of t.csv: this row may be a total");
+    user.file("own.js", "const mapValue = (row) => row.amount;");
+    for (reader, skipped) in [
+        ("csv-stats --input", "\t10\t20\t30\t15\n"),
+        ("--function own.js --input", "10\n20\n"),
+        ("--function own.js --sweep", "Mill\t20\t20\n"),
+    ] {
+        let run = |more: &str| user.run(&words(&format!("program run {reader} t.csv{more}")));
+        assert_says(
+            &run("").ended(2),
+            "t.csv: line 5 (\"Total,30\") may be a total",
+        );
+        let ran = run(" --doubtful-rows skip").ended(0);
+        assert!(ran.text().ends_with(skipped), "{}", ran.text());
+        assert_says(&ran, "1 doubtful row left out: t.csv");
+    }
+}
+
+#[test]
+fn shared_data_with_a_doubtful_row_needs_a_choice_from_its_owner_and_from_each_job() {
+    let cluster = Cluster::start(&[]);
+    cluster
+        .user
+        .file("t.csv", "place,amount\nPier,10\nTotal,10\n");
+    cluster
+        .user
+        .file("own.js", "const mapValue = (row) => row.amount;");
+    for command in [
+        "source publish sales --input t.csv --split csv:1MiB",
+        "job submit --no-trial --function own.js --source sales",
+    ] {
+        assert_says(&cluster.run(&words(command)).ended(2), "may be a total");
+        let _ = cluster
+            .run(&words(&format!("{command} --doubtful-rows keep")))
+            .ended(0);
+    }
 }
 
 #[test]

@@ -21,19 +21,14 @@ fn assert_says(ran: &Ran, words: &str) {
 }
 
 #[test]
-fn reduce_values_gets_numbers_and_a_reduce_that_needs_them_is_warned() {
+fn reduce_values_gets_numbers_and_a_reduce_that_needs_them_fails() {
     let user = CommandLine::default();
     let largest = "(all) => all.reduce((a, b) => (a > b ? a : b))";
     let script = format!("const mapValue = (n) => n * n; const reduceValues = {largest};");
     let ran = run(&user, &script, "--range 1..101 --chunk 30").ended(0);
     assert_eq!(ran.text(), "10000\n");
     let script = format!("const map = (n) => n * n; const reduce = {largest};");
-    let ran = run(&user, &script, "--range 1..101 --chunk 30").ended(0);
-    assert_eq!(
-        ran.text(),
-        "9801\n",
-        "released functions keep their meaning"
-    );
+    let ran = run(&user, &script, "--range 1..101 --chunk 30").ended(1);
     assert_says(&ran, "Use mapValue and reduceValues");
 }
 
@@ -152,6 +147,19 @@ fn the_ending_of_the_output_file_chooses_the_format() {
 }
 
 #[test]
+fn a_result_reads_back_with_the_same_values_from_each_format() {
+    let user = CommandLine::default();
+    let odd = "const mapValue = (n) => ({ zip: `1011${n}`, ver: n ? '1.10' : '1.1', na: 'NA', \
+               t: 'true', sum: '=1', sp: ' a ', n: n / 2, none: null });";
+    let expected = run(&user, odd, "--range 0..2").ended(0).text().to_owned();
+    for name in ["r.csv", "r.xlsx", "r.json"] {
+        let _ = run(&user, odd, &format!("--range 0..2 --output {name}")).ended(0);
+        let read = run(&user, SAME, &format!("--input {name}")).ended(0);
+        assert_eq!(read.text(), expected, "{name}");
+    }
+}
+
+#[test]
 fn later_stages_and_shared_data_keep_the_types() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);
@@ -242,12 +250,12 @@ fn tables_of_functions_on_text_leave_whole_or_with_a_warning() {
     }
     user.file("piped.csv", "place|temp\nUlm|3\n");
     assert_says(
-        &run(&user, same, "--input piped.csv").ended(0),
-        "is read as one column",
+        &run(&user, same, "--input piped.csv").ended(2),
+        "the rows seem to have several cells",
     );
     for (input, said) in [
         ("cold.csv", "out\n"),
-        ("piped.csv", "1 other file or folder"),
+        ("piped.csv --header-row 1", "1 other file or folder"),
     ] {
         assert_says(
             &run(&user, same, &format!("--input {input} --output-dir out")).ended(0),

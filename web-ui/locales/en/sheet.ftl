@@ -6,15 +6,11 @@ sheet-read = The sheet “{ $sheet }” of { $file } is read as a CSV table. Num
 sheet-kept = The sheet “{ $sheet }” was read as a CSV table. To use another sheet or the whole workbook, choose the file again.
 sheet-try-another = The sheet “{ $sheet }” was read. If your table is on another sheet of the workbook, choose that one under “Sheet”.
 sheet-doubt = { $doubt } The first one is in cell { $cell }.
-sheet-doubt-error = Errors such as #DIV/0! are read as text.
-sheet-doubt-formula = Formulas without a saved result are read as empty. To compute them, open and save the file in a spreadsheet program.
 sheet-doubt-date = Dates that don’t exist are read as numbers.
-sheet-doubt-merged = Merged cells have their value only in their first row.
+sheet-doubt-merged = A number in merged cells counts once, in their first row.
 sheet-doubt-rounded = Numbers with 16 or more digits may be rounded. Store long IDs as text.
-sheet-doubt-zero = Formulas that were never computed are read as 0. Recalculate and save the file in a spreadsheet program.
-sheet-doubt-total = Formulas over their own column may be totals, but their rows are read as data.
 sheet-doubt-digits = Numbers keep digits that Excel hides, as in 1.2000000000000002. Use ROUND to remove them.
-sheet-doubt-milliseconds = Times keep milliseconds that Excel hides, so midnight may be read as 23:59:59.995 of the day before.
+sheet-doubt-milliseconds = Times keep milliseconds that Excel hides, as in 14:30:00.250.
 sheet-refused = { $file } can’t be read as a table.
 sheet-locked = It has a password, or is in the old .xls format. Save it as .xlsx without a password.
 sheet-damaged = It is damaged, or is not a workbook. Save it again as .xlsx or as CSV.
@@ -26,14 +22,10 @@ sheet-distant-cell = Its cell { $cell } is so far from the others that the table
 ## The header and the format of a table
 
 sheet-header-row = Header row
-sheet-header-row-what = The number of the row with the column names. Rows above it are left out. Leave this empty to find the row automatically.
-sheet-unnamed-column = a column with data has no name: { $files }; if the names are in another row, enter its number under “Header row”
+sheet-header-row-what = The number of the row with the column names, or 0 if there is none. Rows above it are left out. Leave this empty to find the row automatically.
 sheet-result-as-csv = a result is read like a CSV file, with its first row as the header: { $files }
 sheet-json-array = one JSON array, not JSON Lines: { $files }; to read one item per line, convert it first, for example with jq -c '.[]'
-sheet-text-among-numbers = the cell is text, but is read as a number, because its column has numbers
-sheet-one-column = the table is read as one column, because its header has no comma, semicolon or tab: { $files }; if the names are in another row, enter its number under “Header row”
 sheet-values-as-text = the function gets the numbers and booleans of { $files } as text, where "9" is more than "25" and "false" counts as true; to get them as they are, name it mapValue or map_value
-sheet-doubt-quotes = a quoted cell spans lines that look like rows, and counts as one cell
 
 ## Hidden rows and columns
 
@@ -69,3 +61,27 @@ secrets-include = { $count ->
    *[other] Include them
 }
 secrets-include-ticked = Include only the ticked files
+
+## Lines that need a choice
+
+sheet-rows = Doubtful rows
+sheet-rows-stop = Stop and show me the first one
+sheet-rows-skip = Leave them out
+sheet-rows-keep = They are data
+sheet-row-note = { $row } may be a comment or a note. Choose what to do under “Doubtful rows”.
+sheet-row-total = { $row } may be a total. Choose what to do under “Doubtful rows”.
+sheet-row-units = { $row } may contain units. Choose what to do under “Doubtful rows”. If it has the names of the columns, enter its number under “Header row”.
+sheet-row-quotes = { $row } has a quote that joins the following rows into one cell. Remove the quote. If these lines are one cell, say under “Doubtful rows” that they are data.
+sheet-row-too-wide = { $row } has more cells than the header. Correct the file, or leave the row out under “Doubtful rows”.
+sheet-header-is-data = { $row } looks like data, and not like the names of the columns. Under “Header row”, enter 0 if the table has no header, or else the header’s number.
+sheet-header-is-title = { $row } may not be the header. Under “Header row”, enter the number of the row with the names of the columns.
+sheet-not-utf8 = Line { $line } of { $file } is not UTF-8, so some letters would be lost. Choose the file’s encoding.
+sheet-encoding-unchanged = Pass the bytes on unchanged
+sheet-not-computed = The formula in its cell { $cell } was never computed. Recalculate and save the file in a spreadsheet program.
+sheet-total = The formula in its cell { $cell } may be a total. Choose what to do under “Doubtful rows”.
+sheet-no-data-left-out = comments and repeated headers left out: { $files }
+sheet-array-unpacked = each item of the JSON array read as a line: { $files }
+sheet-rows-left-out = { $count ->
+    [one] { $count } doubtful row left out: { $files }
+   *[other] { $count } doubtful rows left out: { $files }
+}

@@ -6,15 +6,11 @@ sheet-read = { $file } 的工作表“{ $sheet }”将作为 CSV 表格读取。
 sheet-kept = 工作表“{ $sheet }”已作为 CSV 表格读取。如需使用其他工作表或整个工作簿，请重新选择文件。
 sheet-try-another = 读取的是工作表“{ $sheet }”。如果表格在工作簿的其他工作表中，请在“工作表”处选择它。
 sheet-doubt = { $doubt }第一处在单元格 { $cell }。
-sheet-doubt-error = #DIV/0! 等错误值将作为文本读取。
-sheet-doubt-formula = 未保存结果的公式将读作空值。请用电子表格程序打开并保存该文件，以算出结果。
 sheet-doubt-date = 不存在的日期将作为数字读取。
-sheet-doubt-merged = 合并单元格的值只出现在其第一行。
+sheet-doubt-merged = 合并单元格中的数字只计一次，位于其第一行。
 sheet-doubt-rounded = 16 位及以上的数字可能被舍入。请将较长的编号存为文本。
-sheet-doubt-zero = 从未计算过的公式将读作 0。请用电子表格程序重新计算并保存该文件。
-sheet-doubt-total = 引用本列的公式可能是合计，但其所在行仍作为数据读取。
 sheet-doubt-digits = 数字会保留 Excel 不显示的位数，如 1.2000000000000002。可用 ROUND 去除。
-sheet-doubt-milliseconds = 时间会保留 Excel 不显示的毫秒，因此午夜可能读作前一天的 23:59:59.995。
+sheet-doubt-milliseconds = 时间会保留 Excel 隐藏的毫秒，例如 14:30:00.250。
 sheet-refused = 无法将 { $file } 作为表格读取。
 sheet-locked = 该文件设有密码，或是旧的 .xls 格式。请另存为不带密码的 .xlsx 文件。
 sheet-damaged = 该文件已损坏，或不是工作簿。请重新另存为 .xlsx 或 CSV 文件。
@@ -26,14 +22,10 @@ sheet-distant-cell = 单元格 { $cell } 离其他单元格太远，导致表格
 ## The header and the format of a table
 
 sheet-header-row = 表头行
-sheet-header-row-what = 列名所在的行号，其上方各行将被略去。留空则自动查找。
-sheet-unnamed-column = 有一列包含数据但没有列名：{ $files }。如果列名在其他行，请在“表头行”中填写行号
+sheet-header-row-what = 列名所在的行号；没有列名时填 0。它上方的行会被略去。留空则自动查找。
 sheet-result-as-csv = 结果按 CSV 文件读取，第一行被当作表头：{ $files }
 sheet-json-array = 这是一个 JSON 数组，而不是 JSON Lines：{ $files }。如需每行读取一项，请先转换，例如使用 jq -c '.[]'
-sheet-text-among-numbers = 该单元格是文本，但因所在列含有数字而按数字读取
-sheet-one-column = 表头中没有逗号、分号或制表符，因此表格被读作一列：{ $files }。如果列名在其他行，请在“表头行”中填写行号
 sheet-values-as-text = 函数得到的 { $files } 中的数字和布尔值都是文本，此时“9”大于“25”，“false”算作真。如需得到原值，请把函数命名为 mapValue 或 map_value
-sheet-doubt-quotes = 一个带引号的单元格跨越了多行，这些行看起来像数据行，但只算作一个单元格
 
 ## Hidden rows and columns
 
@@ -60,3 +52,24 @@ secrets-hidden-cells = 含有隐藏的工作表、行或列
 secrets-leave-out = 排除这 { $count } 个文件
 secrets-include = 包含这 { $count } 个文件
 secrets-include-ticked = 只包含勾选的文件
+
+## Lines that need a choice
+
+sheet-rows = 可疑的行
+sheet-rows-stop = 停下并指出第一处
+sheet-rows-skip = 略去这些行
+sheet-rows-keep = 这些行是数据
+sheet-row-note = { $row }可能是注释或说明。请在“可疑的行”中选择处理方式。
+sheet-row-total = { $row }可能是合计。请在“可疑的行”中选择处理方式。
+sheet-row-units = { $row }可能是单位。请在“可疑的行”中选择处理方式。如果它是列名，请在“表头行”中填写其行号。
+sheet-row-quotes = { $row }中的引号把后面几行并入了一个单元格。请删除该引号。如果这几行确实是一个单元格，请在“可疑的行”中选择“这些行是数据”。
+sheet-row-too-wide = { $row }的单元格比表头多。请修正文件，或在“可疑的行”中选择略去。
+sheet-header-is-data = { $row }看起来是数据，而不是列名。如果表格没有表头，请在“表头行”中填 0，否则填写表头的行号。
+sheet-header-is-title = { $row }可能不是表头。请在“表头行”中填写列名所在的行号。
+sheet-not-utf8 = { $file } 的第 { $line } 行不是 UTF-8，部分字符会丢失。请选择文件的编码。
+sheet-encoding-unchanged = 按原样传递字节
+sheet-not-computed = 单元格 { $cell } 中的公式从未计算过。请用电子表格程序重新计算并保存该文件。
+sheet-total = 单元格 { $cell } 中的公式可能是合计。请在“可疑的行”中选择处理方式。
+sheet-no-data-left-out = 已略去注释和重复的表头：{ $files }
+sheet-array-unpacked = JSON 数组的每一项已读作一行：{ $files }
+sheet-rows-left-out = 已略去 { $count } 个可疑的行：{ $files }

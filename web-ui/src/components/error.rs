@@ -3,6 +3,7 @@
 use super::bytes::bytes;
 use super::outcome::outcome_words;
 use super::submit::column_types::type_error_words;
+use super::submit::doubts::doubt_words;
 use super::submit::hints::with_hints;
 use crate::texts::{Language, Texts, lang_of_words, use_texts};
 use page_protocol::submit::{Cause, ErrorCode, PageError};
@@ -112,6 +113,7 @@ fn cause_sentence(texts: &Texts, cause: &Cause) -> String {
         Cause::JsonAsTable => texts.say("error-json-table"),
         Cause::HeaderRow => texts.say("error-header-row"),
         Cause::Types(error) => type_error_words(texts, error),
+        Cause::Doubtful(line) => doubt_words(texts, line),
         Cause::NotUnpacked => texts.say("error-not-unpacked"),
         Cause::TooManyTasks => texts.say("error-many-tasks"),
         Cause::Split => texts.say("error-unknown-split"),

@@ -7,6 +7,7 @@ pub(crate) mod column_types;
 mod convert;
 mod crash;
 mod deadline;
+pub(crate) mod doubts;
 pub(crate) mod draft_notice;
 pub(crate) mod files;
 mod function;

@@ -326,6 +326,7 @@ impl Form {
         // The row was chosen for the former files, unless it belongs to the sweep's file.
         if !self.files.is_empty() && self.draft.sweep_file.is_none() {
             self.draft.header_row.clear();
+            self.draft.doubtful_rows = None;
         }
         if !self.files.is_empty() {
             self.draft.column_types.clear();
@@ -443,6 +444,7 @@ impl Form {
         self.folder = None;
         self.draft.sheet.clear();
         self.draft.header_row.clear();
+        self.draft.doubtful_rows = None;
         self.draft.column_types.clear();
         self.draft_changed();
     }

@@ -11,6 +11,7 @@ use crate::submitter::labels::DraftLabels;
 use crate::submitter::post::Posting;
 use shared::ids::JobId;
 use submitter::upload::JobUpload;
+use submitter_core::input::{DoubtfulRows, ReadOptions};
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::Blob;
 
@@ -40,19 +41,27 @@ pub(in crate::submitter) async fn keep(job: JobId, posting: &Posting) {
         Usage::field(bytes),
     ];
     if let Some(files) = &posting.files {
+        let options = files.options;
         fields.extend([
             (IS_CONVERTED, (!files.is_unchanged).into()),
             ("split", files.split.to_string().into()),
             (
                 "header_row",
-                files.header_row.map(|row| row.to_string()).into(),
+                options.header_row.map(|row| row.to_string()).into(),
             ),
+            (
+                "doubtful_rows",
+                options.doubtful_rows.map(DoubtfulRows::as_str).into(),
+            ),
+            ("keeps_bytes", options.keeps_bytes.into()),
+            ("unpacks_arrays", options.unpacks_arrays.into()),
             ("files", array(&files.blobs)),
         ]);
         if let Some(draft) = &files.labels {
             fields.extend([
                 ("sweep", draft.typed.as_str().into()),
                 ("sweep_file", draft.table.clone().into()),
+                ("column_types", draft.column_types.join("\n").into()),
                 ("is_for_function", draft.labels.is_for_function().into()),
             ]);
         }
@@ -77,17 +86,23 @@ pub(in crate::submitter) async fn load(api: &Api, job: JobId) -> Option<Posting>
         field("sweep_file").dyn_into().ok(),
         field("is_for_function").is_truthy(),
     );
-    let header_row = field("header_row")
-        .as_string()
-        .and_then(|row| row.parse().ok());
+    let text = |name: &str| field(name).as_string().unwrap_or_default();
+    let options = ReadOptions {
+        header_row: text("header_row").parse().ok(),
+        doubtful_rows: text("doubtful_rows").parse().ok(),
+        keeps_bytes: field("keeps_bytes").is_truthy(),
+        unpacks_arrays: field("unpacks_arrays").is_truthy(),
+        accepts_doubts: false,
+    };
+    let column_types = text("column_types").lines().map(str::to_owned).collect();
     let labels = field("sweep")
         .as_string()
-        .map(|typed| DraftLabels::read(typed, table, header_row, is_for_function));
+        .map(|typed| DraftLabels::read(typed, table, options, column_types, is_for_function));
     let files = match field("split").as_string() {
         Some(split) => Some(Files {
             blobs: blobs(&field("files")),
             split: split.parse().ok()?,
-            header_row,
+            options,
             is_unchanged: field(IS_CONVERTED).as_bool() != Some(true),
             labels: labels.transpose().ok()?,
         }),

@@ -4,16 +4,16 @@ use super::PreparedInput;
 use crate::submitter::api::Api;
 use crate::submitter::chunks::{self, InputBlob, of_reading};
 use crate::submitter::files::Files;
+use crate::submitter::labels::type_choices;
 use crate::submitter::version::Version;
 use gloo_timers::future::TimeoutFuture;
 use page_protocol::submit::{Cause, Draft, ErrorCode, InputDraft, PageError};
 use shared::ids::SourceId;
 use std::cell::RefCell;
-use std::num::NonZeroU32;
 use std::sync::Arc;
-use submitter::draft::InputOptions;
+use submitter::draft::{InputOptions, InputPlan};
 use submitter::input::{first_lines, survey_source, survey_split};
-use submitter_core::input::{self, InputSurvey, PASTED_TEXT, TypeChoice, TypeError};
+use submitter_core::input::{InputSurvey, PASTED_TEXT, ReadOptions, TypeError};
 use web_sys::Blob;
 
 /// Let other work run after reading this many bytes.
@@ -25,28 +25,32 @@ pub(in crate::submitter) struct SurveyCache(RefCell<Option<(Surveyed, Arc<InputS
 
 #[derive(Debug, PartialEq)]
 enum Surveyed {
-    /// With the kind of their split, and their header row.
-    Files(Vec<Blob>, &'static str, Option<NonZeroU32>),
+    /// With the kind of their split.
+    Files(Vec<Blob>, &'static str, ReadOptions),
     Source(SourceId),
 }
 
 pub(super) fn input_options(draft: &Draft) -> Result<InputOptions, PageError> {
-    let choices = draft.column_types.iter().map(|choice| choice.parse());
-    let choices = choices.collect::<Result<Vec<TypeChoice>, _>>();
+    // The file of a sweep has been read with them.
+    let column_types = match draft.sweep_file {
+        Some(_) => Vec::new(),
+        None => type_choices(&draft.column_types)?,
+    };
+    let reading = chunks::read_options(&draft.header_row, draft.doubtful_rows, &draft.encoding)?;
     Ok(InputOptions {
-        column_types: choices.map_err(|error| PageError::new(ErrorCode::Split, error))?,
-        has_header_row: !draft.header_row.trim().is_empty(),
+        column_types,
+        reading,
     })
 }
 
 /// `files` are the draft's.
-pub(super) fn looks_like_table(draft: &Draft, files: &[Blob]) -> bool {
+pub(super) fn prefers_table(plan: &InputPlan, draft: &Draft, files: &[Blob]) -> bool {
     match &draft.input {
-        InputDraft::Text { text, .. } => input::is_table(&[], || text.clone().into_bytes()),
+        InputDraft::Text { text, .. } => plan.prefers_table(&[], || text.clone().into_bytes()),
         InputDraft::Files { .. } => {
             let names: Vec<String> = files.iter().map(chunks::name).collect();
             let head = || first_lines(files.iter().cloned().map(InputBlob).collect());
-            input::is_table(&names, head)
+            plan.prefers_table(&names, head)
         }
         _ => false,
     }
@@ -62,7 +66,7 @@ impl SurveyCache {
         let wanted = match input {
             PreparedInput::Chunks(cut) => {
                 let files = &cut.files;
-                Surveyed::Files(files.blobs.clone(), files.split.kind(), files.header_row)
+                Surveyed::Files(files.blobs.clone(), files.split.kind(), files.options)
             }
             PreparedInput::Source(version) => Surveyed::Source(version.id),
             PreparedInput::Range(_) => return Err(of_types(TypeError::NoTable)),

@@ -29,7 +29,7 @@ async fn read_sheet(request: ReadSheet) -> Answer<ReadSheet> {
         return Ok((refused, None));
     }
     let bytes = chunks::slice(&file, 0, MAX_FILE_BYTES).await?;
-    let (answer, csv) = spreadsheet::read(bytes, request.sheet, request.hidden_cells).await?;
+    let (answer, csv) = spreadsheet::read(bytes, request.options).await?;
     Ok((answer, Some(Attachment(csv))))
 }
 

@@ -5,16 +5,13 @@ use crate::call::{Attachment, request};
 use crate::submit::SheetAnswer;
 use serde::{Deserialize, Serialize};
 use shared::ids::{AccountSecret, NodeKey};
-use submitter_core::input::HiddenCells;
+use submitter_core::input::SheetOptions;
 
 /// Reads a sheet of a workbook. If that succeeds, the sheet comes with the answer, as CSV.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReadSheet {
     pub workbook: Attachment,
-    /// By default the first visible one.
-    pub sheet: Option<String>,
-    /// Without a choice, a sheet with hidden cells is refused.
-    pub hidden_cells: Option<HiddenCells>,
+    pub options: SheetOptions,
 }
 request!(ReadSheet -> (SheetAnswer, Option<Attachment>));
 

@@ -48,6 +48,11 @@ pub fn command_line(draft: &Draft, url: &str, files: &[String], common: Option<&
     words.extend(given("header-row", &draft.header_row));
     words.extend(
         draft
+            .doubtful_rows
+            .map(|choice| option("doubtful-rows", choice.as_str())),
+    );
+    words.extend(
+        draft
             .column_types
             .iter()
             .map(|choice| option("column-type", choice)),

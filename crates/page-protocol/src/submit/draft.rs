@@ -13,7 +13,7 @@ use shared::program::{JAVASCRIPT, is_python};
 use shared::text::shell::quoted;
 use shared::text::size_words;
 use std::collections::BTreeMap;
-use submitter_core::input::{HiddenCells, InputNote, ValueReport};
+use submitter_core::input::{DoubtfulRows, HiddenCells, InputNote, ValueReport};
 use submitter_core::job_request::{self, LimitArg};
 use submitter_core::sample::Recompute;
 use submitter_core::sizing::{TaskFuel, TaskSize};
@@ -50,6 +50,9 @@ pub struct Draft {
     /// it is guessed.
     #[serde(default)]
     pub header_row: String,
+    /// What is done with rows of these tables that may not be data.
+    #[serde(default)]
+    pub doubtful_rows: Option<DoubtfulRows>,
     /// Types that the user has chosen for a function on values, each as for `--column-type`.
     #[serde(default)]
     pub column_types: Vec<String>,

@@ -5,6 +5,7 @@ use shared::api::sources::{AccessRequestView, SourceAccess};
 use shared::ids::{DAY_MS, UnixMs};
 use shared::source::Grant;
 use shared::source::readership::Versions;
+use submitter_core::input::DoubtfulRows;
 use tables::{Record, Table};
 
 /// How long a key may read a source.
@@ -46,6 +47,11 @@ pub struct VersionDraft {
     /// How many versions stay readable, this one included. `None` leaves that as it was.
     pub keep: Option<u16>,
     pub consent: Consent,
+    /// The encoding of the files. Empty if they are in Unicode.
+    pub encoding: String,
+    /// Number of the row with the column names. Empty if it is guessed.
+    pub header_row: String,
+    pub doubtful_rows: Option<DoubtfulRows>,
 }
 
 /// What an owner has agreed to in a form. The worker compares it with the server's present state,

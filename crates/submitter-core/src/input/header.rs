@@ -1,48 +1,79 @@
 //! Makes a table begin with its header, which is in the row that the user names or is guessed.
 
+use super::doubt::DoubtfulLine;
 use super::notes::Remark;
+use super::options::ReadOptions;
+use super::place::ChunkPlace;
+use super::survey::Example;
 use super::{InputProblem, json};
 use shared::job::split::csv_header_len;
-use std::num::NonZeroU32;
-use tables::{SAMPLE_ROWS, Table};
+use tables::{HeaderDoubt, SAMPLE_ROWS, Table};
 
-/// Removes what stands above the header from `head`, the first piece of a file. Returns the number
-/// of removed lines.
+/// Removes what stands above the header from `head`, the first piece of a file, and tells `place`.
 pub(super) fn move_to_start(
     head: &mut Vec<u8>,
-    row: Option<NonZeroU32>,
+    place: &mut ChunkPlace,
+    options: ReadOptions,
     mut note: impl FnMut(Remark),
-) -> Result<u64, InputProblem> {
+) -> Result<(), InputProblem> {
+    let row = options.header_row;
     if head.is_empty() || (row.is_none() && tables::is_exact(&String::from_utf8_lossy(head))) {
-        return Ok(0);
+        return Ok(());
     }
     let above = match row {
+        Some(0) => 0,
         Some(row) => before_row(head, row)?,
         None => before_header(head),
     };
     if json::is_json(head) || json::is_json(head.split_at(above).1) {
         return Err(InputProblem::Json);
     }
-    let lines = head.drain(..above).filter(|byte| *byte == b'\n').count();
+    if row == Some(0) {
+        add_header(head);
+        place.lines_added = 1;
+        return Ok(());
+    }
+
+    place.lines_above = head.drain(..above).filter(|byte| *byte == b'\n').count() as u64;
     if above > 0 {
         note(Remark::RowsAboveHeader);
     }
     if add_cell_above_row_names(head) {
         note(Remark::RowNames);
     }
-    if row.is_none() && has_unnamed_column(head) {
-        note(Remark::UnnamedColumn);
+    if row.is_none() && !options.accepts_doubts {
+        check_guess(&String::from_utf8_lossy(head), place)?;
     }
-    if Table::new(&String::from_utf8_lossy(head)).may_have_more_columns() {
-        note(Remark::OneColumn);
-    }
-    Ok(lines as u64)
+    Ok(())
+}
+
+fn check_guess(text: &str, place: &ChunkPlace) -> Result<(), DoubtfulLine> {
+    let Some(doubt) = HeaderDoubt::of(&Table::new(text)) else {
+        return Ok(());
+    };
+    let first_line = text.lines().next().unwrap_or_default();
+    Err(DoubtfulLine {
+        doubt: doubt.into(),
+        place: Example::new(place, 1, &first_line.replace('\t', " ")),
+    })
+}
+
+/// Names the columns `column 1`, `column 2` and so on.
+fn add_header(head: &mut Vec<u8>) {
+    let text = String::from_utf8_lossy(head);
+    let table = Table::new(text.trim_start_matches(['\r', '\n']));
+    let widths = table.records().take(SAMPLE_ROWS).map(|row| row.width());
+    let width = widths.fold(table.names.len(), usize::max);
+
+    let names: Vec<String> = (1..=width).map(|at| format!("column {at}")).collect();
+    let header = names.join(&char::from(table.body.separator).to_string()) + "\n";
+    head.splice(..0, header.into_bytes());
 }
 
 /// Length of the rows above `row`.
-fn before_row(head: &[u8], row: NonZeroU32) -> Result<usize, InputProblem> {
+fn before_row(head: &[u8], row: u32) -> Result<usize, InputProblem> {
     let mut rest = head;
-    for _ in (1..row.get()).take(head.len()) {
+    for _ in (1..row).take(head.len()) {
         rest = rest.split_at(csv_header_len(rest)).1;
     }
     if is_empty_row(rest.split_at(csv_header_len(rest)).0) {
@@ -54,17 +85,6 @@ fn before_row(head: &[u8], row: NonZeroU32) -> Result<usize, InputProblem> {
 fn is_empty_row(row: &[u8]) -> bool {
     row.iter()
         .all(|byte| b",;".contains(byte) || byte.is_ascii_whitespace())
-}
-
-/// Whether data stands below an empty cell of the header, as it does below a title. pandas and R
-/// leave the first cell empty on purpose.
-fn has_unnamed_column(head: &[u8]) -> bool {
-    let text = String::from_utf8_lossy(head);
-    let table = Table::new(&text);
-    table.records().take(SAMPLE_ROWS).any(|row| {
-        let mut cells = table.header.iter().zip(row.texts()).skip(1);
-        cells.any(|(name, cell)| name.is_empty() && !cell.is_empty())
-    })
 }
 
 /// Gives the header an empty first cell if it has none above the names of the rows. Returns whether

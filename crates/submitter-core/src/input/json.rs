@@ -33,6 +33,14 @@ pub(super) fn is_array(head: &[u8]) -> bool {
     })
 }
 
+/// Like [`is_array`], but false for an array in one line, unless the file is named `.json`. That
+/// may be JSON Lines with one value.
+pub(super) fn is_whole_array(name: &str, head: &[u8]) -> bool {
+    let mut endings = name.split('.').skip(1);
+    let is_named_json = endings.any(|ending| ending.eq_ignore_ascii_case("json"));
+    is_array(head) && (is_named_json || head.trim_ascii().contains(&b'\n'))
+}
+
 /// Empty if the value continues beyond `head`, and `None` if it is not JSON.
 fn after_first_value(head: &[u8]) -> Option<&[u8]> {
     let mut values = serde_json::Deserializer::from_slice(head).into_iter::<IgnoredAny>();

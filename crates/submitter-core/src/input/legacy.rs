@@ -1,5 +1,5 @@
-//! Encodings from before Unicode. The same bytes can be text in several of them, so a guess leads
-//! only to a warning, and a text is converted only on request.
+//! Encodings from before Unicode. The same bytes can be text in several of them, so a guess is
+//! only a suggestion, and a text is converted only on request.
 
 use serde::{Deserialize, Serialize};
 use std::fmt;

@@ -16,6 +16,7 @@ const KINDS: &[Kind] = &[
         "save a document as plain text (UTF-8) or as CSV, or give a workbook as a file whose name ends in .xlsx; unpack an archive first and give its files",
     ),
     (0, b"%PDF-", "a PDF document", SAVE_AS_TEXT),
+    (0, br"{\rtf", "rich text (RTF)", SAVE_AS_TEXT),
     (
         0,
         b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1",

@@ -2,10 +2,9 @@
 //! warning.
 
 use super::encoding::Encoding;
-use super::legacy::LegacyEncoding;
 use super::packing::Packing;
-use super::table_doubt::TableDoubt;
 use serde::{Deserialize, Serialize};
+use shared::text::plural::counted;
 use std::collections::BTreeMap;
 
 /// Number of files that a note names. The others are only counted.
@@ -42,12 +41,6 @@ pub enum Remark {
     /// Programs read its byte-order mark.
     KeepsMark,
     HasNul,
-    /// It is not UTF-8. It probably has this encoding.
-    NotUtf8(Option<LegacyEncoding>),
-    /// Some of its UTF-16 or UTF-32 is not a valid character.
-    DamagedCharacters,
-    /// It is rich text (RTF).
-    RichText,
     /// A sequence has characters that are not residues.
     OddResidues,
     /// It would have been a task without input, and was left out.
@@ -58,16 +51,16 @@ pub enum Remark {
     NotConverted,
     /// The header had no cell above the names of the rows, and got an empty one.
     RowNames,
-    /// A row or cell in a file of parameters may be misread.
-    InTable(TableDoubt),
-    /// A column with data has no name, so the guessed header may be a title.
-    UnnamedColumn,
+    /// Comments and repeated headers below the header were left out.
+    RowsWithoutData,
+    /// So many doubtful rows were left out, as the user has asked.
+    RowsSkipped(u64),
+    /// It is one JSON array, whose items became lines.
+    ArrayUnpacked,
     /// It is one JSON array, and is split into lines.
     JsonArray,
     /// The first row of an earlier job's result is read as the header, but may be data.
     ResultAsCsv,
-    /// A table is read as one column, although most of its rows have a separator.
-    OneColumn,
     /// Numbers or booleans in an earlier job's result reach a function on text.
     ValuesAsText,
 }
@@ -92,6 +85,9 @@ impl Remark {
             Self::RowNames => {
                 "first column read as row names, as the header is one cell short".into()
             }
+            Self::RowsWithoutData => "comments and repeated headers left out".into(),
+            Self::RowsSkipped(count) => format!("{} left out", counted(count, "doubtful row")),
+            Self::ArrayUnpacked => "each item of the JSON array read as a line".into(),
             Self::CommentsLeftOut => "comment lines (;) left out".into(),
             Self::SystemFile => "system files left out".into(),
             Self::NoFile => "links left out".into(),
@@ -107,10 +103,6 @@ impl Remark {
             .line
             .map_or_else(String::new, |line| format!(" (line {line})"));
         match self {
-            Self::InTable(doubt) => match &about.column {
-                Some(column) => format!("{files}{line}, column {column}: {}", doubt.warning()),
-                None => format!("{files}{line}: {}", doubt.warning()),
-            },
             Self::StaysPacked(packing) => format!(
                 "compressed ({packing}), and passed to programs unchanged: {files}; unpack it first if the program reads text"
             ),
@@ -127,38 +119,14 @@ impl Remark {
                     "contains NUL bytes, so it is treated as binary and left unchanged: {files}"
                 )
             }
-            Self::NotUtf8(encoding) => {
-                let way_out = match encoding {
-                    Some(encoding) => format!(
-                        "It may be {encoding}: to convert it, add --encoding {}",
-                        encoding.label()
-                    ),
-                    None => {
-                        "If it is text in an older encoding, name that with --encoding".to_owned()
-                    }
-                };
-                format!("not UTF-8: {files}{line}; its bytes stay as they are. {way_out}")
-            }
-            Self::DamagedCharacters => {
-                format!("contains invalid characters, which are read as U+FFFD: {files}")
-            }
-            Self::UnnamedColumn => format!(
-                "a column with data has no name: {files}; if the names are in another row, add --header-row N"
-            ),
             Self::ResultAsCsv => format!(
                 "a result is read like a CSV file, with its first row as the header: {files}"
-            ),
-            Self::OneColumn => format!(
-                "the table is read as one column, because its header has no comma, semicolon or tab: {files}; if the names are in another row, add --header-row N"
             ),
             Self::ValuesAsText => format!(
                 "the function gets the numbers and booleans of {files} as text, where \"9\" is more than \"25\" and \"false\" counts as true; to get them as they are, name it mapValue or map_value"
             ),
             Self::JsonArray => format!(
                 "one JSON array, not JSON Lines: {files}; to read one item per line, convert it first, for example with jq -c '.[]'"
-            ),
-            Self::RichText => format!(
-                "rich text (RTF), whose formatting codes are read as text too: {files}; save it as plain text"
             ),
             _ => format!("sequences have characters other than letters, *, - and .: {files}{line}"),
         }
@@ -175,7 +143,7 @@ pub struct InputNote {
 }
 
 impl InputNote {
-    pub(crate) fn warning(remark: Remark, files: RemarkedFiles) -> Self {
+    fn warning(remark: Remark, files: RemarkedFiles) -> Self {
         Self {
             text: format!("Warning: {}", remark.doubt(&files)),
             remarks: vec![(remark, files)],
@@ -192,8 +160,6 @@ pub struct RemarkedFiles {
     pub more: u64,
     /// Line in the first file, from 1.
     pub line: Option<u64>,
-    /// Name of the column, if the remark is about a cell.
-    pub column: Option<String>,
 }
 
 impl RemarkedFiles {

@@ -1,17 +1,21 @@
 //! An open input file: finds out what kind of file it is, and converts its text to UTF-8 with known
 //! line ends.
 
+use super::doubt::{Doubt, DoubtfulLine};
 use super::encoding::{Encoding, WideDecoder};
+use super::json_array::ArrayItems;
 use super::legacy::{LegacyDecoder, NewDecoder};
 use super::line_ends::LineEnds;
 use super::notes::{InputNotes, Remark};
+use super::options::ReadOptions;
 use super::packing::Packing;
 use super::place::ChunkPlace;
+use super::rows::RowFilter;
+use super::survey::Example;
 use super::utf8::Utf8Check;
 use super::{InputProblem, PIECE_BYTES, Rules, TextKind};
 use super::{header, json, non_text};
 use std::io::{self, Cursor, Read};
-use std::num::NonZeroU32;
 
 pub(super) struct OpenFile<'a> {
     pub(super) name: String,
@@ -23,6 +27,10 @@ pub(super) struct OpenFile<'a> {
     text: Option<Text>,
     /// Beginning of the file, until it is returned as the first piece.
     head: Option<Vec<u8>>,
+    /// Set by the first piece of a table.
+    rows: Option<RowFilter>,
+    /// Set by the first piece of a JSON array whose items become lines.
+    items: Option<ArrayItems>,
     /// The last piece that was read, ready to be split.
     pub(super) piece: Vec<u8>,
 }
@@ -35,11 +43,10 @@ struct Text {
     is_asked_to_convert: bool,
     /// Whether it cannot be told yet that the text is not UTF-8.
     has_only_ascii: bool,
-    /// Whether the legacy decoder has met invalid bytes.
+    /// Whether a decoder has met invalid bytes.
     is_damaged: bool,
     line_ends: LineEnds,
-    /// How the text is split, until its first piece has been examined.
-    unexamined: Option<TextKind>,
+    kind: TextKind,
     utf8: Utf8Check,
 }
 
@@ -60,6 +67,8 @@ impl<'a> OpenFile<'a> {
             packing: None,
             text: None,
             head: None,
+            rows: None,
+            items: None,
             piece: Vec::new(),
         };
         let Rules::Text(kind) = rules else {
@@ -78,13 +87,10 @@ impl<'a> OpenFile<'a> {
             return Err(InputProblem::NotText { what, way_out });
         }
         let (encoding, mark) = Encoding::of(&head);
-        if encoding == Encoding::Utf8 && head.contains(&0) {
+        if encoding == Encoding::Utf8 && head.contains(&0) && kind != TextKind::Csv {
             notes.add(Remark::HasNul, name);
             file.head = Some(head);
             return Ok(file);
-        }
-        if head.starts_with(br"{\rtf") {
-            notes.add(Remark::RichText, name);
         }
         if encoding != Encoding::Utf8 {
             notes.add(Remark::Decoded(encoding), name);
@@ -101,7 +107,7 @@ impl<'a> OpenFile<'a> {
             has_only_ascii: true,
             is_damaged: false,
             line_ends: LineEnds::new(kind == TextKind::Lines),
-            unexamined: Some(kind),
+            kind,
             utf8: Utf8Check::default(),
         });
         Ok(file)
@@ -110,9 +116,11 @@ impl<'a> OpenFile<'a> {
     /// Reads the next piece, which may be empty. Returns whether more may follow.
     pub(super) fn read_piece(
         &mut self,
-        header_row: Option<NonZeroU32>,
+        options: ReadOptions,
+        chunk_limit: usize,
         notes: &mut InputNotes,
     ) -> Result<bool, InputProblem> {
+        let is_first = self.head.is_some();
         if let Some(head) = self.head.take() {
             self.piece = head;
         } else {
@@ -125,35 +133,54 @@ impl<'a> OpenFile<'a> {
         // Only an empty piece means the end. The first piece may be short, because a byte-order
         // mark was removed.
         let has_more = !self.piece.is_empty();
-        if let Some(text) = &mut self.text {
-            if let Some(wide) = &mut text.wide {
-                wide.decode(&mut self.piece, !has_more);
-            }
-            if text.legacy.is_some() && text.has_only_ascii && !self.piece.is_ascii() {
-                text.has_only_ascii = false;
-                text.legacy.take_if(|_| is_utf8_beyond_ascii(&self.piece));
-            }
-            if let Some(legacy) = &mut text.legacy {
-                let decoded = legacy.decode(&self.piece, !has_more);
-                text.is_damaged |= decoded.contains(char::REPLACEMENT_CHARACTER);
-                self.piece = decoded.into_bytes();
-            }
-            text.line_ends.convert(&mut self.piece, !has_more);
-            text.utf8.look_at(&self.piece, !has_more);
-            let mut note = |remark| notes.add(remark, &self.name);
-            match text.unexamined.take() {
-                Some(TextKind::Csv) if json::is_named_json_lines(&self.name, &self.piece) => {
-                    return Err(InputProblem::Json);
-                }
-                Some(TextKind::Csv) => {
-                    self.place.lines_above =
-                        header::move_to_start(&mut self.piece, header_row, note)?;
-                }
-                Some(TextKind::Lines) if json::is_array(&self.piece) => note(Remark::JsonArray),
-                _ => {}
-            }
+        let Some(text) = &mut self.text else {
+            return Ok(has_more);
+        };
+        text.convert(&mut self.piece, !has_more);
+        if !options.accepts_doubts {
+            text.check_characters(&self.name, options)?;
+        }
+
+        if is_first {
+            let kind = text.kind;
+            self.examine(kind, options, chunk_limit, notes)?;
+        }
+        if let Some(rows) = &mut self.rows {
+            rows.filter(&mut self.piece, !has_more)?;
+        }
+        if let Some(items) = &mut self.items {
+            items.convert(&mut self.piece, !has_more);
         }
         Ok(has_more)
+    }
+
+    /// Finds out from the first piece of a text how its lines or rows are read.
+    fn examine(
+        &mut self,
+        kind: TextKind,
+        options: ReadOptions,
+        chunk_limit: usize,
+        notes: &mut InputNotes,
+    ) -> Result<(), InputProblem> {
+        let mut note = |remark| notes.add(remark, &self.name);
+        match kind {
+            TextKind::Csv if json::is_named_json_lines(&self.name, &self.piece) => {
+                return Err(InputProblem::Json);
+            }
+            TextKind::Csv => {
+                header::move_to_start(&mut self.piece, &mut self.place, options, note)?;
+                self.rows = RowFilter::new(&self.piece, &self.place, options, chunk_limit)?;
+            }
+            TextKind::Lines
+                if options.unpacks_arrays && json::is_whole_array(&self.name, &self.piece) =>
+            {
+                note(Remark::ArrayUnpacked);
+                self.items = Some(ArrayItems::default());
+            }
+            TextKind::Lines if json::is_array(&self.piece) => note(Remark::JsonArray),
+            TextKind::Lines | TextKind::Fasta => {}
+        }
+        Ok(())
     }
 
     /// Adds notes about what was found while reading.
@@ -167,12 +194,45 @@ impl<'a> OpenFile<'a> {
         if let Some(remark) = text.line_ends.changed() {
             notes.add(remark, &self.name);
         }
-        if text.is_damaged || text.wide.as_ref().is_some_and(WideDecoder::is_damaged) {
-            notes.add(Remark::DamagedCharacters, &self.name);
+        for remark in self.rows.iter().flat_map(RowFilter::remarks) {
+            notes.add(remark, &self.name);
         }
-        if let Some(line) = text.utf8.bad_line() {
-            let remark = Remark::NotUtf8(text.utf8.encoding());
-            notes.add_at(remark, &self.name, Some(line));
+    }
+}
+
+impl Text {
+    fn convert(&mut self, piece: &mut Vec<u8>, is_last: bool) {
+        if let Some(wide) = &mut self.wide {
+            wide.decode(piece, is_last);
+            self.is_damaged = wide.is_damaged();
+        }
+        if self.legacy.is_some() && self.has_only_ascii && !piece.is_ascii() {
+            self.has_only_ascii = false;
+            self.legacy.take_if(|_| is_utf8_beyond_ascii(piece));
+        }
+        if let Some(legacy) = &mut self.legacy {
+            let decoded = legacy.decode(piece, is_last);
+            self.is_damaged |= decoded.contains(char::REPLACEMENT_CHARACTER);
+            *piece = decoded.into_bytes();
+        }
+        self.line_ends.convert(piece, is_last);
+        self.utf8.look_at(piece, is_last);
+    }
+
+    /// Different words would become equal if their unknown letters were replaced. Programs pass the
+    /// names of FASTA records on as bytes.
+    fn check_characters(&self, name: &str, options: ReadOptions) -> Result<(), InputProblem> {
+        if self.is_damaged {
+            return Err(InputProblem::InvalidCharacters);
+        }
+        match self.utf8.bad_line() {
+            Some(line) if !options.keeps_bytes && self.kind != TextKind::Fasta => {
+                Err(InputProblem::Doubtful(DoubtfulLine {
+                    doubt: Doubt::NotUtf8(self.utf8.encoding()),
+                    place: Example::new(&ChunkPlace::start_of(name), line, ""),
+                }))
+            }
+            _ => Ok(()),
         }
     }
 }

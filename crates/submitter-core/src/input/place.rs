@@ -17,6 +17,8 @@ pub struct ChunkPlace {
     pub file: Arc<str>,
     /// Lines above a CSV header, which no chunk has.
     pub lines_above: u64,
+    /// Lines of a CSV header that the file does not have.
+    pub(super) lines_added: u64,
     /// Lines of the CSV header, which every chunk has.
     header_lines: u64,
     /// Other lines of the earlier chunks.
@@ -29,6 +31,7 @@ impl ChunkPlace {
         Self {
             file: file.into(),
             lines_above: 0,
+            lines_added: 0,
             header_lines: 0,
             lines_before: 0,
         }
@@ -49,13 +52,13 @@ impl ChunkPlace {
 
     /// The number in the file of a chunk's line below its header.
     pub(super) const fn line_in_file(&self, line: u64) -> u64 {
-        self.lines_above + self.lines_before + line
+        (self.lines_above + self.lines_before + line).saturating_sub(self.lines_added)
     }
 
     /// Names the lines of the file that a chunk has, from its line `first` to `last`.
     pub fn describe(&self, first: u64, last: u64) -> String {
-        let before = self.lines_above + self.lines_before;
-        match (before + first.max(self.header_lines + 1), before + last) {
+        let first = first.max(self.header_lines + 1);
+        match (self.line_in_file(first), self.line_in_file(last)) {
             (first, last) if first < last => format!("lines {first} to {last} of {}", self.file),
             (first, _) => format!("line {first} of {}", self.file),
         }
@@ -85,6 +88,7 @@ impl ChunkPlace {
             0
         };
         let line = line.checked_add(self.lines_above + before)?;
+        let line = line.saturating_sub(self.lines_added);
         Some(format!("{beginning}line {line} of {}{problem}", self.file))
     }
 }

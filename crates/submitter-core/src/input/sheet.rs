@@ -1,7 +1,9 @@
 //! What users are told about a workbook (`.xlsx`) whose sheet is read as CSV. The reader is in
 //! `submitter`, because servers and volunteers need none.
 
+use super::options::DoubtfulRows;
 use serde::{Deserialize, Serialize};
+use shared::text::plural::counted;
 use std::fmt;
 use std::str::FromStr;
 
@@ -20,6 +22,17 @@ pub struct SheetReport {
     pub doubts: Vec<(CellDoubt, String)>,
     /// The sheet's hidden rows and columns, and what was done with them.
     pub hidden: Option<(HiddenParts, HiddenCells)>,
+    /// Number of rows with totals that were left out.
+    pub skipped_totals: u64,
+}
+
+/// What the user has chosen about a workbook. A sheet that needs a missing choice is refused.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SheetOptions {
+    /// By default the first visible one.
+    pub sheet: Option<String>,
+    pub hidden_cells: Option<HiddenCells>,
+    pub doubtful_rows: Option<DoubtfulRows>,
 }
 
 /// What to do with the cells in hidden rows and columns.
@@ -40,20 +53,12 @@ pub struct HiddenParts {
 /// Why a cell may not be read as its author expects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CellDoubt {
-    /// It shows an error such as `#DIV/0!`.
-    Error,
-    /// It has a formula whose result was not saved.
-    NotComputed,
     /// It has the format of a date, but there is no such date.
     NoDate,
-    /// It spans several rows.
+    /// Its number spans several rows, and counts once.
     Merged,
     /// Its number is so large that its last digits may be lost.
     Rounded,
-    /// Its formula has the result 0, in a workbook that asks to be recalculated.
-    SavedZero,
-    /// Its formula combines other cells of its column.
-    Total,
     /// Its number differs from a short one only after the 15 digits that Excel shows.
     HiddenDigits,
     /// Its time has milliseconds, which no format of the workbook shows.
@@ -82,6 +87,15 @@ pub enum SheetProblem {
         "nothing was sent, because its sheet has hidden cells in {0}. To leave them out, add --hidden-cells exclude. To send them, add --hidden-cells include"
     )]
     Hidden(HiddenParts),
+    #[error(
+        "the formula in its cell {0} was never computed: recalculate and save the file in a spreadsheet program"
+    )]
+    NotComputed(String),
+    /// The user has not said what to do with doubtful rows.
+    #[error(
+        "the formula in its cell {0} may be a total. To leave such rows out, add --doubtful-rows skip. If they are data, add --doubtful-rows keep"
+    )]
+    Total(String),
 }
 
 impl HiddenCells {
@@ -119,24 +133,14 @@ impl fmt::Display for HiddenParts {
 impl CellDoubt {
     const fn warning(self) -> &'static str {
         match self {
-            Self::Error => "errors such as #DIV/0! are read as text",
-            Self::NotComputed => {
-                "formulas without a saved result are read as empty; open and save the file in a spreadsheet program"
-            }
-            Self::SavedZero => {
-                "formulas that were never computed are read as 0; recalculate and save the file in a spreadsheet program"
-            }
-            Self::Total => {
-                "formulas over their own column may be totals, but their rows are read as data"
-            }
             Self::HiddenDigits => {
                 "numbers keep digits that Excel hides, as in 1.2000000000000002; use ROUND to remove them"
             }
             Self::HiddenMilliseconds => {
-                "times keep milliseconds that Excel hides, so midnight may be read as 23:59:59.995 of the day before"
+                "times keep milliseconds that Excel hides, as in 14:30:00.250"
             }
             Self::NoDate => "dates that do not exist are read as numbers",
-            Self::Merged => "merged cells have their value only in their first row",
+            Self::Merged => "a number in merged cells counts once, in their first row",
             Self::Rounded => {
                 "numbers with 16 or more digits may be rounded; store long IDs as text"
             }
@@ -161,7 +165,11 @@ impl SheetReport {
             HiddenCells::Include => format!("Input: hidden cells in {parts} are read too: {file}"),
             HiddenCells::Exclude => format!("Input: hidden cells in {parts} left out: {file}"),
         });
-        let notes = std::iter::once(read).chain(hidden);
+        let totals = (self.skipped_totals > 0).then(|| {
+            let rows = counted(self.skipped_totals, "doubtful row");
+            format!("Input: {rows} left out: {file}")
+        });
+        let notes = std::iter::once(read).chain(hidden).chain(totals);
         notes.chain(warnings).collect()
     }
 

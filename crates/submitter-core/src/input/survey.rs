@@ -3,23 +3,29 @@
 //! not depend on the split.
 
 mod column;
+mod digits;
 mod fields;
 mod kind;
+mod lines;
 mod report;
+mod table;
 #[cfg(test)]
 mod tests;
 
-pub use kind::is_table;
+pub use kind::{is_table, may_be_table};
 pub use report::{Ambiguity, ColumnReport, Example, TypeError, ValueReport};
+pub(crate) use table::TableSurvey;
 
+use super::doubt::DoubtfulLine;
+use super::rows::doubtful_rows;
 use super::{ChunkPlace, TextKind};
 use column::{ColumnSurvey, Decision};
-use fields::FieldSurvey;
+use lines::LineSurvey;
 use shared::job::split::SplitSpec;
-use shared::text::json;
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::str::FromStr;
-use tables::{ColumnType, HeaderKey, Marks, Schema, Table};
+use tables::{ColumnType, HeaderKey, RowCheck, Schema, Table};
 
 /// `max_bytes` of the arg `values` in the programs' manifests.
 const MAX_ARG_BYTES: usize = 4_000;
@@ -67,23 +73,11 @@ pub struct InputSurvey {
     /// One for each different header, in the order of `tables`.
     headers: Vec<HeaderKey>,
     tables: Vec<TableSurvey>,
-    /// Whether the name of a file or the first line says that all lines are JSON. `None` before
-    /// that line.
-    expects_json: Option<bool>,
-    first_not_json: Option<Example>,
-    fields: FieldSurvey,
-    /// The name of the first file, if it is split into lines although it is a table.
-    table_as_lines: Option<String>,
-    /// The place of the next chunk, for chunks that come without one.
+    lines: LineSurvey,
+    /// Found only in chunks that come without a place.
+    doubtful_row: Option<DoubtfulLine>,
+    /// The place of the next such chunk.
     next_place: ChunkPlace,
-}
-
-/// All rows below one header.
-#[derive(Debug, Clone)]
-struct TableSurvey {
-    separator: u8,
-    names: Vec<String>,
-    columns: Vec<ColumnSurvey>,
 }
 
 impl InputSurvey {
@@ -93,140 +87,117 @@ impl InputSurvey {
             is_table: matches!(split, SplitSpec::Csv { .. }),
             headers: Vec::new(),
             tables: Vec::new(),
-            expects_json: None,
-            first_not_json: None,
-            fields: FieldSurvey::default(),
-            table_as_lines: None,
+            lines: LineSurvey::default(),
+            doubtful_row: None,
             next_place: ChunkPlace::start_of(name),
         }
     }
 
     /// Whether further chunks can change the decision.
-    pub const fn wants_more(&self) -> bool {
-        self.first_not_json.is_none() && self.headers.len() <= MAX_ARG_BYTES
+    pub fn wants_more(&self) -> bool {
+        self.lines.wants_more() && self.headers.len() <= MAX_ARG_BYTES
     }
 
+    /// A chunk has a place if it is cut from the user's files, and none if it is shared data.
     pub fn add(&mut self, chunk: &[u8], place: Option<&ChunkPlace>) {
         let kind = if self.is_table {
             TextKind::Csv
         } else {
             TextKind::Lines
         };
+        let is_shared = place.is_none();
         let place = place.map_or_else(|| self.next_place.pass(chunk, kind), Clone::clone);
         let text = String::from_utf8_lossy(chunk);
+        let is_damaged = matches!(text, Cow::Owned(_));
         let text = text.strip_prefix('\u{feff}').unwrap_or(&text);
-        if self.is_table {
-            self.add_rows(text, &place);
-        } else if self.wants_more() {
-            self.add_lines(text, &place);
+        if !self.is_table {
+            return self.lines.add(text, &place, is_damaged);
         }
-    }
 
-    fn add_lines(&mut self, text: &str, place: &ChunkPlace) {
-        let name = place.file.to_string();
-        if self.expects_json.is_none() && is_table(std::slice::from_ref(&name), || text.into()) {
-            self.table_as_lines = Some(name);
-        }
-        let lines = (1..).zip(text.lines());
-        for (number, line) in lines.filter(|(_, line)| !line.trim().is_empty()) {
-            let is_json = json::is_value(line);
-            self.expects_json.get_or_insert_with(|| {
-                kind::has_json_name(&place.file) || (is_json && line.trim_start().starts_with('{'))
-            });
-            if !is_json {
-                self.first_not_json = Some(Example::new(place, number, line));
-                return;
-            }
-            self.fields
-                .add(line, |text| Example::new(place, number, text));
-        }
-    }
-
-    fn add_rows(&mut self, text: &str, place: &ChunkPlace) {
-        let (at, table) = HeaderKey::find(&self.headers, text).unwrap_or_else(|| {
+        let known = HeaderKey::find(&self.headers, text);
+        let is_first = known.is_none();
+        let (at, table) = known.unwrap_or_else(|| {
             let table = Table::new(text).for_values();
             self.headers.push(HeaderKey::of(&table));
-            self.tables.push(TableSurvey {
-                separator: table.body.separator,
-                names: table.names.clone(),
-                columns: vec![ColumnSurvey::default(); table.names.len()],
-            });
+            self.tables.push(TableSurvey::new(&table));
             (self.tables.len() - 1, table)
         });
-        let Some(survey) = self.tables.get_mut(at) else {
-            return;
-        };
-        for record in table.records() {
-            for (at, column) in survey.columns.iter_mut().enumerate() {
-                let cell = record.cell(at);
-                column.add(cell, || Example::new(place, record.line as u64, cell));
-            }
+        if let Some(survey) = self.tables.get_mut(at) {
+            survey.add(&table, &place, is_damaged);
+        }
+
+        if is_shared && self.doubtful_row.is_none() && !table.is_exact() {
+            let check = RowCheck::of(&table);
+            let check = if is_first {
+                check
+            } else {
+                check.below_first_rows()
+            };
+            let first = doubtful_rows(&check, text).next();
+            self.doubtful_row = first.map(|(row, doubt)| DoubtfulLine::of_row(&place, &row, doubt));
+        }
+    }
+
+    /// Fails if shared data has a row that may not be data. Its owner has kept that row, or has
+    /// published it with an earlier release.
+    pub fn check_rows(&self) -> Result<(), TypeError> {
+        match &self.doubtful_row {
+            Some(row) => Err(TypeError::SharedRow(row.clone())),
+            None => Ok(()),
         }
     }
 
     pub fn decide(&self, choices: &[TypeChoice]) -> Result<ValueInput, TypeError> {
-        let mut chosen = BTreeMap::new();
-        for choice in choices {
-            let column = choice.column.as_deref();
-            if *chosen.entry(column).or_insert(choice.column_type) != choice.column_type {
-                return Err(TypeError::ChosenTwice(column.unwrap_or("*").to_owned()));
-            }
-        }
-        if self.is_table {
-            self.decide_columns(&chosen)
+        let chosen = Chosen::of(choices)?;
+        let input = if self.is_table {
+            self.decide_columns(&chosen)?
         } else {
-            self.decide_lines(&chosen)
-        }
-    }
-
-    fn decide_lines(&self, chosen: &Chosen<'_>) -> Result<ValueInput, TypeError> {
-        if !chosen.is_empty() && *chosen != Chosen::from([(None, ColumnType::Text)]) {
-            return Err(TypeError::NoTable);
-        }
-        if let Some(name) = self.table_as_lines.as_ref().filter(|_| chosen.is_empty()) {
-            return Err(TypeError::TableAsLines(name.clone()));
-        }
-        let (arg, report) = match (&self.first_not_json, self.expects_json) {
-            _ if !chosen.is_empty() => ("text", ValueReport::Text(None)),
-            (None, _) => ("json", ValueReport::Json(self.fields.doubtful())),
-            (Some(line), Some(true)) => return Err(TypeError::NotJson(line.clone())),
-            (Some(line), _) => ("text", ValueReport::Text(Some(line.clone()))),
+            self.lines.decide(&chosen)?
         };
-        let arg = arg.to_owned();
-        Ok(ValueInput { arg, report })
+        if input.arg.len() > MAX_ARG_BYTES {
+            return Err(TypeError::TooManyTypes);
+        }
+        Ok(input)
     }
 
     fn decide_columns(&self, chosen: &Chosen<'_>) -> Result<ValueInput, TypeError> {
         let (names, columns) = self.columns_by_name();
-        let mut chosen_names = chosen.keys().flatten();
-        if let Some(unknown) = chosen_names.find(|name| !columns.contains_key(*name)) {
-            return Err(TypeError::no_column(unknown, &names));
-        }
-        let mut decisions = BTreeMap::new();
+        chosen.check_names(&names)?;
+        let mut common_types = BTreeMap::new();
         let mut reports = Vec::new();
         for name in names {
             let parts = columns.get(name).map_or(&[][..], Vec::as_slice);
-            let choice = chosen.get(&Some(name)).or(chosen.get(&None)).copied();
-            let report = ColumnReport::of(name, parts, choice)?;
-            decisions.insert(name, (choice, report.column_type()));
+            let report = ColumnReport::of(name, parts, chosen.for_column(name))?;
+            common_types.insert(name, report.column_type());
             reports.push(report);
         }
+
+        let own_type = |name: &str, (survey, own): ColumnPart<'_>| {
+            let common = (*common_types.get(name)?)?;
+            Some(match (common, own, chosen.for_column(name)) {
+                (ColumnType::Text, _, None) => survey.text_type(),
+                (ColumnType::Text, _, Some(_)) if survey.has_exact_text => ColumnType::ExactText,
+                // Each table keeps its own decimal mark.
+                (
+                    _,
+                    Decision::Type(own @ (ColumnType::Number | ColumnType::DecimalComma)),
+                    None,
+                ) => own,
+                _ => common,
+            })
+        };
         let schema = |(header, table): (&HeaderKey, &TableSurvey)| {
-            let columns = table.names.iter().zip(table.decisions());
-            let types = columns.map(|(name, own)| match decisions.get(name.as_str())? {
-                (Some(choice), _) => Some(*choice),
-                (None, common) => own.within((*common)?).into(),
-            });
-            let (header, types) = (*header, types.collect());
+            let parts = table.columns.iter().zip(table.decisions());
+            let columns = table.names.iter().zip(parts);
+            let types = columns.map(|(name, part)| own_type(name, part)).collect();
+            let header = *header;
             Schema { header, types }.to_string()
         };
         let schemas: Vec<_> = self.headers.iter().zip(&self.tables).map(schema).collect();
-        let arg = schemas.join(" ");
-        if arg.len() > MAX_ARG_BYTES {
-            return Err(TypeError::TooManyTypes);
-        }
-        let report = ValueReport::Table(reports);
-        Ok(ValueInput { arg, report })
+        Ok(ValueInput {
+            arg: schemas.join(" "),
+            report: ValueReport::Table(reports),
+        })
     }
 
     /// The names of all columns in the order in which they come, and each column's part in every
@@ -247,15 +218,41 @@ impl InputSurvey {
     }
 }
 
-/// The user's types by the names of their columns.
-type Chosen<'a> = BTreeMap<Option<&'a str>, ColumnType>;
 /// A column of one table, and what its own cells say.
 type ColumnPart<'a> = (&'a ColumnSurvey, Decision);
 
-impl TableSurvey {
-    fn decisions(&self) -> impl Iterator<Item = Decision> {
-        let marks = Marks::of_columns(self.columns.iter().map(ColumnSurvey::marks_of_numbers));
-        let columns = self.columns.iter();
-        columns.map(move |column| column.decide(marks, self.separator))
+/// The user's types by the names of their columns.
+struct Chosen<'a>(BTreeMap<Option<&'a str>, ColumnType>);
+
+impl<'a> Chosen<'a> {
+    fn of(choices: &'a [TypeChoice]) -> Result<Self, TypeError> {
+        let mut chosen = BTreeMap::new();
+        for choice in choices {
+            let column = choice.column.as_deref();
+            if *chosen.entry(column).or_insert(choice.column_type) != choice.column_type {
+                return Err(TypeError::ChosenTwice(column.unwrap_or("*").to_owned()));
+            }
+        }
+        Ok(Self(chosen))
+    }
+
+    fn for_column(&self, name: &str) -> Option<ColumnType> {
+        self.0.get(&Some(name)).copied().or(self.for_others())
+    }
+
+    /// The type of all columns without a choice of their own.
+    fn for_others(&self) -> Option<ColumnType> {
+        self.0.get(&None).copied()
+    }
+
+    fn names_column(&self) -> bool {
+        self.0.keys().any(Option::is_some)
+    }
+
+    fn check_names(&self, known: &[&str]) -> Result<(), TypeError> {
+        match self.0.keys().flatten().find(|name| !known.contains(name)) {
+            Some(unknown) => Err(TypeError::no_column(unknown, known)),
+            None => Ok(()),
+        }
     }
 }

@@ -1,5 +1,6 @@
 //! Tests with files as systems and tools write them, compared with the bytes that tasks must read.
 
+mod tables;
 mod untidy;
 
 use super::encoding::{Encoding, WideDecoder};
@@ -221,6 +222,7 @@ fn files_that_are_no_text_are_refused_with_a_way_out() {
         ),
         (b"%PDF-1.7\n", "a PDF document"),
         (&tar, "a tar archive"),
+        (br"{\rtf1 text}", "rich text"),
     ] {
         for split in ["lines:9", "csv:9", "fasta:9"] {
             let words = problem(split, file);
@@ -231,14 +233,13 @@ fn files_that_are_no_text_are_refused_with_a_way_out() {
 }
 
 #[test]
-fn text_in_a_legacy_encoding_and_binary_data_are_never_converted() {
-    let (text, notes) = cut("lines:99", &[b"one\r\ncaf\xe9\r\n"]).unwrap();
-    assert_eq!(text, "one\ncaf\u{fffd}\n");
+fn text_in_a_legacy_encoding_is_refused_and_binary_data_is_never_converted() {
     assert_eq!(
-        notes[1],
-        "Warning: not UTF-8: a (line 2); its bytes stay as they are. It may be Windows-1252: \
-         to convert it, add --encoding windows-1252"
+        problem("lines:99", b"one\r\ncaf\xe9\r\n"),
+        "line 2 is not UTF-8. It may be Windows-1252: to convert it, add --encoding windows-1252. \
+         To pass its bytes on, add --encoding unchanged"
     );
+    assert!(problem("lines:99", b"\xff\xfea\0\0\xd8").contains("no characters"));
     let data = b"\0\x01\r\n\xff\0\r\nx";
     let mut cutter = InputCutter::new(&"lines:99".parse().unwrap(), 99).unwrap();
     cutter.open("data", &data[..]).unwrap();
@@ -410,8 +411,11 @@ fn a_json_array_is_told_from_json_lines() {
 fn a_named_header_row_replaces_the_guess() {
     let file = "\"Rain,\nall\",\n,\nplace,7\nUlm,1\n";
     let read = |row| -> Result<_, InputProblem> {
-        let mut cutter = InputCutter::new(&"csv:99".parse().unwrap(), 99)?;
-        cutter.set_header_row(NonZeroU32::new(row));
+        let cutter = InputCutter::new(&"csv:99".parse().unwrap(), 99)?;
+        let mut cutter = cutter.with_options(ReadOptions {
+            header_row: Some(row),
+            ..ReadOptions::default()
+        });
         cutter.open("a", file.as_bytes())?;
         let mut task = Vec::new();
         while cutter.read_on(|chunk| task = chunk)? {}

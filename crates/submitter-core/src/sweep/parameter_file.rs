@@ -1,18 +1,15 @@
-//! Reads the parameters of a sweep from a CSV or TSV file, as people save it.
+//! Reads the parameters of a sweep from a CSV or TSV file, by the rules of all tables.
 
-use super::parameter_column::{ParameterColumn, Style};
-use super::{Axis, MAX_PARAMETERS, SweepError, check_value, read_name};
+use super::{Axis, MAX_PARAMETERS, SweepError, check_value, number, read_name};
 use crate::input::{
-    InputCutter, InputNote, InputProblem, NewDecoder, Remark, RemarkedFiles, TableDoubt,
+    ChunkPlace, ColumnReport, Doubt, InputCutter, InputNote, InputProblem, NewDecoder, ReadOptions,
+    TableSurvey, TypeChoice,
 };
 use shared::job::MAX_TASKS;
 use shared::job::split::SplitError;
 use shared::program::function::TABLE_SPLIT;
-use shared::source::split::has_workbook_name;
-use std::collections::BTreeMap;
 use std::io::Read;
-use std::num::NonZeroU32;
-use tables::{Record, RowDoubt, Table};
+use tables::{ColumnType, Mark, Record, Table, Value};
 
 /// Largest file of parameters, unpacked, bytes.
 pub const MAX_PARAMETER_FILE_BYTES: usize = 64 << 20;
@@ -22,58 +19,98 @@ const NO_ROWS: &str = "it needs a row with the names of the parameters, and a ro
 /// A file from its header on.
 struct FileText {
     bytes: Vec<u8>,
-    lines_above: u64,
+    place: ChunkPlace,
     notes: Vec<InputNote>,
 }
 
-/// Each doubt and its column, if it has one, with the first line that causes it.
-type Doubts = BTreeMap<(Option<String>, TableDoubt), usize>;
-
 impl Axis {
-    /// Reads a table whose header names parameters. `file` is its name in messages. It is unpacked
-    /// and decoded like an input with the split `csv`, and decimal commas become points.
+    /// Reads a table whose header names parameters. `file` is its name in messages. `choices` may
+    /// also name the columns of other files.
     pub fn from_csv<'a>(
         file: &str,
         source: impl Read + 'a,
         legacy: Option<NewDecoder<'a>>,
+        options: ReadOptions,
+        choices: &[TypeChoice],
     ) -> Result<Self, SweepError> {
-        Self::from_csv_with_header(file, source, legacy, None)
-    }
-
-    /// Like [`from_csv`](Self::from_csv), with the row of the header if the user has named it.
-    pub fn from_csv_with_header<'a>(
-        file: &str,
-        source: impl Read + 'a,
-        legacy: Option<NewDecoder<'a>>,
-        header_row: Option<NonZeroU32>,
-    ) -> Result<Self, SweepError> {
-        let in_file = |problem| SweepError::File {
-            file: file.to_owned(),
-            problem,
-        };
-        let read = read_text(file, source, legacy, header_row).map_err(in_file)?;
+        let read = read_text(file, source, legacy, options)?;
         let Ok(text) = str::from_utf8(&read.bytes) else {
-            let mut remarks = read.notes.iter().flat_map(|note| &note.remarks);
-            let guess = remarks.find_map(|(remark, _)| match remark {
-                Remark::NotUtf8(guess) => *guess,
-                _ => None,
-            });
             let file = file.to_owned();
-            return Err(SweepError::NotUtf8 { file, guess });
+            return Err(SweepError::NotUtf8 { file, guess: None });
         };
-        let (mut axis, doubts) = read_table(text, has_workbook_name(file)).map_err(in_file)?;
-        axis.notes = read.notes;
-        for ((column, doubt), line) in doubts {
-            let place = RemarkedFiles {
-                names: vec![file.to_owned()],
-                more: 0,
-                line: Some(read.lines_above + line as u64),
-                column,
-            };
-            axis.notes
-                .push(InputNote::warning(Remark::InTable(doubt), place));
+        let table = Table::new(text);
+        let names = read_names(&table).map_err(|problem| in_file(file, problem))?;
+        check_rows(&table).map_err(|problem| in_file(file, problem))?;
+
+        let reports = TableSurvey::of_parameters(&table, &read.place).parameter_reports(choices);
+        let reports = reports.map_err(|error| SweepError::Types(Box::new(error)))?;
+        let is_chosen = |name: &str| {
+            let mut columns = choices.iter().map(|choice| choice.column.as_deref());
+            columns.any(|column| column.is_none_or(|column| column == name))
+        };
+        let mut axis = Self {
+            notes: read.notes,
+            ..Self::default()
+        };
+        let records: Vec<_> = table.records().collect();
+        let mut types = Vec::new();
+        for (at, (name, report)) in names.into_iter().zip(reports).enumerate() {
+            let Some(name) = name else { continue };
+            let has_choice = is_chosen(&report.name);
+            let has_numbers = records.iter().any(|row| number(row.cell(at)).is_some());
+            types.push((at, report.column_type()));
+            axis.add_column(name, report, has_choice, has_numbers);
+        }
+
+        for record in &records {
+            let cells = types
+                .iter()
+                .map(|(at, column_type)| parameter(record.cell(*at), *column_type));
+            axis.values.extend(cells);
         }
         Ok(axis)
+    }
+
+    fn add_column(
+        &mut self,
+        name: String,
+        mut report: ColumnReport,
+        has_choice: bool,
+        has_numbers: bool,
+    ) {
+        match report.column_type() {
+            Some(ColumnType::Text) if has_numbers || has_choice => self.texts.push(name.clone()),
+            Some(ColumnType::Text) | None => {}
+            Some(_) => self.typed.push(name.clone()),
+        }
+        if has_choice || report.decided.is_err() {
+            report.name.clone_from(&name);
+            self.reports.push(report);
+        }
+        self.names.push(name);
+    }
+}
+
+/// A cell as tools and functions read it. A plain number keeps its digits, as in `0.50`, and a word
+/// among numbers stays as it is.
+fn parameter(cell: &str, column_type: Option<ColumnType>) -> String {
+    let converted = match column_type {
+        Some(ColumnType::Integer | ColumnType::Number) => Mark::Point.normalize(cell),
+        Some(ColumnType::DecimalComma) => Mark::Comma.normalize(cell),
+        Some(other) => match other.read(cell) {
+            Some(Value::Text(text)) => Some(text),
+            Some(Value::Boolean(value)) => Some(value.to_string().into()),
+            _ => None,
+        },
+        None => None,
+    };
+    converted.map_or_else(|| cell.to_owned(), Into::into)
+}
+
+fn in_file(file: &str, problem: impl std::fmt::Display) -> SweepError {
+    SweepError::File {
+        file: file.to_owned(),
+        problem: problem.to_string(),
     }
 }
 
@@ -81,97 +118,83 @@ fn read_text<'a>(
     file: &str,
     source: impl Read + 'a,
     legacy: Option<NewDecoder<'a>>,
-    header_row: Option<NonZeroU32>,
-) -> Result<FileText, String> {
+    options: ReadOptions,
+) -> Result<FileText, SweepError> {
     let mut chunks = Vec::new();
     let read = || -> Result<InputCutter<'a>, InputProblem> {
         let split = TABLE_SPLIT.with_size(MAX_PARAMETER_FILE_BYTES as u64);
-        let mut cutter = InputCutter::new(&split, MAX_PARAMETER_FILE_BYTES)?;
+        let mut cutter = InputCutter::new(&split, MAX_PARAMETER_FILE_BYTES)?.with_options(options);
         if let Some(legacy) = legacy {
             cutter.convert_with(legacy);
         }
-        cutter.set_header_row(header_row);
         cutter.open(file, source)?;
         while chunks.len() < 2 && cutter.read_on(|chunk| chunks.push(chunk))? {}
         Ok(cutter)
     };
-    let too_large = || format!("it has more than {} MiB", MAX_PARAMETER_FILE_BYTES >> 20);
+    let too_large = || {
+        in_file(
+            file,
+            format!("it has more than {} MiB", MAX_PARAMETER_FILE_BYTES >> 20),
+        )
+    };
     let mut cutter = read().map_err(|problem| match problem {
         InputProblem::Split(SplitError::TooLong { .. }) => too_large(),
-        other => other.to_string(),
+        InputProblem::Doubtful(line) => match line.doubt {
+            Doubt::NotUtf8(guess) => SweepError::NotUtf8 {
+                file: file.to_owned(),
+                guess,
+            },
+            _ => SweepError::Doubtful(line),
+        },
+        other => in_file(file, other),
     })?;
-    let bytes = chunks.pop().ok_or(NO_ROWS)?;
+
+    let (Some(bytes), Some(place)) = (chunks.pop(), cutter.take_places().pop()) else {
+        return Err(in_file(file, NO_ROWS));
+    };
     if !chunks.is_empty() {
         return Err(too_large());
     }
-    let places = cutter.take_places();
+    let notes = cutter.notes().list();
     Ok(FileText {
         bytes,
-        lines_above: places.first().map_or(0, |place| place.lines_above),
-        notes: cutter.notes().list(),
+        place,
+        notes,
     })
 }
 
-fn read_table(text: &str, is_workbook: bool) -> Result<(Axis, Doubts), String> {
-    let table = Table::new(text);
-    let mut columns = Vec::new();
-    for (place, name) in table.header.iter().enumerate() {
-        if !name.is_empty() {
-            let name = read_name(name)
-                .map_err(|error| format!("its first row must have names, and {error}"))?;
-            columns.push(ParameterColumn::new(name, place));
-        }
+/// The parameter of each column. A column without a name has none.
+fn read_names(table: &Table<'_>) -> Result<Vec<Option<String>>, String> {
+    let mut names = Vec::new();
+    for name in &table.header {
+        let name = (!name.is_empty()).then(|| read_name(name)).transpose();
+        names.push(name.map_err(|error| format!("its first row must have names, and {error}"))?);
     }
-    if columns.len() > MAX_PARAMETERS {
-        return Err(SweepError::TooManyParameters.to_string());
+    match names.iter().flatten().count() {
+        0 => Err(NO_ROWS.to_owned()),
+        1..=MAX_PARAMETERS => Ok(names),
+        _ => Err(SweepError::TooManyParameters.to_string()),
     }
-    let in_row = |at: usize, problem: &str| format!("row {} below the header: {problem}", at + 1);
-    let (mut lines, mut doubts) = (Vec::new(), Doubts::new());
-    for (at, record) in table.records().enumerate() {
-        if at >= MAX_TASKS as usize {
-            return Err(SweepError::TooManyPoints.to_string());
-        }
-        if let Some(doubt) = check_row(&table, &record).map_err(|problem| in_row(at, &problem))? {
-            doubts.entry((None, doubt)).or_insert(record.line);
-        }
-        lines.push(record.line);
-        for column in &mut columns {
-            column.push(&record);
-        }
-    }
-    if lines.is_empty() || columns.is_empty() {
-        return Err(NO_ROWS.to_owned());
-    }
-    let style = Style::of(&mut columns, &table, text.starts_with('"'), is_workbook);
-    let mut texts = Vec::new();
-    for column in &mut columns {
-        column
-            .use_decimal_points(style)
-            .map_err(|(at, problem)| in_row(at, &problem))?;
-        if column.is_text(style) {
-            texts.push(column.name.clone());
-        }
-        if let Some((doubt, at)) = column.doubt(style) {
-            let line = lines.get(at).copied().unwrap_or_default();
-            doubts.insert((Some(column.name.clone()), doubt), line);
-        }
-    }
-    let row = |at| {
-        columns
-            .iter()
-            .map(move |column| column.value(at).to_owned())
-    };
-    let axis = Axis {
-        names: columns.iter().map(|column| column.name.clone()).collect(),
-        values: (0..lines.len()).flat_map(row).collect(),
-        texts,
-        notes: Vec::new(),
-    };
-    Ok((axis, doubts))
 }
 
-/// Refuses a row that cannot be a point. Returns what is doubtful about any other.
-fn check_row(table: &Table<'_>, record: &Record<'_>) -> Result<Option<TableDoubt>, String> {
+fn check_rows(table: &Table<'_>) -> Result<(), String> {
+    let mut count = 0;
+    for record in table.records() {
+        count += 1;
+        if count > MAX_TASKS {
+            return Err(SweepError::TooManyPoints.to_string());
+        }
+        check_row(table, &record)
+            .map_err(|problem| format!("row {count} below the header: {problem}"))?;
+    }
+    if count == 0 {
+        return Err(NO_ROWS.to_owned());
+    }
+    Ok(())
+}
+
+/// Refuses a row that cannot be a point.
+fn check_row(table: &Table<'_>, record: &Record<'_>) -> Result<(), String> {
     table.check(record)?;
     for (place, (name, value)) in table.header.iter().zip(record.texts()).enumerate() {
         check_value(value)?;
@@ -180,15 +203,5 @@ fn check_row(table: &Table<'_>, record: &Record<'_>) -> Result<Option<TableDoubt
             return Err("a value is in a column without a name: name the column, or choose the header row (--header-row)".to_owned());
         }
     }
-    let mut missing = table.header.iter().skip(record.cells.len());
-    Ok(match table.doubt(record) {
-        Some(RowDoubt::RepeatsHeader) => return Err("it repeats the header".to_owned()),
-        Some(RowDoubt::Comment) => Some(TableDoubt::Comment),
-        Some(RowDoubt::Total) => Some(TableDoubt::Total),
-        Some(RowDoubt::Units) => Some(TableDoubt::Units),
-        Some(RowDoubt::Quotes) => Some(TableDoubt::Quotes),
-        None => missing
-            .any(|name| !name.is_empty())
-            .then_some(TableDoubt::ShortRow),
-    })
+    Ok(())
 }

@@ -1,6 +1,7 @@
 //! Tests of sweeps: their points, files of parameters, and the table.
 
 use super::*;
+use crate::input::ReadOptions;
 use shared::guest::files::TaskOutput;
 
 fn sweep(axes: &[&str]) -> Result<Sweep, SweepError> {
@@ -124,7 +125,7 @@ fn a_file_gives_the_same_points_however_it_was_saved() {
         "\"rate\",\"kind\"\n\"1\",0.5,\"a,b\"\n\"2\",2,\"c\"\n",
         "# made on 3 May, 2026\nrate,kind\n0.5,\"a,b\"\n2,c",
     ] {
-        let axis = Axis::from_csv("p.csv", text.as_bytes(), None).unwrap();
+        let axis = read_file(text.as_bytes(), &[]).unwrap();
         let points = shown(&Sweep::new(vec![axis]).unwrap());
         assert_eq!(points, "rate=0.5 kind=a,b|rate=2 kind=c", "{text}");
     }
@@ -134,15 +135,16 @@ fn a_file_gives_the_same_points_however_it_was_saved() {
 fn a_doubtful_file_is_refused_with_the_cause() {
     for (text, cause) in [
         (&b"a,b\n"[..], "a row for each point"),
-        (b"1,2\n3,4\n", "must have names"),
-        (b"a,b\n1,2\n0,5,2\n", "row 2 below the header"),
+        (b"1,2\n3,4\n", "looks like data"),
+        (b"a,b\n1,2\n0,5,2\n", "line 3 (\"0,5,2\") has more cells"),
         (b"a,b\n1,\"2\n", "never closed"),
-        (b"a;b\n0,5;1.200\n", "write 1200 or 1.2000"),
-        (b"a\tb\n64,32\t0.5\n", "write 64.32, or put quotes"),
-        (b"a;b\n64,32;1\n8,4,2;2\n", "row 1 below the header: 64,32"),
+        (
+            b"a,b\nx,1\nTotal,1\n",
+            "p.csv: line 3 (\"Total,1\") may be a total",
+        ),
         (b"a\nK\xf6ln\n", "not UTF-8"),
     ] {
-        let error = Axis::from_csv("p.csv", text, None).unwrap_err().to_string();
+        let error = read_file(text, &[]).unwrap_err().to_string();
         assert!(error.contains(cause), "{error}");
     }
 }
@@ -158,11 +160,20 @@ fn brackets_keep_their_commas() {
     }
 }
 
-fn file_sweep(text: &str) -> Sweep {
-    Sweep::new(vec![
-        Axis::from_csv("p.csv", text.as_bytes(), None).unwrap(),
-    ])
-    .unwrap()
+fn read_file(text: &[u8], choices: &[&str]) -> Result<Axis, SweepError> {
+    let choices: Vec<_> = choices.iter().map(|text| text.parse().unwrap()).collect();
+    Axis::from_csv("p.csv", text, None, ReadOptions::default(), &choices)
+}
+
+/// The rows that a function gets, with `|` between points and `/` before their marks.
+fn function_rows(text: &str, choices: &[&str]) -> String {
+    let sweep = Sweep::new(vec![read_file(text.as_bytes(), choices).unwrap()]).unwrap();
+    let row = |point: Point| {
+        let input = point.function_input();
+        let data = str::from_utf8(TaskLabel::split(&input).unwrap().1).unwrap();
+        data.lines().skip(1).collect::<Vec<_>>().join("/")
+    };
+    sweep.points().map(row).collect::<Vec<_>>().join("|")
 }
 
 #[test]
@@ -170,7 +181,6 @@ fn the_whole_file_decides_what_commas_and_quotes_mean() {
     // In the rows that functions get, quotes keep a text.
     for (text, rows) in [
         ("a\tb\n64,32\t0.5\n8,4,2\t1\n", "\"64,32\",0.5|\"8,4,2\",1"),
-        ("a\tb\n\"64,32\"\t0.5\n", "\"64,32\",0.5"),
         ("a\r\n\"64,32\"\r\n\"256,128\"", "\"64,32\"|\"256,128\""),
         ("\"a\"\n0,5\n", "0.5"),
         ("a;b\n\"0,5\";1\n1.200,5;2\n", "0.5,1|1200.5,2"),
@@ -182,57 +192,44 @@ fn the_whole_file_decides_what_commas_and_quotes_mean() {
         ("a\n\"1234.50\"\n", "\"1234.50\""),
         ("a,b\n\"0.5\",\"1\"\n", "0.5,1"),
         ("a,b\n#fff,no\n#000,en\n", "#fff,no|#000,en"),
+        ("a,b\n05,01067\n9,10115\n", "5,\"01067\"|9,\"10115\""),
+        ("a;b\n1 200;0,5\n950;none\n", "1200,0.5|950,none"),
     ] {
-        let sweep = file_sweep(text);
-        let row = |point: Point| {
-            let input = point.function_input();
-            let data = str::from_utf8(TaskLabel::split(&input).unwrap().1).unwrap();
-            data.lines().nth(1).unwrap().to_owned()
-        };
-        assert_eq!(sweep.points().map(row).collect::<Vec<_>>().join("|"), rows);
-        assert_eq!(sweep.notes(true).next(), None, "{text}");
+        assert_eq!(function_rows(text, &[]), rows, "{text}");
     }
 }
 
 #[test]
-fn a_doubtful_row_or_cell_is_named_by_line_and_column() {
-    for (rows, said, concerns_tools) in [
-        (
-            "1.200.300;5\n950;5",
-            "(line 3), column a: some cells",
-            false,
-        ),
-        (
-            "1 200;5\n950;5",
-            "(line 3), column a: the cell stays text",
-            true,
-        ),
-        ("3;1\n5;1\nnone;1", "(line 5), column a: some cells", false),
-        ("100;\n100;2", "(line 3), column b: the cell is empty", true),
-        (
-            "1;WAHR\n1;FALSCH",
-            "(line 4), column b: the cell is text",
-            false,
-        ),
-        (
-            "\"12E3\";\"1\"",
-            "(line 3), column a: the cell is read as a",
-            false,
-        ),
-        ("64,32;0.5", "(line 3), column a: cells like 64,32", true),
-        ("x;1\nTotal;1", "(line 4): this row may be a total", true),
-        ("x;1\n#y;1", "(line 4): this row may be a comment", true),
-        ("x;y\nz", "(line 4): this row is shorter", true),
+fn a_doubtful_column_stops_a_function_that_reads_it_until_it_has_a_type() {
+    for (text, choice, chosen) in [
+        ("a;b\nx;1.200\n", "b=decimal-comma", "x,1200"),
+        ("a\tb\n0.5\t64,32\n", "b=text", "0.5,\"64,32\""),
+        ("a,b\nx,$12\n", "b=text", "x,$12"),
+        ("a,b\nx,\ny,2\n", "b=integer", "x,/,missing|y,2"),
     ] {
-        let sweep = file_sweep(&format!("sep=;\na;b\n{rows}"));
-        let notes: Vec<_> = sweep.notes(true).map(|note| &note.text).collect();
-        assert_eq!(notes.len(), 2, "{notes:?}");
-        assert!(
-            notes[1].starts_with(&format!("Warning: p.csv {said}")),
-            "{notes:?}"
-        );
-        assert_eq!(sweep.notes(false).count() == 2, concerns_tools, "{rows}");
+        assert!(function_rows(text, &[]).ends_with("/,ambiguous"), "{text}");
+        assert_eq!(function_rows(text, &[choice]), chosen);
     }
+    assert_eq!(
+        function_rows("a,b\nx,31.01.2024\n", &["b=date"]),
+        "x,2024-01-31"
+    );
+}
+
+#[test]
+fn a_tool_is_refused_only_if_it_gets_a_number_with_two_readings() {
+    let manifest = include_bytes!("../../../../programs/grep/manifest.json");
+    let mut manifest = Manifest::parse(manifest).unwrap();
+    manifest.reduce = Reduce::None;
+    let sweep = Sweep::new(vec![read_file(b"a;b\n$1;1.200\n", &[]).unwrap()]).unwrap();
+    assert!(sweep.check(&manifest, &["{a}".into()], false).is_ok());
+    let refusal = sweep.check(&manifest, &["{b}".into()], false).unwrap_err();
+    assert!(
+        refusal
+            .to_string()
+            .contains("\"1.200\" in line 2 of p.csv has two readings")
+    );
+    assert!(sweep.check_choices(&["c=text".parse().unwrap()]).is_err());
 }
 
 /// The table of outputs for n=0, n=1 and so on.
@@ -285,19 +282,6 @@ fn ever_new_keys_stop_adding_columns() {
     let text = table_of(TableFormat::Tsv, &[&lines.join("\n")]);
     assert!(text.lines().next().unwrap().ends_with("\tk254\tresult"));
     assert!(text.ends_with("\t{\"k299\":1}\n"));
-}
-
-#[test]
-fn text_cells_of_a_workbook_stay_text_or_get_a_warning() {
-    let read = |text: &str| Axis::from_csv("p.xlsx", text.as_bytes(), None).unwrap();
-    let ids = read("id,kind\n\"1.10\",a\n\"1.1\",b\n");
-    assert_eq!((ids.texts, ids.notes), (vec!["id".to_owned()], Vec::new()));
-    let mixed = read("id,kind\n2,a\n\"1.10\",b\n");
-    assert!(
-        mixed.notes[0]
-            .text
-            .contains("(line 3), column id: the cell is text")
-    );
 }
 
 #[test]

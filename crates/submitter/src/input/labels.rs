@@ -34,7 +34,7 @@ impl Labels {
     /// What the user should know about the files of parameters.
     pub fn notes(&self) -> impl Iterator<Item = &InputNote> {
         let sweep = self.sweep.iter();
-        sweep.flat_map(|sweep| sweep.notes(self.is_for_function))
+        sweep.flat_map(|sweep| sweep.notes())
     }
 
     /// Fails if so many chunks make too many tasks.

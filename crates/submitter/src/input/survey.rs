@@ -10,7 +10,7 @@ use shared::job::leaf::Leaf;
 use shared::job::split::SplitSpec;
 use shared::program::function::TABLE_SPLIT;
 use std::pin::pin;
-use submitter_core::input::{InputCutter, InputSurvey};
+use submitter_core::input::{InputCutter, InputSurvey, ReadOptions};
 
 /// Enough for the header and the first rows of a table.
 const HEAD_BYTES: u64 = 256 << 10;
@@ -20,7 +20,8 @@ const FETCHES_AT_ONCE: usize = 4;
 /// The first lines of these files as a table would have them. Empty if they cannot be one.
 pub fn first_lines(files: Vec<impl InputFile>) -> Vec<u8> {
     let cutter = InputCutter::new(&TABLE_SPLIT.with_size(HEAD_BYTES), MAX_LINE_BYTES)
-        .expect("the size is below the limit");
+        .expect("the size is below the limit")
+        .with_options(ReadOptions::UNCHECKED);
     let first = TaskReader::new(files, cutter).next().and_then(Result::ok);
     first.map(|task| task.bytes).unwrap_or_default()
 }

@@ -6,17 +6,22 @@ mod copies;
 mod formula;
 mod grid;
 mod hidden;
+mod merged;
 mod parts;
+mod sheet_cells;
 #[cfg(test)]
 mod tests;
+mod text_columns;
 
 use calamine::{Reader as _, SheetType, SheetVisible, Xlsx};
-use grid::Grid;
 use hidden::Hidden;
 use parts::SheetPaths;
+use sheet_cells::SheetCells;
+use std::collections::BTreeSet;
 use std::io::Cursor;
 use submitter_core::input::{
-    CellDoubt, HiddenCells, MAX_UNPACKED_WORKBOOK_MIB, MAX_WORKBOOK_MIB, SheetProblem, SheetReport,
+    DoubtfulRows, MAX_UNPACKED_WORKBOOK_MIB, MAX_WORKBOOK_MIB, SheetOptions, SheetProblem,
+    SheetReport,
 };
 use zip::ZipArchive;
 
@@ -31,6 +36,20 @@ const MAX_RATIO: u64 = 200;
 /// Up to this unpacked size the ratio does not matter, bytes.
 const HARMLESS_BYTES: u64 = 16 << 20;
 
+/// A first sheet with such a name and only one column explains the table on the next sheet.
+const NOTES_NAMES: [&str; 10] = [
+    "readme",
+    "notes",
+    "about",
+    "info",
+    "cover",
+    "contents",
+    "instructions",
+    "hinweise",
+    "说明",
+    "备注",
+];
+
 const ZIP: &[u8] = b"PK\x03\x04";
 /// The container of `.xls` files, and of workbooks with a password.
 const COMPOUND_FILE: &[u8] = b"\xd0\xcf\x11\xe0";
@@ -42,13 +61,10 @@ pub fn begins_like_workbook(head: &[u8]) -> bool {
     head.starts_with(ZIP) || head.starts_with(COMPOUND_FILE)
 }
 
-/// The sheet with the name `wanted`, or else the first visible one. `report` is also filled in if
-/// the sheet is refused, so that the user can choose another. Without a `choice`, a sheet with
-/// hidden cells is refused.
+/// `report` is also filled in if the sheet is refused, so that the user can choose another.
 pub fn read_sheet(
     file: &[u8],
-    wanted: Option<&str>,
-    choice: Option<HiddenCells>,
+    options: &SheetOptions,
     report: &mut SheetReport,
 ) -> Result<Vec<u8>, SheetProblem> {
     if file.starts_with(COMPOUND_FILE) {
@@ -58,36 +74,87 @@ pub fn read_sheet(
     let is_stale = formula::asks_for_recalculation(&mut archive)?;
     let mut workbook: Workbook<'_> = Xlsx::new(Cursor::new(file)).map_err(damaged)?;
     let sheets = workbook.sheets_metadata().iter();
-    let mut sheets = sheets.filter(|sheet| sheet.typ == SheetType::WorkSheet);
+    let sheets = sheets.filter(|sheet| sheet.typ == SheetType::WorkSheet);
     report.sheets = sheets.clone().map(|sheet| sheet.name.clone()).collect();
-    let visible = sheets.find(|sheet| sheet.visible == SheetVisible::Visible);
-    let name = wanted.or(visible.map(|sheet| sheet.name.as_str()));
-    let name = name.ok_or_else(|| damaged("it has no visible sheet with cells"))?;
-    name.clone_into(&mut report.sheet);
+    let visible = sheets.filter(|sheet| sheet.visible == SheetVisible::Visible);
+    let mut visible = visible.map(|sheet| sheet.name.clone());
+    let name = options.sheet.clone().or_else(|| visible.next());
+    report.sheet = name.ok_or_else(|| damaged("it has no visible sheet with cells"))?;
+    let may_be_notes = options.sheet.is_none() && names_notes(&report.sheet);
+    let after_notes = visible.next().filter(|_| may_be_notes);
     if !report.sheets.contains(&report.sheet) {
         return Err(SheetProblem::NoSheet(report.sheet.clone()));
     }
 
     let path = SheetPaths::of(&mut archive)?.get(&report.sheet)?;
     let mut hidden = Hidden::of(&mut archive, &path)?;
-    let csv = read_cells(&mut workbook, is_stale, &mut hidden, choice, report)?.into_csv();
+    let mut read = |workbook: &mut Workbook<'_>, text_columns: &BTreeSet<u32>| {
+        SheetCells::read(
+            workbook,
+            &report.sheet,
+            &mut hidden,
+            options.hidden_cells,
+            text_columns,
+        )
+    };
+    let mut cells = read(&mut workbook, &BTreeSet::new())?;
+    if after_notes.is_some() && cells.grid.width() <= 1 {
+        let options = SheetOptions {
+            sheet: after_notes,
+            ..options.clone()
+        };
+        return read_sheet(file, &options, report);
+    }
+
+    if cells.has_doubtful_text {
+        let text_columns = text_columns::find(&mut workbook, &report.sheet)?;
+        if !text_columns.is_empty() {
+            drop(cells);
+            cells = read(&mut workbook, &text_columns)?;
+        }
+    }
+    report.doubts = std::mem::take(&mut cells.doubts);
     if let Some(parts) = hidden.parts() {
-        let Some(choice) = choice else {
+        let Some(choice) = options.hidden_cells else {
             return Err(SheetProblem::Hidden(parts));
         };
         report.hidden = Some((parts, choice));
     }
 
+    if let Some(position) = cells.formulas.not_computed(is_stale) {
+        return Err(SheetProblem::NotComputed(cell::address(position)));
+    }
+    report.skipped_totals = settle_totals(&mut cells, options.doubtful_rows)?;
+    let csv = cells.grid.into_csv();
     if csv.is_empty() {
         return Err(SheetProblem::Empty(report.sheet.clone()));
     }
-    let merged = workbook.merge_cells_by_sheet_name(&report.sheet);
-    let merged = merged.map_err(damaged)?;
-    // A title above several columns loses nothing.
-    if let Some(area) = merged.iter().find(|area| area.start.0 != area.end.0) {
-        add_doubt(report, CellDoubt::Merged, area.start);
-    }
     Ok(csv)
+}
+
+fn names_notes(sheet: &str) -> bool {
+    let name = sheet.to_lowercase().replace([' ', '_', '-'], "");
+    NOTES_NAMES.contains(&name.as_str())
+}
+
+/// Only the workbook shows that a row without a label is a total. Returns the number of rows that
+/// are left out.
+fn settle_totals(
+    cells: &mut SheetCells,
+    choice: Option<DoubtfulRows>,
+) -> Result<u64, SheetProblem> {
+    let totals = cells.formulas.totals();
+    match (totals.first(), choice) {
+        (None, _) | (_, Some(DoubtfulRows::Keep)) => Ok(0),
+        (Some(first), None) => Err(SheetProblem::Total(cell::address(*first))),
+        (Some(_), Some(DoubtfulRows::Skip)) => {
+            let rows: BTreeSet<u32> = totals.into_iter().map(|(row, _)| row).collect();
+            for row in &rows {
+                cells.grid.clear_row(*row);
+            }
+            Ok(rows.len() as u64)
+        }
+    }
 }
 
 /// Whether a workbook has content in a hidden sheet, row or column. False if it cannot be read.
@@ -112,7 +179,7 @@ fn find_hidden_cell(file: &[u8]) -> Result<bool, SheetProblem> {
         let mut cells = cells.map_err(damaged)?;
         while let Some(found) = cells.next_cell().map_err(damaged)? {
             let is_hidden = !is_visible || hidden.hides(found.get_position());
-            if is_hidden && !cell::text(found.get_value(), false).0.is_empty() {
+            if is_hidden && !cell::text(found.get_value(), false, false).0.is_empty() {
                 return Ok(true);
             }
         }
@@ -144,48 +211,6 @@ fn checked_archive(file: &[u8]) -> Result<copies::Archive<'_>, SheetProblem> {
     }
     copies::check(&mut archive)?;
     Ok(archive)
-}
-
-/// Reads cell by cell. `worksheet_range` would take memory for every empty cell between them.
-fn read_cells(
-    workbook: &mut Workbook<'_>,
-    is_stale: bool,
-    hidden: &mut Hidden,
-    choice: Option<HiddenCells>,
-    report: &mut SheetReport,
-) -> Result<Grid, SheetProblem> {
-    let is_1904 = workbook.has_1904_epoch();
-    let cells = workbook.worksheet_cells_reader(&report.sheet);
-    let mut cells = cells.map_err(damaged)?;
-    let shows_ms = cells.styles().iter().any(cell::shows_milliseconds);
-    let mut grid = Grid::default();
-    while let Some(found) = cells.next_cell_with_formula_metadata().map_err(damaged)? {
-        let (text, doubt) = cell::text(&found.value, is_1904);
-        if !text.is_empty() {
-            hidden.note_content(found.pos);
-        }
-        let column = match choice {
-            Some(HiddenCells::Exclude) if hidden.hides(found.pos) => continue,
-            Some(HiddenCells::Exclude) => hidden.visible_column(found.pos.1),
-            Some(HiddenCells::Include) | None => found.pos.1 as usize,
-        };
-
-        let doubt = doubt.filter(|doubt| !shows_ms || *doubt != CellDoubt::HiddenMilliseconds);
-        for doubt in doubt.into_iter().chain(formula::doubt(&found, is_stale)) {
-            add_doubt(report, doubt, found.pos);
-        }
-        if !text.is_empty() {
-            grid.push(found.pos, column, &text)?;
-        }
-    }
-    Ok(grid)
-}
-
-/// Keeps only the first cell for each doubt.
-fn add_doubt(report: &mut SheetReport, doubt: CellDoubt, position: (u32, u32)) {
-    if report.doubts.iter().all(|(known, _)| *known != doubt) {
-        report.doubts.push((doubt, cell::address(position)));
-    }
 }
 
 fn damaged(error: impl std::fmt::Display) -> SheetProblem {

@@ -29,11 +29,10 @@ use shared::source::assembly::Assembly;
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{self, Read};
-use std::num::NonZeroU32;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use submitter_core::input::{ChunkPlace, InputCutter, InputNotes, InputProblem};
+use submitter_core::input::{ChunkPlace, InputCutter, InputNotes, InputProblem, ReadOptions};
 
 /// Path that stands for standard input.
 pub const STANDARD_INPUT: &str = "-";
@@ -49,7 +48,7 @@ pub struct InputFiles {
     split: SplitSpec,
     chunk_limit: usize,
     encoding: Option<InputEncoding>,
-    header_row: Option<NonZeroU32>,
+    options: ReadOptions,
     left_out: InputNotes,
     /// Notes about the last read, and about files that were left out.
     notes: Arc<Mutex<InputNotes>>,
@@ -135,7 +134,7 @@ impl InputFiles {
             split,
             chunk_limit,
             encoding: None,
-            header_row: None,
+            options: ReadOptions::default(),
             notes: Arc::new(Mutex::new(left_out.clone())),
             left_out,
             overlaps: Vec::new(),
@@ -190,15 +189,24 @@ impl InputFiles {
         Ok(self)
     }
 
-    /// Takes this row of each file as its header. Fails unless the files are split as tables.
-    pub fn with_header_row(self, header_row: Option<NonZeroU32>) -> Result<Self, InputError> {
-        if header_row.is_some() && !matches!(self.split, SplitSpec::Csv { .. }) {
+    /// Fails if an option for tables cannot be honoured.
+    pub fn with_options(mut self, options: ReadOptions) -> Result<Self, InputError> {
+        let is_table = matches!(self.split, SplitSpec::Csv { .. });
+        let is_for_workbook = options.header_row.is_none() && self.has_workbook();
+        if let Some(option) = options
+            .table_option()
+            .filter(|_| !is_table && !is_for_workbook)
+        {
             return Err(InputError::Refused(format!(
-                "--header-row needs a split by csv; {} has no header",
+                "{option} needs a split by csv; {} has no header",
                 self.split
             )));
         }
-        Ok(Self { header_row, ..self })
+        for file in &mut self.files {
+            let workbook = file.workbook.take();
+            file.workbook = workbook.map(|book| book.with_doubtful_rows(options.doubtful_rows));
+        }
+        Ok(Self { options, ..self })
     }
 
     /// Whether a file is a workbook of which a sheet is read.
@@ -283,11 +291,15 @@ impl InputFiles {
         &self,
         cutter: Result<InputCutter<'static>, SplitError>,
     ) -> Result<TaskReader<FoundFile>, InputError> {
-        let mut cutter = cutter.map_err(|error| unfit(WHOLE_INPUT, error))?;
-        if let Some(encoding) = self.encoding {
-            cutter.convert_with(encoding.decoders());
+        let cutter = cutter.map_err(|error| unfit(WHOLE_INPUT, error))?;
+        let decoders = self.encoding.and_then(InputEncoding::decoders);
+        let mut cutter = cutter.with_options(ReadOptions {
+            keeps_bytes: self.encoding.is_some() && decoders.is_none(),
+            ..self.options
+        });
+        if let Some(decoders) = decoders {
+            cutter.convert_with(decoders);
         }
-        cutter.set_header_row(self.header_row);
         Ok(TaskReader::new(self.files.clone(), cutter))
     }
 

@@ -2,6 +2,7 @@
 
 use super::{Recovery, TABLE_FILE, Task};
 use std::collections::BTreeSet;
+use submitter_core::input::ReadOptions;
 use submitter_core::sweep::{Axis, Sweep, SweepError, TableFormat};
 
 /// So many whole numbers in a row are written as a range.
@@ -104,6 +105,14 @@ fn listed(values: &[&str]) -> String {
 
 fn read_sweep(lines: &str, table: Option<&str>) -> Result<Sweep, SweepError> {
     let typed = lines.lines().map(str::parse::<Axis>);
-    let table = table.map(|table| Axis::from_csv(TABLE_FILE, table.as_bytes(), None));
+    let table = table.map(|table| {
+        Axis::from_csv(
+            TABLE_FILE,
+            table.as_bytes(),
+            None,
+            ReadOptions::UNCHECKED,
+            &[],
+        )
+    });
     Sweep::new(typed.chain(table).collect::<Result<_, _>>()?)
 }

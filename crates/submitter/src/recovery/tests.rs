@@ -1,4 +1,5 @@
 use super::*;
+use submitter_core::input::ReadOptions;
 use submitter_core::sweep::{Axis, Sweep};
 
 fn split(text: &str) -> SplitSpec {
@@ -33,7 +34,16 @@ fn file(name: &str, text: &str) -> RecoveredFile {
 
 fn sweep(typed: &[&str], table: Option<&str>) -> Sweep {
     let typed = typed.iter().map(|line| line.parse::<Axis>().unwrap());
-    let table = table.map(|text| Axis::from_csv("own.csv", text.as_bytes(), None).unwrap());
+    let table = table.map(|text| {
+        Axis::from_csv(
+            "own.csv",
+            text.as_bytes(),
+            None,
+            ReadOptions::default(),
+            &[],
+        )
+        .unwrap()
+    });
     Sweep::new(typed.chain(table).collect()).unwrap()
 }
 
@@ -105,21 +115,10 @@ fn rows_and_quoted_numbers_come_back_as_a_table() {
 
 #[test]
 fn parameters_that_are_all_texts_come_back_in_numbered_rows() {
-    let cells = "version,mode\n\"1.10\",a\n\"1.20\",b\n";
-    let workbook = Axis::from_csv("own.xlsx", cells.as_bytes(), None).unwrap();
-    for (sweep, table) in [
-        (
-            Sweep::new(vec![workbook]).unwrap(),
-            ",version,mode\n1,\"1.10\",a\n2,\"1.20\",b\n",
-        ),
-        (
-            sweep(&["id=09..11", "mode=a"], None),
-            ",id,mode\n1,\"09\",a\n2,\"10\",a\n",
-        ),
-    ] {
-        assert!(sweep.text_parameters().contains(0));
-        assert_eq!(of_function(&sweep), (String::new(), Some(table.to_owned())));
-    }
+    let table = ",version,build\n1,\"1.10\",\"7\"\n2,\"1.20\",\"8\"\n";
+    let sweep = sweep(&[], Some(table));
+    assert!(sweep.text_parameters().contains(0));
+    assert_eq!(of_function(&sweep), (String::new(), Some(table.to_owned())));
 }
 
 #[test]

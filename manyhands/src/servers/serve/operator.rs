@@ -8,7 +8,7 @@ use shared::job::split::SplitSpec;
 use shared::text::plain::{hidden_in, plain_lines};
 use std::fs::File;
 use std::path::{Path, PathBuf};
-use submitter_core::input::InputCutter;
+use submitter_core::input::{InputCutter, ReadOptions};
 
 const MAX_LINE_CHARS: usize = 200;
 const MAX_PRIVACY_BYTES: usize = 256 * 1024;
@@ -53,7 +53,8 @@ fn read_text(path: &Path) -> Result<String> {
     let refused =
         |why: &dyn std::fmt::Display| usage(format!("--privacy-file {}: {why}", path.display()));
     let file = File::open(path).map_err(|error| unreadable(path, &error))?;
-    let mut cutter = InputCutter::new(&"lines:256KiB".parse::<SplitSpec>()?, MAX_PRIVACY_BYTES)?;
+    let cutter = InputCutter::new(&"lines:256KiB".parse::<SplitSpec>()?, MAX_PRIVACY_BYTES)?;
+    let mut cutter = cutter.with_options(ReadOptions::UNCHECKED);
     let mut bytes = Vec::new();
     cutter.open("", file).map_err(|problem| refused(&problem))?;
     let mut has_more = true;

@@ -53,7 +53,7 @@ fn a_sheet_of_a_workbook_becomes_a_chart_and_a_spreadsheet() {
     browser.until_text("#tasks", "This file is JSON");
     let titled = ",Sales,\nOrt,Jahr,Umsatz\nUlm,2025,2\n";
     browser.upload("#files", &cluster.user.file("titled.csv", titled));
-    browser.opens_until_text("#tasks", "a column with data has no name");
+    browser.until_text("#tasks", "may not be the header");
     browser.fill("#header-row", "2");
     browser.opens_until_text("#tasks", "lines above the CSV header left out");
     browser.opens_until_text("#submit-line", "--header-row 2");
@@ -64,6 +64,8 @@ fn a_sheet_of_a_workbook_becomes_a_chart_and_a_spreadsheet() {
     browser.upload("#files", &damaged);
     browser.until_text(".workbooks .problem", "It is damaged");
     browser.upload("#files", &cluster.user.file("sales.xlsx", workbook));
+    browser.until_text(".workbooks", "The sheet “Sales”");
+    browser.choose("#files-sheet", "Notes");
     browser.until_text(".workbooks", "The sheet “Notes”");
     browser.choose("#files-sheet", "Sales");
     browser.opens_until_text(".first-tasks", "München,2025,3.5,2025-03-01");

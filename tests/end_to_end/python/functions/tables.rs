@@ -7,36 +7,24 @@ use private_sums::{Plan, Step};
 use shared::program::function::TABLE_SPLIT;
 use shared::sum::form::{Asked, Column, Form, Range, Statistics, Values};
 use shared::sum::{FileNote, Statistic, Study};
-use submitter_core::input::InputCutter;
+use submitter_core::input::{InputCutter, ReadOptions};
 use submitter_core::sweep::{Axis, Sweep};
 
-/// Files whose column `rain…` has the numbers 3.5 and 2.5, and what every reader warns of.
-const FILES: [(&str, &str); 16] = [
-    (
-        "# station 12\n# exported 3 May, 2026\nplace,rain\nUlm,3.5\nRome,2.5\n",
-        "",
-    ),
-    ("Station:,12\nplace,rain\nUlm,3.5\nRome,2.5\n", ""),
-    (
-        "\"place\",\"rain\"\n\"1\",\"Ulm\",3.5\n\"2\",\"Rome\",2.5\n",
-        "",
-    ),
-    ("place;rain (mm, total)\nUlm;3,5\nRome;2,5\n", ""),
-    ("place;rain, mm, total\nUlm;3,5\nRome;2,5\n", ""),
-    ("place;rain,mm\nUlm;3,5\nRome;2,5\n", ""),
-    ("place, country\train\nUlm, DE\t3.5\nRome, IT\t2.5\n", ""),
-    ("rain (mm, total)\n3,5\n2,5\n", ""),
-    (
-        "place, rain\n\"Ulm, DE\", \"3.5\"\r\n\r\n\"Rome, IT\", \"2.5\"",
-        "",
-    ),
-    ("place\train\n\"Open end\t3.5\nA 12\" record\t2.5\n", ""),
-    ("place,rain\n\"Best\" of all,3.5\n\"a\nb\"\u{a0},2.5\n", ""),
-    ("colour,rain\n#fff,3.5\n#000,2.5\n", ""),
-    ("place,rain\nUlm,3.5\n#N/A,2.5\n", ""),
-    ("place,rain\nUlm,3.5\n#Rome,2.5\n", "a comment"),
-    ("place,rain\nUlm,3.5\nNorth Total:,2.5\n", "a total"),
-    ("place,kind,rain\nUlm,a,3.5\n,平均,2.5\n", "a total"),
+/// Files whose column `rain…` has the numbers 3.5 and 2.5.
+const FILES: [&str; 13] = [
+    "# station 12\n# exported 3 May, 2026\nplace,rain\nUlm,3.5\nRome,2.5\n",
+    "Station:,12\nplace,rain\nUlm,3.5\nRome,2.5\n",
+    "\"place\",\"rain\"\n\"1\",\"Ulm\",3.5\n\"2\",\"Rome\",2.5\n",
+    "place;rain (mm, total)\nUlm;3,5\nRome;2,5\n",
+    "place;rain, mm, total\nUlm;3,5\nRome;2,5\n",
+    "place;rain,mm\nUlm;3,5\nRome;2,5\n",
+    "place, country\train\nUlm, DE\t3.5\nRome, IT\t2.5\n",
+    "rain (mm, total)\n3,5\n2,5\n",
+    "place, rain\n\"Ulm, DE\", \"3.5\"\r\n\r\n\"Rome, IT\", \"2.5\"",
+    "place\train\n\"Open end\t3.5\nA 12\" record\t2.5\n",
+    "place,rain\n\"Best\" of all,3.5\n\"a\nb\"\u{a0},2.5\n",
+    "colour,rain\n#fff,3.5\n#000,2.5\n",
+    "place,rain\nUlm,3.5\n#N/A,2.5\n",
 ];
 
 /// The input of the file's only task.
@@ -48,17 +36,14 @@ fn task_of(file: &str) -> String {
     String::from_utf8(task).expect("UTF-8")
 }
 
-/// Checks the rain and the warnings that a reader finds in each file.
+/// Checks the rain that a reader finds in each file, and that it has no warning.
 fn assert_reads_all(reader: &str, expected: &str, read: impl Fn(&str) -> (String, String)) {
-    for (file, warning) in FILES {
-        let (rain, said) = read(file);
-        assert_eq!(rain, expected, "{reader}: {file}");
+    for file in FILES {
         assert_eq!(
-            said.is_empty(),
-            warning.is_empty(),
-            "{reader}: {file}: {said}"
+            read(file),
+            (expected.to_owned(), String::new()),
+            "{reader}: {file}"
         );
-        assert!(said.contains(warning), "{reader}: {file}: {said}");
     }
 }
 
@@ -102,12 +87,13 @@ fn csv_stats_and_sweeps_read_the_common_tables() {
         (format!("{} {}", cells[5], cells[4]), said)
     });
     assert_reads_all("sweep", "3.5 2.5", |file| {
-        let axis = Axis::from_csv("file", file.as_bytes(), None).unwrap();
+        let axis =
+            Axis::from_csv("file", file.as_bytes(), None, ReadOptions::default(), &[]).unwrap();
         let sweep = Sweep::new(vec![axis]).unwrap();
         let parameters = sweep.points().flat_map(|point| point.parameters);
         let rain = parameters.filter(|(name, _)| name.starts_with("rain"));
         let rain: Vec<String> = rain.map(|(_, value)| value).collect();
-        let notes = sweep.notes(true).map(|note| note.text.as_str());
+        let notes = sweep.notes().map(|note| note.text.as_str());
         (
             rain.join(" "),
             notes.filter(|note| note.starts_with("Warning")).collect(),
@@ -164,66 +150,31 @@ fn private_sums_read_the_common_tables() {
     });
 }
 
-/// Private sums refuse these rows.
 #[test]
-fn rows_without_their_number_have_the_same_warning_in_all_readers() {
-    let functions = table_jobs(
-        "const mapRow = row => row.rain",
-        "def map_row(row): return row['rain']",
-    );
-    let jobs: Vec<Job> = functions.chain([Job::of("csv-stats", &[])]).collect();
-    for (rows, line, warning) in [
-        (
-            "Ulm,3.5\nKiel,\nRome,2.5",
-            3,
-            "column rain: the cell is empty",
-        ),
-        (",mm\nUlm,3.5\nRome,2.5", 2, "may contain units"),
-        ("name,May\nUlm,3.5\nRome,2.5", 2, "may contain units"),
-        ("Ulm,3.5\nRome,2.5\n```", 4, "this row may be a comment"),
-        (",3\nUlm,5\nRome,none", 0, ""),
-        ("Kiel,NA\nUlm,3.5\nRome,2.5", 0, ""),
-    ] {
-        let file = format!("place,rain\n{rows}\n");
-        let axis = Axis::from_csv("file", file.as_bytes(), None).unwrap();
-        let sweep = Sweep::new(vec![axis]).unwrap();
-        let of_sweep = sweep.notes(false).map(|note| note.text.as_str()).collect();
-        let of_programs = jobs.iter().map(|job| run(job, &[&file]).1);
-        for said in of_programs.chain([of_sweep]) {
-            let place = format!("line {line}");
-            let mut lines = said.lines();
-            let has_warned = lines.any(|text| text.contains(&place) && text.contains(warning));
-            assert!(has_warned || warning.is_empty(), "{file}{said}");
-            assert_eq!(said.is_empty(), warning.is_empty(), "{file}{said}");
-        }
-    }
-}
-
-#[test]
-fn functions_warn_of_an_empty_cell_among_numbers_and_of_lists() {
-    let tables = ["a,b,unused,c\n1,x,,\n2,,3,y\n,z,4,\n"];
+fn number_refuses_a_cell_that_may_be_a_list() {
     for job in table_jobs(
-        "const mapRow = row => row.a + row.b",
-        "def map_row(row): return row['a'] + row['b']",
-    ) {
-        let (_, said) = run(&job, &tables);
-        assert_eq!(said.lines().count(), 1, "{said}");
-        assert!(
-            said.contains("line 4 of this task's input: column a: the cell is empty"),
-            "{said}"
-        );
-    }
-    for job in table_jobs(
-        "const mapRow = row => row.b ? number(row.a) : null",
-        "def map_row(row): return number(row['a']) if row['b'] else None",
+        "function mapRow(row) { try { return number(row.a) } catch { return 'no' } }",
+        "def map_row(row):\n try: return number(row['a'])\n except ValueError: return 'no'",
     ) {
         let tables = [
             "a;b\n64,32;x\n8,4,2;\n",
             "a;b\n64,32;x\n256,128,128;\n",
             "a;b\n64,32;8,4,2\n",
         ];
-        let (_, said) = run(&job, &tables);
-        assert_eq!(said.matches("may be lists").count(), 2, "{said}");
+        assert_eq!(run(&job, &tables).0, "no\nno\nno\nno\n64.32\n");
+    }
+}
+
+#[test]
+fn the_second_row_of_a_point_marks_missing_and_ambiguous_values() {
+    for mut job in table_jobs(
+        "const mapRow = row => row.a === null ? 'none' : row.b",
+        "def map_row(row): return 'none' if row['a'] is None else row['b']",
+    ) {
+        job.local.args.push(b"input=sweep".to_vec());
+        assert_eq!(map_once(&job, b"a,b\nNA,1\nmissing,ambiguous\n"), b"none\n");
+        let refused = job.run(b"a,b\n1,1\n,ambiguous\n", "files").1;
+        assert_refused(refused, "the column \"b\" is ambiguous");
     }
 }
 

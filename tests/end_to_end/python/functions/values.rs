@@ -41,11 +41,11 @@ fn table_jobs(in_javascript: &str, in_python: &str, table: &str, choices: &[&str
 fn both_languages_read_the_cells_of_each_type_alike() {
     let table = "größe;n;x;y;id;big;ok\n\
                  NA;−1 200;1.200,5;1,200.5;007;+09007199254740993;Y\n\
-                 ;n/a;-;-inf;8;\\N;0\n\
-                 \"a \"\"b\"\"\";3000000000;1,5E-2;.25;9;-0;NULL\n";
+                 ;n/a;-;-inf;008;\\N;0\n\
+                 \"a \"\"b\"\"\";3000000000;1,5E-2;.25;009;-0;NULL\n";
     let expected = r#"["NA",-1200,1200.5,1200.5,"007",9007199254740993,true]
-[null,null,null,-Infinity,"8",null,false]
-["a \"b\"",3000000000,0.015,0.25,"9",0,null]
+[null,null,null,-Infinity,"008",null,false]
+["a \"b\"",3000000000,0.015,0.25,"009",0,null]
 "#;
     for job in table_jobs(
         "const mapValue = (row) => Object.values(row)",
@@ -54,6 +54,53 @@ fn both_languages_read_the_cells_of_each_type_alike() {
         &["big=integer", "ok=boolean"],
     ) {
         assert_eq!(run(&job, &[table]), (expected.to_owned(), String::new()));
+    }
+}
+
+#[test]
+fn both_languages_read_dates_and_exact_text_alike() {
+    let table = "a,d,m,s\n\
+                 45322,31/01/2024 9:05,1/31/2024 12:30:01 AM,\" x \"\n\
+                 31 Jan 2024,1.2.2024,2024-02-01T09:00:00.5+01:00,\"\"\n\
+                 20240229,NA,\"Sept 3, 2024\",'=1\n\
+                 ,,2/1/2024,\n";
+    let expected = r#"["2024-01-31","2024-01-31T09:05:00","2024-01-31T00:30:01"," x "]
+["2024-01-31","2024-02-01","2024-02-01T09:00:00.5+01:00",""]
+["2024-02-29",null,"2024-09-03","=1"]
+[null,null,"2024-02-01",null]
+"#;
+    for job in table_jobs(
+        "const mapValue = (row) => Object.values(row)",
+        "def map_value(row): return list(row.values())",
+        table,
+        &["date", "s=text"],
+    ) {
+        assert_eq!(run(&job, &[table]).0, expected);
+    }
+}
+
+#[test]
+fn both_languages_read_typed_lines_and_fields_alike() {
+    let jobs_for = |lines: &str, choices: &[&str]| {
+        let mut survey = InputSurvey::new(&"lines:1MiB".parse().unwrap(), "lines");
+        survey.add(lines.as_bytes(), None);
+        let choices: Vec<_> = choices.iter().map(|text| text.parse().unwrap()).collect();
+        jobs(
+            "const mapValue = (value) => (value?.n === undefined ? value : value.n)",
+            "def map_value(value): return value.get('n') if isinstance(value, dict) else value",
+            &[&format!("values={}", survey.decide(&choices).unwrap().arg)],
+        )
+    };
+    let numbers = "3\n\nNA\n05\n";
+    for job in jobs_for(numbers, &[]) {
+        assert_eq!(run(&job, &[numbers]).0, "3\nnull\n5\n");
+    }
+    let objects = "{\"n\":3}\n{\"n\":\"4\"}\n{\"n\":\"n/a\"}\n";
+    for job in jobs_for(objects, &["n=integer"]) {
+        assert_eq!(run(&job, &[objects]).0, "3\n4\nnull\n");
+    }
+    for job in jobs_for(objects, &[]) {
+        assert_refused(job.run(objects.as_bytes(), "files").1, "\"n\" is ambiguous");
     }
 }
 
@@ -161,8 +208,8 @@ fn generators_and_batches_give_several_values_and_a_list_is_otherwise_one() {
 }
 
 #[test]
-fn a_reduce_on_text_is_warned_only_if_numbers_change_its_result() {
-    for (in_javascript, in_python, is_warned) in [
+fn a_reduce_on_text_fails_only_if_numbers_change_its_result() {
+    for (in_javascript, in_python, is_refused) in [
         (
             "lines.reduce((a, b) => (a > b ? a : b))",
             "max(lines)",
@@ -191,12 +238,11 @@ fn a_reduce_on_text_is_warned_only_if_numbers_change_its_result() {
             "calls = iter(range(9))\ndef map(line): return line\ndef reduce(lines): return {in_python}"
         );
         for job in jobs(&in_javascript, &in_python, &[]) {
+            if is_refused {
+                assert_refused(job.run(b"9\n10\n", "files").1, "reduce gets text");
+                continue;
+            }
             let (_, notes) = run(&job, &["9\n10\n"]);
-            assert_eq!(
-                notes.contains("another result on numbers"),
-                is_warned,
-                "{in_python}: {notes}"
-            );
             assert!(notes.matches("once").count() <= 1, "{notes}");
         }
     }

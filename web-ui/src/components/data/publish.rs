@@ -2,6 +2,7 @@
 
 mod fields;
 mod publication;
+mod reading;
 
 use super::destination::{Plan, use_destination};
 use crate::components::audience::{Audience, Subject};
@@ -23,6 +24,7 @@ use page_protocol::call::{Attachment, ByteProgress};
 use page_protocol::requests::data::{PublishVersion, Published};
 use page_protocol::submit::{FileFacts, VersionDraft};
 use publication::{Progress, use_publication};
+use reading::use_reading;
 use shared::api::sources::VersionView;
 use shared::program::is_program_name;
 use shared::source::Reach;
@@ -99,6 +101,7 @@ pub(crate) fn Publish(props: &PublishProps) -> Html {
     };
     let secrets = use_secret_check((*files).clone());
     let files = secrets.files;
+    let (reading, reading_fields) = use_reading(files.clone(), progress.error());
     let chosen: Vec<_> = files.iter().map(file_facts).collect();
     let draft = match (next, &destination.consent) {
         (Some(next), Ok(consent)) => Some(VersionDraft {
@@ -109,6 +112,9 @@ pub(crate) fn Publish(props: &PublishProps) -> Html {
             split: shown.split.clone(),
             keep: next.keep,
             consent: *consent,
+            encoding: reading.encoding,
+            header_row: reading.header_row,
+            doubtful_rows: reading.doubtful_rows,
         }),
         _ => None,
     };
@@ -156,6 +162,7 @@ pub(crate) fn Publish(props: &PublishProps) -> Html {
             if let Some(next) = destination.next {
                 <Audience id="publish-audience" of={Subject::Version(next)} />
             }
+            { reading_fields }
             <button id="publish-now" class="primary" disabled={!lacks.is_empty() || progress.is_running()} aria-describedby="publish-lacks">
                 { texts.say("data-publish-now") }
             </button>

@@ -24,18 +24,24 @@ pub(super) fn ColumnTypes(props: &PartProps) -> Html {
     if form.split.is_some() || form.is_blocked() {
         last.replace(form.split.as_ref().and_then(|facts| facts.values.clone()));
     }
+    let cause = form.error.as_ref().and_then(|error| error.cause.as_ref());
+    if let Some(Cause::Types(error)) = cause
+        && let TypeError::Ambiguous(column) = &**error
+    {
+        last.replace(Some(ValueReport::Lines(column.clone())));
+    }
     let report = last.borrow();
-    match (
-        &*report,
-        form.error.as_ref().and_then(|error| error.cause.as_ref()),
-    ) {
+    match (&*report, cause) {
         (Some(ValueReport::Table(columns)), _) => table(props, &texts, columns),
         (Some(ValueReport::Json(fields)), _) => html! {
             <>
                 { lines(props, &texts, true) }
-                { for fields.iter().map(|(name, cell)| string_field(&texts, name, cell)) }
+                if !fields.is_empty() {
+                    { table(props, &texts, fields) }
+                }
             </>
         },
+        (Some(ValueReport::Lines(column)), _) => table(props, &texts, std::slice::from_ref(column)),
         (Some(ValueReport::Text(None)), _) => lines(props, &texts, false),
         (Some(ValueReport::Text(Some(line))), _) => {
             let words = match line.line {
@@ -80,17 +86,6 @@ fn lines(props: &PartProps, texts: &Texts, is_json: bool) -> Html {
             <Select id="line-type" value={if is_json { "" } else { ALL_TEXT }} {options} {on_choose} />
         </div>
     }
-}
-
-fn string_field(texts: &Texts, name: &str, cell: &Example) -> Html {
-    let words = texts.say_with(
-        "types-string-field",
-        [
-            ("name", plain(name).into()),
-            ("cell", place(texts, cell).into()),
-        ],
-    );
-    html! { <p class="notice">{ words }</p> }
 }
 
 fn table(props: &PartProps, texts: &Texts, columns: &[ColumnReport]) -> Html {
@@ -139,7 +134,13 @@ fn row(props: &PartProps, texts: &Texts, at: usize, column: &ColumnReport) -> Ht
     };
     html! {
         <li>
-            <label for={id.clone()}><code>{ plain(&column.name) }</code></label>
+            <label for={id.clone()}>
+                if column.name.is_empty() {
+                    { texts.say("types-line") }
+                } else {
+                    <code>{ plain(&column.name) }</code>
+                }
+            </label>
             <Select {id} {value} {options} {on_choose} note={(!words.is_empty()).then(|| AttrValue::from(note_id.clone()))} />
             if !words.is_empty() {
                 <span id={note_id} {class}>{ words }</span>
@@ -148,7 +149,12 @@ fn row(props: &PartProps, texts: &Texts, at: usize, column: &ColumnReport) -> Ht
     }
 }
 
+/// A column without a name stands for the lines of the input.
 fn set_type(draft: &mut Draft, column: &str, chosen: &str) {
+    if column.is_empty() {
+        draft.column_types = Vec::from_iter((!chosen.is_empty()).then(|| chosen.to_owned()));
+        return;
+    }
     let is_other = |choice: &String| {
         choice
             .rsplit_once('=')
@@ -162,11 +168,16 @@ fn set_type(draft: &mut Draft, column: &str, chosen: &str) {
 
 fn type_name(texts: &Texts, name: &str) -> String {
     match ColumnType::named(name) {
-        Some(ColumnType::Text) | None => texts.say("types-text"),
+        Some(ColumnType::Text | ColumnType::ExactText | ColumnType::DayFirstText) | None => {
+            texts.say("types-text")
+        }
         Some(ColumnType::Integer) => texts.say("types-integer"),
         Some(ColumnType::Number) => texts.say("types-number"),
         Some(ColumnType::DecimalComma) => texts.say("types-decimal-comma"),
         Some(ColumnType::Boolean) => texts.say("types-boolean"),
+        Some(ColumnType::Date) => texts.say("types-date"),
+        Some(ColumnType::DayFirst) => texts.say("types-day-first"),
+        Some(ColumnType::MonthFirst) => texts.say("types-month-first"),
     }
 }
 
@@ -181,6 +192,19 @@ fn ambiguity_words(texts: &Texts, why: &Ambiguity) -> String {
         Ambiguity::MayBeList(cell) => {
             texts.say_with("types-may-be-list", [("cell", place(texts, cell).into())])
         }
+        Ambiguity::MayBeText(cell) => {
+            texts.say_with("types-may-be-text", [("cell", place(texts, cell).into())])
+        }
+        Ambiguity::MayBeDate(cell) => {
+            texts.say_with("types-may-be-date", [("cell", place(texts, cell).into())])
+        }
+        Ambiguity::MayBeMissing(cell) => texts.say_with(
+            "types-may-be-missing",
+            [("cell", place(texts, cell).into())],
+        ),
+        Ambiguity::NotUtf8(cell) => {
+            texts.say_with("types-not-utf8", [("cell", place(texts, cell).into())])
+        }
         Ambiguity::DiffersBetweenFiles => texts.say("types-differ"),
     }
 }
@@ -190,23 +214,29 @@ pub(crate) fn type_error_words(texts: &Texts, error: &TypeError) -> String {
         TypeError::NotJson(line) => {
             texts.say_with("types-not-json", [("cell", place(texts, line).into())])
         }
-        TypeError::Misfit { name, cell, .. } => texts.say_with(
-            "types-misfit",
-            [
-                ("name", plain(name).into()),
-                ("cell", place(texts, cell).into()),
-            ],
-        ),
+        TypeError::Misfit { name, cell, .. } | TypeError::DateOrder { name, cell } => texts
+            .say_with(
+                "types-misfit",
+                [
+                    ("name", plain(name).into()),
+                    ("cell", place(texts, cell).into()),
+                ],
+            ),
         TypeError::NoColumn { .. } | TypeError::NoTable | TypeError::ChosenTwice(_) => {
             texts.say("types-outdated")
         }
         TypeError::TableAsLines(_) => texts.say("types-table-as-lines"),
         TypeError::TooManyTypes => texts.say("types-too-many"),
+        TypeError::Ambiguous(_) => texts.say("types-needed"),
+        TypeError::SharedRow(line) => texts.say_with(
+            "types-shared-row",
+            [("row", place(texts, &line.place).into())],
+        ),
     }
 }
 
 /// A cell with its line and file.
-fn place(texts: &Texts, example: &Example) -> String {
+pub(super) fn place(texts: &Texts, example: &Example) -> String {
     let file = match example.file.as_str() {
         PASTED_TEXT => texts.say("submit-input-pasted"),
         file => plain(file),

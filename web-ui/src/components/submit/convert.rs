@@ -2,6 +2,7 @@
 //! wrong.
 
 use super::PartProps;
+use super::doubts::{encoding_options, likely_encoding};
 use super::select::Select;
 use crate::components::error::ErrorBox;
 use crate::submitter::form::Change;
@@ -9,11 +10,12 @@ use crate::submitter::use_action;
 use crate::texts::use_texts;
 use page_protocol::requests::form::ConvertInput;
 use page_protocol::submit::InputDraft;
-use submitter_core::input::{LegacyEncoding, Remark};
+use submitter_core::input::UNCHANGED_ENCODING;
 use yew::prelude::*;
 
 #[component]
-pub(super) fn Convert(PartProps { form }: &PartProps) -> Html {
+pub(super) fn Convert(props: &PartProps) -> Html {
+    let form = &props.form;
     let texts = use_texts();
     let action = use_action();
     let is_converting = action.is_running();
@@ -22,26 +24,21 @@ pub(super) fn Convert(PartProps { form }: &PartProps) -> Html {
     if !matches!(form.draft.input, InputDraft::Files { .. }) {
         return Html::default();
     }
-    let notes = form.split.iter().flat_map(|split| &split.notes);
-    let guess = notes
-        .flat_map(|note| &note.remarks)
-        .find_map(|(remark, _)| match remark {
-            Remark::NotUtf8(guess) => Some(guess.unwrap_or(LegacyEncoding::Windows1252)),
-            _ => None,
-        });
-    let Some(guess) = guess else {
+    let Some(guess) = form.error.as_ref().and_then(likely_encoding) else {
         return html! {
-            if !form.draft.encoding.is_empty() {
+            if !form.draft.encoding.is_empty() && form.draft.encoding != UNCHANGED_ENCODING {
                 <p class="note" id="converted" role="status">{ texts.say_with("submit-converted", [("encoding", form.draft.encoding.as_str().into())]) }</p>
             }
         };
     };
-    let value = (*chosen)
-        .clone()
-        .unwrap_or_else(|| guess.label().to_owned());
+    let value = (*chosen).clone().unwrap_or_else(|| guess.to_owned());
     let encoding = value.clone();
     let dispatcher = form.dispatcher();
+    let keep_bytes = props.edit(|draft, ()| UNCHANGED_ENCODING.clone_into(&mut draft.encoding));
     let onclick = Callback::from(move |_: MouseEvent| {
+        if encoding == UNCHANGED_ENCODING {
+            return keep_bytes.emit(());
+        }
         dispatcher.dispatch(Change::Convert);
         let encoding = encoding.clone();
         let request = ConvertInput {
@@ -52,20 +49,7 @@ pub(super) fn Convert(PartProps { form }: &PartProps) -> Html {
             dispatcher.dispatch(Change::Converted { encoding, files });
         });
     });
-    // Labels of the WHATWG Encoding Standard.
-    let options = [
-        ("windows-1252", texts.say("submit-encoding-western")),
-        ("windows-1250", texts.say("submit-encoding-central")),
-        ("windows-1251", texts.say("submit-encoding-cyrillic")),
-        ("gbk", texts.say("submit-encoding-simplified")),
-        ("big5", texts.say("submit-encoding-traditional")),
-        ("shift_jis", texts.say("submit-encoding-japanese")),
-        ("euc-kr", texts.say("submit-encoding-korean")),
-        ("macintosh", texts.say("submit-encoding-mac")),
-    ];
-    let options: Vec<(AttrValue, AttrValue)> = options
-        .map(|(label, name)| (label.into(), format!("{name} ({label})").into()))
-        .into();
+    let options = encoding_options(&texts);
     let on_choose = Callback::from(move |label| chosen.set(Some(label)));
     html! {
         <div class="field">

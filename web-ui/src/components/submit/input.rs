@@ -1,6 +1,7 @@
 //! Data of the job: files, a text, numbers, parameters, or published data. Beside it, its tasks.
 
 use super::column_types::ColumnTypes;
+use super::doubts::{doubt_of, doubtful_rows_field, header_row_field};
 use super::files::Files;
 use super::input_from::InputFrom;
 use super::preview::Preview;
@@ -11,6 +12,7 @@ use crate::components::tabs::Tabs;
 use crate::submitter::form::{Form, Trial, takes_sweep};
 use crate::texts::{Texts, use_texts};
 use page_protocol::submit::InputDraft;
+use submitter_core::input::{Doubt, DoubtfulRows};
 use yew::prelude::*;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -110,6 +112,7 @@ pub(crate) fn Input(props: &PartProps) -> Html {
             draft.sweep_sheet.clear();
         }
         draft.header_row.clear();
+        draft.doubtful_rows = None;
         draft.column_types.clear();
         draft.input = kind.map(Kind::empty).unwrap_or_default();
     });
@@ -139,7 +142,7 @@ pub(crate) fn Input(props: &PartProps) -> Html {
                         InputDraft::Source { .. } => html! { <PublishedData form={form.clone()} /> },
                         InputDraft::Parameters => html! { <Sweep form={form.clone()} /> },
                     } }
-                    <div><HeaderRow form={form.clone()} /></div>
+                    <div class="stack"><TableOptions form={form.clone()} /></div>
                     <div><ColumnTypes form={form.clone()} /></div>
                 </div>
                 <div ref={preview}>
@@ -176,9 +179,9 @@ fn text_field(props: &PartProps, texts: &Texts, text: &str) -> Html {
     }
 }
 
-/// The row with the column names, if a table is read.
+/// The row with the column names if a table is read, and a choice if it has doubtful rows.
 #[component]
-fn HeaderRow(props: &PartProps) -> Html {
+fn TableOptions(props: &PartProps) -> Html {
     let texts = use_texts();
     let (form, draft) = (&props.form, &props.form.draft);
     // The form has no split while an edit is checked, and the field must keep the focus meanwhile.
@@ -186,19 +189,30 @@ fn HeaderRow(props: &PartProps) -> Html {
     if let Some(facts) = &form.split {
         is_table.replace(facts.split.starts_with("csv"));
     }
-    let is_own =
-        matches!(Kind::of(&draft.input), Kind::Files | Kind::Text) && form.input_from.is_none();
+    let doubt = form.error.as_ref().and_then(doubt_of);
+    let has_doubt = doubt.is_some_and(|doubt| !matches!(doubt, Doubt::NotUtf8(_)));
+    if has_doubt {
+        is_table.replace(true);
+    }
+    let is_own = matches!(Kind::of(&draft.input), Kind::Files | Kind::Text)
+        && (form.input_from.is_none() || has_doubt);
     let has_table = (is_own && *is_table.borrow()) || draft.sweep_file.is_some();
-    let oninput = props.edit(|draft, event: InputEvent| draft.header_row = input_value(&event));
+
+    let on_row = props.edit(|draft, row: String| draft.header_row = row);
+    let on_choose = props.edit(|draft, choice| draft.doubtful_rows = choice);
+    let offered: &[DoubtfulRows] = match draft.input {
+        InputDraft::Source { .. } => &[DoubtfulRows::Keep],
+        _ => &[DoubtfulRows::Skip, DoubtfulRows::Keep],
+    };
     html! {
-        if has_table || !draft.header_row.is_empty() {
-            <div class="field">
-                <label for="header-row">{ texts.say("sheet-header-row") }</label>
-                <input id="header-row" type="text" inputmode="numeric" value={draft.header_row.clone()} {oninput}
-                    autocomplete="off" aria-describedby="header-row-note" />
-                <span id="header-row-note" class="note">{ texts.say("sheet-header-row-what") }</span>
-            </div>
-        }
+        <>
+            if has_table || !draft.header_row.is_empty() {
+                { header_row_field(&texts, &draft.header_row, &on_row) }
+            }
+            if has_doubt || draft.doubtful_rows.is_some() {
+                { doubtful_rows_field(&texts, "doubtful-rows".into(), offered, draft.doubtful_rows, &on_choose) }
+            }
+        </>
     }
 }
 

@@ -2,9 +2,7 @@
 
 use crate::components::ledger::joined;
 use crate::texts::{Language, Texts};
-use submitter_core::input::{
-    InputNote, PASTED_TEXT, Remark, RemarkedFiles, SHARED_FILE, TableDoubt,
-};
+use submitter_core::input::{InputNote, PASTED_TEXT, Remark, RemarkedFiles, SHARED_FILE};
 
 /// A warning stands out from the notes about harmless changes.
 pub(super) fn note_class(note: &InputNote) -> &'static str {
@@ -54,12 +52,17 @@ fn remark_words(texts: &Texts, remark: Remark, about: &RemarkedFiles) -> String 
         Remark::CrReplaced => texts.say_with("submit-input-cr", [("files", files.into())]),
         Remark::RowsAboveHeader => texts.say_with("submit-input-rows", [("files", files.into())]),
         Remark::RowNames => texts.say_with("submit-input-row-names", [("files", files.into())]),
-        Remark::UnnamedColumn => texts.say_with("sheet-unnamed-column", [("files", files.into())]),
+        Remark::RowsWithoutData => {
+            texts.say_with("sheet-no-data-left-out", [("files", files.into())])
+        }
+        Remark::RowsSkipped(count) => texts.say_with(
+            "sheet-rows-left-out",
+            [("count", count.into()), ("files", files.into())],
+        ),
+        Remark::ArrayUnpacked => texts.say_with("sheet-array-unpacked", [("files", files.into())]),
         Remark::ResultAsCsv => texts.say_with("sheet-result-as-csv", [("files", files.into())]),
-        Remark::OneColumn => texts.say_with("sheet-one-column", [("files", files.into())]),
         Remark::ValuesAsText => texts.say_with("sheet-values-as-text", [("files", files.into())]),
         Remark::JsonArray => texts.say_with("sheet-json-array", [("files", files.into())]),
-        Remark::InTable(doubt) => doubt_words(texts, doubt, about),
         Remark::CommentsLeftOut => {
             texts.say_with("submit-input-comments", [("files", files.into())])
         }
@@ -86,65 +89,9 @@ fn remark_words(texts: &Texts, remark: Remark, about: &RemarkedFiles) -> String 
         Remark::NotConverted => {
             texts.say_with("submit-input-not-converted", [("files", files.into())])
         }
-        Remark::NotUtf8(Some(encoding)) => texts.say_with(
-            "submit-input-not-utf8",
-            [
-                ("files", files.into()),
-                ("line", line.into()),
-                ("encoding", encoding.to_string().into()),
-            ],
-        ),
-        Remark::NotUtf8(None) => texts.say_with(
-            "submit-input-not-utf8-unknown",
-            [("files", files.into()), ("line", line.into())],
-        ),
-        Remark::DamagedCharacters => {
-            texts.say_with("submit-input-damaged", [("files", files.into())])
-        }
-        Remark::RichText => texts.say_with("submit-input-rtf", [("files", files.into())]),
         Remark::OddResidues => texts.say_with(
             "submit-input-residues",
             [("files", files.into()), ("line", line.into())],
-        ),
-    }
-}
-
-fn doubt_words(texts: &Texts, doubt: TableDoubt, about: &RemarkedFiles) -> String {
-    let doubt = match doubt {
-        TableDoubt::Total => texts.say("submit-doubt-total"),
-        TableDoubt::Comment => texts.say("submit-doubt-comment"),
-        TableDoubt::Units => texts.say("submit-doubt-units"),
-        TableDoubt::Quotes => texts.say("sheet-doubt-quotes"),
-        TableDoubt::ShortRow => texts.say("submit-doubt-short-row"),
-        TableDoubt::EmptyCell => texts.say("submit-doubt-empty"),
-        TableDoubt::MayBeLists => texts.say("submit-doubt-lists"),
-        TableDoubt::NumberStaysText => texts.say("submit-doubt-stays-text"),
-        TableDoubt::MixedTypes => texts.say("submit-doubt-mixed"),
-        TableDoubt::QuotedNumber => texts.say("submit-doubt-quoted"),
-        TableDoubt::TextAmongNumbers => texts.say("sheet-text-among-numbers"),
-        TableDoubt::WordForFalse => texts.say("submit-doubt-false"),
-    };
-    let (files, line) = (
-        file_names(texts, about),
-        about.line.unwrap_or(1).to_string(),
-    );
-    match &about.column {
-        Some(column) => texts.say_with(
-            "submit-doubt-in-cell",
-            [
-                ("files", files.into()),
-                ("line", line.into()),
-                ("column", column.as_str().into()),
-                ("doubt", doubt.into()),
-            ],
-        ),
-        None => texts.say_with(
-            "submit-doubt-in-row",
-            [
-                ("files", files.into()),
-                ("line", line.into()),
-                ("doubt", doubt.into()),
-            ],
         ),
     }
 }
@@ -168,11 +115,9 @@ fn file_names(texts: &Texts, about: &RemarkedFiles) -> String {
 mod tests {
     use super::note_words;
     use crate::texts::{Language, Texts};
-    use submitter_core::input::{
-        Encoding, InputNotes, LegacyEncoding, PASTED_TEXT, Packing, Remark, SHARED_FILE, TableDoubt,
-    };
+    use submitter_core::input::{Encoding, InputNotes, PASTED_TEXT, Packing, Remark, SHARED_FILE};
 
-    const REMARKS: [Remark; 37] = [
+    const REMARKS: [Remark; 22] = [
         Remark::Unpacked(Packing::Gzip),
         Remark::Decoded(Encoding::Utf16Le),
         Remark::MarkRemoved,
@@ -187,29 +132,14 @@ mod tests {
         Remark::StaysEncoded(Encoding::Utf32Be),
         Remark::KeepsMark,
         Remark::HasNul,
-        Remark::NotUtf8(Some(LegacyEncoding::Gbk)),
-        Remark::NotUtf8(None),
-        Remark::DamagedCharacters,
-        Remark::RichText,
         Remark::OddResidues,
         Remark::RowNames,
-        Remark::UnnamedColumn,
+        Remark::RowsWithoutData,
+        Remark::RowsSkipped(2),
+        Remark::ArrayUnpacked,
         Remark::JsonArray,
         Remark::ResultAsCsv,
-        Remark::OneColumn,
         Remark::ValuesAsText,
-        Remark::InTable(TableDoubt::Quotes),
-        Remark::InTable(TableDoubt::TextAmongNumbers),
-        Remark::InTable(TableDoubt::Total),
-        Remark::InTable(TableDoubt::Comment),
-        Remark::InTable(TableDoubt::Units),
-        Remark::InTable(TableDoubt::ShortRow),
-        Remark::InTable(TableDoubt::EmptyCell),
-        Remark::InTable(TableDoubt::MayBeLists),
-        Remark::InTable(TableDoubt::NumberStaysText),
-        Remark::InTable(TableDoubt::MixedTypes),
-        Remark::InTable(TableDoubt::QuotedNumber),
-        Remark::InTable(TableDoubt::WordForFalse),
     ];
 
     #[test]
@@ -221,21 +151,10 @@ mod tests {
             }
         }
         let notes = notes.list();
-        assert_eq!(notes.len(), 27, "all changes are one note");
+        assert_eq!(notes.len(), 9, "all changes are one note");
         let [english, chinese] = Language::ALL.map(Texts::whole);
         for note in &notes {
-            // The page has a button where the command line names its option.
-            let expected = note.text.replace(
-                "If it is text in an older encoding, name that with --encoding",
-                "It may be text in an older encoding.",
-            );
-            let expected =
-                expected.replace("add --header-row N", "enter its number under “Header row”");
-            let expected = match expected.split_once(": to convert it, add --encoding ") {
-                Some((advice, _)) => format!("{advice}."),
-                None => expected,
-            };
-            assert_eq!(note_words(&english, note), expected);
+            assert_eq!(note_words(&english, note), note.text);
             let words = note_words(&chinese, note);
             let kind = if note.text.starts_with("Input") {
                 "输入："

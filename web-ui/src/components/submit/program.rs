@@ -108,6 +108,7 @@ fn example(props: &PartProps, texts: &Texts) -> Html {
     let onclick = props.edit(move |draft, _: MouseEvent| {
         draft.input = input.clone();
         draft.header_row.clear();
+        draft.doubtful_rows = None;
         draft.column_types.clear();
         draft.args.clone_from(&args);
     });

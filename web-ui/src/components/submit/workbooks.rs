@@ -5,6 +5,7 @@
 mod reading;
 mod words;
 
+use super::doubts::doubtful_rows_field;
 use super::select::Select;
 use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
@@ -12,7 +13,7 @@ use reading::Reading;
 use shared::source::split::has_workbook_name;
 use std::cell::Cell;
 use std::rc::Rc;
-use submitter_core::input::{HiddenCells, HiddenParts};
+use submitter_core::input::{DoubtfulRows, HiddenCells, HiddenParts, SheetOptions};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::File;
 use yew::prelude::*;
@@ -43,6 +44,8 @@ struct Choice {
     sheet: Option<String>,
     /// The answer about hidden cells, with the parts that the question has named.
     hidden: Option<(HiddenParts, HiddenCells)>,
+    /// The answer about rows whose formulas may be totals.
+    totals: Option<DoubtfulRows>,
 }
 
 /// Whether a split, as it is typed, passes files on unchanged.
@@ -69,15 +72,20 @@ pub(crate) fn use_workbooks(id: String, is_table: bool, on_ready: Callback<Table
                 files,
                 sheet,
                 hidden,
+                totals,
             } = choice.clone();
-            let hidden_cells = hidden.map(|(_, answer)| answer);
+            let options = SheetOptions {
+                sheet,
+                hidden_cells: hidden.map(|(_, answer)| answer),
+                doubtful_rows: totals,
+            };
             if !files.is_empty() {
                 set_reading.set(None);
                 if *is_table {
                     on_ready.emit(Tables::default());
                     let is_wanted = Rc::clone(&is_wanted);
                     spawn_local(async move {
-                        let read = Reading::of(&submitter, files, sheet, hidden_cells).await;
+                        let read = Reading::of(&submitter, files, options).await;
                         if is_wanted.get() {
                             set_sheets.set(read.sheets());
                             set_reading.set(Some(read));
@@ -141,12 +149,13 @@ fn draw(
     let options = sheets.iter().cloned().map(AttrValue::from);
     let options: Vec<_> = options.map(|name| (name.clone(), name)).collect();
     let hidden = hidden_cells_field(texts, &id, choice, reading);
+    let totals = totals_field(texts, &id, choice, reading);
     let choice = choice.clone();
     let on_choose = Callback::from(move |sheet: String| {
         choice.set(Choice {
             files: choice.files.clone(),
             sheet: Some(sheet),
-            hidden: None,
+            ..Choice::default()
         });
     });
     let notes = reading.map_or_else(
@@ -164,8 +173,38 @@ fn draw(
             <div>{ hidden }</div>
             <div class="stack" role="status">{ notes }</div>
             { reading.map(|reading| words::failure(texts, reading)).unwrap_or_default() }
+            if let Some(totals) = totals {
+                <div>{ totals }</div>
+            }
         </div>
     }
+}
+
+/// Asks what to do with rows that may be totals. It stays after the answer, which can be changed.
+fn totals_field(
+    texts: &Texts,
+    id: &str,
+    choice: &UseStateHandle<Choice>,
+    reading: Option<&Reading>,
+) -> Option<Html> {
+    if choice.totals.is_none() && !reading?.has_undecided_total() {
+        return None;
+    }
+    let handle = choice.clone();
+    let on_choose = Callback::from(move |totals| {
+        handle.set(Choice {
+            totals,
+            ..(*handle).clone()
+        });
+    });
+    let offered = [DoubtfulRows::Skip, DoubtfulRows::Keep];
+    Some(doubtful_rows_field(
+        texts,
+        format!("{id}-totals").into(),
+        &offered,
+        choice.totals,
+        &on_choose,
+    ))
 }
 
 /// Asks what to do with hidden rows and columns. It stays after the answer, which can be changed.

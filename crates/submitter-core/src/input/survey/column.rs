@@ -1,36 +1,83 @@
 //! What the cells of one column show about its type.
 
+use super::digits::{Digits, DigitsAre};
 use super::{Ambiguity, Example};
-use tables::{ColumnType, Commas, Mark, Marks, Reading, Value, is_amount, is_gap};
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+use tables::{
+    ColumnType, Mark, NumberDoubt, NumberStyle, Numbers, Reading, Value, is_amount, is_gap,
+};
 
-/// A double keeps all integers of so many digits. Longer ones are usually identifiers.
-const MAX_DIGITS: usize = 15;
-const MIN_PHONE_DIGITS: usize = 7;
+/// Different values of a column that are counted. With more words than these, it is text.
+const MAX_DIFFERENT: usize = 8;
+/// Longer texts are not compared, and count as different.
+const MAX_WORD_BYTES: usize = 40;
+/// The serial numbers that spreadsheets give to the days of the years 1930 to 2099.
+const SERIAL_DATES: RangeInclusive<u32> = 10_959..=73_050;
+const DATE_NAMES: [&str; 5] = ["date", "day", "datum", "dob", "日期"];
+/// Gaps that may also be a name or a sign, such as a continent or the strand of a gene.
+const NAMES_OR_GAPS: [&str; 9] = ["NA", "None", "?", ".", "..", "-", "--", "–", "—"];
+
+/// What the quotes of a cell say about its type.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Quotes {
+    None,
+    /// Its separator needs them, or the table has them everywhere.
+    SayNothing,
+    /// The table has only quoted values, and none of them is a plain word.
+    Unclear,
+    /// Other cells of its row have none.
+    KeepText,
+}
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct ColumnSurvey {
     pub(super) empty: u64,
     /// Cells with a mark for a missing value, such as `NA`.
     pub(super) gaps: u64,
-    numbers: u64,
+    pub(super) numbers: Numbers,
+    infinities: u64,
     booleans: u64,
     /// Cells such as `$12` or `5%`.
     amounts: u64,
-    texts: u64,
-    marks: Marks,
-    /// Numbers with two readings.
-    open: u64,
-    /// Whether a number begins with a needless zero, as postcodes do, or is like a phone number.
-    has_code: bool,
-    has_long_integer: bool,
-    /// The first cell that is neither a number, a boolean nor missing.
-    first_text: Option<Example>,
-    /// The first number with two readings and a point, and with a comma.
-    open_point: Option<Example>,
-    open_comma: Option<Example>,
-    first_comma: Option<Example>,
+    pub(super) texts: u64,
+    /// Numbers like `1E2`, which may be names.
+    short_exponents: u64,
+    serial_dates: u64,
+    /// Numbers and booleans without quotes.
+    bare: u64,
+    /// Numbers and booleans whose quotes say nothing.
+    quoted: u64,
+    different_numbers: BTreeSet<String>,
+    different_texts: BTreeSet<String>,
+    pub(super) digits: Digits,
+    /// Whether a cell needs [`ColumnType::ExactText`].
+    pub(super) has_exact_text: bool,
+    pub(super) first: FirstCells,
     /// For each of [`ColumnType::ALL`], the first cell that does not fit it.
-    misfits: [Option<Example>; 5],
+    misfits: [Option<Example>; ColumnType::ALL.len()],
+}
+
+/// The first cell of each kind, for messages.
+#[derive(Debug, Clone, Default)]
+pub(super) struct FirstCells {
+    filled: Option<Example>,
+    /// One that is empty or a gap.
+    pub(super) missing: Option<Example>,
+    /// One that is neither a number, a boolean nor missing.
+    text: Option<Example>,
+    /// Numbers with two readings.
+    open_point: Option<Example>,
+    pub(super) open_comma: Option<Example>,
+    comma: Option<Example>,
+    padded: Option<Example>,
+    /// A number or a boolean with [`Quotes::KeepText`], and one with [`Quotes::Unclear`].
+    kept_text: Option<Example>,
+    unclear: Option<Example>,
+    /// A gap with [`Quotes::KeepText`].
+    kept_gap: Option<Example>,
+    pub(super) name_or_gap: Option<Example>,
+    pub(super) not_utf8: Option<Example>,
 }
 
 /// What the cells of a column say.
@@ -42,85 +89,107 @@ pub(super) enum Decision {
     Ambiguous(Ambiguity),
 }
 
-impl Decision {
-    /// The type of this column, if all tables together give its name the type `common`. Each table
-    /// keeps its own decimal mark.
-    pub(super) const fn within(&self, common: ColumnType) -> ColumnType {
-        match self {
-            Self::Type(own @ (ColumnType::Number | ColumnType::DecimalComma)) => *own,
-            _ => common,
-        }
-    }
-}
-
 impl ColumnSurvey {
-    pub(super) fn add(&mut self, cell: &str, example: impl Fn() -> Example) {
+    pub(super) fn add(&mut self, cell: &str, quotes: Quotes, example: impl Fn() -> Example) {
         let cell = cell.trim();
         if cell.is_empty() {
             self.empty += 1;
+            self.first.missing.get_or_insert_with(example);
             return;
         }
+        self.first.filled.get_or_insert_with(&example);
         let is_digits = cell.bytes().all(|byte| byte.is_ascii_digit());
         if !is_digits && is_gap(cell) {
-            self.gaps += 1;
-            return;
+            return self.add_gap(cell, quotes, example);
         }
+
+        self.note_misfits(cell, is_digits, &example);
+        if cell.eq_ignore_ascii_case("true") || cell.eq_ignore_ascii_case("false") {
+            self.booleans += 1;
+            return self.note_quotes(quotes, example);
+        }
+        let reading = self.numbers.add(cell);
+        if reading.is_number() {
+            self.add_number(cell, reading, &example);
+            self.note_quotes(quotes, example);
+        } else if matches!(ColumnType::Number.read(cell), Some(Value::Number(_))) {
+            self.infinities += 1;
+            self.note_quotes(quotes, example);
+        } else if is_amount(cell, false) {
+            self.first.text.get_or_insert_with(example);
+            self.amounts += 1;
+        } else {
+            self.first.text.get_or_insert_with(example);
+            self.texts += 1;
+            add_different(&mut self.different_texts, cell);
+        }
+    }
+
+    fn add_gap(&mut self, cell: &str, quotes: Quotes, example: impl Fn() -> Example) {
+        self.gaps += 1;
+        self.first.missing.get_or_insert_with(&example);
+        if quotes == Quotes::KeepText {
+            self.first.kept_gap.get_or_insert_with(&example);
+        }
+        if NAMES_OR_GAPS
+            .iter()
+            .any(|name| name.eq_ignore_ascii_case(cell))
+        {
+            self.first.name_or_gap.get_or_insert_with(example);
+        }
+    }
+
+    fn note_misfits(&mut self, cell: &str, is_digits: bool, example: impl Fn() -> Example) {
+        use ColumnType::{Date, DayFirst, DecimalComma, Integer, MonthFirst, Number, Text};
+        let mut fits_any_order = false;
         for (column_type, misfit) in ColumnType::ALL.into_iter().zip(&mut self.misfits) {
-            // Short integers are most cells of most tables, and fit all but one type.
-            let fits = is_digits && cell.len() <= MAX_DIGITS && column_type != ColumnType::Boolean;
-            if misfit.is_none() && !fits && column_type.read(cell).is_none() {
+            // Most cells of most tables are known to fit without reading them.
+            let fits = match column_type {
+                _ if misfit.is_some() => continue,
+                Text => true,
+                Integer | Number | DecimalComma if is_digits && cell.len() < MAX_WORD_BYTES => true,
+                DayFirst | MonthFirst if fits_any_order => true,
+                _ => column_type.read(cell).is_some(),
+            };
+            fits_any_order |= column_type == Date && fits && !cell.contains('.');
+            if !fits {
                 *misfit = Some(example());
             }
         }
-        let reading = if is_digits {
-            Reading::Unmarked
-        } else {
-            self.marks.add(cell)
-        };
-        if reading.is_number() {
-            self.add_number(cell, reading, example);
-        } else if matches!(ColumnType::Number.read(cell), Some(Value::Number(_))) {
-            // An infinity.
-            self.numbers += 1;
-        } else if cell.eq_ignore_ascii_case("true") || cell.eq_ignore_ascii_case("false") {
-            self.booleans += 1;
-        } else {
-            self.first_text.get_or_insert_with(example);
-            if is_amount(cell, false) {
-                self.amounts += 1;
-            } else {
-                self.texts += 1;
+    }
+
+    fn note_quotes(&mut self, quotes: Quotes, example: impl Fn() -> Example) {
+        match quotes {
+            Quotes::None => self.bare += 1,
+            Quotes::SayNothing => self.quoted += 1,
+            Quotes::Unclear => {
+                self.first.unclear.get_or_insert_with(example);
+            }
+            Quotes::KeepText => {
+                self.first.kept_text.get_or_insert_with(example);
             }
         }
     }
 
     fn add_number(&mut self, cell: &str, reading: Reading, example: impl Fn() -> Example) {
-        self.numbers += 1;
-        let digits = cell.trim_start_matches(['+', '-']).as_bytes();
-        self.has_code |= matches!(digits, [b'0', b'0'..=b'9', ..]);
-        if reading == Reading::Unmarked {
-            let count = digits.iter().filter(|byte| byte.is_ascii_digit()).count();
-            self.has_long_integer |= count > MAX_DIGITS;
-            self.has_code |= cell.starts_with('+') && count >= MIN_PHONE_DIGITS;
+        add_different(&mut self.different_numbers, cell);
+        if self.digits.add(cell) {
+            self.first.padded.get_or_insert_with(&example);
         }
-        self.open += u64::from(reading == Reading::Two);
+        let is_serial =
+            cell.len() == 5 && cell.parse().is_ok_and(|day| SERIAL_DATES.contains(&day));
+        self.serial_dates += u64::from(is_serial);
+        self.short_exponents +=
+            u64::from(cell.contains('E') && !cell.contains(['.', ',', '+', '-']));
+
         if cell.contains(',') {
-            self.first_comma.get_or_insert_with(&example);
+            self.first.comma.get_or_insert_with(&example);
         }
         match reading {
-            Reading::Two if cell.contains(',') => self.open_comma.get_or_insert_with(example),
-            Reading::Two => self.open_point.get_or_insert_with(example),
+            Reading::Two if cell.contains(',') => self.first.open_comma.get_or_insert_with(example),
+            Reading::Two => self.first.open_point.get_or_insert_with(example),
             _ => return,
         };
-    }
-
-    /// The decimal marks that it shows. A few numbers among text show none.
-    pub(super) fn marks_of_numbers(&self) -> Marks {
-        if self.numbers >= self.texts {
-            self.marks
-        } else {
-            Marks::default()
-        }
     }
 
     /// The first cell that has no value of this type.
@@ -129,66 +198,151 @@ impl ColumnSurvey {
         misfits.find(|(known, _)| *known == wanted)?.1.as_ref()
     }
 
-    /// `table` has the decimal marks that all columns show.
-    pub(super) fn decide(&self, table: Marks, separator: u8) -> Decision {
-        let like_numbers = self.numbers + self.amounts;
-        let has_lists = self.marks.list && self.marks.commas(table, separator) == Commas::Lists;
-        let usual = match (like_numbers, self.booleans, self.texts) {
-            (0, 0, 0) => return Decision::Blank,
-            _ if self.has_code || has_lists => return Decision::Type(ColumnType::Text),
-            (numbers, booleans, texts) if numbers >= booleans + texts => ColumnType::Number,
-            (numbers, booleans, texts) if booleans >= numbers + texts => ColumnType::Boolean,
-            _ => return Decision::Type(ColumnType::Text),
-        };
-        match (usual, self.first_text.as_ref().or(self.misfit(usual))) {
-            (ColumnType::Number, _)
-                if self.numbers == like_numbers + self.booleans + self.texts =>
-            {
-                self.decide_numbers(table, separator)
-            }
-            (_, Some(cell)) => Decision::Ambiguous(Ambiguity::Misfit(cell.clone())),
-            (_, None) => Decision::Type(usual),
+    /// Whether quotes show that the table's writer tells texts from numbers.
+    pub(super) const fn has_kept_text(&self) -> bool {
+        self.first.kept_text.is_some()
+    }
+
+    /// The form of text that programs need for this column.
+    pub(super) fn text_type(&self) -> ColumnType {
+        let fits = |wanted| self.misfit(wanted).is_none();
+        if self.has_exact_text {
+            ColumnType::ExactText
+        } else if fits(ColumnType::DayFirst) && self.misfit_without_order().is_some() {
+            ColumnType::DayFirstText
+        } else {
+            ColumnType::Text
         }
     }
 
-    fn decide_numbers(&self, table: Marks, separator: u8) -> Decision {
-        let Marks { point, comma, .. } = self.marks;
-        if self.has_long_integer && !point && !comma {
+    /// A cell that is no date unless the day comes first, or that may be read in both orders.
+    fn misfit_without_order(&self) -> Option<&Example> {
+        let is_dotted = |cell: &&Example| {
+            let mut parts = cell.text.split('.');
+            parts.next().is_some_and(|day| day.len() <= 2) && parts.count() > 1
+        };
+        let dotted = self.first.text.as_ref().filter(is_dotted);
+        self.misfit(ColumnType::Date).or(dotted)
+    }
+
+    pub(super) fn decide(&self, name: &str, table: TableStyle) -> Decision {
+        if let Some(cell) = &self.first.not_utf8 {
+            return Decision::Ambiguous(Ambiguity::NotUtf8(cell.clone()));
+        }
+        let numbers = self.numbers.count + self.infinities;
+        let like_numbers = numbers + self.amounts;
+        let values = like_numbers + self.booleans + self.texts;
+        let is_kept = self.bare == 0 && (self.has_kept_text() || self.first.kept_gap.is_some());
+        if values == 0 && !is_kept {
+            return Decision::Blank;
+        }
+        let are_codes = self.digits.meaning() == DigitsAre::Codes;
+        if is_kept || are_codes || self.numbers.has_lists(table.numbers) {
             return Decision::Type(ColumnType::Text);
         }
-        if self.misfit(ColumnType::Integer).is_none() {
-            return Decision::Type(ColumnType::Integer);
-        }
-        let choice = self.marks.choose(table, separator);
-        let (column_type, as_thousands, as_decimals) = match choice.mark {
-            Mark::Point => (ColumnType::Number, &self.open_comma, &self.open_point),
-            Mark::Comma => (ColumnType::DecimalComma, &self.open_point, &self.open_comma),
-        };
-        let may_be_list = self
-            .first_comma
-            .as_ref()
-            .filter(|_| comma && self.marks.commas(table, separator) != Commas::Decimal);
-        // Between commas or tabs, `1.200` is 1.2 whatever other columns have.
-        let is_usual = choice.mark == Mark::Point && separator != b';';
-        // Beside decimal commas, a column of only `48.401` and `52.520` may still be latitudes.
-        let may_be_decimals =
-            choice.mark == Mark::Comma && self.open == self.numbers && self.open_comma.is_none();
-        let guessed = [
-            as_thousands
-                .as_ref()
-                .filter(|_| choice.guesses_thousands || choice.guesses_decimals || may_be_decimals),
-            as_decimals
-                .as_ref()
-                .filter(|_| choice.guesses_decimals && !is_usual),
-        ];
-        if let Some(cell) = guessed.into_iter().flatten().next() {
-            Decision::Ambiguous(Ambiguity::TwoReadings(cell.clone()))
-        } else if let Some(cell) = may_be_list {
-            Decision::Ambiguous(Ambiguity::MayBeList(cell.clone()))
-        } else if let Some(cell) = self.misfit(column_type) {
-            Decision::Ambiguous(Ambiguity::Misfit(cell.clone()))
+
+        // A few words may stand for most numbers, as `trace` does for rain.
+        let words = self.different_texts.len();
+        let are_placeholders = words < MAX_DIFFERENT && words <= self.different_numbers.len();
+        let usual = if 2 * like_numbers >= values || (numbers > 0 && are_placeholders) {
+            ColumnType::Number
+        } else if 2 * self.booleans >= values {
+            ColumnType::Boolean
         } else {
-            Decision::Type(column_type)
+            return Decision::Type(ColumnType::Text);
+        };
+        let decided = match self.first.text.as_ref().or(self.misfit(usual)) {
+            _ if numbers == values => self.decide_numbers(name, table),
+            Some(cell) => Err(Ambiguity::Misfit(cell.clone())),
+            None => self.check_quotes().map(|()| usual),
+        };
+        decided.map_or_else(Decision::Ambiguous, Decision::Type)
+    }
+
+    fn check_quotes(&self) -> Result<(), Ambiguity> {
+        let unclear = self.first.unclear.as_ref();
+        let unclear = unclear.filter(|_| self.bare + self.quoted == 0);
+        match self.first.kept_text.as_ref().or(unclear) {
+            Some(cell) => Err(Ambiguity::MayBeText(cell.clone())),
+            None => Ok(()),
         }
     }
+
+    fn decide_numbers(&self, name: &str, table: TableStyle) -> Result<ColumnType, Ambiguity> {
+        let are_integers = self.misfit(ColumnType::Integer).is_none();
+        if self.digits.are_long() && !self.numbers.shows_mark() && !table.quotes_texts {
+            return Ok(ColumnType::Text);
+        }
+        self.check_quotes()?;
+
+        let count = self.numbers.count;
+        let example = |cell: &Option<Example>| {
+            let cell = cell.as_ref().or(self.first.filled.as_ref());
+            cell.cloned()
+                .expect("a column of numbers has a filled cell")
+        };
+        if self.digits.meaning() == DigitsAre::Either
+            || (count > 0 && self.short_exponents == count)
+        {
+            return Err(Ambiguity::MayBeText(example(&self.first.padded)));
+        }
+        if count > 0 && self.serial_dates == count && names_date(name) {
+            return Err(Ambiguity::MayBeDate(example(&None)));
+        }
+
+        let mark = self.numbers.decimal_mark(table.numbers);
+        let column_type = match mark {
+            Err(NumberDoubt::TwoReadings(Mark::Point)) => {
+                return Err(Ambiguity::TwoReadings(example(&self.first.open_point)));
+            }
+            Err(NumberDoubt::TwoReadings(Mark::Comma)) => {
+                return Err(Ambiguity::TwoReadings(example(&self.first.open_comma)));
+            }
+            Err(NumberDoubt::MayBeList) => {
+                return Err(Ambiguity::MayBeList(example(&self.first.comma)));
+            }
+            Ok(_) if are_integers => ColumnType::Integer,
+            Ok(Mark::Point) => ColumnType::Number,
+            Ok(Mark::Comma) => ColumnType::DecimalComma,
+        };
+        match self.misfit(column_type) {
+            Some(cell) => Err(Ambiguity::Misfit(cell.clone())),
+            None => Ok(column_type),
+        }
+    }
+}
+
+/// What all columns of a table show together.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct TableStyle {
+    numbers: NumberStyle,
+    /// Whether its writer puts quotes around digits that are text.
+    quotes_texts: bool,
+}
+
+impl TableStyle {
+    pub(super) fn of(columns: &[ColumnSurvey], separator: u8, is_exact: bool) -> Self {
+        let numbers = columns.iter().filter(|column| !column.has_kept_text());
+        Self {
+            numbers: NumberStyle::of(numbers.map(|column| &column.numbers), separator, is_exact),
+            quotes_texts: columns.iter().any(ColumnSurvey::has_kept_text),
+        }
+    }
+}
+
+fn add_different(known: &mut BTreeSet<String>, cell: &str) {
+    if known.len() >= MAX_DIFFERENT || known.contains(cell) {
+        return;
+    }
+    if cell.len() > MAX_WORD_BYTES {
+        known.insert(known.len().to_string());
+    } else {
+        known.insert(cell.to_owned());
+    }
+}
+
+fn names_date(name: &str) -> bool {
+    let name = name.to_lowercase();
+    let mut words = name.split(|char: char| !char.is_alphabetic());
+    words.any(|word| DATE_NAMES.contains(&word))
 }

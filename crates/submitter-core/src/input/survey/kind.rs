@@ -16,6 +16,15 @@ pub fn is_table(names: &[String], head: impl FnOnce() -> Vec<u8>) -> bool {
     !names.iter().any(|name| has_json_name(name)) && looks_like_table(&head())
 }
 
+/// Like [`is_table`], for a user who has named a column. That may also be a field of JSON objects.
+pub fn may_be_table(names: &[String], head: impl FnOnce() -> Vec<u8>) -> bool {
+    if names.iter().any(|name| has_table_name(name)) {
+        return true;
+    }
+    let is_other = |head: Vec<u8>| head.is_empty() || is_json(&head);
+    !(names.iter().any(|name| has_json_name(name)) || is_other(head()))
+}
+
 fn has_table_name(name: &str) -> bool {
     TABLE_ENDINGS.contains(&ending(name).as_str())
 }

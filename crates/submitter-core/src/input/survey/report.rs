@@ -2,7 +2,7 @@
 
 use super::ColumnPart;
 use super::column::Decision;
-use crate::input::ChunkPlace;
+use crate::input::{ChunkPlace, DoubtfulLine};
 use serde::{Deserialize, Serialize};
 use shared::text::plain::plain;
 use std::fmt;
@@ -20,9 +20,10 @@ const SHOWN_AMBIGUITIES: usize = 5;
 pub enum ValueReport {
     /// Each line as a string. Has the first line that is not JSON, unless the user chose text.
     Text(Option<Example>),
-    /// The value of each line. Has the fields that may be meant as numbers, each with its first
-    /// string.
-    Json(Vec<(String, Example)>),
+    /// The value of each line. Has the fields that are ambiguous or have a chosen type.
+    Json(Vec<ColumnReport>),
+    /// Each line as the cell of this column, which has no name.
+    Lines(ColumnReport),
     /// Each row as an object with these columns.
     Table(Vec<ColumnReport>),
 }
@@ -45,8 +46,15 @@ pub enum Ambiguity {
     Misfit(Example),
     /// A number such as `1.200`, and nothing shows the decimal mark.
     TwoReadings(Example),
-    /// A cell such as `64,32`, in a table with decimal points.
+    /// A cell such as `64,32` in a table with decimal points, or `640 480`.
     MayBeList(Example),
+    /// A cell such as `007` beside `12`, `"4"` beside `3`, or `1E2`.
+    MayBeText(Example),
+    /// A number such as `45717`, in a column that is named like a date.
+    MayBeDate(Example),
+    /// A cell such as `NA` or `-`, which may be missing or a text.
+    MayBeMissing(Example),
+    NotUtf8(Example),
     /// Tables with different headers give it different types.
     DiffersBetweenFiles,
 }
@@ -89,10 +97,22 @@ pub enum TypeError {
         "the tables have too many different headers or changes of type for one job: post them in several jobs, or give all columns one type with --column-type text"
     )]
     TooManyTypes,
+    #[error(
+        "--column-type: nothing shows whether the day or the month comes first in {cell}: choose the type day-first or month-first"
+    )]
+    DateOrder { name: String, cell: Example },
+    /// Lines, or a parameter that a tool gets.
+    #[error("{}", .0.advice())]
+    Ambiguous(ColumnReport),
+    #[error(
+        "{} {}. If such rows are data, add --doubtful-rows keep. Otherwise publish the data again with --doubtful-rows skip",
+        .0.place, .0.doubt.words()
+    )]
+    SharedRow(DoubtfulLine),
 }
 
 impl TypeError {
-    pub(super) fn no_column(name: &str, known: &[&str]) -> Self {
+    pub(crate) fn no_column(name: &str, known: &[&str]) -> Self {
         Self::NoColumn {
             name: name.to_owned(),
             known: listed(known.iter().map(|name| plain(name)).collect()),
@@ -101,7 +121,7 @@ impl TypeError {
 }
 
 impl Example {
-    pub(super) fn new(place: &ChunkPlace, line: u64, text: &str) -> Self {
+    pub(crate) fn new(place: &ChunkPlace, line: u64, text: &str) -> Self {
         let mut shown: String = text.chars().take(SHOWN_CHARS).collect();
         if shown.len() < text.len() {
             shown.push('…');
@@ -132,27 +152,47 @@ impl ColumnReport {
         choice: Option<ColumnType>,
     ) -> Result<Self, TypeError> {
         let misfit = |wanted| parts.iter().find_map(|(survey, _)| survey.misfit(wanted));
-        if let Some((wanted, cell)) = choice.and_then(|wanted| Some((wanted, misfit(wanted)?))) {
-            return Err(TypeError::Misfit {
-                name: name.to_owned(),
-                wanted: wanted.name().to_owned(),
-                cell: cell.clone(),
-            });
-        }
-        let decided = choice.map_or_else(|| common_type(parts), Ok);
+        let decided = match choice {
+            Some(wanted) => Ok(fitted(name, wanted, misfit)?),
+            None => common_type(parts),
+        };
         let has_gaps = decided != Ok(ColumnType::Text);
         let missing = parts
             .iter()
             .map(|(survey, _)| survey.empty + if has_gaps { survey.gaps } else { 0 });
-        let fitting = ColumnType::ALL
-            .into_iter()
-            .filter(|one| misfit(*one).is_none());
+
+        let needs_order = misfit(ColumnType::Date).is_some();
+        let is_offered = |one: &ColumnType| {
+            let is_order = matches!(one, ColumnType::DayFirst | ColumnType::MonthFirst);
+            misfit(*one).is_none() && (needs_order || !is_order)
+        };
+        let fitting = ColumnType::ALL.into_iter().filter(is_offered);
         Ok(Self {
             name: name.to_owned(),
             decided: decided.map(|decided| decided.name().to_owned()),
             missing: missing.sum(),
             fitting: fitting.map(|one| one.name().to_owned()).collect(),
         })
+    }
+
+    /// The same for a column of parameters. `256,128` is more likely a list there, and nothing
+    /// checks what a function does with a missing value.
+    pub(super) fn of_parameter(
+        name: &str,
+        (survey, decision): ColumnPart<'_>,
+        choice: Option<ColumnType>,
+    ) -> Result<Self, TypeError> {
+        let decision = match (decision, &survey.first.open_comma, &survey.first.missing) {
+            (Decision::Blank, _, _) => Decision::Type(ColumnType::Text),
+            (Decision::Type(ColumnType::Number), Some(cell), _) => {
+                Decision::Ambiguous(Ambiguity::MayBeList(cell.clone()))
+            }
+            (Decision::Type(own), _, Some(cell)) if own != ColumnType::Text => {
+                Decision::Ambiguous(Ambiguity::MayBeMissing(cell.clone()))
+            }
+            (decision, _, _) => decision,
+        };
+        Self::of(name, &[(survey, decision)], choice)
     }
 
     /// `None` if it is ambiguous.
@@ -169,23 +209,70 @@ impl ColumnReport {
         }
     }
 
-    fn warning(&self) -> Option<String> {
-        let why = match self.decided.as_ref().err()? {
-            Ambiguity::Misfit(cell) => {
+    /// Why it is ambiguous, and what to do.
+    fn advice(&self) -> String {
+        let why = self.decided.as_ref().err().map(Ambiguity::words);
+        let (why, types) = (why.unwrap_or_default(), self.fitting.join(", "));
+        if self.name.is_empty() {
+            return format!(
+                "the lines are ambiguous: {why}. Correct the file, or add --column-type TYPE. These types fit: {types}"
+            );
+        }
+        let name = plain(&self.name);
+        let option = shared::text::shell::quoted(&format!("{name}=TYPE"));
+        format!(
+            "the column {name} is ambiguous: {why}. To read it, correct the file, or add --column-type {option}. These types fit: {types}"
+        )
+    }
+
+    /// A line for each of the first ambiguous columns.
+    pub fn warnings(columns: &[Self]) -> impl Iterator<Item = String> {
+        let ambiguous = columns.iter().filter(|column| column.decided.is_err());
+        let shown = ambiguous.take(SHOWN_AMBIGUITIES);
+        shown.map(|column| format!("Warning: {}", column.advice()))
+    }
+}
+
+impl Ambiguity {
+    fn words(&self) -> String {
+        match self {
+            Self::Misfit(cell) => {
                 format!("it looks like numbers or booleans, but {cell} cannot be read so")
             }
-            Ambiguity::TwoReadings(cell) => format!(
+            Self::TwoReadings(cell) => format!(
                 "{cell} has two readings: the type number has a decimal point, and decimal-comma a comma"
             ),
-            Ambiguity::MayBeList(cell) => format!("{cell} may be a number or a list"),
-            Ambiguity::DiffersBetweenFiles => "it has different types in different files".into(),
-        };
-        let (name, types) = (plain(&self.name), self.fitting.join(", "));
-        let option = shared::text::shell::quoted(&format!("{name}=TYPE"));
-        Some(format!(
-            "Warning: the column {name} is ambiguous: {why}. To read it, correct the file, or add --column-type {option}. These types fit: {types}"
-        ))
+            Self::MayBeList(cell) => format!("{cell} may be a number or a list"),
+            Self::MayBeText(cell) => format!("{cell} may be meant as a number or as text"),
+            Self::MayBeDate(cell) => format!("{cell} may be a number or a spreadsheet's date"),
+            Self::MayBeMissing(cell) => format!("{cell} may be text or a missing value"),
+            Self::NotUtf8(cell) => format!("{cell} is not UTF-8, which --encoding converts"),
+            Self::DiffersBetweenFiles => "it has different types in different files".into(),
+        }
     }
+}
+
+/// The chosen type, if all cells fit it. For a date, that is the order which the cells show.
+fn fitted<'a>(
+    name: &str,
+    wanted: ColumnType,
+    misfit: impl Fn(ColumnType) -> Option<&'a Example>,
+) -> Result<ColumnType, TypeError> {
+    let name = name.to_owned();
+    let Some(cell) = misfit(wanted).cloned() else {
+        return Ok(wanted);
+    };
+    let orders = (misfit(ColumnType::DayFirst), misfit(ColumnType::MonthFirst));
+    let cell = match orders {
+        _ if wanted != ColumnType::Date => cell,
+        (None, Some(_)) => return Ok(ColumnType::DayFirst),
+        (Some(_), None) => return Ok(ColumnType::MonthFirst),
+        (None, None) => return Err(TypeError::DateOrder { name, cell }),
+        // The order that fits for longer is the intended one.
+        (Some(one), Some(other)) => std::cmp::max_by_key(one, other, |cell| cell.line).clone(),
+    };
+    let wanted = wanted.name().to_owned();
+    Err(TypeError::Misfit { name, wanted, cell })
 }
 
 /// The one type that a column has in all tables.
@@ -206,9 +293,19 @@ fn common_type(parts: &[ColumnPart<'_>]) -> Result<ColumnType, Ambiguity> {
             _ => return Err(Ambiguity::DiffersBetweenFiles),
         });
     }
-    // A column of nothing but `NA` has missing values, and not these letters.
-    let has_gaps = parts.iter().any(|(survey, _)| survey.gaps > 0);
-    Ok(common.unwrap_or(if has_gaps { Number } else { ColumnType::Text }))
+    if let Some(common) = common {
+        return Ok(common);
+    }
+
+    let mut surveys = parts.iter().map(|(survey, _)| survey);
+    match surveys
+        .clone()
+        .find_map(|survey| survey.first.name_or_gap.as_ref())
+    {
+        Some(cell) => Err(Ambiguity::MayBeMissing(cell.clone())),
+        None if surveys.any(|survey| survey.gaps > 0) => Ok(Number),
+        None => Ok(ColumnType::Text),
+    }
 }
 
 impl ValueReport {
@@ -217,14 +314,13 @@ impl ValueReport {
         let columns = match self {
             Self::Table(columns) => columns,
             Self::Json(fields) => {
-                let warnings = fields.iter().map(|(name, cell)| {
-                    format!(
-                        "Warning: the field {} looks like numbers, but {cell} is a string, and reaches the function as one",
-                        plain(name)
-                    )
-                });
                 let first = "Input: each line is a JSON value".to_owned();
-                return std::iter::once(first).chain(warnings).collect();
+                return std::iter::once(first)
+                    .chain(ColumnReport::warnings(fields))
+                    .collect();
+            }
+            Self::Lines(column) => {
+                return vec![format!("Input: each line is a value{}", column.words())];
             }
             // A later line may be a mistake among numbers.
             Self::Text(Some(line)) if line.line > 1 => {
@@ -235,9 +331,8 @@ impl ValueReport {
             Self::Text(_) => return vec!["Input: each line is a string".to_owned()],
         };
         let types = listed(columns.iter().map(ColumnReport::words).collect());
-        let warnings = columns.iter().filter_map(ColumnReport::warning);
         let lines = std::iter::once(format!("Columns: {types}"));
-        lines.chain(warnings.take(SHOWN_AMBIGUITIES)).collect()
+        lines.chain(ColumnReport::warnings(columns)).collect()
     }
 }
 

@@ -39,17 +39,21 @@ fn all_cells_of_a_column_decide_its_type_whatever_the_split() {
         (";", "1.200|3.5", "n"),
         (",", "true|FALSE|NA", "b"),
         (",", "10115|01067", "t"),
-        (",", "1|1234567890123456", "t"),
+        (",", "1234567890123|1234567890123456", "t"),
+        (",", "1|1234567890123456", "i"),
+        (",", "31/01/2024|01/02/2024", "f"),
+        (",", "31.01.2024", "f"),
+        (",", "1/31/2024", "t"),
         (",", "0.5|1234567890123456", "n"),
         (",", "Ulm|NA|Rome|7", "t"),
         (",", "yes|no", "t"),
         (",", "2025-03-01|2025-03-02", "t"),
-        (",", "NA|", "n"),
+        (",", "NULL|", "n"),
         (",", "+4930123|+4989456", "t"),
         (",", "123 456 789 012 345 678", "t"),
         (",", "true|false|maybe", "a"),
         (";", "1.200|1.500", "a"),
-        (",", "\"1,200\"|7", "a"),
+        (",", "\"1,200\"|7", "n"),
         (";", "3.5|2,5", "a"),
         (",", "1|2|trace", "a"),
         (",", "$12|$1200.5", "a"),
@@ -91,11 +95,18 @@ fn a_chosen_type_is_used_or_refused_with_the_cell_that_does_not_fit() {
 }
 
 #[test]
-fn lines_are_values_only_if_all_of_them_are() {
+fn lines_are_values_or_strings_and_a_mixture_is_refused() {
     let arg =
         |text, choices| decide(&survey("lines:count=1", &[text]), choices).map(|input| input.arg);
     assert_eq!(arg("1\n\n[NaN,5n]\n\"a\"\n", &[]).unwrap(), "json");
-    assert_eq!(arg("1\n007\n", &[]).unwrap(), "text");
+    assert_eq!(arg("001\n007\n", &[]).unwrap(), "text");
+    assert_eq!(arg("3\n4\nNA\n10\n", &[]).unwrap(), "integer");
+    assert_eq!(arg("12\n9\n05\n.5\n", &[]).unwrap(), "number");
+    assert_eq!(arg("3,5\n", &["decimal-comma"]).unwrap(), "decimal-comma");
+    for doubtful in ["3\n4\ntrace\n", "3,5\n2,25\n", "1\n007\n"] {
+        let refusal = arg(doubtful, &[]).unwrap_err().to_string();
+        assert!(refusal.contains("add --column-type TYPE"), "{refusal}");
+    }
     assert_eq!(arg("1\n2\n", &["text"]).unwrap(), "text");
     assert_eq!(arg("1\n2\n", &["n=text"]), Err(TypeError::NoTable));
     let broken = arg("{\"a\":1}\n\n{\"a\":\n", &[]).unwrap_err().to_string();
@@ -103,7 +114,7 @@ fn lines_are_values_only_if_all_of_them_are() {
 }
 
 #[test]
-fn a_table_in_lines_is_refused_and_strings_among_numbers_are_named() {
+fn a_table_in_lines_is_refused_and_strings_among_numbers_are_ambiguous() {
     let decided = |text, choices| decide(&survey("lines:1MiB", &[text]), choices);
     let table = "place,rain\nUlm,3.5\n";
     assert_eq!(
@@ -113,14 +124,28 @@ fn a_table_in_lines_is_refused_and_strings_among_numbers_are_named() {
     assert_eq!(decided(table, &["text"]).unwrap().arg, "text");
     let objects = r#"{"kg":1,"price":"9","zip":"01067","name":"Ann"}
 {"kg":"n/a","price":"25","zip":"10115","name":"7"}"#;
-    let ValueReport::Json(fields) = decided(objects, &[]).unwrap().report else {
-        panic!("the lines are JSON");
+    let letters = |text, choices| {
+        let arg = decided(text, choices).unwrap().arg;
+        let schemas = arg.split(' ').skip(1);
+        schemas
+            .filter_map(|schema| schema.chars().last())
+            .collect::<String>()
     };
-    let fields: Vec<_> = fields
-        .iter()
-        .map(|(name, cell)| (&**name, cell.line))
-        .collect();
-    assert_eq!(fields, [("kg", 2), ("price", 1)]);
+    assert_eq!(letters(objects, &[]), "a");
+    assert_eq!(letters(objects, &["kg=number", "price=integer"]), "ni");
+    assert_eq!(letters("{\"n\":3}\n{\"n\":\"4\"}\n", &[]), "a");
+    let only_strings = "{\"n\":\"9\",\"id\":\"9\"}\n{\"n\":\"25\",\"id\":\"10\"}\n";
+    assert_eq!(letters(only_strings, &[]), "a");
+}
+
+#[test]
+fn a_doubtful_row_in_shared_data_is_found() {
+    let shared = survey("csv:count=1", &["place,rain\nUlm,3\nTotal,3\n"]);
+    let refusal = shared.check_rows().unwrap_err().to_string();
+    assert!(
+        refusal.starts_with("\"Total,3\" in line 3 of data may be a total"),
+        "{refusal}"
+    );
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! A cell of a workbook as a cell of CSV.
 
 use calamine::{DataRef, ExcelDateTime, Style};
-use submitter_core::input::CellDoubt;
+use submitter_core::input::{CellDoubt, needs_quotes};
 
 /// Serial number of the day after 9999-12-31, in the 1900 and in the 1904 date system. Beyond it,
 /// and below 0, `ExcelDateTime::to_ymd_hms_milli` returns the nearest day.
@@ -11,13 +11,18 @@ const DAY_MS: f64 = 86_400_000.0;
 /// 2^53. From here on, several integers give one `f64`, and calamine does not keep their digits.
 const FIRST_INEXACT: f64 = 9_007_199_254_740_992.0;
 
-/// The value with its quotes, if it needs any.
-pub(super) fn text(value: &DataRef<'_>, is_1904: bool) -> (String, Option<CellDoubt>) {
+/// The value with its quotes, if it needs any. With `keeps_text`, a text such as `1.10` does.
+pub(super) fn text(
+    value: &DataRef<'_>,
+    is_1904: bool,
+    keeps_text: bool,
+) -> (String, Option<CellDoubt>) {
+    let quoted = |text: &str| quoted(text, keeps_text);
     let text = match value {
         DataRef::Empty => String::new(),
         DataRef::Int(value) => value.to_string(),
         DataRef::Float(value) if value.abs() >= FIRST_INEXACT => {
-            return (number(*value), Some(CellDoubt::Rounded));
+            return (large_number(*value), Some(CellDoubt::Rounded));
         }
         DataRef::Float(value) => {
             let text = number(*value);
@@ -34,7 +39,7 @@ pub(super) fn text(value: &DataRef<'_>, is_1904: bool) -> (String, Option<CellDo
             Some(text) => text,
             None => return (number(value.as_f64()), Some(CellDoubt::NoDate)),
         },
-        DataRef::Error(error) => return (quoted(&error.to_string()), Some(CellDoubt::Error)),
+        DataRef::Error(error) => quoted(&error.to_string()),
     };
     (text, None)
 }
@@ -86,9 +91,19 @@ fn number(value: f64) -> String {
     }
 }
 
-/// Quotes keep readers from taking a text for several cells, and sweeps from taking it for a number.
-fn quoted(text: &str) -> String {
-    if text.contains([',', ';', '\t', '"', '\r', '\n']) || text.trim().parse::<f64>().is_ok() {
+/// A number that was typed has at most 15 digits before its zeros. A program has written any other,
+/// such as 2^64, and zeros in the place of its last digits would make it another integer.
+fn large_number(value: f64) -> String {
+    let text = number(value);
+    if text.contains('e') || text.trim_matches(['-', '0']).len() <= 15 {
+        return text;
+    }
+    format!("{value:.0}")
+}
+
+fn quoted(text: &str, keeps_text: bool) -> String {
+    let has_separator = text.contains([',', ';', '\t', '"', '\r', '\n']);
+    if has_separator || (keeps_text && !text.is_empty() && needs_quotes(text)) {
         format!("\"{}\"", text.replace('"', "\"\""))
     } else {
         text.to_owned()

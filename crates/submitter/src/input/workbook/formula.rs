@@ -3,7 +3,8 @@
 use super::cell;
 use super::copies::{Archive, file_name, unpack};
 use calamine::{DataRef, XlsxCellFormulaMetadataRecord, XlsxFormulaMetadata};
-use submitter_core::input::{CellDoubt, SheetProblem};
+use std::collections::{BTreeMap, BTreeSet};
+use submitter_core::input::SheetProblem;
 
 /// Libraries that cannot compute formulas save 0 as each result, and set `fullCalcOnLoad` (see
 /// `workbook.rs` in `rust_xlsxwriter`). calamine does not read that flag.
@@ -21,23 +22,69 @@ pub(super) fn asks_for_recalculation(archive: &mut Archive<'_>) -> Result<bool, 
     Ok(false)
 }
 
-/// `is_stale` says that the workbook asks to be recalculated.
-pub(super) fn doubt(
-    found: &XlsxCellFormulaMetadataRecord<'_>,
-    is_stale: bool,
-) -> Option<CellDoubt> {
-    use XlsxFormulaMetadata::{Normal, Shared};
-    match (&found.value, found.formula.as_ref()?) {
-        // A formula that gives an empty text has that text as its value.
-        (DataRef::Empty, _) => Some(CellDoubt::NotComputed),
-        (DataRef::Float(value), _) if is_stale && *value == 0.0 => Some(CellDoubt::SavedZero),
-        (DataRef::DateTime(value), _) if is_stale && value.as_f64() == 0.0 => {
-            Some(CellDoubt::SavedZero)
+/// What the formulas of a sheet show. Positions are a row and a column, from 0.
+#[derive(Debug, Default)]
+pub(super) struct Formulas {
+    first_without_result: Option<(u32, u32)>,
+    first_zero: Option<(u32, u32)>,
+    has_other_result: bool,
+    /// For each column, its number of numbers, and the rows whose formula combines some of them.
+    columns: BTreeMap<u32, (usize, Vec<u32>)>,
+}
+
+impl Formulas {
+    pub(super) fn add(&mut self, found: &XlsxCellFormulaMetadataRecord<'_>) {
+        use XlsxFormulaMetadata::{Normal, Shared};
+        let number = match &found.value {
+            DataRef::Float(value) => Some(*value),
+            DataRef::DateTime(value) => Some(value.as_f64()),
+            _ => None,
+        };
+        if number.is_some() {
+            let (numbers, totals) = self.columns.entry(found.pos.1).or_default();
+            *numbers += 1;
+            let is_total = match &found.formula {
+                Some(Normal { formula } | Shared { formula, .. }) => is_total(formula, found.pos),
+                // The other cells of a shared formula have no text. Excel shares one down a column.
+                Some(_) => totals.last().is_some_and(|row| row + 1 == found.pos.0),
+                None => false,
+            };
+            if is_total {
+                totals.push(found.pos.0);
+            }
         }
-        (_, Normal { formula } | Shared { formula, .. }) => {
-            is_total(formula, found.pos).then_some(CellDoubt::Total)
+
+        match (&found.formula, &found.value) {
+            (None, _) => {}
+            // A formula that gives an empty text has that text as its value.
+            (_, DataRef::Empty) => {
+                self.first_without_result.get_or_insert(found.pos);
+            }
+            _ if number == Some(0.0) => {
+                self.first_zero.get_or_insert(found.pos);
+            }
+            _ => self.has_other_result = true,
         }
-        _ => None,
+    }
+
+    /// The first formula that was never computed. `is_stale` says that the workbook asks to be
+    /// recalculated.
+    pub(super) fn not_computed(&self, is_stale: bool) -> Option<(u32, u32)> {
+        let zero = self
+            .first_zero
+            .filter(|_| is_stale && !self.has_other_result);
+        self.first_without_result.or(zero)
+    }
+
+    /// The cells with totals. A formula that fills its column, such as a running total, is data.
+    pub(super) fn totals(&self) -> BTreeSet<(u32, u32)> {
+        let mut cells = BTreeSet::new();
+        for (column, (numbers, totals)) in &self.columns {
+            if totals.len() * 5 <= numbers * 2 {
+                cells.extend(totals.iter().map(|row| (*row, *column)));
+            }
+        }
+        cells
     }
 }
 

@@ -70,6 +70,22 @@ impl Grid {
         Ok(())
     }
 
+    pub(super) fn has_cells_in(&self, row: u32) -> bool {
+        let row = self.rows.get(row as usize);
+        row.is_some_and(|row| row.columns.is_some())
+    }
+
+    pub(super) fn clear_row(&mut self, row: u32) {
+        if let Some(row) = self.rows.get_mut(row as usize) {
+            *row = Row::default();
+        }
+    }
+
+    /// The column of the table's first cells.
+    pub(super) fn first_column(&self) -> Option<usize> {
+        self.columns.map(|(left, _)| left)
+    }
+
     /// Empty if no cell is filled.
     pub(super) fn into_csv(self) -> Vec<u8> {
         let (left, right) = self.columns.unwrap_or_default();
@@ -86,7 +102,10 @@ impl Grid {
 
     /// Each cell, filled or not, is followed by a comma or a line feed.
     fn csv_bytes(&self) -> u64 {
-        let width = self.columns.map_or(0, |(left, right)| right - left + 1);
-        self.cell_bytes + self.rows.len() as u64 * width as u64
+        self.cell_bytes + self.rows.len() as u64 * self.width() as u64
+    }
+
+    pub(super) fn width(&self) -> usize {
+        self.columns.map_or(0, |(left, right)| right - left + 1)
     }
 }

@@ -3,7 +3,9 @@
 
 use super::{damaged, has_hidden_cells, read_sheet};
 use std::io::{Cursor, Write as _};
-use submitter_core::input::{CellDoubt, HiddenCells, SheetProblem, SheetReport};
+use submitter_core::input::{
+    CellDoubt, DoubtfulRows, HiddenCells, SheetOptions, SheetProblem, SheetReport,
+};
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipWriter};
 
@@ -48,7 +50,11 @@ fn pack(parts: &[(&str, &str)]) -> Vec<u8> {
 
 fn read(file: &[u8], wanted: Option<&str>) -> (Result<String, SheetProblem>, SheetReport) {
     let mut report = SheetReport::default();
-    let csv = read_sheet(file, wanted, None, &mut report);
+    let options = SheetOptions {
+        sheet: wanted.map(str::to_owned),
+        ..SheetOptions::default()
+    };
+    let csv = read_sheet(file, &options, &mut report);
     (csv.map(|csv| String::from_utf8(csv).unwrap()), report)
 }
 
@@ -59,7 +65,7 @@ fn cells_keep_their_rows_and_values() {
         <row r="5"><c r="B5" t="inlineStr"><is><t>007</t></is></c><c t="b"><v>1</v></c>
         <c><f>1/B1</f><v>1E-300</v></c></row>"#;
     let (csv, report) = read(&workbook(false, rows, ""), None);
-    let expected = ",,\nKöln,,\"a,\"\"b\"\"\"\n,,\n,1234.56,\n\"007\",true,1e-300\n";
+    let expected = ",,\nKöln,,\"a,\"\"b\"\"\"\n,,\n,1234.56,\n007,true,1e-300\n";
     assert_eq!(csv.unwrap(), expected);
     assert_eq!(report.sheet, "Data");
     assert_eq!(report.doubts, []);
@@ -99,6 +105,7 @@ fn an_integer_that_may_be_rounded_causes_a_doubt() {
         ("9007199254740991", "9007199254740991"),
         ("9007199254740993", "9007199254740992"),
         ("-10000000000000001", "-10000000000000000"),
+        ("18446744073709552000", "18446744073709551616"),
     ] {
         let row = format!("<row><c><v>{written}</v></c></row>");
         let (csv, report) = read(&workbook(false, &row, ""), None);
@@ -109,18 +116,73 @@ fn an_integer_that_may_be_rounded_causes_a_doubt() {
 }
 
 #[test]
-fn each_doubt_names_its_first_cell() {
-    let rows = r#"<row><c r="A1" t="str"><f>""</f><v></v></c><c r="B1"><f>1+1</f><v/></c>
-        <c r="AA1" t="e"><v>#DIV/0!</v></c><c r="AB1" t="e"><v>#N/A</v></c></row>"#;
-    let merged = r#"<mergeCells><mergeCell ref="C1:D1"/><mergeCell ref="Z1:Z2"/></mergeCells>"#;
-    let (csv, report) = read(&workbook(false, rows, merged), None);
-    assert_eq!(csv.unwrap(), "#DIV/0!,#N/A\n");
-    let expected = [
-        (CellDoubt::NotComputed, "B1".to_owned()),
-        (CellDoubt::Error, "AA1".to_owned()),
-        (CellDoubt::Merged, "Z1".to_owned()),
+fn a_formula_without_a_result_is_refused_and_errors_are_text() {
+    let errors = r#"<c r="A1" t="str"><f>""</f><v></v></c><c r="B1" t="e"><v>#DIV/0!</v></c>"#;
+    let read_row = |cells: &str| read(&workbook(false, &format!("<row>{cells}</row>"), ""), None).0;
+    assert_eq!(read_row(errors).unwrap(), "#DIV/0!\n");
+    let formula = r#"<c r="C1"><f>1+1</f><v/></c>"#;
+    assert_eq!(
+        read_row(formula),
+        Err(SheetProblem::NotComputed("C1".into()))
+    );
+}
+
+#[test]
+fn a_merged_name_is_repeated_and_a_merged_amount_counts_once() {
+    let mut book = rust_xlsxwriter::Workbook::new();
+    let sheet = book.add_worksheet();
+    let plain = rust_xlsxwriter::Format::new();
+    sheet.merge_range(0, 0, 1, 0, "Ulm", &plain).unwrap();
+    sheet.merge_range(0, 2, 1, 2, "", &plain).unwrap();
+    sheet.write(0, 2, 9).unwrap();
+    sheet.merge_range(1, 3, 9, 3, "wet", &plain).unwrap();
+    sheet.write_column(0, 1, [3, 4, 5]).unwrap();
+    let (csv, report) = read(&book.save_to_buffer().unwrap(), None);
+    assert_eq!(csv.unwrap(), "Ulm,3,9,\nUlm,4,,wet\n,5,,wet\n");
+    assert_eq!(report.doubts, [(CellDoubt::Merged, "C1".to_owned())]);
+}
+
+#[test]
+fn text_cells_keep_their_quotes_if_they_are_codes_or_have_the_format_text() {
+    let mut book = rust_xlsxwriter::Workbook::new();
+    let sheet = book.add_worksheet();
+    let columns = [
+        ["1.10", "1.1"],
+        ["2E3", "7"],
+        ["10115", "20095"],
+        ["12.50", "3.25"],
     ];
-    assert_eq!(report.doubts, expected);
+    sheet.write_column_matrix(0, 0, columns).unwrap();
+    let as_text = rust_xlsxwriter::Format::new().set_num_format("@");
+    sheet
+        .write_column_with_format(0, 4, ["NA", "5"], &as_text)
+        .unwrap();
+    let expected = r#""1.10","2E3","10115",12.50,"NA"
+"1.1","7","20095",3.25,"5"
+"#;
+    assert_eq!(
+        read(&book.save_to_buffer().unwrap(), None).0.unwrap(),
+        expected
+    );
+}
+
+#[test]
+fn a_first_sheet_of_notes_is_passed_over_unless_it_is_a_table() {
+    for (name, columns, expected) in [
+        ("Read me", 1, "Data"),
+        ("Notes", 2, "Notes"),
+        ("Words", 1, "Words"),
+    ] {
+        let mut book = rust_xlsxwriter::Workbook::new();
+        let first = book.add_worksheet().set_name(name).unwrap();
+        first.write_row(0, 0, vec!["text"; columns]).unwrap();
+        let second = book.add_worksheet().set_name("Data").unwrap();
+        second.write(0, 0, 1).unwrap();
+        assert_eq!(
+            read(&book.save_to_buffer().unwrap(), None).1.sheet,
+            expected
+        );
+    }
 }
 
 #[test]
@@ -217,43 +279,58 @@ fn an_oversized_or_damaged_workbook_is_refused() {
 }
 
 #[test]
-fn totals_and_hidden_digits_keep_their_values_and_cause_a_doubt() {
-    for (formula, value, doubt) in [
-        ("SUM(B$2:B4)", "60", Some(CellDoubt::Total)),
-        ("B2+B3", "30", Some(CellDoubt::Total)),
-        ("SUBTOTAL(109,Sales[amount])", "60", Some(CellDoubt::Total)),
-        ("SUM(Old!B2:B4)+SUM(AB2:AB4)+B4*B4", "0", None),
-        (
-            "B4+0.1",
-            "1.2000000000000002",
-            Some(CellDoubt::HiddenDigits),
-        ),
-        (
-            "B4+0.1",
-            "0.7999999999999999",
-            Some(CellDoubt::HiddenDigits),
-        ),
-        ("1/3", "0.3333333333333333", None),
-    ] {
-        let row = format!(r#"<row><c r="B5"><f>{formula}</f><v>{value}</v></c></row>"#);
-        let (csv, report) = read(&workbook(false, &row, ""), None);
-        assert_eq!(csv.unwrap().trim(), value);
-        let expected = doubt.map(|doubt| (doubt, "B5".to_owned()));
-        assert_eq!(report.doubts, Vec::from_iter(expected), "{formula}");
+fn a_total_is_refused_until_the_user_keeps_or_skips_it() {
+    let with_formulas = |formulas: &[&str]| {
+        let cell = |formula: &&str| format!("<row><c>{formula}<v>1</v></c></row>");
+        workbook(false, &formulas.iter().map(cell).collect::<String>(), "")
+    };
+    for formula in ["SUM(A$1:A2)", "A1+A2", "SUBTOTAL(109,Sales[amount])"] {
+        let file = with_formulas(&["", "", &format!("<f>{formula}</f>")]);
+        assert_eq!(read(&file, None).0, Err(SheetProblem::Total("A3".into())));
+        for (choice, expected) in [
+            (DoubtfulRows::Keep, "1\n1\n1\n"),
+            (DoubtfulRows::Skip, "1\n1\n\n"),
+        ] {
+            let options = SheetOptions {
+                doubtful_rows: Some(choice),
+                ..SheetOptions::default()
+            };
+            let csv = read_sheet(&file, &options, &mut SheetReport::default());
+            assert_eq!(csv.unwrap(), expected.as_bytes());
+        }
+    }
+
+    let elsewhere = ["", "", "<f>SUM(Old!A1:A2)+SUM(AB1:AB2)+A2*A2</f>"];
+    let running = ["", "", "<f>A1+A2</f>", "<f>A2+A3</f>"];
+    for formulas in [&elsewhere[..], &running] {
+        assert!(read(&with_formulas(formulas), None).0.is_ok());
     }
 }
 
 #[test]
-fn a_formula_from_a_library_causes_a_doubt_and_shown_milliseconds_do_not() {
+fn hidden_digits_keep_their_values_and_cause_a_doubt() {
+    for (value, has_doubt) in [
+        ("1.2000000000000002", true),
+        ("0.7999999999999999", true),
+        ("0.3333333333333333", false),
+    ] {
+        let row = format!("<row><c><v>{value}</v></c></row>");
+        let (csv, report) = read(&workbook(false, &row, ""), None);
+        assert_eq!(csv.unwrap().trim(), value);
+        assert_eq!(report.doubts.is_empty(), !has_doubt, "{value}");
+    }
+}
+
+#[test]
+fn a_formula_from_a_library_is_refused_and_shown_milliseconds_cause_no_doubt() {
     let mut book = rust_xlsxwriter::Workbook::new();
     let sheet = book.add_worksheet();
     let precise = rust_xlsxwriter::Format::new().set_num_format("mm:ss.000");
     sheet.write_with_format(0, 0, 0.000_01, &precise).unwrap();
-    sheet.write(0, 1, 0).unwrap();
     sheet.write_formula(0, 2, "=2*5").unwrap();
     let (csv, report) = read(&book.save_to_buffer().unwrap(), None);
-    assert_eq!(csv.unwrap(), "00:00:00.864,0,0\n");
-    assert_eq!(report.doubts, [(CellDoubt::SavedZero, "C1".to_owned())]);
+    assert_eq!(csv, Err(SheetProblem::NotComputed("C1".into())));
+    assert_eq!(report.doubts, []);
 }
 
 /// Three rows of the columns A to D. Each cell has its own address.
@@ -269,7 +346,11 @@ fn addresses(hide: impl FnOnce(&mut rust_xlsxwriter::Worksheet)) -> rust_xlsxwri
 }
 
 fn read_hidden(file: &[u8], choice: HiddenCells) -> String {
-    let csv = read_sheet(file, None, Some(choice), &mut SheetReport::default());
+    let options = SheetOptions {
+        hidden_cells: Some(choice),
+        ..SheetOptions::default()
+    };
+    let csv = read_sheet(file, &options, &mut SheetReport::default());
     String::from_utf8(csv.unwrap()).unwrap()
 }
 

@@ -2,7 +2,7 @@
 //! decode by the same standard.
 
 use std::str::FromStr;
-use submitter_core::input::{LegacyDecoder, NewDecoder};
+use submitter_core::input::{LegacyDecoder, NewDecoder, UNCHANGED_ENCODING};
 
 /// Names that Python has for encodings (its module `encodings.aliases`), without `-` and `_`, and
 /// their labels. The standard's Shift_JIS, GBK, EUC-KR and Big5 cover the code pages of Windows.
@@ -22,14 +22,17 @@ const PYTHON_NAMES: [(&str, &str); 13] = [
     ("utf8sig", "utf-8"),
 ];
 
-/// An encoding that is not Unicode.
+/// An encoding that is not Unicode, or none if the bytes stay as they are.
 #[derive(Debug, Clone, Copy)]
-pub struct InputEncoding(&'static encoding_rs::Encoding);
+pub struct InputEncoding(Option<&'static encoding_rs::Encoding>);
 
 impl FromStr for InputEncoding {
     type Err = String;
 
     fn from_str(label: &str) -> Result<Self, String> {
+        if label == UNCHANGED_ENCODING {
+            return Ok(Self(None));
+        }
         let bare = label.to_ascii_lowercase().replace(['-', '_'], "");
         let known = PYTHON_NAMES.iter().find(|(name, _)| *name == bare);
         // Python also writes `latin-1` for `latin1`, and `koi8_r` for `koi8-r`.
@@ -45,13 +48,17 @@ impl FromStr for InputEncoding {
         if encoding.output_encoding() == encoding_rs::UTF_8 {
             return Err("UTF-8 and UTF-16 are recognised without this option".into());
         }
-        Ok(Self(encoding))
+        Ok(Self(Some(encoding)))
     }
 }
 
 impl InputEncoding {
-    pub fn decoders(self) -> NewDecoder<'static> {
-        Box::new(move || Box::new(Decoder(self.0.new_decoder_without_bom_handling())))
+    /// `None` if the bytes stay as they are.
+    pub fn decoders(self) -> Option<NewDecoder<'static>> {
+        let encoding = self.0?;
+        Some(Box::new(move || {
+            Box::new(Decoder(encoding.new_decoder_without_bom_handling()))
+        }))
     }
 }
 
@@ -82,7 +89,10 @@ mod tests {
             ("mac_roman", "macintosh"),
             ("iso8859_15", "ISO-8859-15"),
         ] {
-            assert_eq!(name.parse::<InputEncoding>().unwrap().0.name(), standard);
+            assert_eq!(
+                name.parse::<InputEncoding>().unwrap().0.unwrap().name(),
+                standard
+            );
         }
         let refused = |name: &str| name.parse::<InputEncoding>().unwrap_err();
         assert!(refused("utf-8-sig").contains("without this option"));

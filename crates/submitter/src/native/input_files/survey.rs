@@ -1,16 +1,17 @@
 //! Input files of a function on values: whether they are tables, and what their cells and lines are.
 
 use super::{InputError, InputFiles, WHOLE_INPUT};
+use crate::draft::InputPlan;
 use crate::input::{InputFile, first_lines, survey_split};
 use shared::job::split::SplitSpec;
 use shared::program::function::TABLE_SPLIT;
-use submitter_core::input::{InputCutter, InputSurvey, is_table};
+use submitter_core::input::{InputCutter, InputSurvey};
 
 impl InputFiles {
-    /// Whether the files are tables, by their names or else by their first lines. Blocks.
-    pub fn are_tables(&self) -> bool {
+    /// Whether the job reads the files as tables, unless the user names a split. Blocks.
+    pub fn are_tables(&self, plan: &InputPlan) -> bool {
         let names: Vec<String> = self.files.iter().map(InputFile::name).collect();
-        is_table(&names, || first_lines(self.files.clone()))
+        plan.prefers_table(&names, || first_lines(self.files.clone()))
     }
 
     /// Replaces a split by lines with one by rows, of the same size.

@@ -11,15 +11,13 @@ use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
-use submitter_core::input::{HiddenCells, SheetReport};
+use submitter_core::input::{DoubtfulRows, SheetOptions, SheetReport};
 
 /// A workbook, and the sheet to read.
 #[derive(Debug, Clone)]
 pub struct WorkbookFile {
     path: PathBuf,
-    sheet: Option<String>,
-    /// `None` refuses a sheet that has some.
-    hidden_cells: Option<HiddenCells>,
+    options: SheetOptions,
     /// Set by the first read.
     notes: Arc<OnceLock<Vec<String>>>,
 }
@@ -33,27 +31,29 @@ impl WorkbookFile {
             && read_start(path, HEAD_BYTES).is_ok_and(|head| begins_like_workbook(&head));
         is_workbook.then(|| Self {
             path: path.to_owned(),
-            sheet: None,
-            hidden_cells: None,
+            options: SheetOptions::default(),
             notes: Arc::default(),
         })
     }
 
     /// Without a name, the first visible sheet is read.
     #[must_use]
-    pub fn with_sheet(self, sheet: Option<&str>) -> Self {
-        let sheet = sheet.map(str::to_owned);
-        Self { sheet, ..self }
+    pub fn with_sheet(mut self, sheet: Option<&str>) -> Self {
+        self.options.sheet = sheet.map(str::to_owned);
+        self
+    }
+
+    #[must_use]
+    pub const fn with_doubtful_rows(mut self, choice: Option<DoubtfulRows>) -> Self {
+        self.options.doubtful_rows = choice;
+        self
     }
 
     /// Treats hidden cells as the user has chosen.
     #[must_use]
-    pub fn screened(self, screening: &Screening) -> Self {
-        let hidden_cells = screening.hidden_cells();
-        Self {
-            hidden_cells,
-            ..self
-        }
+    pub fn screened(mut self, screening: &Screening) -> Self {
+        self.options.hidden_cells = screening.hidden_cells();
+        self
     }
 
     /// Whether any of its sheets has some.
@@ -71,7 +71,7 @@ impl WorkbookFile {
     pub fn read(&self) -> Result<Vec<u8>, InputError> {
         let file = self.bytes()?;
         let (name, mut report) = (self.path.display().to_string(), SheetReport::default());
-        let csv = read_sheet(&file, self.sheet.as_deref(), self.hidden_cells, &mut report);
+        let csv = read_sheet(&file, &self.options, &mut report);
         let refused = |problem| format!("{name}: {problem}{}", report.choice());
         let csv = csv.map_err(refused).map_err(InputError::Refused)?;
         self.notes.get_or_init(|| report.lines(&name));

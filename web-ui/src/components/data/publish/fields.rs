@@ -84,9 +84,9 @@ pub(super) fn fields(
 }
 
 /// A callback that applies `change` to what the user has entered.
-pub(super) fn editor<T: 'static>(
-    entered: &UseStateHandle<Entered>,
-    change: fn(&mut Entered, T),
+pub(super) fn editor<State: Clone + 'static, T: 'static>(
+    entered: &UseStateHandle<State>,
+    change: fn(&mut State, T),
 ) -> Callback<T> {
     let entered = entered.clone();
     Callback::from(move |value| {

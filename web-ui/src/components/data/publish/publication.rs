@@ -24,6 +24,13 @@ impl Progress {
         matches!(self, Self::Reading | Self::Uploading(_))
     }
 
+    pub(super) fn error(&self) -> Option<PageError> {
+        match self {
+            Self::Failed(error) => Some(error.clone()),
+            _ => None,
+        }
+    }
+
     pub(super) fn published(&self) -> Option<Published> {
         match self {
             Self::Done(published) => Some(published.clone()),

@@ -7,7 +7,7 @@ use page_protocol::call::Attachment;
 use page_protocol::requests::tools::ReadSheet;
 use page_protocol::submit::SheetAnswer;
 use shared::source::split::has_workbook_name;
-use submitter_core::input::{HiddenCells, HiddenParts, SheetProblem, SheetReport};
+use submitter_core::input::{HiddenParts, SheetOptions, SheetProblem, SheetReport};
 use web_sys::File;
 
 #[derive(Default)]
@@ -22,8 +22,7 @@ impl Reading {
     pub(super) async fn of(
         submitter: &Submitter,
         mut files: Vec<File>,
-        sheet: Option<String>,
-        hidden_cells: Option<HiddenCells>,
+        options: SheetOptions,
     ) -> Self {
         let mut reading = Self::default();
         for file in &mut files {
@@ -33,8 +32,7 @@ impl Reading {
             }
             let request = ReadSheet {
                 workbook: Attachment::new(file.clone()),
-                sheet: sheet.clone(),
-                hidden_cells,
+                options: options.clone(),
             };
             let read = submitter.call(&request).await;
             let (answer, csv) = read.unwrap_or_else(|error| (SheetAnswer::Failed(error), None));
@@ -71,6 +69,15 @@ impl Reading {
             (_, SheetAnswer::Refused(_, SheetProblem::Hidden(parts))) => Some(parts.clone()),
             _ => None,
         }
+    }
+
+    /// Whether a workbook was refused for a row that may be a total.
+    pub(super) fn has_undecided_total(&self) -> bool {
+        let last = self.answers.last();
+        matches!(
+            last,
+            Some((_, SheetAnswer::Refused(_, SheetProblem::Total(_))))
+        )
     }
 
     /// The sheet that was read from the first workbook.

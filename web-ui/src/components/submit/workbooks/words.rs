@@ -22,10 +22,6 @@ pub(super) fn notes(texts: &Texts, reading: &Reading) -> Html {
 fn report_notes(texts: &Texts, file: &str, report: &SheetReport) -> Html {
     let warnings = report.doubts.iter().map(|(doubt, cell)| {
         let doubt = match doubt {
-            CellDoubt::Error => texts.say("sheet-doubt-error"),
-            CellDoubt::NotComputed => texts.say("sheet-doubt-formula"),
-            CellDoubt::SavedZero => texts.say("sheet-doubt-zero"),
-            CellDoubt::Total => texts.say("sheet-doubt-total"),
             CellDoubt::HiddenDigits => texts.say("sheet-doubt-digits"),
             CellDoubt::HiddenMilliseconds => texts.say("sheet-doubt-milliseconds"),
             CellDoubt::NoDate => texts.say("sheet-doubt-date"),
@@ -61,6 +57,9 @@ fn report_notes(texts: &Texts, file: &str, report: &SheetReport) -> Html {
         <>
             <p class="note input-note">{ read }</p>
             { for hidden }
+            if report.skipped_totals > 0 {
+                <p class="note input-note">{ texts.say_with("sheet-rows-left-out", [("count", report.skipped_totals.into()), ("files", file.into())]) }</p>
+            }
             { for warnings }
         </>
     }
@@ -114,6 +113,12 @@ fn refusal(texts: &Texts, file: &str, problem: &SheetProblem) -> Html {
         ),
         SheetProblem::DistantCell(cell) => {
             texts.say_with("sheet-distant-cell", [("cell", cell.as_str().into())])
+        }
+        SheetProblem::NotComputed(cell) => {
+            texts.say_with("sheet-not-computed", [("cell", cell.as_str().into())])
+        }
+        SheetProblem::Total(cell) => {
+            texts.say_with("sheet-total", [("cell", cell.as_str().into())])
         }
         SheetProblem::NoSheet(sheet) => {
             texts.say_with("sheet-missing", [("sheet", sheet.as_str().into())])
