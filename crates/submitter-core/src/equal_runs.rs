@@ -30,8 +30,10 @@ const PRECISE_DECIMALS: usize = 6;
 /// Runs that have given the same answer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum EqualRuns {
-    /// All runs that differ only in this parameter.
+    /// All runs that differ only in this parameter, which the program gets.
     Parameter(String),
+    /// The same for a parameter that only labels the runs of a tool.
+    Label(String),
     /// So many points have the parameters of an earlier one.
     RepeatedPoints(u32),
 }
@@ -142,15 +144,22 @@ impl EqualRuns {
         // A tool has at least one parameter in its arguments. A function gets all of them.
         let is_tool = first.parameters.iter().any(|(name, _)| is_argument(name));
         let mut names = first.parameters.iter().map(|(name, _)| name).enumerate();
+        let is_label = |name: &str| is_tool && !is_argument(name);
         let found = names.find(|(column, name)| {
-            let is_label = is_tool && !is_argument(name);
-            suspicious_detail(runs, *column, name, is_label)
+            suspicious_detail(runs, *column, name, is_label(name))
                 .is_some_and(|least| has_no_effect(runs, *column, least))
         });
         match found {
+            Some((_, name)) if is_label(name) => Some(Self::Label(name.clone())),
             Some((_, name)) => Some(Self::Parameter(name.clone())),
             None => repeated_points(runs).map(Self::RepeatedPoints),
         }
+    }
+
+    /// Whether the runs may be equal only because a task's clock and random numbers are fixed. The
+    /// result is then withheld until the user accepts that.
+    pub const fn is_doubt(&self) -> bool {
+        !matches!(self, Self::Parameter(_))
     }
 
     /// As [`find`](Self::find), for stored outputs.
@@ -160,17 +169,21 @@ impl EqualRuns {
     }
 
     /// Text for the command line.
-    pub fn warning(&self) -> String {
+    pub fn words(&self) -> String {
         match self {
             Self::Parameter(name) => format!(
-                "Warning: all runs that differ only in the parameter {name} gave the same result. \
-                 If they should differ, seed their random numbers with that parameter, and not \
-                 with a constant or the time."
+                "all runs that differ only in the parameter {name} gave the same result. If they \
+                 should differ, seed their random numbers with that parameter, and not with a \
+                 constant."
+            ),
+            Self::Label(name) => format!(
+                "all runs that differ only in the parameter {name} gave the same result. A seed \
+                 from the clock is the same in each task, so give the program {{{name}}} as its \
+                 seed."
             ),
             Self::RepeatedPoints(count) => format!(
-                "Warning: the sweep repeats {count} of its points, and equal points give the same \
-                 result, even with random numbers. For different runs, add a parameter such as \
-                 --sweep run=0..10."
+                "the sweep repeats {count} of its points, and equal points give the same result, \
+                 even with random numbers. For different runs, add a column that numbers them."
             ),
         }
     }

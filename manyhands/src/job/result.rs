@@ -304,6 +304,7 @@ impl<'a> ResultCollector<'a> {
         if let Some(without) = without.as_ref().filter(|_| !args.partial) {
             return Err(Box::pin(self.fail_incomplete(without, session, console)).await);
         }
+        self.check_equal_runs(console)?;
         let policies = Box::pin(self.policies(session)).await?;
         self.write_proof()?;
         let output = Output::of(args.output.as_deref(), json);
@@ -317,7 +318,6 @@ impl<'a> ResultCollector<'a> {
         };
         let missing = without.map_or(0, |without| without.missing);
         self.tell_checks(console, missing, &recomputed);
-        self.warn_about_equal_runs(console)?;
         shown::tell(&policies, console);
         let file_count = self.write_files(console)?;
         let (reader, collection, id) = (&self.job.reader, self.job.collection(), self.job.id());

@@ -16,16 +16,9 @@ use python_build::snapshot;
 use shared::guest::files::COMMON_PATH;
 use shared::program::manifest::Manifest;
 use shared::program::notes::PythonSet;
-use shared::program::python::{imported_modules, is_before_pyodide};
+use shared::program::python::imported_modules;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-
-/// How the versions of the programs begin that do not check numpy's integers.
-const UNCHECKED_VERSIONS: [&str; 3] = ["1.", "2.0.", "2.1."];
-const INTEGERS: &str = "Warning: in this version of the program, numpy's default integers have 32 \
-    bits and overflow silently: np.arange(10**5).sum() is wrong. Use dtype=np.int64 where values \
-    can pass 2 billion, or ask its publisher to repeat manyhands program add-python. This warning \
-    is shown once.";
 
 #[derive(Debug, Clone)]
 pub(crate) struct PythonNeeds {
@@ -133,7 +126,6 @@ impl ChosenPackages {
     pub(crate) fn check_version(&self, program: &Manifest, console: &Console) -> Result<()> {
         let python = match &self.inside {
             Some(set) => &set.version,
-            None if is_before_pyodide(&program.version) => "3.13.5",
             None => Release::Python314.python(),
         };
         let needs = &self.needs;
@@ -154,10 +146,10 @@ impl ChosenPackages {
         self.needs.has_requirements() && (self.inside.is_some() || self.beside.is_some())
     }
 
-    /// The job's files for the program with this manifest and rewritten module. Blocks.
+    /// The job's files for the program with this rewritten module. Blocks.
     pub(crate) fn files(
         &self,
-        (program, module): (&Manifest, &[u8]),
+        module: &[u8],
         engine: &EngineArgs,
         console: &Console,
     ) -> Result<Vec<(String, Bytes)>> {
@@ -167,15 +159,6 @@ impl ChosenPackages {
         let (Some(set), Some(cache)) = (&self.inside, engine.cache.clone()) else {
             return Ok(files);
         };
-        let mark = cache.join("numpy-warning-shown");
-        let is_unchecked = UNCHECKED_VERSIONS
-            .iter()
-            .any(|start| program.version.starts_with(start));
-        if is_unchecked && set.packages.contains_key("numpy") && !mark.exists() {
-            console.say(INTEGERS);
-            // Without the mark, it is only shown again.
-            let _ = std::fs::create_dir_all(&cache).and_then(|()| std::fs::write(mark, ""));
-        }
         let tops = files
             .iter()
             .filter_map(|(path, _)| path.split(['/', '.']).nth(1));
@@ -184,7 +167,7 @@ impl ChosenPackages {
         let imports =
             imports.filter(|name| name.split('.').next().is_some_and(|top| tops.contains(top)));
         let imports: BTreeSet<&str> = imports.collect();
-        if imports.is_empty() || is_before_pyodide(&program.version) {
+        if imports.is_empty() {
             return Ok(files);
         }
         match snapshot::take(module, (&imports, &files), (&cache, engine), console) {

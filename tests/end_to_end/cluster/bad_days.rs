@@ -142,7 +142,7 @@ fn a_follower_of_shared_data_waits_while_only_a_lagging_storage_node_answers() {
         assert_eq!(follower.exit_code(), None, "{}", follower.messages());
         follower.messages().contains("trying again").then_some(())
     });
-    let copy = user.home().join("copy/1/data");
+    let copy = user.home().join("copy/1/000000");
     assert!(!copy.exists());
 
     nodes.start_again(user, "s1");

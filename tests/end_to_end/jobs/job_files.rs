@@ -130,28 +130,34 @@ fn a_tool_reads_and_writes_files_on_volunteers_as_on_this_machine() {
 }
 
 #[test]
-fn lost_files_and_equal_runs_are_warned_of_on_volunteers_as_on_this_machine() {
+fn lost_files_and_equal_runs_are_reported_on_volunteers_as_on_this_machine() {
     let cluster = cluster();
     cluster.user.file("data/sum", "343");
     cluster.user.file("twice.csv", "d\nx\ny\nx\n");
     for command in ["job submit --wait --program", "program run"] {
-        let warnings = |rest: &str| {
+        let ending_with = |code, rest: &str| {
             let line = format!("{command} join.wasm --files data {rest}");
             let line = words(&line);
             let ran = match command {
                 "program run" => cluster.user.run(&line),
                 _ => cluster.run(&line),
             };
-            ran.ended(0).stderr
+            ran.ended(code).stderr
         };
+        let warnings = |rest: &str| ending_with(0, rest);
         let said = warnings("--input in --output-dir to -- {}.up {}");
         assert!(said.contains("out/ are lost: in/a.up"), "{said}");
         assert_eq!(cluster.user.read_text("to/in/a"), "A", "names stay");
-        let said = warnings("--sweep d=sum --sweep run=1..4 -- tmp/{.} data/{d}");
+        let said = ending_with(1, "--sweep d=sum --sweep run=1..4 -- tmp/{.} data/{d}");
         assert!(said.contains("run gave the same result"), "{said}");
         assert!(said.contains("gets {.} unchanged"), "{said}");
-        let said = warnings("--sweep twice.csv -- tmp/all data/{d}");
-        assert!(said.contains("repeats 1 of its points"), "{said}");
+        for (code, flag) in [(1, ""), (0, " --accept-doubt")] {
+            let said = ending_with(
+                code,
+                &format!("--sweep twice.csv{flag} -- tmp/all data/{{d}}"),
+            );
+            assert!(said.contains("repeats 1 of its points"), "{said}");
+        }
         let said = warnings("--sweep d=x,y --output-dir to -- out/all data/{d}");
         assert!(!said.contains("Warning"), "{said}");
     }

@@ -163,8 +163,9 @@ job-result-missing =
         [one] This result is partial: { $missing } task is missing.
        *[other] This result is partial: { $missing } tasks are missing.
     }
-job-result-equal-runs = All runs that differ only in “{ $name }” gave the same result. If they should differ, seed their random numbers with that parameter, and not with a constant or the time.
-job-result-repeated-points = This job repeats { $count } of its parameter combinations. Identical combinations give the same result, even with random numbers. For different runs, add a parameter such as run=0..10.
+job-result-equal-runs = All runs that differ only in “{ $name }” gave the same result. If they should differ, seed their random numbers with that parameter, and not with a constant.
+job-result-equal-labels = All runs that differ only in “{ $name }” gave the same result. A seed from the clock is the same in each task, so give the program that parameter as its seed.
+job-result-repeated-points = This job repeats { $count } of its parameter combinations. Identical combinations give the same result, even with random numbers. For different runs, add a column that numbers them.
 job-result-download = Download
 job-result-zip =
     { $count ->

@@ -111,8 +111,9 @@ job-result-incomplete = { $missing } 个任务没有结果。
 job-result-first = 任务 { $task }：
 job-result-partial = 显示部分结果
 job-result-missing = 此结果不完整：缺少 { $missing } 个任务。
-job-result-equal-runs = 仅“{ $name }”不同的各次运行都得到了相同的结果。如果它们本应不同，请用这个参数作为随机数的种子，而不要用常量或时间。
-job-result-repeated-points = 此作业有 { $count } 个参数组合是重复的。相同的组合总是得到相同的结果，使用随机数时也是如此。如需不同的运行，请添加一个参数，例如 run=0..10。
+job-result-equal-runs = 仅“{ $name }”不同的各次运行都得到了相同的结果。如果它们本应不同，请用这个参数作为随机数的种子，而不要用常量。
+job-result-equal-labels = 仅“{ $name }”不同的各次运行都得到了相同的结果。取自时钟的种子在每个任务中都相同，请把这个参数作为种子传给程序。
+job-result-repeated-points = 此作业有 { $count } 个参数组合是重复的。相同的组合总是得到相同的结果，使用随机数时也是如此。如需不同的运行，请添加一列为它们编号。
 job-result-download = 下载
 job-result-zip = 下载 { $count } 个文件（zip）
 job-result-download-original = 文本

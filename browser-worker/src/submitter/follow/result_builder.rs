@@ -23,7 +23,7 @@ use std::sync::Arc;
 use submitter::following::Polling;
 use submitter::reader::Outputs as CheckedOutputs;
 use submitter::reader::Reader;
-use submitter::reader::{Refusal, Stage};
+use submitter::reader::{Accept, Refusal, Stage};
 use submitter_core::equal_runs::EqualRuns;
 use submitter_core::output_tree::{Destination, StoredOutput, label_text, lay_out};
 use submitter_core::rows::{Layout, Rows};
@@ -203,6 +203,13 @@ impl ResultBuilder<'_> {
             }
         };
         self.offer_files(known, &tasks);
+        if known.reader.options().accept == Accept::Nothing
+            && let Some(equal) = known.equal_runs.take_if(|equal| equal.is_doubt())
+        {
+            self.replace(known, ResultState::Withheld);
+            known.equal_runs = Some(equal);
+            return Ok(());
+        }
         known.result = ResultState::Folding;
         tell(self.open, known);
         let Ok(mut outputs) = checked_outputs(&mut known.reader) else {

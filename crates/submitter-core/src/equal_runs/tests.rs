@@ -58,14 +58,17 @@ fn repetitions_with_equal_answers_are_found() {
         // Two parts of one input.
         ("a/run=0: 4; a/run=1: 4; a/run=0: 7; a/run=1: 7", "", "run"),
     ] {
-        let expected = EqualRuns::Parameter(name.to_owned());
+        let expected = match args {
+            "{n}" => EqualRuns::Label(name.to_owned()),
+            _ => EqualRuns::Parameter(name.to_owned()),
+        };
         assert_eq!(find(tasks, args), Some(expected), "{tasks}");
     }
 }
 
 #[test]
 fn equal_points_are_found() {
-    let repeated = find("p=0.5: 48; p=0.5: 48; p=0.1: 9; p=0.5: 48", "");
+    let repeated = find("p=0.5: 48; p=0.5: 48; p=0.1: 9; p=0.5: 48", "{p}");
     assert_eq!(repeated, Some(EqualRuns::RepeatedPoints(2)));
 }
 

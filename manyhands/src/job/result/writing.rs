@@ -97,15 +97,15 @@ impl ResultCollector<'_> {
         Ok(written)
     }
 
-    pub(super) fn warn_about_equal_runs(&mut self, console: &Console) -> Result<()> {
+    pub(super) fn check_equal_runs(&mut self, console: &Console) -> Result<()> {
         let outputs = self.job.outputs()?;
         let collection = outputs.collection();
-        if collection.is_sweep()
-            && let Some(equal) = EqualRuns::among(&outputs.tasks(), &collection.job().job().args)
-        {
-            console.say(&equal.warning());
+        if !collection.is_sweep() {
+            return Ok(());
         }
-        Ok(())
+
+        let found = EqualRuns::among(&outputs.tasks(), &collection.job().job().args);
+        crate::equal_runs::check(found, self.args.checks.accept_doubt, console)
     }
 
     /// Writes the files of `--output-dir` and returns their number. Without that option, warns if

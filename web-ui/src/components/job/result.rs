@@ -58,7 +58,11 @@ pub(crate) fn JobResult(props: &ResultProps) -> Html {
         <div class="stack job-result" tabindex="-1" ref={place}>
             if is_withheld {
                 <h2 id="result">{ texts.say("job-result") }</h2>
-                <p>{ texts.say("job-result-withheld") }</p>
+                if let Some(equal) = &props.update.equal_runs {
+                    <p id="equal-runs">{ equal_runs_words(&texts, equal) }</p>
+                } else {
+                    <p>{ texts.say("job-result-withheld") }</p>
+                }
                 <p><button type="button" id="show-anyway" {onclick}>{ texts.say("job-result-anyway") }</button></p>
             } else {
                 <ShownResult ..props.clone() />
@@ -295,6 +299,9 @@ fn equal_runs_words(texts: &Texts, equal: &EqualRuns) -> String {
     match equal {
         EqualRuns::Parameter(name) => {
             texts.say_with("job-result-equal-runs", [("name", plain(name).into())])
+        }
+        EqualRuns::Label(name) => {
+            texts.say_with("job-result-equal-labels", [("name", plain(name).into())])
         }
         EqualRuns::RepeatedPoints(count) => {
             texts.say_with("job-result-repeated-points", [("count", (*count).into())])
