@@ -193,7 +193,7 @@ impl TrialInput {
             InputCut::Range(range) => {
                 let numbers = TaskUnits::of_range(*range);
                 let end = self.unit_count.min(most);
-                let cut = end.div_ceil(3);
+                let cut = (end / 3).max(1);
                 return (cut < end).then(|| Probe {
                     parts: [numbers.input(0..cut), numbers.input(cut..end)],
                     joined: numbers.input(0..end),
@@ -207,7 +207,7 @@ impl TrialInput {
         let mut rows = first.units().min(most);
         let mut parts = if may_cut && rows > 1 {
             // With parts of the same size, a mean of means would be right.
-            let cut = rows.div_ceil(3);
+            let cut = (rows / 3).max(1);
             [first.input(0..cut), first.input(cut..rows)]
         } else {
             let second = self.second.as_ref().map(|task| task.parts().1);
