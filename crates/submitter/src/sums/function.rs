@@ -8,6 +8,9 @@ use shared::sum::FileProblem;
 use shared::sum::form::Column;
 use submitter_core::values::ValueFormat;
 
+/// A missing number that counts as 0 does no harm in a sum. Jobs do not have this arg.
+const SUMMED_ARG: &[u8] = b"summed=true";
+
 /// The run that finds the entry point of the script, which is its common file.
 pub fn entry_query() -> EntryQuery {
     EntryQuery::new(&[], FunctionRun::LIMITS)
@@ -32,13 +35,36 @@ pub fn args(
     }
     let args = manifest.args_from_named(&named);
     let mut args = args.map_err(|error| FileProblem::Function(error.to_string()))?;
-    // A missing number that counts as 0 does no harm in a sum. Jobs do not have this arg.
-    args.push(b"summed=true".to_vec());
+    args.insert(0, SUMMED_ARG.to_vec());
     Ok(args)
 }
 
 /// What a function's reduce stage has returned, as text.
 pub fn result_text(args: &[Vec<u8>], output: &[u8]) -> String {
-    let text = has_values(args).then(|| ValueFormat::Text.convert(output).ok());
+    let of_job: Vec<_> = args.iter().filter(|arg| *arg != SUMMED_ARG).collect();
+    let text = has_values(&of_job).then(|| ValueFormat::Text.convert(output).ok());
     String::from_utf8_lossy(text.flatten().as_deref().unwrap_or(output)).into_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_result_of_a_function_on_values_is_shown_as_text() {
+        let args = |values| {
+            [
+                "summed=true",
+                "code=",
+                "seed=",
+                "table=true",
+                "input=data",
+                values,
+            ]
+            .map(Vec::from)
+        };
+
+        assert_eq!(result_text(&args("values=t"), b"\"high\"\n"), "high\n");
+        assert_eq!(result_text(&args("values="), b"\"high\"\n"), "\"high\"\n");
+    }
 }
