@@ -59,8 +59,8 @@ fn common_mistakes_get_the_advice_that_corrects_them() {
     assert_eq!(cluster.run(&["job", "list"]).ended(0).text().trim(), "[]");
 
     let line = "job submit --function twice.js --input a.csv b.csv --quiet";
-    let warned = run(&cluster, line).ended(0).stderr;
-    assert!(warned.contains("mapValue"), "{warned}");
+    let refusal = run(&cluster, line).ended(2).stderr;
+    assert!(refusal.contains("mapValue"), "{refusal}");
 
     let line = format!(
         "job submit --program wordcount --input a.csv --wait --url {}",

@@ -275,27 +275,27 @@ fn shared_data_with_a_doubtful_row_needs_a_choice_from_its_owner_and_from_each_j
 }
 
 #[test]
-fn the_trial_shows_messages_and_warns_if_the_result_depends_on_the_cut() {
+fn the_trial_shows_messages_and_refuses_a_result_that_depends_on_the_cut() {
     let cluster = Cluster::start(&[]);
-    cluster.user.file("text", "sold\n1\n2\n3\n4\n");
+    cluster.user.file("text", "5\n1\n2\n3\n4\n");
     let submit = |script: &str, split: &str| {
         cluster.user.file("own.js", script);
         let command = "job submit --function own.js --input text --engine wasmi --split";
-        cluster.run(&words(&format!("{command} {split}"))).ended(0)
+        cluster.run(&words(&format!("{command} {split}")))
     };
     for (map, split, depends) in [
-        ("lines.slice(1)", "lines:1MiB", true),
-        ("lines[4].length", "lines:1MiB", true),
+        ("lines.slice(1)", "lines:count=3", true),
+        ("lines.slice(1)", "lines:1MiB", false),
         ("lines.slice(1)", "files", false),
-        ("lines.slice(1)", "csv:1MiB", false),
-        ("lines.length", "lines:1MiB", false),
+        ("lines.length", "lines:count=3", false),
     ] {
-        let said = submit(&format!("const mapLines = lines => {map};\n{SUM}"), split).stderr;
+        let ran = submit(&format!("const mapLines = lines => {map};\n{SUM}"), split);
+        let said = ran.ended(if depends { 2 } else { 0 }).stderr;
         assert_eq!(said.contains("result depends on"), depends, "{map}: {said}");
     }
     let script = "const map = line => console.error('skipped', line);
         const reduce = lines => console.error('got nothing');";
-    let ran = submit(script, "files");
-    assert_says(&ran, "skipped sold");
+    let ran = submit(script, "files").ended(0);
+    assert_says(&ran, "skipped 5");
     assert_says(&ran, "got nothing");
 }
