@@ -52,8 +52,8 @@ pub(crate) fn doubt_words(texts: &Texts, line: &DoubtfulLine) -> String {
     }
 }
 
-pub(crate) fn header_row_field(texts: &Texts, value: &str, on_input: &Callback<String>) -> Html {
-    let oninput = on_input.reform(|event: InputEvent| input_value(&event));
+pub(crate) fn header_row_field(texts: &Texts, value: &str, on_change: &Callback<String>) -> Html {
+    let oninput = on_change.reform(|event: InputEvent| input_value(&event));
     html! {
         <div class="field">
             <label for="header-row">{ texts.say("sheet-header-row") }</label>
