@@ -13,7 +13,7 @@ pub use unsigned::UnsignedOptions;
 use crate::input::default_split;
 use shared::ids::JobSeed;
 use shared::job::split::SplitSpec;
-use shared::job::{BASE_MEMORY_PAGES, Limits};
+use shared::job::{ArgvMode, BASE_MEMORY_PAGES, Limits};
 use shared::program::function::runs_functions;
 use shared::program::manifest::Manifest;
 use std::sync::Arc;
@@ -200,7 +200,10 @@ impl JobDraft<'_> {
             && types
                 .iter()
                 .any(|choice| choice.column_type == ColumnType::Text);
+        // A tool gets the bytes that it would get on the user's machine.
+        let is_tool = self.manifest.argv_mode == ArgvMode::Plain;
         let reading = ReadOptions {
+            keeps_bytes: self.options.reading.keeps_bytes || is_tool,
             unpacks_arrays: needs.needs_survey() && !wants_strings,
             ..self.options.reading
         };

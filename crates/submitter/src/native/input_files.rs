@@ -293,8 +293,9 @@ impl InputFiles {
     ) -> Result<TaskReader<FoundFile>, InputError> {
         let cutter = cutter.map_err(|error| unfit(WHOLE_INPUT, error))?;
         let decoders = self.encoding.and_then(InputEncoding::decoders);
+        let is_unchanged = self.encoding.is_some() && decoders.is_none();
         let mut cutter = cutter.with_options(ReadOptions {
-            keeps_bytes: self.encoding.is_some() && decoders.is_none(),
+            keeps_bytes: self.options.keeps_bytes || is_unchanged,
             ..self.options
         });
         if let Some(decoders) = decoders {

@@ -81,13 +81,14 @@ fn a_rebuilt_database_says_that_it_cannot_check_results_whose_inputs_are_lost() 
     let mut cluster = cluster_with_liars();
     let (job, _) = post(&cluster, "whale", 2, &[]);
     let _ = cluster.voted_result(&job);
-    let eve = super::key(&cluster, "eve");
     until_ended(&cluster, &job);
     rebuild(&mut cluster);
 
     let recomputed = cluster.run(&["job", "results", &job, "--recompute=1"]);
     assert!(recomputed.ended(6).stdout.is_empty());
 
+    cluster.until("the liar has joined again", |cluster| cluster.node("eve"));
+    let eve = super::key(&cluster, "eve");
     let ban = ["node", "ban", &eve, "--doubt", "--reason", "it cheats"];
     let _ = cluster.run_as_admin(&ban).ended(0);
     cluster.until("the verdict names the obstacle", |cluster| {

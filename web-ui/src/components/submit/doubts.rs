@@ -33,15 +33,17 @@ pub(crate) fn likely_encoding(error: &PageError) -> Option<&'static str> {
 
 /// What is doubtful, and which field settles it.
 pub(crate) fn doubt_words(texts: &Texts, line: &DoubtfulLine) -> String {
-    let row = [("row", place(texts, &line.place).into())];
+    let row = place(texts, &line.place);
     match line.doubt {
-        Doubt::Note => texts.say_with("sheet-row-note", row),
-        Doubt::Total => texts.say_with("sheet-row-total", row),
-        Doubt::Units => texts.say_with("sheet-row-units", row),
-        Doubt::Quotes => texts.say_with("sheet-row-quotes", row),
-        Doubt::TooWide => texts.say_with("sheet-row-too-wide", row),
-        Doubt::HeaderIsData => texts.say_with("sheet-header-is-data", row),
-        Doubt::HeaderIsTitle | Doubt::OneColumn => texts.say_with("sheet-header-is-title", row),
+        Doubt::Note => texts.say_with("sheet-row-note", [("row", row.into())]),
+        Doubt::Total => texts.say_with("sheet-row-total", [("row", row.into())]),
+        Doubt::Units => texts.say_with("sheet-row-units", [("row", row.into())]),
+        Doubt::Quotes => texts.say_with("sheet-row-quotes", [("row", row.into())]),
+        Doubt::TooWide => texts.say_with("sheet-row-too-wide", [("row", row.into())]),
+        Doubt::HeaderIsData => texts.say_with("sheet-header-is-data", [("row", row.into())]),
+        Doubt::HeaderIsTitle | Doubt::OneColumn => {
+            texts.say_with("sheet-header-is-title", [("row", row.into())])
+        }
         Doubt::NotUtf8(_) => texts.say_with(
             "sheet-not-utf8",
             [
