@@ -71,10 +71,11 @@ def reduce(thing: Any) -> tuple[list[str], Any]:
 def reduce_typing(thing: Any) -> Any:
     """Those that the script has made would be pickled as their names, which tasks lack."""
     kind: Any = type(thing)
+    # It has compiled code. Python 3.14 has moved it to `annotationlib` (PEP 749).
+    if kind.__name__ == "ForwardRef" and kind.__module__ in ("typing", "annotationlib"):
+        return kind, (thing.__forward_arg__,)
     if kind.__module__ != "typing":
         return None
-    if kind.__name__ == "ForwardRef":  # It has compiled code.
-        return kind, (thing.__forward_arg__,)
     module, name = thing.__module__, getattr(thing, "__name__", "")
     if module != "__main__" and getattr(sys.modules.get(module), name, None) is thing:
         return None
