@@ -104,12 +104,13 @@ fn heavy_work_is_cut_alike_by_both_commands_unless_a_split_is_named() {
 }
 
 /// Prints an empty line for each number of a range. As in [`HEAVY`], a number costs 2^29 fuel, and
-/// from 200 on eight times as much.
+/// from 200 on eight times as much. Without input it names an entry point, as `javascript` does.
 const RISING: &str = r#"(module
     (import "wasi_snapshot_preview1" "fd_read" (func $read (param i32 i32 i32 i32) (result i32)))
     (import "wasi_snapshot_preview1" "fd_write" (func $write (param i32 i32 i32 i32) (result i32)))
     (memory (export "memory") 1)
     (data (i32.const 0) "\10\00\00\00\01")
+    (data (i32.const 32) "\28\00\00\00\03\00\00\00map")
     (func $number (result i32) (local $value i32) (local $digit i32)
         (loop $more
             (local.set $value (i32.add (i32.mul (local.get $value) (i32.const 10)) (local.get $digit)))
@@ -120,6 +121,8 @@ const RISING: &str = r#"(module
     (func (export "_start") (local $at i32) (local $end i32)
         (local.set $at (call $number))
         (local.set $end (call $number))
+        (if (i32.eqz (local.get $end)) (then
+            (drop (call $write (i32.const 1) (i32.const 32) (i32.const 1) (i32.const 8)))))
         (loop $more (if (i32.lt_u (local.get $at) (local.get $end)) (then
             (drop (memory.grow (select (i32.const 0x80000) (i32.const 0x400000)
                 (i32.lt_u (local.get $at) (i32.const 200)))))
