@@ -26,7 +26,7 @@ GUIDE = Path(__file__).parents[3] / "docs/python-client.md"
 @pytest.mark.server
 def test_a_call_gets_more_memory_unless_the_user_has_set_the_limit(capsys):
     def fill(mib):
-        return len(bytes(mib << 20)) >> 20 if mib else [0] * sys.maxsize
+        return len(bytes(mib << 20)) >> 20 if mib else [0] * (2**31 - 1)
 
     with manyhands.Pool(check=False, progress=True) as pool:
         assert pool.map(fill, [1, 260]) == [1, 260]
