@@ -337,7 +337,7 @@ impl Leader {
         endpoint: &Endpoint<'_>,
     ) -> Result<Option<StorageNodes>> {
         let mut embedded = Vec::new();
-        opening.detect_copy(&mut embedded).await?;
+        let is_copy = opening.detect_copy(&mut embedded).await?;
         if !self.config.recover_from.is_empty() {
             let (progress, seen) = watch::channel((0, 0));
             let standby = self.stand_by(endpoint, Waits::Rebuild(seen))?;
@@ -369,7 +369,15 @@ impl Leader {
             checks: &opening.checks,
         };
         publisher.publish_at_start(&self.config.built_ins).await?;
-        opening.open(embedded, &self.stop).await
+        let Some(nodes) = opening.open(embedded, &self.stop).await? else {
+            return Ok(None);
+        };
+
+        if is_copy && self.config.recover_from.is_empty() {
+            let restoring = Box::pin(opening.restore_refutations(nodes.links.clone()));
+            self.stop.run_until_cancelled(restoring).await.transpose()?;
+        }
+        Ok(Some(nodes))
     }
 
     fn opening<'a>(

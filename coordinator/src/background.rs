@@ -6,6 +6,7 @@ pub(crate) mod deletions;
 mod failure_limits;
 pub(crate) mod history;
 mod holds;
+pub(crate) mod job_ends;
 pub(crate) mod stolen_keys;
 pub(crate) mod stopping;
 pub(crate) mod sums;
@@ -17,6 +18,7 @@ use crate::store::{Lease, Store};
 use deletions::{Deleting, TakeDown};
 use platform::clock::Clock;
 use shared::api::quotas::Quota;
+use shared::crypto::SecretKey;
 use shared::ids::ChainId;
 use tokio::sync::{Mutex, Notify};
 
@@ -27,6 +29,7 @@ pub(crate) struct Context<'a> {
     pub(crate) lease: &'a Lease,
     pub(crate) clock: &'a Clock,
     pub(crate) chain: ChainId,
+    pub(crate) leader: &'a SecretKey,
     pub(crate) policy: &'a StorageMembership,
     pub(crate) keep_days: u32,
     /// The quota of keys without one of their own.
@@ -39,6 +42,7 @@ pub(crate) struct Context<'a> {
     pub(crate) sums_due: &'a Notify,
     /// Locked while the list of stolen keys is sent, so that an older list cannot overtake it.
     pub(crate) telling_stolen_keys: &'a Mutex<()>,
+    pub(crate) told_job_ends: &'a Mutex<job_ends::Told>,
 }
 
 /// Runs all loops. Never returns.
@@ -49,6 +53,7 @@ pub(crate) async fn run(cx: &Context<'_>, sources: &impl TakeDown) {
         Box::pin(blob_health::watch(cx)),
         deletions::work(cx, sources),
         stolen_keys::work(cx),
+        Box::pin(job_ends::work(cx)),
         sums::work(cx),
         history::record(cx),
     );

@@ -221,6 +221,7 @@ pub struct Api {
     /// undo a removal.
     regrouping: tokio::sync::Mutex<()>,
     telling_stolen_keys: tokio::sync::Mutex<()>,
+    told_job_ends: tokio::sync::Mutex<background::job_ends::Told>,
 }
 
 impl Api {
@@ -275,6 +276,7 @@ impl Api {
             job_control: tokio::sync::Mutex::default(),
             regrouping: tokio::sync::Mutex::default(),
             telling_stolen_keys: tokio::sync::Mutex::default(),
+            told_job_ends: tokio::sync::Mutex::default(),
         })
     }
 
@@ -285,6 +287,7 @@ impl Api {
             lease: &self.lease,
             clock: &self.clock,
             chain: self.chain,
+            leader: &self.leader,
             policy: &self.policy,
             keep_days: self.config.limits.keep_days,
             quota: self.config.quota,
@@ -294,6 +297,7 @@ impl Api {
             deleting: &self.deleting,
             sums_due: &self.sums.due,
             telling_stolen_keys: &self.telling_stolen_keys,
+            told_job_ends: &self.told_job_ends,
         }
     }
 

@@ -80,7 +80,7 @@ pub use figures::StoreMetrics;
 pub use gc::GcReport;
 pub use invitation::InvitationUse;
 pub use job::blobs::{BlobRole, BlobUse};
-pub use job::end_files::JOB_ENDS_FOLDER;
+pub use job::ends::EndNote;
 pub use job::failures::FailureLimit;
 pub use job::helpers::Helpers;
 pub use job::links::JobLinks;
@@ -159,8 +159,6 @@ pub enum StoreError {
     Spool(#[source] std::io::Error),
     #[error("the cache of a volunteer in the data directory cannot be cleaned: {0}")]
     VolunteerCache(#[source] std::io::Error),
-    #[error("the folder {JOB_ENDS_FOLDER} of the data directory cannot be read: {0}")]
-    EndFiles(#[source] std::io::Error),
     #[error(
         "the blobs of this database are in a blob store: start this coordinator with --blobs too"
     )]
@@ -230,8 +228,6 @@ pub struct Store {
     spool: Arc<Path>,
     /// The folder of the coordinator's own volunteers.
     volunteers: Option<Arc<Path>>,
-    /// The folder for the ends of jobs that the ledger does not record.
-    job_ends: Option<Arc<Path>>,
     /// Finds out whether the database takes writes.
     probe: Arc<database::Probe>,
     /// Uploads that were dropped unfinished. Their bytes are deleted when the next upload begins.
@@ -263,8 +259,6 @@ pub struct StoreOptions {
     pub spool: Option<PathBuf>,
     /// The folder of the coordinator's own volunteers, whose caches lose what is deleted.
     pub volunteers: Option<PathBuf>,
-    /// The folder for the ends of jobs that the ledger does not record.
-    pub job_ends: Option<PathBuf>,
 }
 
 /// Connections that requests cannot take. SQLite has only one writer, which all use in turn.
@@ -407,7 +401,6 @@ impl Store {
             instance: Arc::default(),
             spool: spool.unwrap_or_else(std::env::temp_dir).into(),
             volunteers: chosen.volunteers.map(Arc::from),
-            job_ends: chosen.job_ends.map(Arc::from),
             probe: Arc::default(),
             abandoned: Arc::default(),
             output_writes: Arc::default(),

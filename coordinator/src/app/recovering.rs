@@ -8,6 +8,7 @@ use crate::hub::with_ban;
 use crate::sealer::{LedgerPolicy, Rebuilding, Sealer, SealerConfig};
 use anyhow::{Context as _, Result, bail};
 use platform::data_dir::DataDir;
+use shared::crypto::SecretKey;
 use std::sync::Arc;
 use std::time::Duration;
 use storage_node::{LedgerVerifier, Link, StorageNode};
@@ -53,22 +54,17 @@ impl Opening<'_> {
     ) -> Result<()> {
         let nodes = self.sources(embedded).await?;
         tracing::info!("rebuilding the database from {} storage nodes", nodes.len());
-        let chain = self.identity.chain;
-        let founder = self.identity.founder;
-        let log = self.keys.log_vkey(&self.identity.origin)?;
-        let verifier = LedgerVerifier::new(chain, founder, log, self.signatures.clone());
-        let (store, lease, clock) = (self.store.clone(), self.lease.clone(), self.clock.clone());
-        let reach = self.reach(founder)?;
-        let mut rebuilding = Rebuilding::new(store, lease, clock, verifier, reach, nodes, with_ban)
-            .telling(progress);
+        let mut rebuilding = self.rebuilding(nodes)?.telling(progress);
         loop {
             rebuilding.read().await?;
             if !self.finish_left_over(embedded).await? {
                 break;
             }
         }
-        let now = self.clock.now();
-        self.store.job_ends_restore(self.lease, now).await?;
+
+        let leaders = self.keys.leaders().iter().map(SecretKey::leader_key);
+        let leaders: Vec<_> = leaders.collect();
+        rebuilding.restore_job_ends(&leaders).await?;
         rebuilding.restore_refutations().await?;
         rebuilding.fetch_inputs().await?;
         rebuilding.fetch_sources().await?;
@@ -84,6 +80,39 @@ impl Opening<'_> {
              data and the record of volunteers are not on the ledger, and are those of this database from before, if any"
         );
         self.warn_about_permissions().await
+    }
+
+    /// Derives the refutations of a database from a backup, which may lack some. The storage nodes
+    /// may be out of reach, as in a rehearsal, so a failure is only logged.
+    pub(super) async fn restore_refutations(&self, nodes: Vec<Link>) -> Result<()> {
+        if !self.store.has_void_certificates().await? {
+            return Ok(());
+        }
+        tracing::info!("reading the ledger for the referee's rulings");
+        let mut rebuilding = self.rebuilding(nodes)?;
+        match rebuilding.read_known().await {
+            Ok(()) => rebuilding.restore_refutations().await?,
+            Err(error) => {
+                tracing::warn!(%error, "only the refutations in the backup hold; to derive all from the ledger, start once with --recover-from");
+            }
+        }
+        Ok(())
+    }
+
+    fn rebuilding(&self, nodes: Vec<Link>) -> Result<Rebuilding> {
+        let chain = self.identity.chain;
+        let founder = self.identity.founder;
+        let log = self.keys.log_vkey(&self.identity.origin)?;
+        let verifier = LedgerVerifier::new(chain, founder, log, self.signatures.clone());
+        Ok(Rebuilding::new(
+            self.store.clone(),
+            self.lease.clone(),
+            self.clock.clone(),
+            verifier,
+            self.reach(founder)?,
+            nodes,
+            with_ban,
+        ))
     }
 
     /// The storage nodes that `recover_from` names.

@@ -29,14 +29,15 @@ const RETRY_NOTICES: Duration = Duration::from_secs(30);
 impl Opening<'_> {
     /// Detects that the storage nodes in the data directory come from a copy. This must happen
     /// before anything is signed: they then promise a ballot that was not used since the copy was
-    /// made.
-    pub(super) async fn detect_copy(&self, embedded: &mut Vec<Arc<StorageNode>>) -> Result<()> {
+    /// made. Returns whether this is the first start of a copied data directory.
+    pub(super) async fn detect_copy(&self, embedded: &mut Vec<Arc<StorageNode>>) -> Result<bool> {
         let folder = self.data.join(FOLDER);
         let data = self.data.path();
         let known = CopyMark::load(data)?;
         if !folder.exists() {
             // The storage nodes are elsewhere, so they do not come from the copy.
-            return CopyMark::remove(data);
+            CopyMark::remove(data)?;
+            return Ok(known.is_some());
         }
         let was_copied = platform::copied::was_copied(&folder)?;
         let mark = match known {
@@ -46,8 +47,8 @@ impl Opening<'_> {
                 went_on: None,
             },
             _ => {
-                return platform::copied::settle(&folder)
-                    .context("cannot write to the data directory");
+                platform::copied::settle(&folder).context("cannot write to the data directory")?;
+                return Ok(false);
             }
         };
         // A rebuild warns at its end.
@@ -64,7 +65,8 @@ impl Opening<'_> {
             // They recover from the storage nodes elsewhere.
             None => CopyMark::remove(data)?,
         }
-        platform::copied::settle(&folder).context("cannot write to the data directory")
+        platform::copied::settle(&folder).context("cannot write to the data directory")?;
+        Ok(true)
     }
 
     /// Logs the permissions of a database that may be an older copy.

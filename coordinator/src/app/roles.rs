@@ -12,9 +12,7 @@ use super::standby::{Standby, Waits};
 use super::{Leader, Listening, ServeConfig, after_stop, blob_owner, blobs, storage_nodes};
 use crate::http::{Follower, FollowerConfig, approval_code};
 use crate::sealer::LedgerKeys;
-use crate::store::{
-    JOB_ENDS_FOLDER, Store, StoreError, StoreOptions, StoreTarget, VOLUNTEERS_FOLDER,
-};
+use crate::store::{Store, StoreError, StoreOptions, StoreTarget, VOLUNTEERS_FOLDER};
 use anyhow::{Context as _, Result};
 use futures_util::future::{LocalBoxFuture, join};
 use platform::clock::Clock;
@@ -87,7 +85,6 @@ pub(super) async fn open_store(config: &ServeConfig) -> Result<Store, StoreError
         blobs: config.blobs.as_ref().map(|blobs| blobs.join("coordinator")),
         spool: Some(config.data.clone()),
         volunteers: Some(config.data.join(VOLUNTEERS_FOLDER)),
-        job_ends: Some(config.data.join(JOB_ENDS_FOLDER)),
         ..StoreOptions::default()
     };
     Store::open_with(&config.database.clone().unwrap_or_else(default), options).await

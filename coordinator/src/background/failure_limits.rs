@@ -1,7 +1,7 @@
 //! Stops jobs in which as many tasks have failed as their submitter allows (`max_failures`).
 
-use super::Context;
 use super::stopping::stop_job;
+use super::{Context, job_ends};
 use crate::store::FailureLimit;
 use server::problem::ApiError;
 use shared::api::jobs::JobReason;
@@ -34,6 +34,7 @@ async fn apply_due(cx: &Context<'_>) -> Result<(), ApiError> {
         let has_tasks_left = record.counts().waiting > 0;
         if has_tasks_left && record.failed.saturating_sub(answers) >= max_failures {
             stop_job(cx, job, Some(JobReason::TooManyFailures)).await?;
+            job_ends::tell_nodes(cx).await;
         }
     }
     Ok(())

@@ -5,6 +5,7 @@
 //! continues where it stopped.
 
 mod inputs;
+mod job_ends;
 mod lists;
 mod replay;
 mod rulings;
@@ -187,12 +188,36 @@ impl Rebuilding {
         if self.verifier.next_height() > before {
             return Ok(());
         }
+        Err(self.not_given())
+    }
+
+    /// Reads only the blocks that the store has, for their rulings.
+    pub async fn read_known(&mut self) -> Result<(), RebuildError> {
+        while self.has_next_block().await? {
+            let page = self.sources.blocks(self.verifier.next_height()).await;
+            let page = page.ok_or_else(|| self.not_given())?;
+            for block in page.blocks {
+                if !self.has_next_block().await? || self.take(&page.node, block).await? == Took::No
+                {
+                    break;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    async fn has_next_block(&self) -> Result<bool, StoreError> {
+        let known = self.store.ledger_block(self.verifier.next_height()).await?;
+        Ok(known.is_some_and(|known| known.certificate.is_some()))
+    }
+
+    fn not_given(&self) -> RebuildError {
         let errors = match self.sources.errors() {
             none if none.is_empty() => "they have no blocks".to_owned(),
             errors => errors,
         };
-        let height = before;
-        Err(RebuildError::NotGiven { height, errors })
+        let height = self.verifier.next_height();
+        RebuildError::NotGiven { height, errors }
     }
 
     async fn take(&mut self, node: &Link, block: CommittedBlock) -> Result<Took, RebuildError> {

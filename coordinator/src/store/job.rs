@@ -3,7 +3,7 @@
 //! A job has ended once its Done is stored on the ledger.
 
 pub(super) mod blobs;
-pub(super) mod end_files;
+pub(super) mod ends;
 pub(super) mod failures;
 pub(super) mod helpers;
 pub(super) mod links;
@@ -419,7 +419,7 @@ impl Store {
             let num = row.signed("num")?;
             let has_done = row.signed_or_null("done_idx")?.is_some();
             if *end == JobEnd::Stopped || (has_done && *end != JobEnd::Complete) {
-                self.write_end_file(id, end, reason).await;
+                ends::add(&mut tx, num).await?;
             }
 
             if has_done {

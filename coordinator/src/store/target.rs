@@ -55,6 +55,7 @@ macro_rules! migrations_in {
                 "0028_verdicts.sql",
                 "0029_campaigns.sql",
                 "0030_void_outcomes.sql",
+                "0031_job_ends.sql",
             ]
         })
     };

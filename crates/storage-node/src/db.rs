@@ -9,6 +9,7 @@ mod expiry;
 mod facts;
 mod files;
 mod find;
+mod job_ends;
 mod job_entries;
 mod leaves;
 mod meta;
@@ -60,6 +61,7 @@ static MIGRATIONS: LazyLock<Migrator> = LazyLock::new(|| {
         "0008_files.sql",
         "0009_objects.sql",
         "0010_sums.sql",
+        "0011_job_ends.sql",
     ]
 });
 

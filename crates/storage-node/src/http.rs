@@ -133,6 +133,8 @@ fn protocol_routes() -> Router<Arc<StorageApi>> {
         .route("/api/v1/storage/blocks", post(verbs::blocks))
         .route("/api/v1/storage/restored", post(verbs::restored))
         .route("/api/v1/storage/stolen", post(verbs::stolen))
+        .route("/api/v1/storage/ended", post(verbs::ended))
+        .route("/api/v1/storage/ends", post(verbs::ends))
         .route("/api/v1/storage/sums/offered", post(sums::offered))
         .route("/api/v1/storage/sums/open", post(sums::open))
         .route("/api/v1/storage/sums/verify", post(sums::verify))

@@ -14,7 +14,7 @@ use futures_util::future::BoxFuture;
 use serde::Deserialize;
 use shared::api::problem::Problem;
 use shared::api::status::Status;
-use shared::ids::{AckKey, Digest, SubmitterKey, UnixMs};
+use shared::ids::{AckKey, Digest, JobId, SubmitterKey, UnixMs};
 use shared::ledger::feature;
 use std::sync::Arc;
 
@@ -352,6 +352,29 @@ impl Link {
                 Self::Remote(node) => node.ask("stolen", &marks).await,
                 // Without its keys it cannot be started.
                 Self::Keyless(_) => Ok(()),
+            }
+        })
+    }
+
+    /// Gives the node signed notes on the ends of jobs. Nodes up to release 0.6.0 know neither this
+    /// request nor the next.
+    pub fn keep_job_ends<'a>(&'a self, notes: &'a [(JobId, Vec<u8>)]) -> Answer<'a, ()> {
+        Box::pin(async move {
+            match self {
+                Self::Embedded(node) => inside(node, node.db().keep_job_ends(notes).await),
+                Self::Remote(node) => node.ask("ended", &notes).await,
+                Self::Keyless(node) => node.unreachable(),
+            }
+        })
+    }
+
+    /// Reads the notes on the next jobs, in the order of their ids. Empty after the last one.
+    pub fn job_ends(&self, after: JobId) -> Answer<'_, Vec<Vec<u8>>> {
+        Box::pin(async move {
+            match self {
+                Self::Embedded(node) => inside(node, node.db().job_ends(after).await),
+                Self::Remote(node) => node.ask("ends", &after).await,
+                Self::Keyless(node) => node.unreachable(),
             }
         })
     }

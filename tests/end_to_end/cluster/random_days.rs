@@ -61,7 +61,6 @@ struct Day {
     has_proof: bool,
     has_void: bool,
     backups: u32,
-    stops_in_backup: usize,
     reads: u32,
 }
 
@@ -87,7 +86,6 @@ impl Day {
             has_proof: false,
             has_void: false,
             backups: 0,
-            stops_in_backup: 0,
             reads: 0,
         };
         day.until_ended(&day.honest[0], LUCKY);
@@ -119,15 +117,10 @@ impl Day {
             Event::Crash => self.restart(false, |_| {}),
             Event::Backup => {
                 self.backups += 1;
-                self.stops_in_backup = self.stopped.len();
                 let backup = format!("backup {}.tar --data coordinator", self.backups);
                 let _ = self.cluster.user.run(&words(&backup)).ended(0);
             }
             Event::RestoreBackup => {
-                // Only the ledger is newer than the backup, and it has no reasons.
-                for (_, reason) in self.stopped.iter_mut().skip(self.stops_in_backup) {
-                    *reason = None;
-                }
                 let restore = format!("restore {}.tar --data coordinator", self.backups);
                 self.restart(true, |cluster| {
                     std::fs::remove_dir_all(cluster.coordinator.directory()).unwrap();

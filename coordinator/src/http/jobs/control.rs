@@ -58,6 +58,10 @@ pub(in super::super) async fn cancel(
     api.audit(&caller.name(), "job.cancel", &id.to_string())
         .await?;
     api.hub.job_changed(id).await?;
+    if end == JobEnd::Stopped || record.done_index.is_some() {
+        crate::background::job_ends::tell_nodes(&api.background()).await;
+    }
+
     let record = api.store.job_get(id).await?;
     let record = record.ok_or_else(|| ApiError::not_found("job"))?;
     Ok(Json(view(&api, record).await?))

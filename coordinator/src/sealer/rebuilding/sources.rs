@@ -89,7 +89,7 @@ impl Sources {
         self.errors.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn working(&self) -> Vec<&Link> {
+    pub(super) fn working(&self) -> Vec<&Link> {
         let errors = self.lock();
         let nodes = self.nodes.iter();
         nodes

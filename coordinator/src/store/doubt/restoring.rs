@@ -1,4 +1,5 @@
-//! Restores what follows from the ledger's Voids, in a database that is rebuilt.
+//! Restores what follows from the ledger's Voids, in a database that is rebuilt or comes from a
+//! backup.
 
 use super::refuted::{self, RefutationChange, RefutedKey};
 use super::repeated::is_upheld;
@@ -19,6 +20,7 @@ pub struct VoidVotes {
     pub votes: Vec<Dissent>,
 }
 
+const ANY_VOID: &str = "SELECT 1 FROM void_certificates LIMIT 1";
 /// `is_open`: no other outcome has taken the place of the void one, and no unban has cleared it.
 const VOID: &str = concat!(
     "SELECT j.submitter_key, v.task, \
@@ -30,6 +32,11 @@ const VOID: &str = concat!(
 );
 
 impl Store {
+    pub async fn has_void_certificates(&self) -> Result<bool> {
+        let row = sqlx::query(ANY_VOID).fetch_optional(&self.reader).await?;
+        Ok(row.is_some())
+    }
+
     /// Refutes the keys of these votes, unless the referee has upheld their outcome since. Where the
     /// task is still open, the votes are disputed again, so that a volunteer who agrees with the
     /// referee gets them banned. Returns the refutations that the store did not have.

@@ -236,8 +236,8 @@ pub(super) async fn stored(tx: &mut Tx, row: &AnyRow, index: i64) -> Result<()> 
 }
 
 /// Ends a job that ran again after its Done. The ledger cannot say how it ends this time, but its
-/// state and its file do. Returns `None` if it is not closing, or if one of its decisions or Voids is still
-/// queued.
+/// state and its note do. Returns `None` if it is not closing, or if one of its decisions or Voids is
+/// still queued.
 pub(in crate::store) async fn end_again(
     tx: &mut Tx,
     job: i64,

@@ -14,7 +14,7 @@ use axum::response::Response;
 use server::problem::ApiError;
 use shared::api::problem::ProblemCode;
 use shared::crypto::codec::Canonical as _;
-use shared::ids::SubmitterKey;
+use shared::ids::{JobId, SubmitterKey};
 use shared::ledger::entry::policy::PolicyEntry;
 use std::sync::Arc;
 
@@ -202,4 +202,23 @@ pub(super) async fn stolen(State(api): Api, request: Request) -> Answered {
         Err(refusal) => Err(refusal.into()),
     };
     signed(&api, &caller, noted, always_ok)
+}
+
+pub(super) async fn ended(State(api): Api, request: Request) -> Answered {
+    let (caller, notes): (_, Vec<(JobId, Vec<u8>)>) =
+        question(&api, request, AllowedCaller::Leader).await?;
+    let kept = match check_chain(&api, caller.chain) {
+        Ok(()) => api.node.db().keep_job_ends(&notes).await,
+        Err(refusal) => Err(refusal.into()),
+    };
+    signed(&api, &caller, kept, always_ok)
+}
+
+pub(super) async fn ends(State(api): Api, request: Request) -> Answered {
+    let (caller, after): (_, JobId) = question(&api, request, AllowedCaller::Leader).await?;
+    let notes = match check_chain(&api, caller.chain) {
+        Ok(()) => api.node.db().job_ends(after).await,
+        Err(refusal) => Err(refusal.into()),
+    };
+    signed(&api, &caller, notes, always_ok)
 }

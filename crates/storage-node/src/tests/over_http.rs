@@ -217,6 +217,36 @@ async fn an_answer_that_another_key_has_signed_does_not_count() {
 }
 
 #[tokio::test]
+async fn only_the_leader_writes_and_reads_the_ends_of_jobs_and_the_first_note_stays() {
+    let (world, address) = world().await;
+    world.prepare_all(1).await;
+    let link = |key| {
+        let settings = RemoteSettings {
+            address: address.clone(),
+            ca: None,
+            chain: chain(),
+            key,
+            ack_key: None,
+        };
+        Link::Remote(RemoteNode::new(settings).unwrap())
+    };
+    let job = |number| shared::ids::JobId([number; 32]);
+    let leader = link(fixture::leader());
+    let stranger = link(shared::crypto::SecretKey::from_seed(&[77; 32]));
+
+    let first = [(job(2), vec![2]), (job(1), vec![1])];
+    leader.keep_job_ends(&first).await.unwrap();
+    leader.keep_job_ends(&[(job(2), vec![9])]).await.unwrap();
+    let forged = [(job(3), vec![3])];
+    let writing = stranger.keep_job_ends(&forged).await;
+    assert!(writing.unwrap_err().is_forbidden());
+    assert!(stranger.job_ends(job(0)).await.unwrap_err().is_forbidden());
+
+    assert_eq!(leader.job_ends(job(0)).await.unwrap(), [[1], [2]]);
+    assert_eq!(leader.job_ends(job(1)).await.unwrap(), [[2]]);
+}
+
+#[tokio::test]
 async fn a_request_counts_once_and_only_as_it_was_signed() {
     let (world, address) = world().await;
     world.prepare_all(1).await;

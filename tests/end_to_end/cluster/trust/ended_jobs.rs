@@ -1,6 +1,6 @@
 //! Liars in jobs that were cancelled, deleted or stopped.
 
-use super::scene::{LIARS, assert_verified, cluster_with_liars, post, results, voids};
+use super::scene::{LIARS, LYING, assert_verified, cluster_with_liars, post, results, voids};
 use shared::api::doubts::Obstacle;
 use shared::api::jobs::JobState;
 use shared::api::verdict::Remedy;
@@ -74,6 +74,30 @@ fn a_job_that_an_admin_stops_during_its_repair_never_runs_again() {
 
     assert_eq!(cluster.node("ann").unwrap().record.assigned, 1);
     assert_eq!(cluster.job(&job).state, JobState::Stopped);
+}
+
+#[test]
+fn a_stop_during_a_repair_holds_after_an_older_backup_is_restored() {
+    let (mut cluster, nodes) = Cluster::start_with_storage(3, &[]);
+    cluster.add_volunteers_with(&LIARS, &LYING);
+    let job = being_repaired(&cluster);
+    let backup = words("backup older.tar --data coordinator");
+    let _ = cluster.user.run(&backup).ended(0);
+    let stop = ["job", "cancel", &job, "--data", "admin"];
+    let _ = cluster.run_as_admin(&stop).ended(0);
+
+    cluster.kill_server();
+    std::fs::remove_dir_all(cluster.coordinator.directory()).unwrap();
+    let restore = words("restore older.tar --data coordinator");
+    let _ = cluster.user.run(&restore).ended(0);
+    cluster.set_serve_args(&["--recover-from", &nodes.url("s1")]);
+    cluster.start_server();
+
+    assert_eq!(until_ended(&cluster, &job), JobState::Stopped);
+    cluster.add_volunteers(&["ann", "bob"]);
+    let (next, right) = post(&cluster, "orca", 1, &[]);
+    assert_verified(&cluster, &next, &right);
+    assert_eq!(cluster.node("ann").unwrap().record.assigned, 1);
 }
 
 #[test]

@@ -175,10 +175,7 @@ fn a_rebuilt_database_refutes_them_again_and_bans_them_once_a_volunteer_agrees()
     assert_verified(&refuted.cluster, &refuted.earlier, &refuted.right);
 }
 
-#[test]
-fn a_backup_of_database_and_ledger_keeps_them_refuted() {
-    let mut refuted = Refuted::start();
-    let cluster = &mut refuted.cluster;
+fn back_up_and_restore(cluster: &mut Cluster) {
     let backup = words("backup copy.tar --data coordinator");
     let _ = cluster.user.run(&backup).ended(0);
 
@@ -187,8 +184,36 @@ fn a_backup_of_database_and_ledger_keeps_them_refuted() {
     let restore = words("restore copy.tar --data coordinator");
     let _ = cluster.user.run(&restore).ended(0);
     cluster.start_server();
+}
+
+#[test]
+fn a_backup_of_database_and_ledger_keeps_them_refuted() {
+    let mut refuted = Refuted::start();
+    let cluster = &mut refuted.cluster;
+    back_up_and_restore(cluster);
 
     assert_eq!(cluster.node("eve").unwrap().reputation.refutations, 1);
+    refuted.until_in_doubt(3);
+}
+
+#[test]
+fn a_restore_derives_the_refutations_that_the_backup_lacks() {
+    let mut refuted = Refuted::start();
+    let cluster = &mut refuted.cluster;
+    cluster.until("the Void is stored", |cluster| {
+        (super::scene::voids(cluster) == 1).then_some(())
+    });
+    cluster.set_serve_args(&["--referee", "off"]);
+    cluster.restart_server();
+    assert_eq!(cluster.node("eve").unwrap().reputation.refutations, 0);
+
+    cluster.set_serve_args(&[]);
+    back_up_and_restore(cluster);
+
+    let eve = key(cluster, "eve");
+    let log = cluster.log();
+    let is_listed = |line: &str| line.contains("restored a refutation") && line.contains(&eve);
+    assert!(log.lines().any(is_listed), "{log}");
     refuted.until_in_doubt(3);
 }
 
