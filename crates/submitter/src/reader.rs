@@ -30,7 +30,7 @@ pub use outputs::{Outputs, Refusal};
 pub use proving::Ledger;
 pub use reviewing::Appealed;
 pub use runs::{Machine, OwnRuns, Run};
-pub use sample::Recomputed;
+pub use sample::{Recomputed, UnfinishedSample};
 pub use version::{AcceptedVersion, VersionError};
 
 use crate::client::Client;

@@ -4,6 +4,7 @@ mod check_args;
 mod ledger;
 mod sample;
 mod steps;
+mod unfinished;
 
 pub(crate) use check_args::CheckArgs;
 pub(crate) use sample::{ClientSampleArgs, SamplePlan, SampleReport, kept_or_say};
@@ -30,6 +31,8 @@ use submitter::program_of::{JobProgram, ProgramError};
 use submitter::reader::{LoadedJob, Options, Outputs, OwnRuns, Reader, Refusal, Setup, Wait};
 use submitter::spool::Spool;
 use submitter::this_machine::{MachineSetup, Origin, ThisMachine};
+use submitter_core::sample::Recompute;
+use unfinished::UnfinishedSamples;
 
 pub(crate) type JobReader = Reader<Spool, ThisMachine>;
 
@@ -58,6 +61,7 @@ pub(crate) struct OpenJob {
     pub(crate) notes: Notes,
     /// Whether it is the notes that say which exit codes count as success.
     pub(crate) has_noted_codes: bool,
+    samples: UnfinishedSamples,
 }
 
 impl<'a> Plan<'a> {
@@ -120,6 +124,7 @@ impl OpenJob {
     pub(crate) async fn online(session: &Session, view: JobView, plan: Plan<'_>) -> Result<Self> {
         let client = &session.client;
         refuse_rerun(client, &view)?;
+        let checks = plan.checks;
         let set_up = async |loaded: &mut LoadedJob, _: &JobView| {
             if plan.needs_module {
                 let (job, cache) = (&loaded.job, plan.checks.engine.cache());
@@ -136,7 +141,13 @@ impl OpenJob {
             anyhow::Ok(setup)
         };
         let (reader, loaded) = Box::pin(Reader::open(client, view, set_up)).await?;
-        Ok(Self::new(reader, loaded, &session.console))
+        Ok(Self::new(
+            reader,
+            loaded,
+            checks,
+            &session.data,
+            &session.console,
+        ))
     }
 
     /// Reads and verifies all tasks of an export. `data` is the data directory.
@@ -149,16 +160,31 @@ impl OpenJob {
     ) -> Result<Self> {
         let loaded = exported.load(job)?;
         let origin = Origin::Export(Box::new(exported.clone()));
+        let checks = plan.checks;
         let setup = plan.setup(&loaded, origin, data)?;
         let reader = exported.reader(&loaded, setup).await?;
-        Ok(Self::new(reader, loaded, console))
+        Ok(Self::new(reader, loaded, checks, data, console))
     }
 
-    fn new(reader: JobReader, loaded: LoadedJob, console: &Console) -> Self {
+    fn new(
+        mut reader: JobReader,
+        loaded: LoadedJob,
+        checks: &CheckArgs,
+        data: &Path,
+        console: &Console,
+    ) -> Self {
         if let Some(error) = &loaded.notes_error {
             tell_of_ignored_notes(error, console);
         }
+
+        let samples = UnfinishedSamples::new(data);
+        if matches!(checks.recompute, Some(Recompute::Tasks(1..)))
+            && let Some(unfinished) = samples.take(loaded.job.id())
+        {
+            reader.resume_sample(unfinished);
+        }
         Self {
+            samples,
             has_noted_codes: loaded.has_noted_codes(reader.options()),
             reader,
             program: loaded.program,
@@ -191,6 +217,9 @@ impl OpenJob {
     pub(crate) fn check(&mut self) -> Result<SampleReport> {
         if self.reader.outputs().err() == Some(Refusal::Wrong) {
             return Err(verdict::refusal(&self.reader).into());
+        }
+        if let Some(unfinished) = self.reader.unfinished_sample() {
+            self.samples.keep(self.id(), unfinished);
         }
         SampleReport::of(&self.reader)
     }

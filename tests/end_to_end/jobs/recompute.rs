@@ -183,10 +183,11 @@ fn the_server_can_neither_learn_the_sample_early_nor_skip_a_task_of_it() {
 }
 
 #[test]
-fn a_sample_that_runs_out_of_time_says_so_and_names_the_option_that_finishes_it() {
+fn a_sample_that_runs_out_of_time_says_so_and_names_the_option_that_continues_it() {
     let cluster = start("", "");
     let job = cluster.submit(&words(JOB));
-    let inputs = AtomicU32::new(0);
+    let downloads = std::sync::Arc::new(AtomicU32::new(0));
+    let inputs = downloads.clone();
     let url = between(&cluster, move |asked| {
         let is_second = input_in(asked).is_some() && inputs.fetch_add(1, Ordering::Relaxed) == 1;
         if is_second {
@@ -207,8 +208,14 @@ fn a_sample_that_runs_out_of_time_says_so_and_names_the_option_that_finishes_it(
     let (numbers, said) = read("--recompute-budget 3,0,1");
     assert_eq!(numbers, json!([1, 3, true]));
     assert!(said.contains("1 of 4 tasks (time ran out)"), "{said}");
-    assert!(said.contains("add --recompute 3."), "{said}");
-    assert_eq!(read("--recompute 3").0, json!([3, 3, false]));
+    assert!(said.contains("with --recompute 3."), "{said}");
+
+    // The first of these continues the sample, and the second draws a new one.
+    for new_inputs in [2, 3] {
+        let before = downloads.load(Ordering::Relaxed);
+        assert_eq!(read("--recompute 3").0, json!([3, 3, false]));
+        assert_eq!(downloads.load(Ordering::Relaxed) - before, new_inputs);
+    }
 
     let (_, said) = read("--recompute 0 --verbose");
     assert!(!said.contains("Verified"), "{said}");

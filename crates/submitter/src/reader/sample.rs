@@ -8,7 +8,10 @@ use super::{Machine, PAUSE, Reader, Stage};
 use crate::collection::Host;
 use crate::error::ClientError;
 use crate::following::FollowedJobs;
+use serde::{Deserialize, Serialize};
+use shared::ids::Digest;
 use shared::job::Limits;
+use std::collections::BTreeSet;
 use std::time::Duration;
 use submitter_core::sample::{Budget, order};
 use submitter_core::time_taken::TimeTaken;
@@ -30,6 +33,15 @@ pub struct Recomputed<E> {
     pub has_timed_out: bool,
 }
 
+/// What a sample had found to be right when its time ran out.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct UnfinishedSample {
+    /// The hash of all results from which it was drawn. It says nothing about other results, because
+    /// the server has seen which tasks it has.
+    results: Digest,
+    tasks: Vec<u32>,
+}
+
 #[derive(Debug)]
 pub(super) struct Sample<E> {
     secret: [u8; 32],
@@ -37,6 +49,7 @@ pub(super) struct Sample<E> {
     drawn: Option<Drawn>,
     time_left: Duration,
     is_skipped: bool,
+    unfinished: Option<UnfinishedSample>,
     pub(super) ended: Option<Recomputed<E>>,
 }
 
@@ -45,6 +58,8 @@ struct Drawn {
     /// The results from which it was drawn: the number of restarts, and of results since then.
     results: (u32, usize),
     at: Duration,
+    /// Tasks that an earlier reader has recomputed for this sample.
+    earlier: Vec<u32>,
     /// Tasks with the limits under which volunteers ran them.
     tasks: Vec<(u32, Limits)>,
     named: Vec<(u32, Limits)>,
@@ -57,6 +72,7 @@ impl<E> Sample<E> {
             drawn: None,
             time_left: Duration::ZERO,
             is_skipped: false,
+            unfinished: None,
             ended: None,
         }
     }
@@ -86,6 +102,28 @@ impl<H: Host, M: Machine> Reader<H, M> {
         {
             self.runs.plan(Purpose::Sample, drawn.tasks.iter().copied());
         }
+    }
+
+    /// What a later reader needs to continue the sample. `None` unless time has run out after at
+    /// least one task.
+    pub fn unfinished_sample(&self) -> Option<UnfinishedSample> {
+        let ended = self.recomputed()?;
+        if !ended.has_timed_out || ended.tasks == 0 || !self.findings.wrong.is_empty() {
+            return None;
+        }
+        let drawn = self.sample.drawn.as_ref()?;
+        let own = drawn.tasks.iter().map(|(task, _)| task);
+        let tasks = drawn.earlier.iter().chain(own).take(ended.tasks as usize);
+        Some(UnfinishedSample {
+            results: self.results_sha256(),
+            tasks: tasks.copied().collect(),
+        })
+    }
+
+    /// Continues the sample of an earlier reader on this machine, unless the results have changed
+    /// since. Call this before the first step.
+    pub fn resume_sample(&mut self, unfinished: UnfinishedSample) {
+        self.sample.unfinished = Some(unfinished);
     }
 
     /// How long the job took, compared with the runs of a machine with so many cores.
@@ -131,8 +169,8 @@ impl<H: Host, M: Machine> Reader<H, M> {
         let has_run = |(task, limits): &&(u32, Limits)| self.runs.has_run(*task, *limits);
         let named = drawn.named.iter().filter(has_run).map(|(task, _)| *task);
         let named: Vec<u32> = named.collect();
-        let done = number(drawn.tasks.iter().take_while(has_run).count());
-        let count = number(drawn.tasks.len());
+        let done = number(drawn.earlier.len() + drawn.tasks.iter().take_while(has_run).count());
+        let count = number(drawn.earlier.len() + drawn.tasks.len());
         let waited = self.machine().elapsed().saturating_sub(drawn.at);
         self.sample.time_left = if named.len() < drawn.named.len() {
             Duration::MAX
@@ -167,15 +205,24 @@ impl<H: Host, M: Machine> Reader<H, M> {
     }
 
     fn draw(&mut self) -> Drawn {
+        let wanted = self.options.budget.tasks as usize;
+        let mut earlier = match self.sample.unfinished.take() {
+            Some(unfinished) if unfinished.results == self.results_sha256() => unfinished.tasks,
+            _ => Vec::new(),
+        };
+        earlier.retain(|task| !self.runs.records().kept.contains_key(task));
+        earlier.truncate(wanted);
+        let done: BTreeSet<u32> = earlier.iter().copied().collect();
+
         let with_limits = |task| {
             let result = self.collection.result_of(task)?;
             Some((task, result.job.job().limits))
         };
         let task_count = self.collection.job().job().task_count;
         let tasks: Vec<_> = order(self.sample.secret, task_count)
-            .filter(|task| !self.runs.records().kept.contains_key(task))
+            .filter(|task| !done.contains(task) && !self.runs.records().kept.contains_key(task))
             .filter_map(with_limits)
-            .take(self.options.budget.tasks as usize)
+            .take(wanted - earlier.len())
             .collect();
         let named = self.options.named_tasks.iter().copied();
         let named: Vec<_> = named.filter_map(with_limits).collect();
@@ -184,9 +231,20 @@ impl<H: Host, M: Machine> Reader<H, M> {
         Drawn {
             results: self.sampled_results(),
             at: self.machine().elapsed(),
+            earlier,
             tasks,
             named,
         }
+    }
+
+    fn results_sha256(&self) -> Digest {
+        let mut sha256 = Digest(self.collection.job().id().0);
+        for (task, result) in self.collection.results() {
+            let mut bytes = [sha256.0.as_slice(), &task.to_be_bytes()].concat();
+            result.backing.outcome.encode(&mut bytes);
+            sha256 = Digest::of(&bytes);
+        }
+        sha256
     }
 
     /// Changes with each result that a sample could draw. Those of tasks that this machine has

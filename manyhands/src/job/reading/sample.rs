@@ -146,7 +146,9 @@ impl SampleReport {
         let mut message = sentence(&reader.verdict().evidence, sample.tasks, why);
         if sample.has_timed_out {
             let drawn = sample.drawn;
-            message = format!("{message} To wait for the whole sample, add --recompute {drawn}.");
+            message = format!(
+                "{message} To continue the sample, read the job again with --recompute {drawn}."
+            );
         }
         Ok(Self {
             tasks: sample.tasks,
