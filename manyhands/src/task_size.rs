@@ -3,18 +3,31 @@
 use crate::console::Console;
 use guest_runner::local_run::GuestFailed;
 use shared::job::split::Counts;
+use shared::program::manifest::Manifest;
 use shared::text::fuel_words::instructions;
 use submitter::local_trial::{LocalTrial, blocking};
-use submitter::trial::{InputCut, Sizing};
+use submitter::trial::{InputCut, Sizing, is_cut_in_doubt};
+use submitter_core::function::EntryPoint;
 use submitter_core::sizing::{TaskFuel, TaskSize};
 
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "the work is too heavy to check whether smaller tasks give the same result. If the lines or \
+     numbers are independent, add {smaller}. To keep them together, add {before}"
+)]
+pub(super) struct UncheckedCut {
+    smaller: String,
+    before: String,
+}
+
 /// Measures the tasks, and says if they should be cut otherwise. Blocks. Without `max_tasks` they
-/// stay as they are.
+/// stay as they are. Fails if only the user can know whether they may be cut.
 pub(super) fn size_tasks(
     trial: &LocalTrial<'_>,
+    (manifest, entry_point): (&Manifest, EntryPoint),
     max_tasks: Option<u32>,
     console: &Console,
-) -> Sizing<GuestFailed> {
+) -> Result<Sizing<GuestFailed>, UncheckedCut> {
     let notice = "Measuring the work on this machine…";
     let sizing = console.say_if_slow(notice, || blocking(trial.size_tasks(max_tasks, None)));
     let (option, before) = match &trial.input.cut {
@@ -31,7 +44,13 @@ pub(super) fn size_tasks(
              another result. If that does not matter, name a size, such as {}",
             with_units(Counts::from(1))
         )),
-        (TaskSize::Smaller { is_checked }, Some(units)) => {
+        (size, Some(units)) if is_cut_in_doubt(size, &trial.input.cut, manifest, entry_point) => {
+            return Err(UncheckedCut {
+                smaller: with_units(units),
+                before: format!("{option} {before}"),
+            });
+        }
+        (TaskSize::Smaller { .. }, Some(units)) => {
             let is_listed = matches!(trial.input.cut, InputCut::Range(_))
                 && units != Counts::from(units.first());
             let now = with_units(units);
@@ -42,16 +61,10 @@ pub(super) fn size_tasks(
             } else {
                 format!("The work is heavy, so it is cut as with {now} instead of {before}.")
             });
-            if !is_checked {
-                console.say(&format!(
-                    "Warning: the trial could not check whether the result depends on this cut. \
-                     If it does, use {option} {before}"
-                ));
-            }
         }
         _ => {}
     }
-    sizing
+    Ok(sizing)
 }
 
 /// Says if the trial has not ended, or if a task is likely to pass its limit. `is_divisible`:

@@ -196,7 +196,6 @@ impl Prepared {
             stop,
             caches,
             labels,
-            notes: &mut notes,
             on_progress,
         };
         let job = match job.clone().prepare(&mut host).await {

@@ -6,11 +6,11 @@ use super::stop::Stop;
 use super::trial::trial_of;
 use futures_util::FutureExt as _;
 use futures_util::future::{LocalBoxFuture, Shared};
-use page_protocol::submit::{Draft, ErrorCode, InputDraft, PageError, TaskSizing};
+use page_protocol::submit::{Cause, Draft, ErrorCode, InputDraft, PageError, TaskSizing};
 use shared::job::split::Counts;
 use std::cell::RefCell;
 use std::rc::Rc;
-use submitter::trial::can_measure;
+use submitter::trial::{can_measure, is_cut_in_doubt};
 use submitter_core::job_request::JobRequest;
 
 /// The size of tasks, and the counts of smaller ones.
@@ -87,6 +87,17 @@ pub(super) fn may_cut(prepared: &Prepared) -> bool {
     let mut input = prepared.draft.input.clone();
     size_field(&mut input).is_some_and(|size| size.trim().is_empty())
         && prepared.trial_input.is_divisible()
+}
+
+/// Fails if only the user can know whether the tasks may have this size.
+pub(super) fn check_cut(prepared: &Prepared, sizing: TaskSizing) -> Result<(), PageError> {
+    let manifest = &prepared.program.manifest;
+    let cut = &prepared.trial_input.cut;
+    if is_cut_in_doubt(sizing.size, cut, manifest, prepared.entry_point) {
+        let error = PageError::new(ErrorCode::Split, "the size of tasks must be chosen");
+        return Err(error.caused_by(Cause::UncheckedCut));
+    }
+    Ok(())
 }
 
 /// Where the user can name the size of tasks.

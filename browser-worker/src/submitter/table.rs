@@ -11,18 +11,16 @@ use std::cell::OnceCell;
 use submitter::collection::Host as _;
 use submitter::reduction::sweep_table;
 use submitter_core::output_tree::StoredOutput;
-use submitter_core::rows::{Layout, Rows};
+use submitter_core::rows::{Layout, Rows, has_open_header};
 use submitter_core::sweep::{TableFormat, TextParameters};
 use submitter_core::values::ValueFormat;
 use web_sys::Blob;
 
-/// Media type of a table for the next stage whose header may be a row of data. The type is kept
-/// with the form's draft, so that the warning survives a reload.
-pub(super) const GUESSED_HEADER: &str = "text/csv;header=guessed";
-/// The same for a table whose columns the earlier job has named.
+/// Media type of a table for the next stage whose first row may be its header or data. The type is
+/// kept with the form's draft, so that the question survives a reload.
+pub(super) const OPEN_HEADER: &str = "text/csv;header=open";
+/// The same for a table whose header is no row of the earlier result.
 pub(super) const NAMED_HEADER: &str = "text/csv;header=present";
-/// Follows the media type of a table whose cells were numbers or booleans.
-pub(super) const TYPED_CELLS: &str = ";cells=typed";
 
 /// A result in text. It is read when the page first asks for rows.
 #[derive(Debug)]
@@ -146,27 +144,25 @@ fn text(bytes: Vec<u8>) -> String {
 
 /// As on the command line, lines between tabs that begin with a row of words are read like a file.
 fn next_table(result: Vec<u8>, layout: &Layout) -> Result<Option<Blob>, PageError> {
+    let is_open_as_file = has_open_header(&result);
     let rows = Rows::for_next_stage(result, layout);
-    let Some(rows) = rows.filter(|rows| !(rows.is_plain_text(layout) && rows.may_have_header()))
-    else {
+    let rows = rows.filter(|rows| !(rows.is_plain_text(layout) && rows.may_have_header()));
+    let (rows, media_type) = match rows {
+        None if is_open_as_file => return with_type(&blob_of(&[])?, OPEN_HEADER).map(Some),
+        Some(rows) if !rows.is_empty() && rows.has_open_header(layout) => {
+            (rows.with_first_array_as_header(), OPEN_HEADER)
+        }
+        Some(rows) if rows.has_guessed_header(layout) => (Some(rows), "text/csv"),
+        rows => (rows, NAMED_HEADER),
+    };
+    let Some(rows) = rows else {
         return Ok(None);
     };
-    let media_type = if rows.has_guessed_header(layout) {
-        GUESSED_HEADER
-    } else if rows.header().is_empty() {
-        "text/csv"
-    } else {
-        NAMED_HEADER
-    };
-    let cells = if rows.has_typed_cells() {
-        TYPED_CELLS
-    } else {
-        ""
-    };
+
     let mut csv = Vec::new();
     let written = rows.with_column_names().write_exact(&mut csv);
     written.expect("a vector takes all bytes");
-    with_type(&blob_of(&csv)?, &[media_type, cells].concat()).map(Some)
+    with_type(&blob_of(&csv)?, media_type).map(Some)
 }
 
 /// `None` if a function on values reads the result like a file.

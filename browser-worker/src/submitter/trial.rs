@@ -1,9 +1,10 @@
 //! Tries a draft in this browser: the sandbox for [`Trial`], and the report for the page.
 
 use super::api::Api;
+use super::chunks::of_reading;
 use super::crash::describe;
 use super::guest::Runner;
-use super::prepare::Prepared;
+use super::prepare::{Prepared, PreparedInput};
 use super::stop::Stop;
 use crate::clock;
 use crate::run_request::Trap;
@@ -15,8 +16,8 @@ use shared::job::{Limits, ReuseMode, seed_for_input};
 use shared::program::manifest::Reduce;
 use shared::vote::outcome::Status;
 use std::cell::{Cell, OnceCell, RefCell};
-use submitter::input::TaskInput;
-use submitter::trial::{Run, Sandbox, SplitFault, Trial, with_other_seed};
+use submitter::input::{TaskInput, read_source};
+use submitter::trial::{Run, Sandbox, SplitCheck, Trial, with_other_seed};
 use submitter_core::input::PASTED_TEXT;
 use submitter_core::lost_files::LostByStage;
 use submitter_core::sizing::TaskSize;
@@ -92,7 +93,7 @@ pub(super) async fn try_draft(
     .into_iter();
     let has_failed = runs.any(|run| run.is_some_and(Run::has_failed));
     if let Some(source) = prepared.draft.own_function().filter(|_| !has_failed) {
-        let split_fault = check_split(&trial, source).await?;
+        let split_fault = check_split(api, &trial, source).await?;
         let report = &mut found.function;
         report.map_faults.extend(split_fault);
         is_refused = report.map_faults.iter().any(|fault| fault.is_error())
@@ -137,16 +138,33 @@ pub(super) async fn try_draft(
 }
 
 async fn check_split(
+    api: &Api,
     trial: &Trial<'_, WorkerSandbox<'_>>,
     source: &str,
 ) -> Result<Option<LikelyFault>, PageError> {
-    let sizing = trial.sandbox.prepared.facts.pace.sizing;
+    let prepared = trial.sandbox.prepared;
+    let sizing = prepared.facts.pace.sizing;
     let size = sizing.map_or(TaskSize::Default, |sizing| sizing.size);
-    let fault = trial.check_split(source, size).await?;
-    Ok(fault.map(|fault| match fault {
-        SplitFault::DependsOnCut => LikelyFault::DependsOnCut,
-        SplitFault::EqualRows(_) => LikelyFault::EqualRows,
-    }))
+    let mut rows = match trial.check_split(source, size).await? {
+        SplitCheck::Passed => return Ok(None),
+        SplitCheck::DependsOnCut => return Ok(Some(LikelyFault::DependsOnCut)),
+        SplitCheck::NeedsDistinctRows(rows) => rows,
+    };
+
+    match &prepared.input {
+        PreparedInput::Chunks(cut) => {
+            for task in cut.files.tasks(api.status().limits.chunk_bytes)? {
+                if !rows.add(task.map_err(of_reading)?.parts().1) {
+                    break;
+                }
+            }
+        }
+        PreparedInput::Source(version) => {
+            read_source(api, version.id, |chunk| rows.add(chunk)).await?;
+        }
+        PreparedInput::Range(_) => {}
+    }
+    Ok(rows.found().map(|_| LikelyFault::EqualRows))
 }
 
 async fn describe_crash(api: &Api, prepared: &Prepared, mut trap: Trap) -> String {

@@ -54,8 +54,8 @@ pub(super) fn record(messages: &str, object: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Removes the places from a linked module. Returns the module, and a warning if it had any.
-pub fn take_warning(module: &[u8]) -> Result<(Vec<u8>, Option<String>)> {
+/// Removes the places from a linked module. Returns the module, and a report if it had any.
+pub fn take_report(module: &[u8]) -> Result<(Vec<u8>, Option<String>)> {
     let taken = debug_info::take_sections(module, SECTION);
     let (module, sections) = taken.context("the build has made no module")?;
     let places = String::from_utf8_lossy(&sections.concat()).into_owned();
@@ -74,12 +74,12 @@ pub fn take_warning(module: &[u8]) -> Result<(Vec<u8>, Option<String>)> {
             list.push(format!("    {}:{}", plain(path), lines.join(", ")));
         }
     }
-    let warning = format!(
-        "warning: the tool may give wrong output or crash. In a module, long and size_t have 32 \
+    let report = format!(
+        "the tool may give wrong output or crash. In a module, long and size_t have 32 \
          bits, but these lines seem to assume 64:\n{}",
         list.join("\n")
     );
-    Ok((module, (!list.is_empty()).then_some(warning)))
+    Ok((module, (!list.is_empty()).then_some(report)))
 }
 
 /// The lines for [`SECTION`].

@@ -91,6 +91,8 @@ pub enum Cause {
     Types(Box<TypeError>),
     /// A line of the input needs a choice of the user.
     Doubtful(Box<DoubtfulLine>),
+    /// The work is too heavy to check whether smaller tasks give the same result.
+    UncheckedCut,
 }
 
 impl Cause {

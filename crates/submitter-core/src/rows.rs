@@ -2,7 +2,7 @@
 
 mod next_stage;
 
-pub use next_stage::reads_table;
+pub use next_stage::{has_open_header, open_header_doubt, reads_table};
 pub use shared::text::cell::Cell;
 
 use crate::sweep::{TableFormat, without_mark};

@@ -70,6 +70,13 @@ pub trait DraftHost {
         &mut self,
         input: &Self::Input,
     ) -> impl Future<Output = Result<Arc<InputSurvey>, Self::Error>>;
+
+    /// Calls [`survey_source_ends`](crate::input::survey_source_ends) if the input is shared data.
+    /// The rows of other inputs are checked when they are cut.
+    fn survey_ends(
+        &mut self,
+        input: &Self::Input,
+    ) -> impl Future<Output = Result<Option<InputSurvey>, Self::Error>>;
 }
 
 /// What a host must know to open the input.
@@ -148,14 +155,21 @@ impl JobDraft<'_> {
             )
             .map_err(DraftError::Function)?;
 
+        let checks_rows = self.options.reading.doubtful_rows != Some(DoubtfulRows::Keep);
+        let is_table = matches!(H::split(&input), Some(SplitSpec::Csv { .. }));
         let mut values = None;
         if needs.needs_survey() {
             let survey = host.survey(&input).await.map_err(DraftError::Host)?;
-            if self.options.reading.doubtful_rows != Some(DoubtfulRows::Keep) {
+            if checks_rows {
                 survey.check_rows().map_err(DraftError::Types)?;
             }
             let decided = survey.decide(&self.options.column_types);
             values = Some(decided.map_err(DraftError::Types)?);
+        } else if is_table
+            && checks_rows
+            && let Some(ends) = host.survey_ends(&input).await.map_err(DraftError::Host)?
+        {
+            ends.check_rows().map_err(DraftError::Types)?;
         }
         needs
             .complete_values(self.manifest, &mut args, values.as_ref())

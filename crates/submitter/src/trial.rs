@@ -7,6 +7,7 @@
 mod function;
 mod input;
 mod likely_faults;
+mod repeated_rows;
 mod rounding;
 mod sizing;
 mod split;
@@ -14,8 +15,9 @@ mod split;
 mod tests;
 
 pub use input::{InputCut, TrialInput};
-pub use sizing::{Sizing, can_measure};
-pub use split::{SplitFault, with_other_seed};
+pub use repeated_rows::RepeatedRows;
+pub use sizing::{Sizing, can_measure, is_cut_in_doubt};
+pub use split::{SplitCheck, with_other_seed};
 
 use shared::guest::argv::Stage;
 use shared::guest::files::TaskOutput;

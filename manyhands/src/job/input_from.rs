@@ -1,6 +1,6 @@
 //! `job submit --input-from`: waits for earlier jobs, and writes their verified results as input.
 
-use super::next_table::{NextReader, NextTable};
+use super::next_table::NextTable;
 use super::results::ResultsArgs;
 use super::submit::SubmitArgs;
 use crate::coordinator_args::Session;
@@ -10,7 +10,6 @@ use anyhow::{Context as _, Result};
 use clap::Args;
 use shared::api::jobs::{EarlierResult, MAX_EARLIER_RESULTS};
 use shared::ids::JobId;
-use shared::program::function::runs_functions;
 use std::path::PathBuf;
 use submitter::draft::InputPlan;
 use submitter_core::rows::reads_table;
@@ -68,14 +67,9 @@ impl InputFromArgs {
         } = plan;
         args.input.check_split(manifest)?;
 
-        let reader = match (needs.gets_values(), runs_functions(manifest)) {
-            (true, _) => NextReader::FunctionOnValues,
-            (false, true) => NextReader::FunctionOnText,
-            (false, false) => NextReader::Program,
-        };
         let converts = needs.gets_values() || reads_table(manifest, *needs);
         let next_table = converts.then(|| NextTable {
-            reader,
+            is_for_values: needs.gets_values(),
             has_header_row: args.input.has_header_row(),
         });
         let mut jobs = Vec::new();

@@ -8,8 +8,7 @@ use shared::text::plural::counted;
 use std::fs::{self, File};
 use std::io::{BufWriter, Read as _, Write as _};
 use std::path::Path;
-use submitter_core::input::{InputNotes, Remark};
-use submitter_core::rows::{BEGINNING_BYTES, Layout, Rows};
+use submitter_core::rows::{BEGINNING_BYTES, Layout, Rows, has_open_header, open_header_doubt};
 
 /// Characters of the column names in a message.
 const SHOWN_CHARS: usize = 200;
@@ -17,27 +16,19 @@ const HAS_NAMES: &str = "the columns of this result have names already: leave ou
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct NextTable {
-    pub(super) reader: NextReader,
+    /// Whether a function on values reads the result.
+    pub(super) is_for_values: bool,
     /// Whether the user has said which row is the header.
     pub(super) has_header_row: bool,
-}
-
-/// What reads the result.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum NextReader {
-    Program,
-    FunctionOnText,
-    FunctionOnValues,
 }
 
 impl NextTable {
     /// Replaces the exact result in this file by what the next stage reads.
     pub(super) fn convert(self, path: &Path, layout: &Layout, console: &Console) -> Result<()> {
-        match self.reader {
-            NextReader::FunctionOnValues => self.convert_for_values(path, layout),
-            NextReader::Program | NextReader::FunctionOnText => {
-                self.convert_to_csv(path, layout, console)
-            }
+        if self.is_for_values {
+            self.convert_for_values(path, layout)
+        } else {
+            self.convert_to_csv(path, layout, console)
         }
     }
 
@@ -74,6 +65,7 @@ impl NextTable {
         }
         drop(file);
         let has_objects = result.starts_with(b"{\"");
+        let is_open_as_file = has_open_header(&result);
         // Scripts rely on a first line of words between tabs being the header, as it is in a file.
         let rows = Rows::for_next_stage(result, layout).filter(|rows| {
             !(rows.is_plain_text(layout) && (self.has_header_row || rows.may_have_header()))
@@ -85,11 +77,8 @@ impl NextTable {
                      the objects share too few keys: read the result with a function mapValue",
                 ));
             }
-            if !self.has_header_row {
-                console.say(
-                    "Warning: this result is read like a CSV file, with its first row as the header. \
-                     Confirm that with --header-row 1, or let the earlier function return objects.",
-                );
+            if is_open_as_file && !self.has_header_row {
+                return Err(open_header());
             }
             return Ok(());
         };
@@ -100,14 +89,8 @@ impl NextTable {
             rows = rows
                 .with_first_array_as_header()
                 .ok_or_else(|| usage(HAS_NAMES))?;
-        } else if rows.header().is_empty() {
-            console.say("Warning: this result has no column names, so its first row counts as data. If that \
-                 row is the header, add --header-row 1.");
-        } else if rows.has_guessed_header(layout) {
-            console.say(
-                "Warning: the first row of this result looks like a header, and is read as one. \
-                 Confirm that with --header-row 1, or let the earlier function return objects.",
-            );
+        } else if rows.has_open_header(layout) {
+            return Err(open_header());
         }
         let rows = rows.with_column_names();
         let mut names = rows.header().join(", ");
@@ -119,13 +102,13 @@ impl NextTable {
             "The result is a table with {count}. Its columns: {}",
             plain(&names)
         ));
-        if self.reader == NextReader::FunctionOnText && rows.has_typed_cells() {
-            let mut notes = InputNotes::default();
-            notes.add(Remark::ValuesAsText, "this result");
-            console.say(&notes.lines().concat());
-        }
         let mut out = BufWriter::new(File::create(path)?);
         rows.write_exact(&mut out)?;
         Ok(out.flush()?)
     }
+}
+
+fn open_header() -> anyhow::Error {
+    const NAME: &str = "the earlier result";
+    usage(format!("{NAME}: {}", open_header_doubt(NAME)))
 }

@@ -59,7 +59,7 @@ use submitter::publication::{annotate, publish, publish_for_files};
 use submitter::reader::Wait;
 use submitter::sources::VerifiedSource;
 use submitter::submission::{PreparedJob, Progress, Submission, SubmissionInput};
-use submitter_core::function::FunctionInput;
+use submitter_core::function::{EntryPoint, FunctionInput};
 use submitter_core::job_files::{check_server, check_support};
 use submitter_core::job_request::{self, JobRequest, LimitArg};
 
@@ -310,7 +310,7 @@ impl SubmitArgs {
         };
         let program = found?;
         let preparing = self.submission(&session, &program, function, source, plan, &policy);
-        let (mut submission, earlier) = Box::pin(preparing).await?;
+        let (mut submission, entry_point, earlier) = Box::pin(preparing).await?;
         submission.options.title.clone_from(&title);
         if let Some(results) = &earlier {
             submission.options.input_from.clone_from(&results.links);
@@ -323,7 +323,8 @@ impl SubmitArgs {
         if !is_standing {
             console.set("Nothing was submitted.");
         }
-        let trial = try_job(&session, (&program, local), &mut submission, function, self).await?;
+        let script = (function, entry_point);
+        let trial = try_job(&session, (&program, local), &mut submission, script, self).await?;
         let trust = submission.request.trust;
         session.console.detail(&odds(trust));
         policy.tell_reach(&session, trust).await?;
@@ -546,7 +547,7 @@ impl SubmitArgs {
         mut source: Option<VerifiedSource>,
         plan: Option<FilesPlan>,
         chosen: &ChosenPolicy,
-    ) -> Result<(Submission, Option<EarlierResults>)> {
+    ) -> Result<(Submission, EntryPoint, Option<EarlierResults>)> {
         let manifest = Manifest::parse(&program.manifest)
             .with_context(|| format!("the program {} cannot be used", name(program)))?;
         let notes = program.notes.as_ref();
@@ -621,7 +622,7 @@ impl SubmitArgs {
             input: draft.input,
             options: self.unsigned_options(&self.title),
         };
-        Ok((submission, earlier))
+        Ok((submission, draft.needs.entry_point, earlier))
     }
 
     pub(super) fn unsigned_options(&self, title: &str) -> UnsignedOptions {

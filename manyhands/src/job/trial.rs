@@ -6,10 +6,11 @@ use super::submit::SubmitArgs;
 use crate::console::Console;
 use crate::coordinator_args::Session;
 use crate::crash::Debuggee;
+use crate::failure::usage;
+use crate::function_check::check_split;
 use crate::module_file::{is_module_path, original_module};
 use crate::own_function::OwnFunction;
-use crate::split_check::check_split;
-use crate::task_size::{size_tasks, warn_of_long_tasks};
+use crate::task_size::{UncheckedCut, size_tasks, warn_of_long_tasks};
 use anyhow::{Context as _, Result};
 use bytes::Bytes;
 use clap::Args;
@@ -25,11 +26,12 @@ use shared::program::notes::Notes;
 use shared::vote::outcome::Status;
 use std::num::NonZeroU64;
 use std::sync::Arc;
+use submitter::input::read_source;
 use submitter::input_files::InputFiles;
 use submitter::local_trial::{LocalTrial, blocking};
 use submitter::submission::{PreparedJob, Submission, SubmissionInput};
-use submitter::trial::can_measure;
-use submitter_core::function::FunctionInput;
+use submitter::trial::{RepeatedRows, can_measure};
+use submitter_core::function::{EntryPoint, FunctionInput};
 use submitter_core::raising::LimitKind;
 use submitter_core::sizing::{Choice, PoolCalls, RangeList, TaskFuel, TaskSize};
 use terminal::event::Code;
@@ -92,6 +94,7 @@ const NOT_TRIED: TrialReport = TrialReport {
 struct TrialOptions {
     manifest: Manifest,
     function: Option<OwnFunction>,
+    entry_point: EntryPoint,
     console: Console,
     /// Most tasks of a job, if the trial may choose their size.
     max_tasks: Option<u32>,
@@ -103,12 +106,13 @@ struct TrialOptions {
     is_public: bool,
 }
 
-/// Tries the job, and may change how its input is cut. Only a function can make it fail.
+/// Tries the job, and may change how its input is cut. Only a function or an unchecked cut can make
+/// it fail.
 pub(super) async fn try_job(
     session: &Session,
     (program, local): (&ProgramView, Option<LocalProgram>),
     submission: &mut Submission,
-    function: Option<&OwnFunction>,
+    (function, entry_point): (Option<&OwnFunction>, EntryPoint),
     args: &SubmitArgs,
 ) -> Result<TrialReport> {
     let measures = !args.is_one_task && !args.standing.is_given() && can_measure(program.rewriter);
@@ -129,6 +133,7 @@ pub(super) async fn try_job(
         let mut options = TrialOptions {
             manifest: Manifest::parse(&program.manifest)?,
             function: function.cloned(),
+            entry_point,
             console: session.console.clone(),
             max_tasks: may_cut.then_some(session.client.status().limits.tasks),
             pool: args.trial.pool(),
@@ -151,6 +156,7 @@ pub(super) async fn try_job(
             ..
         } = submission.clone();
         let original = original_reader(session, program, args);
+        let read_tasks = task_reader(session, submission.input.clone());
         let running = tokio::task::spawn_blocking(move || {
             let engine = engine.for_trial()?;
             let compiled = engine.compile(&module)?;
@@ -168,7 +174,8 @@ pub(super) async fn try_job(
                 rewritten: &module,
                 original: options.function.is_none().then_some(original),
             };
-            options.run(&LocalTrial::of_job(&job, &input), &debuggee, measures)
+            let trial = LocalTrial::of_job(&job, &input);
+            options.run(&trial, &debuggee, measures, read_tasks)
         });
         let choice = running.await.context("the trial has panicked")??;
         if let Some(units) = choice.counts {
@@ -181,6 +188,7 @@ pub(super) async fn try_job(
         })
     };
     match Box::pin(trying).await {
+        Err(error) if error.is::<UncheckedCut>() => Err(usage(error.to_string())),
         Err(error) if function.is_none() => {
             session.console.say(&format!(
                 "The program could not be tried on this machine: {error:#}"
@@ -224,6 +232,23 @@ fn original_reader(
     }
 }
 
+/// Reads the data of all tasks. Call it on a thread that may block.
+fn task_reader(
+    session: &Session,
+    input: SubmissionInput,
+) -> impl FnOnce(&mut RepeatedRows) -> Result<()> + Send + use<> {
+    let client = Arc::clone(&session.client);
+    let runtime = tokio::runtime::Handle::current();
+    move |rows| match input {
+        SubmissionInput::Files(files) => Ok(files.search_rows(rows)?),
+        SubmissionInput::Source { id, .. } => {
+            let reading = read_source(&client, id, |chunk| rows.add(chunk));
+            Ok(runtime.block_on(reading)?)
+        }
+        SubmissionInput::Range(_) => Ok(()),
+    }
+}
+
 fn success_codes(program: &ProgramView, args: &SubmitArgs) -> SuccessCodes {
     args.output.success_exit_codes.clone().unwrap_or_else(|| {
         let notes = program
@@ -240,6 +265,7 @@ impl TrialOptions {
         trial: &LocalTrial<'_>,
         debuggee: &Debuggee<'_>,
         measures: bool,
+        read_tasks: impl FnOnce(&mut RepeatedRows) -> Result<()>,
     ) -> Result<Choice> {
         if self.pool.is_some() {
             // A pool itself reports what its calls raise, print and write.
@@ -252,10 +278,10 @@ impl TrialOptions {
         let may_cut_others =
             self.max_tasks.is_some() && trial.input.second.is_some() && trial.input.is_divisible();
         if measures && (choice.fuel.is_none() || may_cut_others) {
-            choice = self.measure(trial, debuggee);
+            choice = self.measure(trial, debuggee)?;
         }
         if let Some(function) = &self.function {
-            check_split(trial, function, choice.size)?;
+            check_split(trial, function, choice.size, read_tasks)?;
         }
         for warning in trial.sandbox.lost_files().warnings() {
             self.console.report(Code::LostFiles, &warning);
@@ -276,8 +302,9 @@ impl TrialOptions {
     }
 
     /// Chooses the size of tasks, and finds the fuel of one.
-    fn measure(&self, trial: &LocalTrial<'_>, debuggee: &Debuggee<'_>) -> Choice {
-        let sizing = size_tasks(trial, self.max_tasks, &self.console);
+    fn measure(&self, trial: &LocalTrial<'_>, debuggee: &Debuggee<'_>) -> Result<Choice> {
+        let program = (&self.manifest, self.entry_point);
+        let sizing = size_tasks(trial, program, self.max_tasks, &self.console)?;
         let mut failures = sizing
             .failed
             .map(GuestFailed::from)
@@ -302,7 +329,7 @@ impl TrialOptions {
             let is_divisible = is_uncut && trial.input.is_divisible();
             warn_of_long_tasks(task, trial.fuel_limit, is_divisible, &self.console);
         }
-        sizing.choice
+        Ok(sizing.choice)
     }
 }
 

@@ -5,7 +5,7 @@ use crate::data_args::DataArgs;
 use crate::failure::{unreadable, usage};
 use crate::module_file::read_module;
 use crate::print;
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, bail};
 use c_toolchain::zig::Zig;
 use c_toolchain::{build_system, built_program, cargo, debug_info, widths, work_unit};
 use clap::Args;
@@ -50,6 +50,9 @@ pub(crate) struct BuildArgs {
     /// Write the module to this file
     #[arg(short, long, value_name = "FILE.wasm", required_unless_present = "run")]
     output: Option<PathBuf>,
+    /// Write the module although some lines seem to need a long or size_t of 64 bits
+    #[arg(long, requires = "output")]
+    accept_doubt: bool,
     /// Additional flags for the compiler, or for cargo build
     #[arg(last = true)]
     flags: Vec<String>,
@@ -109,7 +112,15 @@ impl BuildArgs {
             (None, _) => self.compile_files(console)?,
         };
         let boinc_warning = work_unit::check(&module, self.work_unit.as_deref())?;
-        let (module, width_warning) = widths::take_warning(&module)?;
+        let (module, widths) = widths::take_report(&module)?;
+        match widths {
+            Some(report) if self.accept_doubt => console.say(&format!("warning: {report}")),
+            Some(report) => {
+                bail!("{report}\nCorrect them. If your jobs do not reach them, add --accept-doubt")
+            }
+            None => {}
+        }
+
         let written = std::fs::write(path, &module);
         if written.is_err() && self.run.is_some() {
             console.say(built_program::HOW_TO_SKIP_THE_BUILD);
@@ -122,7 +133,7 @@ impl BuildArgs {
                  crashes at that call. Declare it correctly, or include its header."
             ));
         }
-        for warning in width_warning.as_deref().into_iter().chain(boinc_warning) {
+        if let Some(warning) = boinc_warning {
             console.say(warning);
         }
         let (size, word) = (

@@ -9,6 +9,7 @@ use crate::data_args::DataArgs;
 use crate::engine_args::EngineArgs;
 use crate::equal_runs;
 use crate::failure::{Exit, usage, with_exit};
+use crate::function_check::{check_results, check_split};
 use crate::module_file::{built_in_program, is_module_path, original_module, read_module};
 use crate::output_check::{check_writable, write_error};
 use crate::output_dir::check_output_dir;
@@ -22,7 +23,6 @@ use crate::program_input::{
 use crate::read_files::ReadFiles;
 use crate::result_format::FormatArgs;
 use crate::small_file;
-use crate::split_check::check_split;
 use crate::task_size::{size_tasks, warn_of_long_tasks};
 use anyhow::{Context as _, Result, bail};
 use bundle::builtin;
@@ -53,12 +53,12 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, PoisonError};
 use submitter::draft::InputPlan;
 use submitter::input_files::{InputError, InputFiles};
-use submitter::local_trial::LocalTrial;
+use submitter::local_trial::{LocalTrial, blocking};
 use submitter::output_file::{Output, Written};
 use submitter::submission::SubmissionInput;
 use submitter::trial::TrialInput;
 use submitter_core::folding::joining::Joining;
-use submitter_core::function::FunctionInput;
+use submitter_core::function::{EntryPoint, FunctionInput};
 use submitter_core::input::ChunkPlace;
 use submitter_core::job_request::{self, LimitArg};
 use submitter_core::output_tree::label_text;
@@ -185,13 +185,19 @@ impl RunArgs {
             Some(needs) => self.load_python(needs, plan.as_mut(), console)?,
             None => self.load(name)?.into(),
         };
-        let (mut job, mut input) =
+        let (mut job, entry_point, mut input) =
             self.prepare((name, &program), function.as_ref(), plan, console)?;
         let wants_result = self.output.is_some() || self.output_dir.is_none();
         let is_sweep = self.input.for_function() == FunctionInput::Sweep;
         if !self.whole && !self.no_trial {
             let checked = function.as_ref().filter(|_| !is_sweep);
-            self.try_job(&job, &program.manifest, &mut input, checked, console)?;
+            self.try_job(
+                &job,
+                (&program.manifest, entry_point),
+                &mut input,
+                checked,
+                console,
+            )?;
         }
         if is_sweep || !wants_result {
             job.reduce = Reduce::None;
@@ -233,12 +239,8 @@ impl RunArgs {
                     Ok(tasks)
                 })
         });
-        if let ProgramInput::Files(files) = &input {
-            // Also after a failure: these notes may explain it.
-            for note in files.notes() {
-                console.say(&note);
-            }
-        }
+        // Also after a failure: these notes may explain it.
+        tell_notes(&input, console);
         let name = &program.manifest.name;
         self.show_difference(name, comparison.as_ref())?;
         let (tasks, written) = ran?;
@@ -282,7 +284,7 @@ impl RunArgs {
     fn try_job(
         &self,
         job: &LocalJob,
-        manifest: &Manifest,
+        (manifest, entry_point): (&Manifest, EntryPoint),
         input: &mut ProgramInput,
         function: Option<&OwnFunction>,
         console: &Console,
@@ -300,11 +302,25 @@ impl RunArgs {
         first.range_list = RangeList::of(manifest, false);
         let trial = LocalTrial::of_job(job, &first);
 
+        // A function that fails does so again in its task, with a better message.
+        if let Some(function) = function
+            && let Ok(found) = blocking(trial.check_function_quickly(&manifest.name))
+            && found.map.is_success
+        {
+            check_results(&trial, &found, function)?;
+        }
+
         let mut size = TaskSize::Default;
         if first.is_divisible() && !self.input.names_size() {
-            size = cut_heavy_work(&trial, input, console)?;
+            size = cut_heavy_work(&trial, (manifest, entry_point), input, console)?;
         }
-        function.map_or(Ok(()), |function| check_split(&trial, function, size))
+        let Some(function) = function else {
+            return Ok(());
+        };
+        check_split(&trial, function, size, |rows| match input {
+            ProgramInput::Files(files) => Ok(files.search_rows(rows)?),
+            ProgramInput::Range(_) => Ok(()),
+        })
     }
 
     /// The files that the run reads. Fails if the result would replace one.
@@ -327,7 +343,7 @@ impl RunArgs {
         function: Option<&OwnFunction>,
         plan: Option<FilesPlan>,
         console: &Console,
-    ) -> Result<(LocalJob, ProgramInput)> {
+    ) -> Result<(LocalJob, EntryPoint, ProgramInput)> {
         let manifest = &program.manifest;
         let engine = self.engine.for_local_run()?;
         let compiled = engine.compile(&program.module)?;
@@ -376,7 +392,7 @@ impl RunArgs {
             SubmissionInput::Range(range) => ProgramInput::Range(range),
             SubmissionInput::Source { .. } => bail!("shared data needs a coordinator"),
         };
-        Ok((job, input))
+        Ok((job, prepared.draft.needs.entry_point, input))
     }
 
     fn limits(&self, manifest: &Manifest) -> Limits {
@@ -549,6 +565,14 @@ impl RunArgs {
     }
 }
 
+fn tell_notes(input: &ProgramInput, console: &Console) {
+    if let ProgramInput::Files(files) = input {
+        for note in files.notes() {
+            console.say(&note);
+        }
+    }
+}
+
 /// Prints the warnings of a job that has run to its end.
 fn tell_warnings(job: &LocalJob, console: &Console) {
     if let Some(warning) = job.reduce_warning.get() {
@@ -572,10 +596,12 @@ fn with_label(task: String, label: Option<TaskLabel>) -> String {
 
 fn cut_heavy_work(
     trial: &LocalTrial<'_>,
+    program: (&Manifest, EntryPoint),
     input: &mut ProgramInput,
     console: &Console,
 ) -> Result<TaskSize> {
-    let sizing = size_tasks(trial, Some(MAX_TASKS), console).choice;
+    let sizing = size_tasks(trial, program, Some(MAX_TASKS), console);
+    let sizing = sizing.map_err(|error| usage(error.to_string()))?.choice;
     match (sizing.counts, &mut *input) {
         (Some(units), ProgramInput::Files(files)) => files.limit_count(units),
         (Some(units), ProgramInput::Range(range)) => match units.list_range(*range) {

@@ -19,6 +19,7 @@ use submitter::connection::ApiClient;
 use submitter::draft::{
     DraftError, DraftHost, EntryQuery, InputPlan, JobDraft, PreparedDraft, QueryEnd,
 };
+use submitter::input::survey_source_ends;
 use submitter::submission::SubmissionInput;
 use submitter_core::input::{DoubtfulRows, InputSurvey};
 
@@ -202,5 +203,15 @@ where
     async fn survey(&mut self, input: &SubmissionInput) -> Result<Arc<InputSurvey>> {
         let surveying = survey_input(input, self.command.form, self.command.console);
         Box::pin(surveying).await.map(Arc::new)
+    }
+
+    async fn survey_ends(&mut self, input: &SubmissionInput) -> Result<Option<InputSurvey>> {
+        let (SubmissionInput::Source { id, source }, InputForm::Source(client)) =
+            (input, self.command.form)
+        else {
+            return Ok(None);
+        };
+        let survey = Box::pin(survey_source_ends(client, *id, &source.label())).await?;
+        Ok(Some(survey))
     }
 }

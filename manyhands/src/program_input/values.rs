@@ -41,8 +41,6 @@ pub(super) async fn survey_input(
             reading.await.context("reading the input has panicked")?
         }
         (SubmissionInput::Source { id, source }, InputForm::Source(client)) => {
-            let view = client.source(&id.to_string()).await?;
-            let chunks = client.source_chunks(&view.version).await?;
             let split = input.split().unwrap_or(SplitSpec::Files);
             let mut survey = InputSurvey::new(&split, &source.label());
 
@@ -51,7 +49,7 @@ pub(super) async fn survey_input(
                 bar.inc(bytes);
                 true
             };
-            let read = survey_source(client, (*id, &chunks), &mut survey, on_chunk).await;
+            let read = survey_source(client, *id, &mut survey, on_chunk).await;
             bar.finish_and_clear();
             read?;
             Ok(survey)

@@ -9,6 +9,7 @@ use rquickjs::{
     Ctx, Error, Exception, FromJs, Function, IntoJs, Object, String as JsString, Value,
 };
 use std::rc::Rc;
+use tables::Table;
 
 const SOURCE: &str = include_str!("prelude.js");
 const DATES: &str = include_str!("dates.js");
@@ -109,8 +110,10 @@ impl<'js> Prelude<'js> {
     pub(crate) fn run(
         ctx: &Ctx<'js>,
         job: &Job<'_>,
-        numbers: NumberReader,
+        table: Option<&'static Table<'static>>,
     ) -> rquickjs::Result<Self> {
+        let numbers = NumberReader::new(table);
+        let is_after_stage = table.is_some_and(Table::is_exact);
         let Job {
             source, warnings, ..
         } = *job;
@@ -132,6 +135,7 @@ impl<'js> Prelude<'js> {
         host.set("now", job.now)?;
         host.set("isSummed", job.is_summed)?;
         host.set("isTable", job.is_table)?;
+        host.set("isAfterStage", is_after_stage)?;
         host.set("hasDayFirstColumn", has_day_first_column(job))?;
         for (name, function) in [
             ("note", Function::new(ctx.clone(), note)),

@@ -204,13 +204,42 @@
     }
   };
 
+  // The number or boolean that a cell spells. A script may test "0" for truth to skip empty cells.
+  const spelled = (cell) => {
+    if (cell === "true" || cell === "false") return cell === "true";
+    return `${Number(cell)}` === cell && Number(cell) ? Number(cell) : cell;
+  };
+
+  // As in `text_check.js`, a script that compares cells with strings acts on values as it does on
+  // other text.
+  const checkCells = () => {
+    if (!sample.hasValuesAsText() || affordable === 0) return;
+    const entries = withFirst([]);
+    const resultWith = (read) => {
+      const plan = { maps: true, hasValuesAsText: true };
+      return codeOf(resultOf(withValues(entries, read), plan));
+    };
+
+    const onValues = resultWith(spelled);
+    if (onValues === "undefined" || onValues === resultWith((cell) => cell)) return;
+    const onOtherText = resultWith((cell) => (spelled(cell) === cell ? cell : `${cell} `));
+    if (onOtherText === "undefined" || onOtherText === onValues) return;
+    throw (
+      "the function gets the cells as text, and gives another result on the values of the earlier " +
+      'job: as text, "9" is more than "10", "1" + "2" is "12", and "false" is true. Use mapValue instead'
+    );
+  };
+
   // It differs from the beginning of 1970 in every field.
   const LATE_TIME = Date.UTC(2101, 6, 17, 13, 47, 29, 123);
+  // A script needs one of these to relate the clock to a date.
+  const USES_CALENDAR = /get(UTC)?(FullYear|Month|Date|Day)|Date\.(parse|UTC)|Date\(\s*[^\s)]/;
 
   const checkClock = (plan, hasLogged) => {
     if (sample.timedCalls === 0) return;
     // Slow functions are often timed, and replays would multiply their work.
-    if (affordable === 0 && (sample.clock.readings > sample.timedCalls || hasLogged)) return;
+    const mayBeTimed = sample.clock.readings > sample.timedCalls || hasLogged;
+    if (affordable === 0 && mayBeTimed && !USES_CALENDAR.test(source)) return;
 
     const entries = withFirst(sample.withClock.entries);
     const resultAt = (now) => resultOf(entries, { ...plan, goesOn: true }, source, now);
@@ -232,6 +261,7 @@
       checkClock({ maps: stage === "map", reduces: stage === "reduce" }, hasLogged);
       checkGaps();
       checkCodes();
+      checkCells();
     } catch (error) {
       // Values may be nested too deeply to be compared.
       if (!(error instanceof RangeError)) throw error;

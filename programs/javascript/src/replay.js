@@ -28,9 +28,21 @@
     return typeof items[0] === "string" ? [JSON.stringify(totals)] : [totals];
   };
 
+  // Lets a script ask for the length or the first character of a number, as it would for its text.
+  const measureLikeText = () => {
+    for (const property of ["length", "0"]) {
+      const get = function () {
+        return `${this}`[property];
+      };
+      Object.defineProperty(Number.prototype, property, { get });
+      Object.defineProperty(Boolean.prototype, property, { get });
+    }
+  };
+
   // `itemsOf(function, input, isList)` gives the values or lines that a function returns.
   const run = (script, itemsOf, plan) => {
-    const { entries, maps, reduces, goesOn, hasUndefinedGaps } = plan;
+    const { entries, maps, reduces, goesOn, hasUndefinedGaps, hasValuesAsText } = plan;
+    if (hasValuesAsText) measureLikeText();
 
     // `mapValue` gives no value if it returns undefined. If that is only the copy of a gap, it must
     // count as a value, as the copy of null does.

@@ -2,7 +2,7 @@
 // for every value, so it looks only at the fields that the script may read. Its arguments come from
 // `prelude.rs` and `dates.js`.
 "use strict";
-(function ({ source, isTable, lineNumber }, clock) {
+(function ({ source, isTable, isAfterStage, lineNumber }, clock) {
   // A script may declare these names for itself.
   const { Map, Set } = globalThis;
 
@@ -170,7 +170,11 @@
     else sample.withClock.offer(input, sample.count - 1);
   };
 
-  sample.needsCheck = () => sample.timedCalls + sample.withGaps.seen + sample.withCodes.seen > 0;
+  // Whether the values of an earlier stage have become the cells of a function on text.
+  sample.hasValuesAsText = () => isAfterStage && sample.gap === "" && isObject(sample.first[0]?.value);
+
+  sample.needsCheck = () =>
+    sample.timedCalls + sample.withGaps.seen + sample.withCodes.seen > 0 || sample.hasValuesAsText();
 
   return sample;
 })

@@ -3,7 +3,6 @@
 //! the lines of all results. [`values`] has the same for functions on values.
 
 use crate::messages::{Warnings, in_line, shortened};
-use crate::number::NumberReader;
 use crate::prelude::{Failure, Prelude, Role};
 use crate::script::{self, Script};
 use crate::steps::Steps;
@@ -186,7 +185,7 @@ impl<'js> Run<'js> {
         job: &Job<'_>,
         table: Option<&'static Table<'static>>,
     ) -> Result<Self, String> {
-        let prelude = Prelude::run(ctx, job, NumberReader::new(table));
+        let prelude = Prelude::run(ctx, job, table);
         let prelude = prelude.map_err(|error| format!("the prelude fails: {error}"))?;
         let script = Script::run(ctx, &prelude, job.source);
         Ok(Self {

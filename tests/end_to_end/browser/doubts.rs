@@ -240,6 +240,9 @@ fn the_next_stage_of_the_form_is_withheld_when_the_user_returns_after_its_input_
     browser.open(&format!("{url}/jobs/new?from={first}"));
     browser.until_text("#files-note", "result-");
     browser.choose("#program", "wordcount");
+    // The liars have returned bytes that are no text.
+    browser.until_text("#tasks", "is not UTF-8");
+    browser.choose("#encoding", "unchanged");
     let second = browser.agrees_and_submits();
     browser.until_has(CHECKED);
 

@@ -64,13 +64,13 @@ fn a_table_is_downloaded_as_csv_and_reaches_the_next_function_whole_also_after_a
 }
 
 #[test]
-fn the_form_warns_if_a_table_program_takes_the_first_line_of_a_result_for_its_header() {
+fn the_form_asks_whether_a_result_of_nothing_but_words_has_a_header() {
     let mut cluster = Cluster::start(&[]);
     cluster.add_interpreting_volunteers(&["ann", "bob"]);
     for line in [
         "`town ${n}`",
         r"`town${n}\tside`",
-        r"`town\t${n || 'closed'}`",
+        r#"JSON.stringify([`town${n}`, "side"])"#,
     ] {
         cluster
             .user
@@ -81,6 +81,8 @@ fn the_form_warns_if_a_table_program_takes_the_first_line_of_a_result_for_its_he
         browser.click("#next-stage a");
         browser.until_text("#files-note", "result-");
         browser.click("#program-csv-stats");
-        browser.until_text("#tasks", "with its first row as the header");
+        browser.until_text("#tasks", "looks like data");
+        browser.fill("#header-row", "0");
+        browser.until_text("#task-count", "1 task");
     }
 }

@@ -264,8 +264,9 @@ fn shared_data_with_a_doubtful_row_needs_a_choice_from_its_owner_and_from_each_j
         .user
         .file("own.js", "const mapValue = (row) => row.amount;");
     for command in [
-        "source publish sales --input t.csv --split csv:1MiB",
+        "source publish sales --input t.csv --split csv:22",
         "job submit --no-trial --function own.js --source sales",
+        "job submit --no-trial --program csv-stats --source sales",
     ] {
         assert_says(&cluster.run(&words(command)).ended(2), "may be a total");
         let _ = cluster

@@ -60,6 +60,36 @@ fn gaps_codes_and_dates_of_a_table_are_not_calculated_with_by_accident() {
 }
 
 #[test]
+fn a_function_on_text_does_not_take_the_cells_of_an_earlier_stage_for_values() {
+    let user = CommandLine::default();
+    // Only the table of an earlier stage has these quotes and line ends.
+    let table = "\"a\",\"b\",\"ok\"\r\n\"9\",\"25\",\"false\"\n\"0\",\"3\",\"true\"\n";
+    user.file("stage.csv", table);
+    let result = |body: &str| {
+        run(
+            &user,
+            &format!("const mapRow = (r) => {body};"),
+            "stage.csv",
+        )
+    };
+
+    for wrong in ["r.a > r.b", "r.a + r.b", "(r.ok ? 1 : 0)"] {
+        assert_says(&result(wrong).ended(1), "Use mapValue");
+    }
+    for (right, lines) in [
+        ("Number(r.a) + Number(r.b)", "34\n3\n"),
+        ("r.a * 2 > 5", "true\nfalse\n"),
+        ("`${r.a}${r.b}`", "925\n03\n"),
+        ("r.ok === 'true'", "false\ntrue\n"),
+        ("r.b.length", "2\n1\n"),
+        ("(r.a ? 1 : 0)", "1\n1\n"),
+        ("({ b: r.b })", "{\"b\":\"25\"}\n{\"b\":\"3\"}\n"),
+    ] {
+        assert_eq!(result(right).ended(0).text(), lines, "{right}");
+    }
+}
+
+#[test]
 fn equal_rows_get_independent_random_numbers_unless_they_are_in_different_tasks() {
     let user = CommandLine::default();
     user.file("same.csv", "group\n".to_owned() + &"a\n".repeat(1_000));
@@ -69,6 +99,11 @@ fn equal_rows_get_independent_random_numbers_unless_they_are_in_different_tasks(
     assert!((440..560).contains(&heads), "{heads}");
     let ran = run(&user, &coin, "same.csv --split csv:count=100").ended(2);
     assert_says(&ran, "several tasks have the line \"a\" of same.csv");
+
+    let numbers: Vec<String> = (0..3_000).chain([1_500]).map(|n| n.to_string()).collect();
+    user.file("late.txt", numbers.join("\n"));
+    let ran = run(&user, &coin, "late.txt --split lines:count=10").ended(2);
+    assert_says(&ran, "several tasks have the line \"1500\" of late.txt");
 
     user.file("places.csv", places());
     let whole = run(&user, &coin, "places.csv").ended(0);
@@ -122,6 +157,8 @@ fn such_a_function_is_not_posted_and_without_a_trial_its_task_fails() {
     ] {
         assert_says(&submit(script, flags).ended(2), said);
     }
+    let ran = run(&cluster.user, lost, "gap.csv --files places.csv");
+    assert_says(&ran.ended(2), "would be lost: plot.svg");
     let jobs = cluster.run(&["job", "list"]).ended(0).json();
     assert_eq!(jobs.as_array().map(Vec::len), Some(0));
 

@@ -97,11 +97,25 @@ fn a_table_keeps_its_header_rows_and_values_and_a_reader_of_lines_gets_its_lines
     let said = cluster.run(&words(&line)).ended(2).stderr;
     assert!(said.contains("have names already"), "{said}");
 
-    let (rows, said) = second(&printing("town\tside\nUlm\tsouth\n"), "--function row.js");
+    let only_words = printing("town\tside\nUlm\tsouth\n");
+    for earlier in [&arrays, &only_words] {
+        let line = format!("job submit --input-from {earlier} --function row.js");
+        let said = cluster.run(&words(&line)).ended(2).stderr;
+        assert!(said.contains("add --header-row 0"), "{said}");
+    }
+    let (rows, _) = second(&only_words, "--function row.js --header-row 1");
     assert_eq!(rows, "{\"town\":\"Ulm\",\"side\":\"south\"}\n");
-    assert!(said.contains("its first row as the header"), "{said}");
-    let (_, said) = second(&printing("Ulm\tclosed\nRom\t3\n"), "--function row.js");
-    assert!(said.contains("looks like a header"), "{said}");
+    let (rows, _) = second(&arrays, "--function row.js --header-row 0");
+    assert_eq!(rows, "{\"column 1\":\"town\"}\n{\"column 1\":\"Ulm\"}\n");
+
+    let rain = printing("town\train\nUlm\t3\nRom\t25\n");
+    let (rows, said) = second(&rain, "--function row.js");
+    assert!(rows.starts_with(r#"{"town":"Ulm","rain":"3"}"#), "{rows}");
+    assert!(!said.contains("Warning"), "{said}");
+    user.file("twice.js", "const mapRow = (row) => row.rain + row.rain;");
+    let line = format!("job submit --input-from {rain} --function twice.js");
+    let said = cluster.run(&words(&line)).ended(2).stderr;
+    assert!(said.contains("Use mapValue"), "{said}");
 }
 
 #[test]

@@ -58,7 +58,7 @@ fn a_makefile_that_names_gcc_runs_its_generator_and_keeps_the_names_of_functions
 }
 
 #[test]
-fn code_that_needs_a_long_of_64_bits_is_reported_however_the_build_hides_warnings() {
+fn code_that_needs_a_long_of_64_bits_is_refused_however_the_build_hides_warnings() {
     let user = CommandLine::default();
     user.file("fold.h", "#define FOLD(x) (x | x >> 32)");
     let source = r#"#include <stdint.h>
@@ -84,11 +84,13 @@ fn code_that_needs_a_long_of_64_bits_is_reported_however_the_build_hides_warning
         "cc -w -c wide.c 2> /dev/null && ar rc wide.a wide.o && cc main.c wide.a",
         "cc main.c wide.a",
     ] {
-        let said = build(&user, command, Some("a.out")).unwrap();
+        let said = build(&user, command, Some("a.out")).unwrap_err();
         let places = said.lines().filter_map(|line| line.strip_prefix("    "));
         let expected = ["wide.c:7, 8", "wide.c:5, 6", "fold.h:1", "wide.c:9"];
         assert!(places.eq(expected), "{command}: {said}");
     }
+    let accepting = words("--from a.out --output tool.wasm --accept-doubt");
+    build_with(&user, "true", &accepting).unwrap();
     let module = user.read("tool.wasm");
     assert!(!String::from_utf8_lossy(&module).contains("fold.h"));
     let said = build(&user, "cc other.c wide.a", Some("a.out")).unwrap();

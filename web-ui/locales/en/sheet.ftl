@@ -23,9 +23,8 @@ sheet-distant-cell = Its cell { $cell } is so far from the others that the table
 
 sheet-header-row = Header row
 sheet-header-row-what = The number of the row with the column names, or 0 if there is none. Rows above it are left out. Leave this empty to find the row automatically.
-sheet-result-as-csv = a result is read like a CSV file, with its first row as the header: { $files }
+sheet-unchecked-cut = The work is too heavy to check whether smaller tasks give the same result. Set the size of tasks yourself: one line or number for each task if they are independent, or more to keep them together.
 sheet-json-array = one JSON array, not JSON Lines: { $files }; to read one item per line, convert it first, for example with jq -c '.[]'
-sheet-values-as-text = the function gets the numbers and booleans of { $files } as text, where "9" is more than "25" and "false" counts as true; to get them as they are, name it mapValue or map_value
 
 ## Hidden rows and columns
 

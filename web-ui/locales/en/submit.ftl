@@ -218,7 +218,6 @@ submit-parts-short = A task takes about { $seconds } s. Tasks this short waste t
 submit-parts-long = A task takes about { $seconds } s. If a volunteer leaves, a lot of work is lost. Make the parts smaller.
 submit-parts-use = Use { $split }
 submit-sized = The job needs a lot of computing, so it is split into smaller tasks, of about 10 seconds each if possible.
-submit-sized-unchecked = The job is split into smaller tasks, but it is too slow to check whether that changes the result. If lines or numbers depend on each other, set the task size yourself.
 submit-sized-whole = The tasks are long, but splitting them further would change the result.
 
 ## Trying it here

@@ -23,9 +23,8 @@ sheet-distant-cell = 单元格 { $cell } 离其他单元格太远，导致表格
 
 sheet-header-row = 表头行
 sheet-header-row-what = 列名所在的行号；没有列名时填 0。它上方的行会被略去。留空则自动查找。
-sheet-result-as-csv = 结果按 CSV 文件读取，第一行被当作表头：{ $files }
+sheet-unchecked-cut = 计算量太大，无法检查更小的任务是否得到相同的结果。请自行设置任务大小：各行或各数字互不依赖时，每个任务一个；需要放在一起时，设得更大。
 sheet-json-array = 这是一个 JSON 数组，而不是 JSON Lines：{ $files }。如需每行读取一项，请先转换，例如使用 jq -c '.[]'
-sheet-values-as-text = 函数得到的 { $files } 中的数字和布尔值都是文本，此时“9”大于“25”，“false”算作真。如需得到原值，请把函数命名为 mapValue 或 map_value
 
 ## Hidden rows and columns
 

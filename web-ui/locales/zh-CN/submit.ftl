@@ -194,7 +194,6 @@ submit-parts-short = 一个任务约需 { $seconds } 秒。任务太短会浪费
 submit-parts-long = 一个任务约需 { $seconds } 秒。若有志愿者离开，损失会很大，请分得小一些。
 submit-parts-use = 使用 { $split }
 submit-sized = 计算量较大，因此已拆成更小的任务，尽量每个约 10 秒。
-submit-sized-unchecked = 已拆成更小的任务，但计算太慢，无法检查结果是否因此改变。如果各行或各数字相互依赖，请自行设置任务大小。
 submit-sized-whole = 任务耗时较长。拆得更小会得到不同的结果，因此保持不变。
 
 ## 先在这里测试

@@ -114,6 +114,7 @@ fn cause_sentence(texts: &Texts, cause: &Cause) -> String {
         Cause::HeaderRow => texts.say("error-header-row"),
         Cause::Types(error) => type_error_words(texts, error),
         Cause::Doubtful(line) => doubt_words(texts, line),
+        Cause::UncheckedCut => texts.say("sheet-unchecked-cut"),
         Cause::NotUnpacked => texts.say("error-not-unpacked"),
         Cause::TooManyTasks => texts.say("error-many-tasks"),
         Cause::Split => texts.say("error-unknown-split"),

@@ -8,17 +8,18 @@ use crate::submitter::api::Api;
 use crate::submitter::chunks;
 use crate::submitter::labels::DraftLabels;
 use crate::submitter::stop::Stop;
-use crate::submitter::table::{GUESSED_HEADER, NAMED_HEADER, TYPED_CELLS};
+use crate::submitter::table::{NAMED_HEADER, OPEN_HEADER};
 use page_protocol::submit::{Cause, Draft, ErrorCode, InputDraft, PageError, SplitFacts};
 use shared::job::split::SplitSpec;
-use shared::program::function::{TABLE_SPLIT, runs_functions};
+use shared::program::function::TABLE_SPLIT;
 use shared::program::manifest::DefaultSplit;
 use std::rc::Rc;
 use std::sync::Arc;
 use submitter::draft::{DraftHost, EntryQuery, InputPlan, QueryEnd};
+use submitter::input::survey_source_ends;
 use submitter::trial::TrialInput;
-use submitter_core::input::{InputNotes, InputSurvey, Remark};
-use submitter_core::rows::reads_table;
+use submitter_core::input::InputSurvey;
+use submitter_core::rows::{open_header_doubt, reads_table};
 use web_sys::Blob;
 
 pub(super) struct FormHost<'a, OnProgress> {
@@ -29,7 +30,6 @@ pub(super) struct FormHost<'a, OnProgress> {
     pub(super) stop: &'a Stop,
     pub(super) caches: &'a InputCaches,
     pub(super) labels: Option<DraftLabels>,
-    pub(super) notes: &'a mut InputNotes,
     /// Gets the bytes done and the total, and returns whether to continue.
     pub(super) on_progress: OnProgress,
 }
@@ -44,7 +44,7 @@ impl<OnProgress: Fn(u64, u64) -> bool> DraftHost for FormHost<'_, OnProgress> {
     }
 
     async fn open(&mut self, plan: &InputPlan) -> Result<Self::Input, PageError> {
-        let files = input_files(self.draft, self.material, plan, self.notes)?;
+        let files = input_files(self.draft, self.material, plan)?;
         let mut splits = plan.manifest.splits.clone();
         if prefers_table(plan, self.draft, &files) {
             splits.default = DefaultSplit::Data(TABLE_SPLIT);
@@ -69,6 +69,17 @@ impl<OnProgress: Fn(u64, u64) -> bool> DraftHost for FormHost<'_, OnProgress> {
         let cache = &self.caches.survey;
         cache.survey(self.api, input, &self.on_progress).await
     }
+
+    async fn survey_ends(
+        &mut self,
+        (input, ..): &Self::Input,
+    ) -> Result<Option<InputSurvey>, PageError> {
+        let PreparedInput::Source(version) = input else {
+            return Ok(None);
+        };
+        let survey = survey_source_ends(self.api, version.id, &version.source.label()).await?;
+        Ok(Some(survey))
+    }
 }
 
 /// The user's files, or the result of a job in the form that this program reads.
@@ -76,7 +87,6 @@ fn input_files(
     draft: &Draft,
     material: &Material,
     plan: &InputPlan,
-    notes: &mut InputNotes,
 ) -> Result<Vec<Blob>, PageError> {
     let InputPlan {
         manifest, needs, ..
@@ -90,18 +100,18 @@ fn input_files(
         return Ok(material.files.clone());
     };
     let (media_type, name) = (converted.type_(), chunks::name(converted));
-    if media_type.starts_with(NAMED_HEADER) && !draft.header_row.trim().is_empty() {
+    let has_header_row = !draft.header_row.trim().is_empty();
+    if media_type.starts_with(NAMED_HEADER) && has_header_row {
         let error = PageError::new(ErrorCode::Split, "the columns have names already");
         return Err(error.caused_by(Cause::HeaderRow));
     }
-    let is_unchanged = chunks::len(converted) == 0;
-    if (is_unchanged && !needs.gets_values()) || media_type.starts_with(GUESSED_HEADER) {
-        notes.add(Remark::ResultAsCsv, &name);
+    if media_type == OPEN_HEADER && !has_header_row {
+        let doubt = open_header_doubt(&name);
+        let error = PageError::new(ErrorCode::Split, doubt.to_string());
+        return Err(error.caused_by(Cause::Doubtful(Box::new(doubt))));
     }
-    if media_type.ends_with(TYPED_CELLS) && runs_functions(manifest) {
-        notes.add(Remark::ValuesAsText, &name);
-    }
-    Ok(if is_unchanged {
+
+    Ok(if chunks::len(converted) == 0 {
         material.files.clone()
     } else {
         vec![converted.clone()]

@@ -125,15 +125,13 @@ async fn of_source(
     version: &Version,
     on_progress: impl Fn(u64, u64) -> bool,
 ) -> Result<Option<InputSurvey>, PageError> {
-    let view = api.source(&version.id.to_string()).await?;
-    let chunks = api.source_chunks(&view.version).await?;
     let mut survey = InputSurvey::new(&version.split, &version.source.label());
     let mut done = 0;
     let on_chunk = |bytes| {
         done += bytes;
         on_progress(done, version.source.bytes)
     };
-    let is_complete = survey_source(api, (version.id, &chunks), &mut survey, on_chunk).await?;
+    let is_complete = survey_source(api, version.id, &mut survey, on_chunk).await?;
     Ok(is_complete.then_some(survey))
 }
 

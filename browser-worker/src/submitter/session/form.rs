@@ -12,7 +12,7 @@ use crate::submitter::post::Posting;
 use crate::submitter::prepare::{InputCaches, Material, Prepared};
 use crate::submitter::program::ChosenProgram;
 use crate::submitter::secrets::{self, ClearedFiles};
-use crate::submitter::sizing::{SizingCache, may_cut, with_units};
+use crate::submitter::sizing::{SizingCache, check_cut, may_cut, with_units};
 use crate::submitter::task_files::ChosenFiles;
 use crate::submitter::trial::try_draft;
 use gloo_timers::future::TimeoutFuture;
@@ -344,7 +344,7 @@ impl JobForm {
             Some(_) => Err(PageError::new(ErrorCode::Stopped, "another draft came")),
             None => Ok(Prepared::clone(prepared)),
         };
-        let made = made.map(|mut sized| {
+        let made = check_cut(prepared, sizing).and(made).map(|mut sized| {
             // A copy of the job is sized anew.
             sized.draft.clone_from(&prepared.draft);
             sized.facts.pace.sizing = Some(sizing);

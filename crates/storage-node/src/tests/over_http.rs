@@ -228,7 +228,7 @@ async fn only_the_leader_writes_and_reads_the_ends_of_jobs_and_the_first_note_st
             key,
             ack_key: None,
         };
-        Link::Remote(RemoteNode::new(settings).unwrap())
+        Link::Remote(RemoteNode::new(settings).unwrap().into())
     };
     let job = |number| shared::ids::JobId([number; 32]);
     let leader = link(fixture::leader());

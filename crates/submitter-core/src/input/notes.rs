@@ -59,10 +59,6 @@ pub enum Remark {
     ArrayUnpacked,
     /// It is one JSON array, and is split into lines.
     JsonArray,
-    /// The first row of an earlier job's result is read as the header, but may be data.
-    ResultAsCsv,
-    /// Numbers or booleans in an earlier job's result reach a function on text.
-    ValuesAsText,
 }
 
 impl Remark {
@@ -119,12 +115,6 @@ impl Remark {
                     "contains NUL bytes, so it is treated as binary and left unchanged: {files}"
                 )
             }
-            Self::ResultAsCsv => format!(
-                "a result is read like a CSV file, with its first row as the header: {files}"
-            ),
-            Self::ValuesAsText => format!(
-                "the function gets the numbers and booleans of {files} as text, where \"9\" is more than \"25\" and \"false\" counts as true; to get them as they are, name it mapValue or map_value"
-            ),
             Self::JsonArray => format!(
                 "one JSON array, not JSON Lines: {files}; to read one item per line, convert it first, for example with jq -c '.[]'"
             ),

@@ -138,6 +138,11 @@ impl InputSurvey {
         }
     }
 
+    /// Counts the lines of the next chunks of shared data anew, because others were left out.
+    pub fn continue_in(&mut self, name: &str) {
+        self.next_place = ChunkPlace::start_of(name);
+    }
+
     /// Fails if shared data has a row that may not be data. Its owner has kept that row, or has
     /// published it with an earlier release.
     pub fn check_rows(&self) -> Result<(), TypeError> {

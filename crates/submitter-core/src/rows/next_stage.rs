@@ -2,10 +2,12 @@
 
 use super::{BEGINNING_BYTES, Cell, Format, Layout, Rows, is_word};
 use crate::function::FunctionNeeds;
+use crate::input::{Doubt, DoubtfulLine, Example};
 use shared::job::split::SplitSpec;
 use shared::program::manifest::{DefaultSplit, Manifest};
 use shared::text::json;
 use std::io::{self, Write};
+use tables::Table;
 
 /// Whether a program reads a table. One that reads lines does not, even if the user chooses the
 /// split `csv` to skip the first line.
@@ -14,6 +16,25 @@ pub fn reads_table(manifest: &Manifest, needs: FunctionNeeds) -> bool {
         needs.default_split(manifest),
         DefaultSplit::Data(SplitSpec::Csv { .. })
     )
+}
+
+/// The same as [`Rows::has_open_header`], for a result that is read like a file. A file of nothing
+/// but words has a header by custom, but a program need not print one.
+pub fn has_open_header(result: &[u8]) -> bool {
+    let beginning = String::from_utf8_lossy(result.get(..BEGINNING_BYTES).unwrap_or(result));
+    !beginning.is_empty() && !Table::new(&beginning).number_columns().contains(&true)
+}
+
+/// The refusal of a result with an open header, which messages call `name`.
+pub fn open_header_doubt(name: &str) -> DoubtfulLine {
+    DoubtfulLine {
+        doubt: Doubt::HeaderIsData,
+        place: Example {
+            file: name.to_owned(),
+            line: 1,
+            text: String::new(),
+        },
+    }
 }
 
 impl Layout {
@@ -69,6 +90,11 @@ impl Rows {
                 .all(|cell| cell.text.is_empty() || is_word(cell))
     }
 
+    /// Whether nothing shows if the first of a program's JSON arrays is their header.
+    pub fn has_open_header(&self, layout: &Layout) -> bool {
+        *layout == Layout::Unknown && self.may_have_header()
+    }
+
     /// Whether the first row was taken as the header only because it looks like one.
     pub fn has_guessed_header(&self, layout: &Layout) -> bool {
         *layout == Layout::Unknown
@@ -82,16 +108,6 @@ impl Rows {
             self.take_header();
         }
         (self.format == Format::Arrays).then_some(self)
-    }
-
-    /// Whether a function on text would get numbers or booleans as strings.
-    pub fn has_typed_cells(&self) -> bool {
-        // A sweep's function got its parameters with their types.
-        let is_typed = |cell: &Cell<'_>| {
-            cell.is_number_or_boolean()
-                || (self.format == Format::Values && cell.is_untyped() && cell.value().is_some())
-        };
-        (0..self.len()).any(|row| self.cells(row).iter().any(is_typed))
     }
 
     /// Writes the rows for a function on values: those of a sweep as objects, and others as a
@@ -139,7 +155,7 @@ mod tests {
         rows.with_column_names().write_exact(&mut csv).unwrap();
         let csv = String::from_utf8(csv).unwrap();
         assert_eq!(tables::lines_above_header(&csv), 0, "{csv}");
-        let table = tables::Table::new(&csv);
+        let table = Table::new(&csv);
         let rows = table
             .records()
             .map(|row| row.texts().collect::<Vec<_>>().join("|"));

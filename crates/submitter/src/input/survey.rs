@@ -5,7 +5,7 @@ use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::Transport;
 use futures_util::{StreamExt as _, stream};
-use shared::ids::SourceId;
+use shared::ids::{Digest, SourceId};
 use shared::job::leaf::Leaf;
 use shared::job::split::SplitSpec;
 use shared::program::function::TABLE_SPLIT;
@@ -39,27 +39,66 @@ pub fn survey_split(split: &SplitSpec, chunk_limit: u64) -> (SplitSpec, u64) {
 /// returns whether to continue. Returns whether the survey is complete.
 pub async fn survey_source<T: Transport>(
     client: &Client<T>,
-    (id, chunks): (SourceId, &[Leaf]),
+    id: SourceId,
     survey: &mut InputSurvey,
     mut on_chunk: impl FnMut(u64) -> bool,
 ) -> Result<bool, ClientError> {
-    let wanted: Vec<_> = chunks
-        .iter()
-        .filter_map(|leaf| match *leaf {
-            Leaf::Chunk { sha256, len } => Some((sha256, len)),
-            Leaf::Range { .. } | Leaf::Subset { .. } => None,
-        })
-        .collect();
-    let fetched = stream::iter(wanted).map(|(sha256, len)| client.source_blob(id, sha256, len));
+    let mut is_stopped = false;
+    let take = |chunk: &[u8]| {
+        survey.add(chunk, None);
+        is_stopped = !on_chunk(chunk.len() as u64);
+        survey.wants_more() && !is_stopped
+    };
+    read_source(client, id, take).await?;
+    Ok(!is_stopped)
+}
+
+/// Downloads the first and the last chunk of a shared table, where its units and totals are.
+/// Messages call it `name`.
+pub async fn survey_source_ends<T: Transport>(
+    client: &Client<T>,
+    id: SourceId,
+    name: &str,
+) -> Result<InputSurvey, ClientError> {
+    let chunks = chunks_of(client, id).await?;
+    let mut survey = InputSurvey::new(&TABLE_SPLIT, name);
+    if let [(sha256, len), ..] = *chunks {
+        survey.add(&client.source_blob(id, sha256, len).await?, None);
+    }
+    if let [_, .., (sha256, len)] = *chunks {
+        survey.continue_in(&format!("{name}, chunk {}", chunks.len()));
+        survey.add(&client.source_blob(id, sha256, len).await?, None);
+    }
+    Ok(survey)
+}
+
+/// Gives `take` the chunks of shared data in their order, for as long as it returns `true`.
+pub async fn read_source<T: Transport>(
+    client: &Client<T>,
+    id: SourceId,
+    mut take: impl FnMut(&[u8]) -> bool,
+) -> Result<(), ClientError> {
+    let wanted = stream::iter(chunks_of(client, id).await?);
+    let fetched = wanted.map(|(sha256, len)| client.source_blob(id, sha256, len));
     let mut fetched = pin!(fetched.buffered(FETCHES_AT_ONCE));
-    while survey.wants_more()
-        && let Some(chunk) = fetched.next().await
-    {
-        let chunk = chunk?;
-        survey.add(&chunk, None);
-        if !on_chunk(chunk.len() as u64) {
-            return Ok(false);
+    while let Some(chunk) = fetched.next().await {
+        if !take(&chunk?) {
+            break;
         }
     }
-    Ok(true)
+    Ok(())
+}
+
+/// The hash and the length of each chunk.
+async fn chunks_of<T: Transport>(
+    client: &Client<T>,
+    id: SourceId,
+) -> Result<Vec<(Digest, u64)>, ClientError> {
+    let view = client.source(&id.to_string()).await?;
+    let leaves = client.source_chunks(&view.version).await?;
+    let chunks = leaves.iter().filter_map(|leaf| match *leaf {
+        Leaf::Chunk { sha256, len } => Some((sha256, len)),
+        Leaf::Range { .. } | Leaf::Subset { .. } => None,
+    });
+    Ok(chunks.collect())
 }

@@ -17,7 +17,7 @@ pub use screening::{Destination, Screening};
 pub use workbook_file::{WorkbookFile, reads_sheets};
 
 use crate::input::{InputFile, Labels, ReadError, TaskReader};
-use crate::trial::TrialInput;
+use crate::trial::{RepeatedRows, TrialInput};
 use collecting::FoundFiles;
 use pipe::Pipe;
 use platform::files::identity;
@@ -311,6 +311,16 @@ impl InputFiles {
         let first = TrialInput::of_tasks(self.split.clone(), tasks.by_ref().map_while(Result::ok));
         self.keep_notes(&tasks);
         first
+    }
+
+    /// Gives `rows` the data of all tasks. Blocks.
+    pub fn search_rows(&self, rows: &mut RepeatedRows) -> Result<(), InputError> {
+        for task in self.tasks()? {
+            if !rows.add(task?.parts().1) {
+                break;
+            }
+        }
+        Ok(())
     }
 
     /// Reads all files into one buffer, for an input that is one task. They are converted as for

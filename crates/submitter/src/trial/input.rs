@@ -125,18 +125,6 @@ impl TrialInput {
         tasks
     }
 
-    /// The data of the first two tasks, and of the later ones that have samples.
-    pub(super) fn kept_tasks(&self) -> impl Iterator<Item = &[u8]> {
-        let second = self.second.as_ref().map(|task| task.parts().1);
-        let mut later = self
-            .later
-            .iter()
-            .map(|(_, data)| data.as_slice())
-            .peekable();
-        later.next_if(|data| Some(*data) == second);
-        [self.data()].into_iter().chain(second).chain(later)
-    }
-
     /// The input of the first task, without its label.
     pub(super) fn data(&self) -> &[u8] {
         self.first.parts().1

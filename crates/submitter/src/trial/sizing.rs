@@ -3,7 +3,10 @@
 use super::{InputCut, Run, Sandbox, Trial};
 use shared::guest::argv::Stage;
 use shared::guest::rewrite::FIRST_REWRITER;
-use submitter_core::sizing::{Choice, PoolCalls, Sizer, TrialEnd};
+use shared::job::ArgvMode;
+use shared::program::manifest::Manifest;
+use submitter_core::function::EntryPoint;
+use submitter_core::sizing::{Choice, PoolCalls, Sizer, TaskSize, TrialEnd};
 
 /// What trial runs say about the size of tasks. `E` is the error of the sandbox.
 #[derive(Debug)]
@@ -20,6 +23,20 @@ pub struct Sizing<E> {
 /// times too much.
 pub const fn can_measure(rewriter: u16) -> bool {
     rewriter > FIRST_REWRITER
+}
+
+/// Whether a trial has chosen smaller tasks without a check, although the program may need their
+/// lines together: it is a tool, or a function that gets a whole task. Other programs are written
+/// for any split.
+pub fn is_cut_in_doubt(
+    size: TaskSize,
+    cut: &InputCut,
+    manifest: &Manifest,
+    entry_point: EntryPoint,
+) -> bool {
+    let reads_lines = manifest.argv_mode == ArgvMode::Plain && matches!(cut, InputCut::Split(_));
+    size == TaskSize::Smaller { is_checked: false }
+        && (reads_lines || entry_point.gets_whole_task())
 }
 
 impl<S: Sandbox> Trial<'_, S> {

@@ -5,10 +5,9 @@
 
 use super::function::join_outputs;
 use super::rounding::differs_beyond_rounding;
-use super::{InputCut, Run, Sandbox, Trial, TrialInput};
+use super::{InputCut, RepeatedRows, Run, Sandbox, Trial, TrialInput};
 use shared::guest::argv::Stage;
-use shared::job::split::{SplitSpec, unit_bounds};
-use std::collections::HashMap;
+use shared::job::split::SplitSpec;
 use submitter_core::sizing::{QUICK_FUEL, TaskSize, TaskUnits};
 
 /// Rows of the usual probe. Records of up to six lines fit into it, such as those of FASTQ.
@@ -18,18 +17,17 @@ const FEW_ROWS: u64 = 3;
 /// The usual probe repeats its parts until it has so many rows. Different random numbers then
 /// hardly give the same results.
 const REPEATED_ROWS: u64 = 128;
-/// Characters of a row in a message.
-const SHOWN_CHARS: usize = 80;
 /// Calls that make a generator of random numbers in Python.
 const GENERATORS: [&str; 3] = ["Random(", "RandomState(", "default_rng("];
 
-/// Why a job would give a wrong result.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum SplitFault {
+/// Whether the cuts between tasks change a job's result.
+#[derive(Debug, PartialEq, Eq)]
+pub enum SplitCheck {
+    Passed,
     /// The same rows give another result if they are in different tasks.
     DependsOnCut,
-    /// Several tasks have this row, and each would draw the same random numbers for it.
-    EqualRows(String),
+    /// The function draws random numbers. The caller must give this search the data of all tasks.
+    NeedsDistinctRows(RepeatedRows),
 }
 
 /// Two tasks, and one that has their rows `rounds` times.
@@ -66,17 +64,12 @@ pub fn with_other_seed(args: &[Vec<u8>]) -> Vec<Vec<u8>> {
 impl<S: Sandbox> Trial<'_, S> {
     /// Checks the function with this `source`, once its tasks have their `size`. A job of one task,
     /// and one whose tasks are files or the points of a sweep, has no cuts that could matter.
-    pub async fn check_split(
-        &self,
-        source: &str,
-        size: TaskSize,
-    ) -> Result<Option<SplitFault>, S::Error> {
+    pub async fn check_split(&self, source: &str, size: TaskSize) -> Result<SplitCheck, S::Error> {
         let input = self.input;
         let is_resized = matches!(size, TaskSize::Smaller { .. });
         if !self.has_reduce || !input.has_rows() || !(is_resized || input.has_several_tasks()) {
-            return Ok(None);
+            return Ok(SplitCheck::Passed);
         }
-        let equal_rows = || input.row_of_several_tasks(is_resized);
 
         // A count of the user's may keep the lines of a record together.
         let may_cut = is_resized || !input.has_count();
@@ -84,24 +77,25 @@ impl<S: Sandbox> Trial<'_, S> {
         if !is_resized {
             finding = self.compare(input.probe(PROBE_ROWS, may_cut)).await?;
         }
-        if finding == Finding::OutOfFuel {
-            // Only the source can tell much about a slow function.
-            if source.to_lowercase().contains("random")
-                && let Some(row) = equal_rows()
-            {
-                return Ok(Some(SplitFault::EqualRows(row)));
-            }
-            if may_cut {
-                finding = self.compare(input.probe(FEW_ROWS, may_cut)).await?;
-            }
+        // Only the source can tell much about a slow function.
+        let may_be_random =
+            finding == Finding::OutOfFuel && source.to_lowercase().contains("random");
+        if finding == Finding::OutOfFuel && may_cut {
+            finding = self.compare(input.probe(FEW_ROWS, may_cut)).await?;
         }
 
-        Ok(match finding {
-            Finding::Nothing => None,
-            Finding::DependsOnCut => Some(SplitFault::DependsOnCut),
-            Finding::OutOfFuel => shares_generator(source).then_some(SplitFault::DependsOnCut),
-            Finding::RandomByTask if !is_resized && !input.begins_with_equal_tasks() => None,
-            Finding::RandomByRow | Finding::RandomByTask => equal_rows().map(SplitFault::EqualRows),
+        let needs_distinct_rows = match finding {
+            Finding::DependsOnCut => return Ok(SplitCheck::DependsOnCut),
+            Finding::OutOfFuel if shares_generator(source) => return Ok(SplitCheck::DependsOnCut),
+            Finding::Nothing | Finding::OutOfFuel => may_be_random,
+            Finding::RandomByTask => may_be_random || is_resized || input.begins_with_equal_tasks(),
+            Finding::RandomByRow => true,
+        };
+        Ok(match &input.cut {
+            InputCut::Split(split) if needs_distinct_rows => {
+                SplitCheck::NeedsDistinctRows(RepeatedRows::new(split.clone(), is_resized))
+            }
+            _ => SplitCheck::Passed,
         })
     }
 
@@ -233,27 +227,6 @@ impl TrialInput {
             joined: [header, body.repeat(rounds)].concat(),
             rounds,
         })
-    }
-
-    /// A row that several of the kept tasks have, or may have if they are cut again.
-    fn row_of_several_tasks(&self, is_resized: bool) -> Option<String> {
-        let InputCut::Split(split) = &self.cut else {
-            return None;
-        };
-        let mut task_of_row = HashMap::new();
-        for (task, data) in self.kept_tasks().enumerate() {
-            for bounds in unit_bounds(data, split).windows(2) {
-                let row = data.get(*bounds.first()?..*bounds.last()?)?.trim_ascii();
-                let Some(earlier) = task_of_row.insert(row, task) else {
-                    continue;
-                };
-                if !row.is_empty() && (earlier != task || is_resized || self.has_unread_tasks) {
-                    let row = String::from_utf8_lossy(row);
-                    return Some(row.chars().take(SHOWN_CHARS).collect());
-                }
-            }
-        }
-        None
     }
 }
 

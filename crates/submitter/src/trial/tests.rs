@@ -113,18 +113,10 @@ fn the_quick_and_the_full_check_find_the_same_faults() {
     }
 }
 
-fn split_fault(
-    stages: Stages,
-    input: &TrialInput,
-    source: &str,
-    size: TaskSize,
-) -> Option<SplitFault> {
+fn split_check(stages: Stages, input: &TrialInput, source: &str, size: TaskSize) -> SplitCheck {
     let trial = trial(stages, input);
-    trial
-        .check_split(source, size)
-        .now_or_never()
-        .unwrap()
-        .unwrap()
+    let checking = trial.check_split(source, size);
+    checking.now_or_never().unwrap().unwrap()
 }
 
 fn input_of(text: &'static str, split: &str) -> TrialInput {
@@ -146,14 +138,11 @@ fn a_result_may_depend_on_the_cut_only_by_rounding_or_in_a_job_of_one_task() {
     let amounts = "0.1\n0.1\n0.4\n0.1\n0.7\n0.2\n";
     let check = |map: fn(&str) -> _, reduce: fn(&str) -> _, split| {
         let input = input_of(amounts, split);
-        split_fault(Stages { map, reduce }, &input, "", TaskSize::Default)
+        split_check(Stages { map, reduce }, &input, "", TaskSize::Default)
     };
-    assert_eq!(check(add, add, "lines:16"), None);
-    assert_eq!(
-        check(mean, mean, "lines:16"),
-        Some(SplitFault::DependsOnCut)
-    );
-    assert_eq!(check(mean, mean, "lines:99"), None);
+    assert_eq!(check(add, add, "lines:16"), SplitCheck::Passed);
+    assert_eq!(check(mean, mean, "lines:16"), SplitCheck::DependsOnCut);
+    assert_eq!(check(mean, mean, "lines:99"), SplitCheck::Passed);
 }
 
 #[test]
@@ -165,10 +154,10 @@ fn records_that_a_count_keeps_together_are_not_cut() {
     let records: &str = "@a\nAC\n+\nII\n@b\nGT\n+\nII\n".repeat(3).leak();
     let check = |split| {
         let input = input_of(records, split);
-        split_fault(Stages { map, ..COPY }, &input, "", TaskSize::Default)
+        split_check(Stages { map, ..COPY }, &input, "", TaskSize::Default)
     };
-    assert_eq!(check("lines:count=8"), None);
-    assert_eq!(check("lines:22"), Some(SplitFault::DependsOnCut));
+    assert_eq!(check("lines:count=8"), SplitCheck::Passed);
+    assert_eq!(check("lines:22"), SplitCheck::DependsOnCut);
 }
 
 #[test]
@@ -178,13 +167,24 @@ fn a_function_that_is_too_slow_to_be_tried_is_judged_by_its_source() {
         ..COPY
     };
     let smaller = TaskSize::Smaller { is_checked: false };
-    let check = |text, source| split_fault(slow, &input_of(text, "lines:99"), source, smaller);
-    let equal = SplitFault::EqualRows("run".to_owned());
-    assert_eq!(check("run\nrun\n", "Math.random()"), Some(equal));
-    assert_eq!(check("run 1\nrun 2\n", "Math.random()"), None);
-    assert_eq!(check("run\nrun\n", "Math.sqrt(2)"), None);
+    let check = |source| split_check(slow, &input_of("1\n2\n", "lines:99"), source, smaller);
+    let random = check("Math.random()");
+    assert!(matches!(random, SplitCheck::NeedsDistinctRows(_)));
+    assert_eq!(check("Math.sqrt(2)"), SplitCheck::Passed);
     let seeded = "rng = Random(1)\ndef map(line):\n  return rng.random()";
-    assert_eq!(check("1\n2\n", seeded), Some(SplitFault::DependsOnCut));
+    assert_eq!(check(seeded), SplitCheck::DependsOnCut);
+}
+
+#[test]
+fn a_row_is_repeated_in_another_task_or_in_one_that_will_be_cut() {
+    let find = |tasks: &[&str], is_resized| {
+        let mut rows = RepeatedRows::new("csv:99".parse().unwrap(), is_resized);
+        let _ = tasks.iter().all(|task| rows.add(task.as_bytes()));
+        rows.found()
+    };
+    assert_eq!(find(&["n\na\na\n\n", "n\nb\n\n"], false), None);
+    assert_eq!(find(&["n\na\na\n"], true).unwrap(), "a");
+    assert_eq!(find(&["n\na\n", "n\nb\n", "n\nc\na"], false).unwrap(), "a");
 }
 
 #[test]

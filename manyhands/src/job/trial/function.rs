@@ -4,6 +4,7 @@ use super::TrialOptions;
 use crate::console::Console;
 use crate::crash::Debuggee;
 use crate::failure::usage;
+use crate::function_check::check_results;
 use crate::job::shared_outputs::say_first_lines;
 use crate::own_function::OwnFunction;
 use anyhow::Result;
@@ -54,15 +55,8 @@ impl TrialOptions {
             "map",
             &function.translate(&found.map.stderr, place),
         );
-        let lost = trial.sandbox.lost_files().clone();
-        if found.has_only_lost_files(&lost) {
-            return Err(usage(format!(
-                "{} returns nothing, and the files that it writes outside out/ would be lost: {}. \
-                 Write them below out/, and add --output-dir.\nNothing was posted.",
-                function.path.display(),
-                lost.map.list()
-            )));
-        }
+        check_results(trial, &found, function)
+            .map_err(|error| usage(format!("{error}.\nNothing was posted.")))?;
         if self.is_public {
             let heading = "With --show result, everybody can read what map returns:";
             say_first_lines(console, heading, &found.map.output);
@@ -81,30 +75,24 @@ impl TrialOptions {
             }
             _ => {}
         }
-        self.tell_faults("map", &found.function.map_faults, function)?;
-        self.tell_faults("reduce", &found.function.reduce_faults, function)?;
+        self.tell_faults("map", &found.function.map_faults, function);
+        self.tell_faults("reduce", &found.function.reduce_faults, function);
         Ok(found.is_whole_task.then_some(TaskFuel {
             fuel: found.map.outcome.fuel,
             is_lower_bound: false,
         }))
     }
 
-    fn tell_faults(
-        &self,
-        stage: &str,
-        faults: &[LikelyFault],
-        function: &OwnFunction,
-    ) -> Result<()> {
+    fn tell_faults(&self, stage: &str, faults: &[LikelyFault], function: &OwnFunction) {
         for fault in faults {
             let hint = match fault {
-                // `check_split` finds and explains these.
-                LikelyFault::DependsOnCut | LikelyFault::EqualRows => continue,
+                // These are errors, which `function_check` explains.
+                LikelyFault::DependsOnCut
+                | LikelyFault::EqualRows
+                | LikelyFault::RepeatedNumber => continue,
                 LikelyFault::Nothing => "nothing. Does it end with return and a value?",
                 LikelyFault::NotANumber => {
                     "NaN. A value in the calculation was missing or was not a number."
-                }
-                LikelyFault::RepeatedNumber => {
-                    "a number twice in a row, as in 3.53.5, because it got the number as text. With mapValue or map_value it gets numbers."
                 }
                 LikelyFault::ObjectAsText => {
                     "[object Object], an object that became text. Return the object itself, or only the part that you need."
@@ -114,13 +102,10 @@ impl TrialOptions {
                 }
                 LikelyFault::MissingValue => "undefined as text. Check the names of the fields.",
             };
-            let finding = format!("for the first lines, {stage} returned {hint}");
-            if fault.is_error() {
-                return Err(usage(format!("{finding}\nNothing was posted.")));
-            }
-            self.console.say(&format!("Hint: {finding}"));
+            self.console.say(&format!(
+                "Hint: for the first lines, {stage} returned {hint}"
+            ));
         }
-        Ok(())
     }
 }
 

@@ -60,8 +60,6 @@ fn remark_words(texts: &Texts, remark: Remark, about: &RemarkedFiles) -> String 
             [("count", count.into()), ("files", files.into())],
         ),
         Remark::ArrayUnpacked => texts.say_with("sheet-array-unpacked", [("files", files.into())]),
-        Remark::ResultAsCsv => texts.say_with("sheet-result-as-csv", [("files", files.into())]),
-        Remark::ValuesAsText => texts.say_with("sheet-values-as-text", [("files", files.into())]),
         Remark::JsonArray => texts.say_with("sheet-json-array", [("files", files.into())]),
         Remark::CommentsLeftOut => {
             texts.say_with("submit-input-comments", [("files", files.into())])
@@ -117,7 +115,7 @@ mod tests {
     use crate::texts::{Language, Texts};
     use submitter_core::input::{Encoding, InputNotes, PASTED_TEXT, Packing, Remark, SHARED_FILE};
 
-    const REMARKS: [Remark; 22] = [
+    const REMARKS: [Remark; 20] = [
         Remark::Unpacked(Packing::Gzip),
         Remark::Decoded(Encoding::Utf16Le),
         Remark::MarkRemoved,
@@ -138,8 +136,6 @@ mod tests {
         Remark::RowsSkipped(2),
         Remark::ArrayUnpacked,
         Remark::JsonArray,
-        Remark::ResultAsCsv,
-        Remark::ValuesAsText,
     ];
 
     #[test]

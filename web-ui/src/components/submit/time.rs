@@ -14,8 +14,7 @@ use yew::prelude::*;
 pub(super) fn sizing_note(texts: &Texts, split: &SplitFacts) -> Html {
     let said = match split.pace.sizing.map(|sizing| sizing.size) {
         None | Some(TaskSize::Default) => return Html::default(),
-        Some(TaskSize::Smaller { is_checked: true }) => texts.say("submit-sized"),
-        Some(TaskSize::Smaller { is_checked: false }) => texts.say("submit-sized-unchecked"),
+        Some(TaskSize::Smaller { .. }) => texts.say("submit-sized"),
         Some(TaskSize::DependsOnCut) => texts.say("submit-sized-whole"),
     };
     html! { <p id="sized" class="note">{ said }</p> }
