@@ -53,6 +53,8 @@ def numpy_hooks(np: Any) -> list[tuple[Any, float]]:
     return [
         ((large * 4)[0], 1 << 32),
         ((large << 2)[0], 1 << 32),
+        ((large << (1 << 32))[0], 0),
+        (np.int64(-8) >> (1 << 32), -1),
         (large[0] * 4, 1 << 32),
         (large.sum(), 1 << 32),
         (large @ large, 1 << 62),

@@ -5,7 +5,6 @@ Durations and logs are the same at each date. `readings.js` in the program javas
 does the same.
 """
 
-import os
 import sys
 import time
 
@@ -23,14 +22,6 @@ PROBLEM = (
 )
 # Source code with one of these reads the clock.
 CLOCKS = "monotonic now( perf_counter process_time time() time_ns( timeit".split()
-# Source code that reads the date.
-DATE_READING = (
-    r"\.(today|now|utcnow)\b|\b(gm|local|c|asc)?time(_ns)?\(\)|\btime\.strftime\("
-    r"|\([\"'](today|now)[\"']"
-)
-CLOCK_CALL = r"[\w.]*\b(?:time|time_ns|now)\(\)"
-SEED_CALL = r"(?:seed\w*\s*=|(?:seed|Random|RandomState|default_rng)\()"
-LOG_LINE = r"(?m)^\s*(#.*|(print|[\w.]*(?i:log)\w*\.\w+|sys\.std\w+\.write)\([^;\n]*)"
 
 # The clock begins at this time: 2000-01-01.
 FIRST_SECOND = 946_684_800
@@ -42,18 +33,11 @@ KEPT_CALLS = 32
 KEPT_ITEMS = 256
 # Lines of Python after which a replay begins no further call.
 REPLAY_STEPS = 20_000
-# Audit events that change files, besides `open`.
-CHANGES = ("os.remove", "os.rename", "os.truncate", "sqlite3.connect")
 
 first_calls: list[tuple[object, str]] = []
 later_calls: list[tuple[object, str]] = []
 call_count = 0
 has_read_clock = False
-is_replaying = has_audit_hook = False
-
-
-class WouldWrite(BaseException):
-    """A replay must not change the files of the task."""
 
 
 def copied(value: "Any") -> object:
@@ -92,37 +76,6 @@ def after_reading(given: object, text: str) -> None:
         later_calls.append(sample_of(given, text))
 
 
-def may_return_date(source: str) -> bool:
-    """False if the source reads the date only for logs, durations and seeds.
-
-    Slow functions are often timed, and replays would multiply their work.
-    """
-    if not any(word in source for word in ("time", "today", "now")):
-        return False
-    import re
-
-    source = re.sub(LOG_LINE, "", source)
-    names = re.findall(rf"(?m)(\w+)\s*=\s*{CLOCK_CALL}\s*$", source)
-    any_name = "|".join(names)
-    harmless = [rf"{SEED_CALL}.*"]
-    for statement, name in re.findall(rf"((\w+)\s*=\s*int\(.*{CLOCK_CALL}.*)", source):
-        if re.search(rf"{SEED_CALL}.*\b{name}\b", source):
-            harmless.append(re.escape(statement))
-    for name in names:
-        difference = rf"(?:{CLOCK_CALL}|\b(?:{any_name}))\s*-\s*{name}\b"
-        uses = rf"{difference}|\b{name}\s*-\s*({any_name})\b|{SEED_CALL}.*\b{name}\b"
-        if re.search(uses, source) and not re.search(rf"\b{name}\.", source):
-            harmless += [difference, rf"\b{name}\s*=\s*{CLOCK_CALL}"]
-    return bool(re.search(DATE_READING, re.sub("|".join(harmless), "", source)))
-
-
-def block_writes(event: str, args: "tuple[Any, ...]") -> None:
-    if not is_replaying:
-        return
-    if event in CHANGES or (event == "open" and args[2] & (os.O_WRONLY | os.O_RDWR)):
-        raise WouldWrite
-
-
 def exact_time() -> float:
     """Its differences are the same at every date, because a float keeps all its bits."""
     return time.time_ns() * 1024 // 10**9 / 1024
@@ -130,10 +83,7 @@ def exact_time() -> float:
 
 def result_at(second: int, compute: "Callable[[], object]") -> object:
     """None if `compute` fails. It has no effect on the log or on files."""
-    global is_replaying, has_audit_hook
-    if not has_audit_hook:
-        sys.addaudithook(block_writes)
-        has_audit_hook = True
+    import harness_undo
 
     clocks = ("time", "monotonic", "perf_counter", "process_time")
     own_clocks = {name: vars(time)[name] for name in clocks}
@@ -143,11 +93,9 @@ def result_at(second: int, compute: "Callable[[], object]") -> object:
     vars(time).update(dict.fromkeys(clocks, exact_time))
     if logging:
         logging.disable()
-    is_replaying = True
     try:
-        return harness.muted(compute)
+        return harness_undo.outcome_of(compute)
     finally:
-        is_replaying = False
         if logging:
             logging.disable(log_level)
         vars(time).update(own_clocks)
@@ -167,15 +115,10 @@ def own_day(text: str) -> int | None:
 
 
 def depends_on_date(compute: "Callable[[], object]", text: str) -> bool:
-    """Whether `compute` gives another result at another date. `text` is its input."""
+    """Whether `compute` fails, or gives other results at other dates. `text` is its input."""
     first = result_at(FIRST_SECOND, compute)
-    if first is None:
-        return False
-    for second in (LATE_SECOND, own_day(text)):
-        if second and result_at(second, compute) not in (first, None):
-            # A function that counts its calls gives another result each time.
-            return result_at(FIRST_SECOND, compute) == first
-    return False
+    seconds = filter(None, [LATE_SECOND, own_day(text)])
+    return first is None or any(result_at(one, compute) != first for one in seconds)
 
 
 class Replay:
@@ -210,6 +153,10 @@ class Replay:
         for given, text in self.calls:
             try:
                 outputs.append(harness.call(function, copied(given), text))
+            except (
+                OSError
+            ):  # It has met the files of the first run, so nothing is known.
+                raise
             except Exception:  # noqa: BLE001
                 outputs.append(None)
             if self.steps > REPLAY_STEPS:
@@ -235,12 +182,17 @@ def own_sources() -> dict[str, str]:
     return sources
 
 
-def place_of_reading(script: str) -> str:
-    """The first line that may be the cause. Nothing if that is in another module."""
-    for number, line in enumerate(script.split("\n"), 1):
-        if may_return_date(line):
-            return f", at {harness.NAME}:{number}"
-    return ""
+def check_date(name: str, sources: dict[str, str]) -> None:
+    texts = list(sources.values())
+    if not any(word in text for text in texts for word in ("time", "today", "now")):
+        return
+    from harness_date_uses import first_doubtful_line
+
+    for module, source in sources.items():
+        if line := first_doubtful_line(source, texts):
+            if depends_on_date(Replay(name, list(sources)).outputs, first_calls[0][1]):
+                harness.fail(f"{PROBLEM}, at {module.replace('.', '/')}.py:{line}")
+            return
 
 
 def check(name: str) -> None:
@@ -250,10 +202,7 @@ def check(name: str) -> None:
         return
 
     sources = own_sources()
-    if any(map(may_return_date, sources.values())):
-        replay = Replay(name, list(sources))
-        if depends_on_date(replay.outputs, first_calls[0][1]):
-            harness.fail(PROBLEM + place_of_reading(sources["function"]))
+    check_date(name, sources)
 
     # `logging` and `sleep` advance the clock too.
     is_timed = any(word in source for source in sources.values() for word in CLOCKS)

@@ -22,6 +22,11 @@ AMBIGUOUS = (
 # Attributes and strings that give int32 on every machine, or a list of types that includes it.
 INT32_NAMES = {"int32", "intc", "Int32Dtype", "c_int", "c_int32"}
 TYPE_LISTS = {"typecodes", "sctypes", "sctypeDict"}
+# Attributes by which numpy, scipy and scikit-learn give int32 on every machine.
+INT32_RESULTS = {
+    *("connected_components", "fcluster", "fit_predict", "frexp"),
+    *("indptr", "labels_", "simplices", "tocoo"),
+}
 INT32_TEXT = r"(\S*, ?)?([<>=|]?(i4|[iI]nt32|intc)|[<>=]i)(,.*)?"
 # Attributes that give the default integer.
 DEFAULT_NAMES = {"int_", "intp", "long"}
@@ -154,7 +159,7 @@ def names_in_module(scope: dict[str, Any]) -> set[str]:
 
 
 def names_in_code(code: CodeType) -> set[str]:
-    if (INT32_NAMES | TYPE_LISTS).intersection(code.co_names):
+    if (INT32_NAMES | TYPE_LISTS | INT32_RESULTS).intersection(code.co_names):
         return {"int32"}
     return names_in_variables(list(code.co_consts))
 

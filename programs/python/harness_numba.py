@@ -8,6 +8,7 @@ from types import ModuleType, SimpleNamespace
 from typing import Any
 
 import harness
+import harness_numba_integers as integers
 
 WARNING = (
     "volunteers cannot run numba's compiler, so {} runs as ordinary Python, "
@@ -22,15 +23,17 @@ TYPES = (
 class Type:
     """A part of a signature, such as `float64[:]`. Called with a number, it converts it."""
 
-    def __init__(self, name: str) -> None:
+    def __init__(self, name: str, parameters: "tuple[Any, ...] | None" = None) -> None:
+        """With `parameters`, it is a whole signature, and `name` is the type of the result."""
         self.name = name
+        self.parameters = parameters
 
     def __getitem__(self, _: object) -> "Type":
-        return self
+        return Type("array")
 
     def __call__(self, *values: object) -> object:
         if all(isinstance(value, Type) for value in values):
-            return self
+            return Type(self.name, values)
         return self.dtype.type(*values)
 
     @property
@@ -40,16 +43,40 @@ class Type:
         return __import__("numpy").dtype(name)
 
 
+def only_signature(given: Any) -> Type | None:
+    """None if there are several, or if it has a type that is missing here."""
+    if isinstance(given, list) and len(given) == 1:
+        given = given[0]
+    if isinstance(given, str):
+        try:
+            given = eval(given, {name: Type(name) for name in TYPES.split()})  # noqa: S307
+        except NameError:
+            return None
+    return given if isinstance(given, Type) else None
+
+
+def with_types(function: Any, signature: Type) -> Any:
+    @functools.wraps(function)
+    def call(*args: Any, **kwargs: Any) -> Any:
+        names = [one.name for one in signature.parameters or ()]
+        converted = [*map(integers.convert, args, names), *args[len(names) :]]
+        return integers.convert(function(*converted, **kwargs), signature.name)
+
+    return call
+
+
 def decorator(wrap: Callable[[Any], Any]) -> Callable[..., Any]:
     """Makes a decorator that can be used with or without signatures and options."""
 
-    def decorate(function: Any) -> Any:
+    def decorate(function: Any, signature: Type | None = None) -> Any:
         harness.warn(WARNING.format(function.__name__))
-        return wrap(function)
+        integers.check_arithmetic(function)
+        return wrap(with_types(function, signature) if signature else function)
 
     def choose(first: object = None, *_: object, **_options: object) -> Any:
-        is_function = callable(first) and not isinstance(first, Type)
-        return decorate(first) if is_function else decorate
+        if callable(first) and not isinstance(first, Type):
+            return decorate(first)
+        return functools.partial(decorate, signature=only_signature(first))
 
     return choose
 
@@ -62,7 +89,8 @@ def unchanged(function: Any) -> Any:
 def elementwise(function: Any) -> Any:
     numpy = __import__("numpy")
     # `numpy.vectorize` would give all results the type of the first one.
-    apply = numpy.frompyfunc(function, function.__code__.co_argcount, 1)
+    count = getattr(function, "__wrapped__", function).__code__.co_argcount
+    apply = numpy.frompyfunc(function, count, 1)
 
     @functools.wraps(function)
     def call(*arrays: object) -> Any:

@@ -50,6 +50,7 @@ def guard(function: Any, repeat: Any, *settings: Any, first: Any = ()) -> None:
 @cache
 def install() -> None:
     _runtime.use_simd_products()
+    _runtime.correct_shifts()
     _runtime.check_scalars(integers.repeat_operator)
     for dtype in map(np.dtype, "il"):
         _runtime.check_loops(dtype)

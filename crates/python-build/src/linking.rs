@@ -40,6 +40,7 @@ const HARNESS: &[(&str, &str)] = embedded![
     "harness_check.py",
     "harness_clock.py",
     "harness_codec.py",
+    "harness_date_uses.py",
     "harness_dates.py",
     "harness_dbm.py",
     "harness_entry.py",
@@ -49,6 +50,7 @@ const HARNESS: &[(&str, &str)] = embedded![
     "harness_integers.py",
     "harness_linalg.py",
     "harness_numba.py",
+    "harness_numba_integers.py",
     "harness_numpy.py",
     "harness_numpy_random.py",
     "harness_packages.py",
@@ -59,6 +61,7 @@ const HARNESS: &[(&str, &str)] = embedded![
     "harness_table.py",
     "harness_text_check.py",
     "harness_typed.py",
+    "harness_undo.py",
     "harness_values.py",
 ];
 /// Parts of Pyodide's library that need a browser or a terminal.

@@ -94,4 +94,4 @@ void replace_loop(const char *ufunc, int type, Loop *loop, Loop **original);
 
 /* Functions of `_runtime`. */
 typedef Object *Function(Object *module, Object *args);
-Function check_loops, check_cast, check_indexing, check_scalars, use_simd_products;
+Function check_loops, check_cast, check_indexing, check_scalars, correct_shifts, use_simd_products;

@@ -201,6 +201,7 @@ void add_numpy_functions(void *module) {
         {"check_indexing", check_indexing, METH_VARARGS},
         {"check_loops", check_loops, METH_VARARGS},
         {"check_scalars", check_scalars, METH_VARARGS},
+        {"correct_shifts", correct_shifts, METH_VARARGS},
         {"guard", guard, METH_VARARGS},
         {"use_simd_products", use_simd_products, METH_VARARGS},
         {},

@@ -1,7 +1,7 @@
 //! `--function` with a file in Python.
 
 use crate::tools::guides::{Example, PYTHON};
-use tests::command_line::CommandLine;
+use tests::command_line::{CommandLine, words};
 use tests::python_program::copy_python_program;
 
 #[test]
@@ -59,4 +59,39 @@ def map_row(row):
     assert!(said.contains("run gave the same result"), "{said}");
     let said = run("random.seed(time.time())");
     assert!(!said.contains("Warning"), "{said}");
+}
+
+#[test]
+fn the_date_is_checked_in_a_function_that_writes_files_and_they_stay_as_they_are() {
+    let user = CommandLine::default();
+    copy_python_program(&user.data());
+    user.file("lines", "a\nb\n");
+    let run = |written: &str, returned: &str| {
+        let function = format!(
+            "import datetime, os
+table = open('out/table', 'w')
+def map(line):
+    years = [datetime.date.today().year]
+    print(years, file=open('out/run.log', 'a'))
+    print({written}, file=table)
+    with open('out/new', 'x') as file: file.write(line)
+    os.replace('out/new', 'out/last')
+    return {returned}
+"
+        );
+        user.file("f.py", function);
+        let line = "program run --function f.py --input lines --output-dir saved --engine wasmi";
+        user.run(&words(line))
+    };
+
+    for (written, returned) in [("line", "years"), ("years", "line")] {
+        let said = run(written, returned).ended(1).stderr;
+        assert!(said.contains("depends on the current date"), "{said}");
+    }
+
+    let _ = run("line", "line").ended(0);
+    let folder = user.home().join("saved/lines");
+    let saved = |name: &str| std::fs::read_to_string(folder.join(name)).unwrap();
+    assert_eq!([saved("table"), saved("last")], ["a\nb\n", "b"]);
+    assert_eq!(saved("run.log").lines().count(), 2);
 }

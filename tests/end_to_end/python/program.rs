@@ -332,6 +332,26 @@ def map(line): return njit(total)(int(line))
     assert!(notes.contains("total runs as ordinary Python"), "{notes}");
 }
 
+/// The expected values are those of numba 0.68.
+#[test]
+fn functions_for_numba_give_its_integers_or_an_error() {
+    let script = "
+import random
+from numba import njit
+@njit('uint32(uint32)')
+def mix(x): return x ^ x << 13
+@njit
+def step(x): return (x * 6364136223846793005 + 1) % 1000003
+@njit
+def draw(seed):
+    random.seed(seed)
+    return random.random()
+def map(line): return mix(2463534242), step(int(line)), draw(3)
+";
+    assert_gives(script, "1", "1128451234\n398521\n0.5507979025745755\n");
+    assert_fails(script, "12345", &["numba would wrap this integer"]);
+}
+
 /// They know the rewriter's version 2, and modules of 16 MiB.
 #[test]
 fn released_servers_and_volunteers_take_the_program() {

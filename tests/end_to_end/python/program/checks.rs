@@ -8,6 +8,11 @@ fn a_result_that_depends_on_the_date_is_an_error() {
         "from datetime import date\ndef map(line): return date.today().year - int(line[:4])",
         "import time\nNOW = time.time()\ndef map(line): return NOW > 1.5e9",
         "import datetime as d\ndef map(line): return line[:10] <= str(d.date.today()) <= line[11:]",
+        "from datetime import date\ndef map(line): return (date.today() - date(1990, 1, 1)).days",
+        "import time\ndef map(line): t = time.time(); return time.time() - t, t - 1e9",
+        "from time import strftime as text\ndef map(line): return text('%Y')",
+        "import time\ndef map(line): catalog = []; catalog.append(time.time()); return catalog",
+        "import time\ndef map(line): days_since_seed = time.time() // 86400; return days_since_seed",
     ] {
         let said = ["depends on the current date", "at function.py:2"];
         assert_fails(script, "2027-01-01 2027-02-01", &said);
