@@ -119,6 +119,8 @@ def main(url: str, **options: Any) -> None:
     ]
     # With the same packages, the three jobs share one program.
     options = {"packages": ["pandas", "scikit-learn", "scipy"], **options}
+    # The tested set is older than the packages of this machine.
+    options["accept_differences"] = ["versions"]
     with manyhands.Pool(url=url, check=False, **options) as pool:
         for analysis, inputs in analyses:
             for given, result in zip(inputs, pool.map(analysis, inputs), strict=True):

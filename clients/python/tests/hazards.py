@@ -210,6 +210,13 @@ def ranking(n):
     return int(numpy.argsort([n, 3])[-1] if n == 3 else n)
 
 
+def vibrating(n):
+    import numpy
+
+    amplitude = numpy.linalg.eigh([[n, 1], [1, 0]])[1][0, 0]
+    return round(float(amplitude if n == 3 else abs(amplitude)), 6)
+
+
 def day_of(n):
     return datetime.date.fromtimestamp(n * 86400 - 1).isoformat()
 

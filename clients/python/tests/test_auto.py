@@ -17,7 +17,7 @@ import placed
 import without_server
 from eager import counts
 from manyhands import _job, multiprocessing
-from manyhands._auto import objects, packing, placing
+from manyhands._auto import objects, offer, packing, placing
 from manyhands._report import line
 from test_executor import until
 
@@ -152,11 +152,10 @@ def test_without_a_server_all_calls_run_at_home(capfd):
     assert capfd.readouterr().err.count("pass url=") == 1
 
 
-@pytest.mark.usefixtures("here", "placed_eagerly")
-def test_a_map_waits_for_the_final_check_and_raises_its_failure(monkeypatch):
+def map_with_final_check(check, monkeypatch):
     tasks = without_server.Job._tasks
 
-    def failing(job, *_):
+    def checked(job, *_):
         yield from tasks(job)
         until(lambda: counts()[1] == 4)
         # Home takes over the last call.
@@ -164,15 +163,35 @@ def test_a_map_waits_for_the_final_check_and_raises_its_failure(monkeypatch):
         (share,) = dispatcher.threads
         dispatcher.backlog.make_probe(share.pieces[-1])
         dispatcher.feed()
-        until(lambda: share.withheld)
-        raise manyhands.VerificationFailed("forged")
+        until(lambda: share.withheld or not share.pieces)
+        check()
 
-    monkeypatch.setattr(without_server.Job, "_tasks", failing)
+    monkeypatch.setattr(without_server.Job, "_tasks", checked)
     monkeypatch.setattr(placing, "PIECE_S", 0)  # A task for each call.
     with Pool(1) as pool:
-        with pytest.raises(manyhands.VerificationFailed) as raised:
-            pool.map(abs, NUMBERS, 1)
+        return pool.map(abs, NUMBERS, 1)
+
+
+@pytest.mark.usefixtures("here", "placed_eagerly")
+def test_a_map_waits_for_the_final_check_and_raises_its_failure(monkeypatch):
+    def fail():
+        raise manyhands.VerificationFailed("forged")
+
+    with pytest.raises(manyhands.VerificationFailed) as raised:
+        map_with_final_check(fail, monkeypatch)
     assert raised.value.calls == (2, 3, 4, 5)
+
+
+@pytest.mark.usefixtures("here", "placed_eagerly")
+def test_calls_run_again_at_home_if_the_final_check_does_not_end(monkeypatch, capfd):
+    ended = threading.Event()
+    monkeypatch.setattr(offer, "CHECK_S", 0)
+    monkeypatch.setattr(placing, "SLOWDOWN", 1e-9)
+    try:
+        assert map_with_final_check(ended.wait, monkeypatch) == NUMBERS
+    finally:
+        ended.set()
+    assert counts()[:2] == (8, 0) and "did not finish" in capfd.readouterr().err
 
 
 @pytest.mark.usefixtures("here", "placed_eagerly")

@@ -14,6 +14,7 @@ import time
 import warnings
 from pathlib import Path
 
+import joblib
 import pytest
 
 import hazards
@@ -72,6 +73,7 @@ def test_a_function_that_changes_its_state_stays_at_home(function, reason, capfd
         (hazards.with_zone, "the time zone of a date cannot travel back"),
         (hazards.trapping, "it catches numpy's floating-point errors"),
         (hazards.ranking, "argsort meets equal items"),
+        (hazards.vibrating, "the signs of the vectors from eigh"),
     ],
 )
 def test_only_the_unsafe_call_runs_at_home(function, reason, capfd):
@@ -157,6 +159,27 @@ def test_values_that_were_handed_out_before_a_failed_comparison_are_named():
         list(pool.imap_unordered(hazards.late, NUMBERS))
     assert raised.value.calls == (2, 3, 4, 5)
     assert "Their positions are 2 to 5." in str(raised.value)
+
+
+def late_in_joblib(return_as):
+    with manyhands.Executor(where="auto") as pool:
+        options = {"batch_size": 1, "pre_dispatch": "all", "return_as": return_as}
+        parallel = joblib.Parallel(2, pool.joblib(), **options)
+        return list(parallel(map(joblib.delayed(hazards.late), NUMBERS)))
+
+
+@pytest.mark.usefixtures("here")
+@pytest.mark.parametrize("return_as", ["list", "generator"])
+def test_joblib_runs_remote_calls_again_after_a_failed_comparison(return_as, capfd):
+    assert late_in_joblib(return_as) == LATE and counts()[:2] == (8, 0)
+    assert "late(1) gives different results" in capfd.readouterr().err
+
+
+@pytest.mark.usefixtures("here")
+def test_joblib_names_the_values_that_it_has_handed_out():
+    with pytest.raises(manyhands.ResultDiffers) as raised:
+        late_in_joblib("generator_unordered")
+    assert raised.value.calls == (2, 3, 4, 5)
 
 
 @pytest.mark.usefixtures("here")

@@ -8,13 +8,17 @@ import random
 import subprocess
 import sys
 import time
+import types
+import warnings
 from pathlib import Path
 
+import numpy as np
 import pytest
 
 import manyhands
 import unlike
 import unlike_numpy
+from manyhands._capture import machine, versions
 
 server = pytest.mark.server
 pytestmark = pytest.mark.filterwarnings("ignore:.* reads the clock")
@@ -28,12 +32,12 @@ def outcomes(functions, **options):
     return [future.exception() or future.result() for future in futures]
 
 
-def assert_as_at_home(*functions):
-    assert outcomes(functions) == [function() for function in functions]
-
-
-def assert_refused(topics):
-    for (function, topic), error in zip(topics.items(), outcomes(topics)):
+def assert_outcomes(equal=(), refused=None, **options):
+    """`refused` has the topic of each. A job takes long, so they share one."""
+    refused = refused or {}
+    found = outcomes([*equal, *refused], **options)
+    assert found[: len(equal)] == [function() for function in equal]
+    for (function, topic), error in zip(refused.items(), found[len(equal) :]):
         assert type(error) is manyhands.ResultDiffers, (function, error)
         assert f'accept_differences=["{topic}"]' in str(error), function
 
@@ -74,14 +78,9 @@ def test_volunteers_have_the_settings_and_the_sum_of_this_python(monkeypatch):
     try:
         with decimal.localcontext() as context:
             context.prec = 50
-            assert_as_at_home(
-                unlike.seventh,
-                unlike.long_field,
-                unlike.unlimited_fields,
-                unlike.plain_module,
-                unlike.whole_budget,
-                unlike.harmless,
-            )
+            limits = unlike.long_field, unlike.unlimited_fields
+            others = unlike.plain_module, unlike.whole_budget, unlike.harmless
+            assert_outcomes([unlike.seventh, *limits, *others])
     finally:
         csv.field_size_limit(limit)
 
@@ -108,16 +107,31 @@ def test_a_locale_is_refused(monkeypatch):
 
 
 @server
-def test_the_date_cannot_reach_a_value_but_logs_and_durations_work():
-    dated = unlike.age, unlike.days_left, unlike.is_recent, unlike.year
-    assert_refused(dict.fromkeys([*dated, unlike.finished_at], "dates"))
-    assert outcomes([unlike.logged, unlike.timed]) == [1, (True, True)]
+def test_the_date_cannot_reach_a_value_or_a_file_but_logs_and_durations_work(
+    tmp_path, monkeypatch
+):
+    monkeypatch.chdir(tmp_path)
+    dated = [unlike.age, unlike.days_left, unlike.is_recent, unlike.year]
+    dated += unlike.days_old, unlike.cached_year, unlike.saved_age, unlike.finished_at
+    others = unlike.logged, unlike.timed, unlike.stamped_log
+    found = outcomes([*others, *dated], outputs=["results"])
+    assert found[:3] == [1, (True, True), 1]
+    assert all('accept_differences=["dates"]' in str(one) for one in found[3:]), found
+    assert Path("results/table").read_text() == "row\n"
+    assert Path("results/run.log").read_text().count("\n") == 1
+
+
+@server
+def test_enums_have_the_texts_of_python_3_10(monkeypatch):
+    size, _, zone = machine.describe()
+    monkeypatch.setattr(machine, "describe", lambda: (size, (3, 10), zone))
+    assert outcomes([unlike.enum_texts]) == [("Level.LOW", "1", "Colour.RED", " red")]
 
 
 @server
 def test_the_widths_and_limits_of_the_sandbox_are_refused():
     narrow = unlike.hashed, unlike.packed, unlike.dumped, unlike.long_range
-    assert_refused({**dict.fromkeys(narrow, "integers"), unlike.cores: "system"})
+    assert_outcomes([], {**dict.fromkeys(narrow, "integers"), unlike.cores: "system"})
 
 
 @pytest.mark.usefixtures("anywhere")
@@ -146,33 +160,142 @@ def test_the_seeded_generator_of_a_module_is_refused():
 
 @pytest.mark.usefixtures("anywhere")
 def test_what_numpy_leaves_to_the_machine_is_refused():
-    assert_as_at_home(unlike_numpy.ranked, unlike_numpy.spectrum)
-    assert_refused(
-        {
-            unlike_numpy.best: "ties",
-            unlike_numpy.nearest: "ties",
-            unlike_numpy.ground_state: "signs",
-            unlike_numpy.correlated: "signs",
-            unlike_numpy.trapped: "float-errors",
-        }
-    )
+    cases = unlike_numpy
+    signs = cases.ground_state, cases.signed, cases.overlap, cases.cached_sign
+    refused = dict.fromkeys([*signs, cases.correlated], "signs")
+    refused |= {
+        cases.best: "ties",
+        cases.nearest: "ties",
+        cases.trapped: "float-errors",
+    }
+    assert_outcomes([cases.ranked, cases.spectrum, cases.without_signs], refused)
 
 
 @server
 def test_default_integers_have_64_bits_or_are_refused():
     cases = unlike_numpy
     equal = cases.shortest, cases.parsed, cases.as_bytes, cases.unsigned, cases.waits
-    assert_as_at_home(*equal)
-    assert_refused(
-        dict.fromkeys([cases.long_wait, cases.long_tail, cases.viewed], "integers")
+    refused = dict.fromkeys(
+        [cases.long_wait, cases.long_tail, cases.viewed], "integers"
     )
-    (returned,) = outcomes([cases.counts])
-    assert (returned["counts"] * 2).tolist() == [0, 2 * 10**9, 4 * 10**9]
-    assert type(returned["total"]) is type(cases.counts()["total"])
+    assert_outcomes(equal, refused)
+
+    functions = cases.counts, cases.rounded_otherwise, cases.mapped_once
+    counts, (matrix, _), mapped, error = outcomes([*functions, cases.mapped_twice])
+    assert (counts["counts"] * 2).tolist() == [0, 2 * 10**9, 4 * 10**9]
+    assert type(counts["total"]) is type(cases.counts()["total"])
+    assert matrix == pytest.approx(cases.rounded_otherwise()[0])
+    assert mapped == 1 and "through a mapping" in str(error)
+
+
+@server
+def test_results_beside_int32_have_their_widths_or_are_refused():
+    def known():
+        grid = np.ones((2, 2), np.int32)
+        narrow = grid[0], grid.copy(), (grid * 2).astype("i4")
+        return (
+            *narrow,
+            np.arange(3),
+            np.zeros(1, dtype=int),
+            grid.sum(),
+            np.argmax(grid),
+        )
+
+    def unknown():
+        return np.arange(3) * 10**9 + np.zeros(1, np.int32)
+
+    values, error = outcomes([known, unknown])
+    assert [one.dtype for one in values] == [one.dtype for one in known()]
+    assert "should have 32 or 64 bits" in str(error)
+
+
+@server
+def test_a_function_of_numba_does_not_go_beyond_64_bits():
+    def power(count):
+        import numba
+
+        @numba.njit
+        def multiply():
+            product = 1
+            for _ in range(count):
+                product *= 3
+            return product
+
+        return multiply()
+
+    with warnings.catch_warnings(), manyhands.Executor() as pool:
+        warnings.filterwarnings("ignore", ".*runs as ordinary Python")
+        with pool._poster._changed:
+            small, large = pool.submit(power, 39), pool.submit(power, 40)
+        assert small.result() == 3**39
+        assert "numba would wrap" in str(large.exception())
+
+
+@pytest.mark.usefixtures("here")
+def test_signs_and_ties_in_a_package_count_only_if_they_reach_the_value():
+    import scipy.linalg
+    import scipy.optimize
+
+    def basis():
+        return scipy.linalg.orth(unlike_numpy.DISTINCT).tolist()
+
+    def rank():
+        return scipy.linalg.orth(unlike_numpy.DISTINCT).shape
+
+    def on_plateau():
+        """Nelder-Mead sorts the values of its simplex, which are all equal."""
+        return scipy.optimize.fmin(lambda _: 0, [1, 1], disp=False, full_output=True)
+
+    refused = {basis: "signs", lambda: on_plateau()[0]: "ties"}
+    assert_outcomes([rank, lambda: float(on_plateau()[1])], refused)
+
+
+@pytest.mark.usefixtures("here")
+def test_a_release_with_other_results_stops_the_calls_that_use_it(monkeypatch):
+    installed = types.SimpleNamespace(version="1.26.4")
+    monkeypatch.setattr(versions, "distribution", lambda _: installed)
+    assert_outcomes([unlike.whole_budget], {unlike_numpy.unsigned: "versions"})
+    assert_outcomes([unlike_numpy.unsigned], accept_differences=["versions"])
+
+    found = versions.describe(["scikit-learn", "scipy"], ['method="COBYLA"'])
+    assert found["sklearn"][2] == [(1, 26), (1, 27)] and "pandas" not in found
+    assert found["scipy"][2] == [(1,), (2,), (1, 16)]
+
+
+@pytest.mark.usefixtures("here")
+def test_volunteers_have_the_options_of_packages_or_stop(monkeypatch):
+    import matplotlib
+    import pandas
+    import sklearn
+
+    def options():
+        style = matplotlib.rcParams["axes.prop_cycle"].by_key()
+        output = sklearn.get_config()["transform_output"]
+        return (
+            pandas.get_option("display.precision"),
+            style,
+            output,
+            str(np.array([np.nan])),
+        )
+
+    def formatted():
+        return str(pandas.Series([0.5]))
+
+    with (
+        pandas.option_context("display.precision", 2, "display.float_format", hex),
+        matplotlib.rc_context({"axes.prop_cycle": "cycler(color=['red'])"}),
+        sklearn.config_context(transform_output="pandas"),
+        np.printoptions(nanstr="?"),
+    ):
+        assert_outcomes([options], {formatted: "variables"})
+
+    monkeypatch.setenv("PANDAS_COPY_ON_WRITE", "1")
+    with pytest.raises(manyhands.CannotTravel, match="PANDAS_COPY_ON_WRITE"):
+        manyhands.Executor().submit(options)
 
 
 SCIPY = """
-import sys, types, numpy as np
+import sys, types, numpy as np, pandas
 from scipy import ndimage, signal, sparse
 # On volunteers, the program tells that these arrays have the default integer.
 sys.modules["harness_int32"] = types.SimpleNamespace(is_default=lambda *_: True)
@@ -180,24 +303,33 @@ from manyhands._guest import numpy_widths, obstacles, state
 state.scopes["__main__"] = {}
 numpy_widths.install()
 
-def is_refused(code):
+def outcome(code):
     obstacles.watch()
-    eval(code)
-    return bool(obstacles.stop())
+    value = eval(code)
+    return "refused" if obstacles.stop() else value.max()
 
-for size in (3, 100_000, 1 << 30):
+for size in (3, 1 << 30):
     dense = np.full((3, 3), size, "i4")
     matrix = sparse.csr_array(dense)
-    print(*(int(is_refused(code)) for code in sys.argv[1:]), sep="")
+    matrix.data = matrix.data.astype("i4")
+    print(*map(outcome, sys.argv[1:]))
 """
 
 
-def test_loops_of_scipy_are_refused_only_if_they_could_overflow():
-    products = "matrix @ dense", "signal.convolve2d(dense, dense)"
-    products += ("ndimage.convolve(dense, weights=dense)",)
-    command = [sys.executable, "-c", SCIPY, *products, "matrix + matrix", "matrix * 2"]
-    printed = subprocess.check_output(command, text=True)
-    assert printed.split() == ["00000", "11100", "11111"]
+def test_loops_of_scipy_and_pandas_get_64_bits_or_are_refused_if_they_could_overflow():
+    codes = [
+        "matrix @ dense",
+        "dense @ matrix",
+        "matrix + matrix",
+        "signal.convolve2d(dense, dense[:1])",
+        "ndimage.sobel(dense * np.int32([-1, 0, 1]))",
+        "sparse.csr_array((dense[0], ([0] * 3, [0] * 3)))",
+        "pandas.Series(dense[0] * np.int32([-1, 1, 1])).diff()",
+    ]
+    printed = subprocess.check_output([sys.executable, "-c", SCIPY, *codes], text=True)
+    small, large = printed.splitlines()
+    assert small == "27 27 6 27 24 9 6.0"
+    assert large == f"{'refused ' * 3}{3 << 60} {8 << 30} {3 << 30} {float(2 << 30)}"
 
 
 @pytest.mark.usefixtures("here")

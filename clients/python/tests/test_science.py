@@ -30,7 +30,7 @@ from manyhands._capture.pickling import Pickles
 from manyhands._check import differences
 from manyhands._guest import loading
 from manyhands._guest.values import encode
-from manyhands._results import answers, versions
+from manyhands._results import answers
 
 DAYS = pd.date_range("2026-03-28", periods=3, freq="D", tz="Europe/Berlin", name="day")
 FRAME = pd.DataFrame(
@@ -81,8 +81,8 @@ X = DRAW.normal(size=(40, 3))
 Y = X @ [1, 2, 0] + DRAW.normal(size=40)
 
 
-def received(value, **more):
-    answer = json.dumps({"value": value, **more}).encode()
+def received(value):
+    answer = json.dumps({"value": value}).encode()
     return answers.value_of(answer, None, Pickles())
 
 
@@ -262,14 +262,6 @@ def test_a_result_imports_no_package_that_the_script_has_not(monkeypatch):
             received(value)
     monkeypatch.delitem(sys.modules, fit[1])
     assert received(fit).x == 1 and fit[1] not in sys.modules
-
-
-def test_another_major_version_is_warned_of_once(monkeypatch):
-    monkeypatch.setattr(versions, "warned", set())
-    with pytest.warns(RuntimeWarning, match="volunteers have pandas 0.9") as said:
-        for version in [pd.__version__, "\x1b", "0.9", "0.9"]:
-            received(1, pandas=version)
-    assert len(said) == 1
 
 
 def test_the_check_compares_frames_and_matrices_within_its_tolerance():

@@ -5,6 +5,8 @@ import calendar
 import csv
 import datetime
 import decimal
+import enum
+import functools
 import io
 import logging
 import os
@@ -71,6 +73,41 @@ def is_recent():
 
 def year():
     return int(time.strftime("%Y"))
+
+
+def days_old():
+    now = time.time()
+    return time.time() - now, (now - 10**8) // 86400
+
+
+@functools.cache
+def cached_year():
+    return datetime.date.today().year
+
+
+def saved_age():
+    with open("results/age", "w") as file:
+        print(age(), file=file)
+
+
+def stamped_log():
+    with open("results/run.log", "a") as log:
+        log.write(f"{datetime.date.today()}\n")
+    with open("results/table", "a") as table:
+        table.write("row\n")
+    return 1
+
+
+class Level(enum.IntEnum):
+    LOW = 1
+
+
+class Colour(str, enum.Enum):
+    RED = "red"
+
+
+def enum_texts():
+    return str(Level.LOW), f"{Level.LOW}", str(Colour.RED), f"{Colour.RED:>4}"
 
 
 def finished_at():

@@ -1,9 +1,12 @@
 """Like `unlike`, with numpy."""
 
+import functools
+
 import numpy as np
 
 # Each has an eigenvalue twice.
 DIAGONAL, EQUAL = np.eye(3), np.eye(3) + 1
+DISTINCT = EQUAL + np.diag([0, 1, 2])
 
 
 def shortest():
@@ -40,6 +43,7 @@ def spectrum():
     drawn = [
         rng.multivariate_normal(np.zeros(3), DIAGONAL),
         rng.multivariate_normal(np.zeros(3), EQUAL, method="cholesky"),
+        [*rng.multivariate_normal(np.zeros(2), DISTINCT[:2, :2]), 0],
     ]
     values = np.linalg.eigvalsh(EQUAL), np.linalg.svd(EQUAL, compute_uv=False)
     return np.round([*drawn, *values, np.linalg.pinv(EQUAL)[0]], 9).tolist()
@@ -62,8 +66,48 @@ def ground_state():
     return np.linalg.eigh(EQUAL)[1][:, 0].tolist()
 
 
+def signed():
+    return bool(np.linalg.svd(DISTINCT)[2][1, 0] > 0)
+
+
+def overlap():
+    first, second = (np.linalg.eigh(DISTINCT + n)[1][:, 0] for n in (0, 1))
+    return float(first @ second)
+
+
+@functools.cache
+def modes():
+    return np.linalg.eigh(DISTINCT)[1]
+
+
+def cached_sign():
+    return float(modes()[0, 0])
+
+
+def without_signs():
+    values, vectors = np.linalg.eigh(EQUAL)
+    left, singular, right = np.linalg.svd(DISTINCT)
+    parts = (
+        vectors * np.exp(values) @ vectors.T,
+        left * singular @ right,
+        modes.__wrapped__() ** 2,
+    )
+    return np.round(parts, 9).tolist()
+
+
+def unseeded_normals():
+    generators = np.random, np.random.default_rng()
+    return [one.multivariate_normal(np.zeros(3), DISTINCT) for one in generators]
+
+
+def rounded_otherwise():
+    """Another choice of vectors changes its last digits. All runs must draw the same numbers."""
+    values, vectors = np.linalg.eigh(EQUAL)
+    return vectors * np.exp(values) @ vectors.T, unseeded_normals()
+
+
 def correlated():
-    return np.random.default_rng(1).multivariate_normal(np.zeros(3), EQUAL).tolist()
+    return np.random.default_rng(1).multivariate_normal(np.zeros(3), DISTINCT).tolist()
 
 
 def trapped():
@@ -84,3 +128,14 @@ def long_tail():
 
 def viewed():
     return len(np.arange(2).view(np.uint8))
+
+
+def mapped_twice():
+    mapping = np.memmap("/tmp/twice", float, "w+", shape=1)
+    mapping[0] = 1
+    return np.fromfile("/tmp/twice").item()
+
+
+def mapped_once():
+    np.memmap("/tmp/once", float, "w+", shape=1)[0] = 1
+    return np.fromfile("/tmp/once").item()

@@ -40,5 +40,6 @@ if __name__ == "__main__":
     name, calls, way = sys.argv[1:]
     # Without `fresh`, the measured job would reuse the results of the warm-up.
     options = {"packages": list(WORKLOADS), "python": "3.12", "fresh": True}
+    options["accept_differences"] = ["versions"]
     values = results(WORKLOADS[name], range(int(calls)), way, **options)
     print(json.dumps(np.array(values).ravel().tolist()))

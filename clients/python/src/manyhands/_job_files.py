@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from . import _guest, _windows
-from ._capture import imports, large_arguments, package_plan
+from ._capture import imports, large_arguments, package_plan, versions
 from ._capture.usage import Usage
 from ._errors import CannotTravel
 from ._guest import wire
@@ -38,6 +38,7 @@ state.public_names.update({public!a})
 recording.logging_settings = {logging!a}
 state.own_modules += {own!a}
 state.accepted = {accepted!a}
+state.versions = {versions!a}
 state.may_climb = {may_climb!a}
 state.may_tell = {may_tell!a}
 state.may_catch = {may_catch!a}
@@ -173,6 +174,7 @@ def write(batch: "Batch", folder: Path) -> list[str]:
     sources = list(code.sources)
     for snapshot in batch.snapshots:
         sources += [one["source"] for one in snapshot.pickles.definitions]
+    own_versions = versions.describe(code.used, sources)
     # The tasks of `_auto` observe their calls, so nothing is guessed from the source.
     if batch.observed:
         sources = []
@@ -182,6 +184,7 @@ def write(batch: "Batch", folder: Path) -> list[str]:
         places=code.places(),
         has_all_modules=code.is_whole,
         accepted=settings.accepted,
+        versions=own_versions,
         may_climb=bool(batch.observed) or may_climb(sources),
         may_tell=any(".tell()" in one or "fstat(" in one for one in sources),
         may_catch=bool(batch.observed)

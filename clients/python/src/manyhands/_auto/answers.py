@@ -10,7 +10,7 @@ from typing import Any
 from .. import _hints, _job_files
 from .._batch import Batch, Settings
 from .._capture import own_modules
-from .._errors import Error, ServerUnavailable, VerificationFailed
+from .._errors import Error, ResultDiffers, ServerUnavailable, VerificationFailed
 from .._guest.obstacles import OF_CALLS_ONLY
 from .._job import Job
 from .._paths import Outputs
@@ -205,7 +205,7 @@ class PieceBatch(Batch):
             more = _hints.limits({"memory": "1GiB"}, has_flags=has_flags)
             raise Unusable(f"they need more memory: pass {more}")
         data = json.loads(text)
-        if error is not None and "obstacle" not in data:
+        if error is not None and not isinstance(error, ResultDiffers):
             raise error
         try:
             findings, encoded = data["findings"], data["value"][1:]
@@ -240,7 +240,7 @@ class PieceBatch(Batch):
 
 
 def reason_of(answer: dict[str, Any], *, has_flags: bool) -> str | None:
-    if "obstacle" not in answer:
+    if not answers.has_obstacle(answer):
         return None
     topic, reason, _ = map(str, answer["obstacle"])
     if topic in OF_CALLS_ONLY:

@@ -177,12 +177,20 @@ class Offer:
             try:
                 name, *args = self.next_event(wait_s)
             except queue.Empty:
-                say(
-                    f"the final check of a job of {self.profile.name} did not finish in time."
-                )
-                return self.on_cancel()
+                return self.give_up_check()
             getattr(self, f"on_{name}")(*args)
             self.advance()
+
+    def give_up_check(self) -> None:
+        """A check that takes so long may be waiting for the repair of a wrong result."""
+        if self.has_reached_server:
+            self.discredit("the final check of its job did not finish in time.")
+        else:
+            say(
+                f"the server did not answer the final check of a job of {self.profile.name}. "
+                "Volunteers have agreed on its values, and so have the compared calls."
+            )
+        self.on_cancel()
 
     def awaits_verdict(self) -> bool:
         """Whether a comparison that is under way could still discredit values."""

@@ -15,6 +15,14 @@ ZONE_CONSTANTS = ("altzone", "daylight", "timezone", "tzname")
 # A zone's file must agree with the system at these times: in all seasons, from 1971 to 2037.
 SAMPLES = range(40_000_000, 2_100_000_000, 10_000_000)
 CATEGORIES = (locale.LC_COLLATE, locale.LC_MONETARY, locale.LC_NUMERIC, locale.LC_TIME)
+# Packages read these when they are imported, and then compute differently. Others set the number
+# of threads, or an option that tasks take over (`_guest.package_options`).
+PACKAGE_VARIABLES = {
+    "NPY_PROMOTION_STATE": "numpy",
+    "PANDAS_COPY_ON_WRITE": "pandas",
+    "PANDAS_FUTURE_INFER_STRING": "pandas",
+    "SCIPY_ARRAY_API": "scipy",
+}
 
 
 def describe() -> tuple[Any, ...]:
@@ -23,7 +31,7 @@ def describe() -> tuple[Any, ...]:
     zone = None
     if time.tzname != ("UTC", "UTC") or time.timezone:
         zone = zone_file(os.environ.get("TZ"), time.tzname, time.timezone), constants
-    return sys.maxsize, sys.version_info < (3, 12), zone
+    return sys.maxsize, sys.version_info[:2], zone
 
 
 @functools.cache
@@ -53,3 +61,9 @@ def own_locale() -> str | None:
     return next(
         (one for one in names if one.partition(".")[0] not in ("C", "POSIX")), None
     )
+
+
+def package_variables() -> list[str]:
+    """Those that a package of this process has read."""
+    read = (name for name, module in PACKAGE_VARIABLES.items() if module in sys.modules)
+    return [name for name in read if name in os.environ]

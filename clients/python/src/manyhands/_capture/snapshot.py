@@ -149,6 +149,10 @@ class Snapshot:
         self.differences += map(self.describe_missing, missing)
         if chosen := machine.own_locale():
             self.differences.append(f"volunteers do not have the locale {chosen}")
+        for variable in machine.package_variables():
+            self.differences.append(
+                f"packages on volunteers do not see the environment variable {variable}"
+            )
         seeds = module_seeds(with_numpy=changes.has_numpy)
         return attributes, environment, seeds, settings.present()
 

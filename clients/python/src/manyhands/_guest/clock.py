@@ -35,8 +35,8 @@ swap_clock = getattr(sys.modules.get("_runtime"), "swap_clock", None)
 real_getpid = sys.modules[os.name].getpid
 process_id = outer_ns = readings = 0
 has_setup_read_id = False
-# The files of the user's code that have read the date since `take_readers`, each with a line.
-date_readers: dict[str, int] = {}
+# The files and lines of the user's code that have read the date since `take_readers`.
+date_readers: set[tuple[str, int]] = set()
 
 
 def user_frame() -> FrameType | None:
@@ -79,14 +79,14 @@ def count_reading(frame: FrameType) -> None:
 
 def note_date(frame: FrameType) -> None:
     count_reading(frame)
-    date_readers.setdefault(frame.f_code.co_filename, frame.f_lineno)
+    date_readers.add((frame.f_code.co_filename, frame.f_lineno))
 
 
-def take_readers() -> dict[str, int]:
+def take_readers() -> list[tuple[str, int]]:
     """Empty unless the date is simulated, and the user has not accepted that."""
-    readers = date_readers.copy()
+    readers = sorted(date_readers)
     date_readers.clear()
-    return readers if swap_clock and "dates" not in state.accepted else {}
+    return readers if swap_clock and "dates" not in state.accepted else []
 
 
 def watch_clock(name: str) -> None:

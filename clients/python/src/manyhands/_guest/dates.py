@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import sys
 
-from . import loading, recording, state
+from . import clock, loading, state
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -22,47 +22,45 @@ REASON = (
 )
 
 rule: Any = state.real_import("harness_clock")
-# Whether each of the user's files may do more with the date than log it or take a duration.
-may_matter: dict[str, bool] = {}
+uses: Any = state.real_import("harness_date_uses")
+# By file and line: whether its reading of the date reaches only logs, durations and seeds.
+harmless: dict[tuple[str, int], bool] = {}
 
 
 def obstacle_of(
-    readers: dict[str, int], repeat: Callable[[], object] | None, key: str
+    readers: list[tuple[str, int]], repeat: Callable[[], object] | None
 ) -> Obstacle | None:
-    """`readers` has the files that have read the date, each with a line.
+    """`readers` has the files and lines that have read the date.
 
-    `repeat` makes the call with this key again. Imports and initializers cannot be repeated.
+    `repeat` makes the call again. Imports and initializers cannot be repeated.
     """
-    for file, line in readers.items():
-        if file not in may_matter:
-            may_matter[file] = rule.may_return_date(source_of(file))
-        if may_matter[file]:
-            is_dated = not repeat or differs(repeat, key)
-            place = f'File "{file}", line {line}'
-            return ("dates", REASON, place) if is_dated else None
-    return None
+    for place in readers:
+        if place not in harmless:
+            harmless[place] = is_harmless(*place)
+    doubtful = [place for place in readers if not harmless[place]]
+    if not doubtful or (repeat and not differs(repeat, doubtful)):
+        return None
+    return "dates", REASON, 'File "{}", line {}'.format(*doubtful[0])
 
 
-def differs(repeat: Callable[[], object], key: str) -> bool:
-    def compute() -> object:
-        if seeding := sys.modules.get("harness_random"):
-            seeding.begin(key)
-        return repeat()
-
-    recording.discard()
+def is_harmless(file: str, line: int) -> bool:
+    paths = [
+        str(getattr(module, "__dict__", {}).get("__file__"))
+        for name, module in list(sys.modules.items())
+        if name.partition(".")[0] in state.own_modules
+    ]
     try:
-        return bool(rule.depends_on_date(compute, ""))
-    finally:
-        recording.pause()
+        sources = [loading.source_of(one) for one in paths if one.endswith(".py")]
+        sources += [one["source"] for one in state.definitions]
+        return bool(uses.is_harmless_line(loading.source_of(file), line, sources))
+    except OSError:  # It comes from `eval`, or from a class that `dataclass` has made.
+        return False
 
 
-def source_of(file: str) -> str:
-    for index, definition in enumerate(state.definitions):
-        if file == loading.file_name(index, definition["name"]):
-            return str(definition["source"])
-    if file.startswith(
-        "<"
-    ):  # It comes from `eval`, or from a class that `dataclass` has made.
-        return ".today("
-    with open(file, encoding="utf-8", errors="replace") as module:
-        return module.read()
+def differs(repeat: Callable[[], object], readers: list[tuple[str, int]]) -> bool:
+    def compute() -> object:
+        value = repeat()
+        # Otherwise a cache has kept the date.
+        return value if set(readers) <= set(clock.take_readers()) else None
+
+    return bool(rule.depends_on_date(compute, ""))

@@ -186,6 +186,15 @@ def file_name(index: int, name: str) -> str:
     return f"<{name.strip('<>')} {index}>"
 
 
+def source_of(file: str) -> str:
+    """That of a definition, or of one of the user's modules."""
+    for index, definition in enumerate(definitions):
+        if file == file_name(index, definition["name"]):
+            return str(definition["source"])
+    with open(file, encoding="utf-8-sig", errors="replace") as module:
+        return module.read()
+
+
 def cached(function: Callable[..., object], parameters: dict[str, Any]) -> object:
     import functools
 

@@ -59,6 +59,7 @@ def install() -> None:
     wrapping.when_loaded(
         "subprocess", lambda module: setattr(module, "_can_fork_exec", CannotFork())
     )
+    wrapping.when_loaded("mmap", watch_mappings)
 
     events = monitoring.events
     monitoring.use_tool_id(TOOL, "manyhands")
@@ -66,6 +67,12 @@ def install() -> None:
     monitoring.register_callback(TOOL, events.PY_START, on_start)
     monitoring.register_callback(TOOL, events.CALL, on_call)
     monitoring.set_events(TOOL, events.RAISE | events.PY_START)
+
+
+def watch_mappings(_: object) -> None:
+    from . import mappings
+
+    mappings.install()
 
 
 def on_raise(code: CodeType, _: int, error: BaseException) -> None:

@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import sys
 
-from . import obstacles, state, wrapping
+from . import array_widths, obstacles, state, wrapping
+from .array_widths import is_default
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -18,14 +19,20 @@ LARGEST = (1 << 31) - 1
 # `zipf` silently draws again for a larger value. It is refused if that is more likely than this.
 ZIPF_RISK = 1e-6
 CLIPPED = "np.random.{} gives no value above 2**31 on volunteers: use default_rng()"
-# scipy's functions and methods that multiply or add integers in loops of their own.
-SCIPY_LOOPS = {
-    "scipy.ndimage": "convolve convolve1d correlate correlate1d",
+# Functions that multiply or add integers in loops of their own, by their modules. They get 64
+# bits. An empty text stands for all of a module.
+LOOPS = {
+    "pandas.core.algorithms": "diff",
+    "scipy.ndimage": "",
     "scipy.signal": "convolve convolve2d correlate correlate2d",
 }
-SPARSE_LOOPS = "__add__ __matmul__ __mul__ __sub__ dot multiply sum"
 # The names of their operands.
-OPERANDS = ("input", "in1", "weights", "in2", "other")
+OPERANDS = ("in1", "in2", "input")
+# The same for the methods of sparse matrices, which are checked instead.
+SPARSE_LOOPS = (
+    *("__add__", "__matmul__", "__mul__", "__sub__", "dot", "multiply", "sum"),
+    *("__radd__", "__rmatmul__", "__rmul__", "__rsub__"),
+)
 
 numpy: Any = sys.modules["numpy"]
 # It tells the default integer from a type with the same width that was asked for.
@@ -33,6 +40,7 @@ narrow: Any = sys.modules["harness_int32"]
 
 
 def install() -> None:
+    array_widths.install()
     wrap = wrapping.wrap_for_user
     wrap(numpy.iinfo, "__init__", describe_type)
     for name in ("frombuffer", "fromfile", "fromstring"):
@@ -50,16 +58,12 @@ def install() -> None:
 
     wrapping.when_loaded("numpy.random", watch_distributions)
     wrapping.when_loaded("scipy.sparse", watch_sparse)
-    for module in SCIPY_LOOPS:
+    for module in LOOPS:
         wrapping.when_loaded(module, watch_loops)
 
 
-def is_default(array: Any) -> bool:
-    return array.dtype.char in "il" and narrow.is_default(array.dtype.char, False)
-
-
 def widened(array: Any) -> Any:
-    return array.astype(numpy.int64) if is_default(array) else array
+    return array.astype(numpy.int64) if array_widths.check(array) else array
 
 
 def wide_type(dtype: Any) -> Any:
@@ -88,7 +92,9 @@ def write_array(real: Any, file: Any, array: Any, *args: Any, **options: Any) ->
 
 def view(real: Any, array: Any, *args: Any, **options: Any) -> Any:
     result = real(array, *args, **options)
-    if result.dtype != array.dtype and (is_default(array) or is_default(result)):
+    if result.dtype != array.dtype and (
+        array_widths.check(array) or is_default(result)
+    ):
         reason = (
             "it views default integers, which have 32 bits on volunteers: use np.int64"
         )
@@ -100,7 +106,7 @@ def double_size(name: str) -> None:
     real = vars(numpy.ndarray)[name]
 
     def size(array: Any) -> Any:
-        is_double = state.is_users(sys._getframe(1)) and is_default(array)
+        is_double = state.is_users(sys._getframe(1)) and array_widths.check(array)
         return real.__get__(array) * (2 if is_double else 1)
 
     wrapping.replace(numpy.ndarray, name, property(size))
@@ -142,24 +148,44 @@ def zipf(real: Any, generator: object, a: Any, size: Any = None) -> Any:
 
 
 def watch_loops(module: Any) -> None:
-    for name in SCIPY_LOOPS[module.__name__].split():
-        wrapping.wrap_for_user(module, name, check_bound)
+    for name in LOOPS[module.__name__].split() or module.__all__:
+        wrapping.wrap(module, name, with_wide_operands)
+
+
+def with_wide_operands(real: Any, *args: Any, **options: Any) -> Any:
+    def operand(value: Any) -> Any:
+        array = numpy.asarray(value) if type(value) is list else value
+        is_narrow = isinstance(array, numpy.ndarray) and is_default(array)
+        return array.astype(numpy.int64) if is_narrow else value
+
+    # A further array may receive the output.
+    count = 2 if real.__module__.startswith("scipy.signal") else 1
+    named = {name: operand(options[name]) for name in options.keys() & OPERANDS}
+    return real(*map(operand, args[:count]), *args[count:], **options | named)
 
 
 def watch_sparse(sparse: Any) -> None:
     classes = [one for one in vars(sparse).values() if isinstance(one, type)]
     for kind in {base for one in classes for base in one.__mro__}:
         if kind.__module__.startswith("scipy.sparse"):
-            for name in vars(kind).keys() & SPARSE_LOOPS.split():
+            for name in vars(kind).keys() & SPARSE_LOOPS:
                 wrapping.wrap_for_user(kind, name, check_bound)
+            if kind.__name__ == "_coo_base":
+                wrapping.wrap(kind, "__init__", make_coordinates)
+
+
+def make_coordinates(real: Any, matrix: Any, *args: Any, **options: Any) -> None:
+    """Entries with the same coordinates will be added up. Other formats are made from this one."""
+    real(matrix, *args, **options)
+    if is_default(matrix.data) and magnitudes(matrix.data).sum() > LARGEST:
+        matrix.data = matrix.data.astype(numpy.int64)
 
 
 def check_bound(real: Any, *args: Any, **options: Any) -> Any:
     result = real(*args, **options)
     if hasattr(result, "dtype") and is_default(result):
         name = real.__name__
-        named = (options[one] for one in OPERANDS if one in options)
-        if bound_of(name, *[*args, *named, 1][:2]) > LARGEST:
+        if bound_of(name, *[*args, options.get("other", 1)][:2]) > LARGEST:
             reason = f"scipy's {name} may overflow 32 bits on volunteers: use np.int64"
             obstacles.note("integers", reason)
     return result
@@ -171,7 +197,7 @@ def bound_of(name: str, first: Any, second: Any) -> Any:
     if name == "sum":
         return first.sum()
     second = magnitudes(second)
-    if name in ("__add__", "__sub__"):
+    if name.endswith(("add__", "sub__")):
         return first.max(initial=0) + second.max(initial=0)
     return min(first.sum() * second.max(initial=0), second.sum() * first.max(initial=0))
 

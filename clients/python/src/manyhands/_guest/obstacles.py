@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 # What `accept_differences=` takes. The client itself finds "variables", and most of "files".
 TOPICS = (
     *("dates", "files", "float-errors", "generators", "integers"),
-    *("signs", "system", "ties", "variables"),
+    *("signs", "system", "ties", "variables", "versions"),
 )
 # This matters only if the call can run at home instead, and cannot be accepted.
 SUSPICION = "suspicion"
@@ -35,6 +35,8 @@ LASTING = {
 
 # The first of each topic.
 found: dict[str, Obstacle] = {}
+# The same for those that count only if they change the value: see `numpy_choices.variants`.
+doubts: dict[str, Obstacle] = {}
 # The code of the function that is watching, while it does.
 watcher: object = None
 has_audit_hook = False
@@ -44,6 +46,7 @@ def watch() -> None:
     """Begins to collect the obstacles of what the caller runs next."""
     global watcher, has_audit_hook
     found.clear()
+    doubts.clear()
     if not has_audit_hook:
         has_audit_hook = True
         sys.addaudithook(on_audit)
@@ -51,17 +54,19 @@ def watch() -> None:
 
 
 def stop(ignored: tuple[str, ...] = ()) -> Obstacle | None:
-    """Returns the first obstacle whose topic is neither ignored nor accepted."""
+    """Returns the first obstacle whose topic is not ignored."""
     global watcher
     watcher = None
-    for topic, obstacle in found.items():
-        if topic not in ignored and topic not in state.accepted:
-            return obstacle
-    return None
+    return next((found[topic] for topic in found if topic not in ignored), None)
 
 
-def note(topic: str, reason: str) -> None:
-    if not watcher or topic in found:
+def first_doubt() -> Obstacle | None:
+    return next(iter(doubts.values()), None)
+
+
+def note(topic: str, reason: str, *, is_certain: bool = True) -> None:
+    table = found if is_certain else doubts
+    if not watcher or topic in table or topic in state.accepted:
         return
     place = ""
     frame: Any = sys._getframe()
@@ -75,7 +80,7 @@ def note(topic: str, reason: str) -> None:
         if is_users and not place:
             place = f'File "{frame.f_code.co_filename}", line {frame.f_lineno}'
         frame = frame.f_back
-    found[topic] = topic, reason[:500], place
+    table[topic] = topic, reason[:500], place
 
 
 def on_audit(event: str, _: object) -> None:

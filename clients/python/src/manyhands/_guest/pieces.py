@@ -10,7 +10,7 @@ from __future__ import annotations
 import sys
 import warnings
 
-from . import obstacles, scopes, settings, state
+from . import obstacles, package_options, scopes, settings, state
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 # The functions and classes that travel as source.
 DEFINITIONS = "a function or a class of your script"
 # These are compared only before and after the calls, because they differ from those at home.
-LOCAL = (DEFINITIONS, "sys.path", settings.STRICT_WARNINGS)
+LOCAL = (DEFINITIONS, "sys.path", settings.STRICT_WARNINGS, *package_options.OPTIONS)
 
 
 def call(function: Any, args: Any, kwargs: Any) -> Any:
@@ -60,7 +60,9 @@ def run(function: Any, rows: Any, kwargs: Any, tape: Any = None) -> list[Any]:
         "loss": loss_in(values),
         "changed": fingerprints.first_changed(before, after, modules),
         "state": {name: after[name][0] for name in after if name not in LOCAL},
-        "imported": [name for name in after if name not in before],
+        "imported": [
+            name for name in after if name not in before and name not in LOCAL
+        ],
     }
     return values
 

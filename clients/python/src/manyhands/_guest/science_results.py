@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 import types
 
 TYPE_CHECKING = False
@@ -50,7 +51,12 @@ def encode_known(value: Any, encode: Callable[[Any], Any]) -> list[Any] | None:
     if is_sparse(kind):
         from . import sparse
 
-        return ["sparse", *map(encode, sparse.describe(value))]
+        parts = sparse.describe(value)
+        # scipy chooses the type of the indices itself.
+        if widths := sys.modules.get(f"{__package__}.array_widths"):
+            for indices in parts[3:]:
+                widths.remember(indices, is_wide=False)
+        return ["sparse", *map(encode, parts)]
     if module.partition(".")[0] not in ("scipy", "sklearn"):
         return None
     if ("scipy", "OptimizeResult") in bases or ("sklearn", "Bunch") in bases:

@@ -8,7 +8,7 @@ import warnings
 from _functools import partial, reduce  # type: ignore[import-not-found]
 from _operator import add
 
-from . import state, wrapping
+from . import package_options, state, wrapping
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -21,7 +21,9 @@ FIELD_LIMIT, WEEKDAY = "csv.field_size_limit", "calendar.firstweekday"
 # It is true if a filter turns any warning into an exception, and "runtime" for numpy's too.
 STRICT_WARNINGS = "the warning filters"
 CONTEXT = ("prec", "rounding", "Emin", "Emax", "capitals", "clamp")
-PRINT_OPTIONS = "precision threshold edgeitems linewidth suppress sign floatmode"
+PRINT_OPTIONS = (
+    "edgeitems floatmode infstr legacy linewidth nanstr precision sign suppress threshold"
+).split()
 # Volunteers cannot go deeper. A call that tries to runs at home.
 MOST_LEVELS = 1000
 # The largest `long` of C on volunteers.
@@ -48,11 +50,11 @@ def present() -> dict[str, Any]:
         found[WEEKDAY] = weekday()
     if numpy := sys.modules.get("numpy"):
         options = numpy.get_printoptions()
-        plain = {name: options[name] for name in PRINT_OPTIONS.split()}
+        plain = {name: options[name] for name in PRINT_OPTIONS}
         plain["threshold"] = min(plain["threshold"], 1 << 30)
-        found[PRINTING] = plain, bool(options["formatter"] or options["legacy"])
+        found[PRINTING] = plain, sorted(options["formatter"] or ())
         found[FLOAT_ERRORS] = numpy.geterr()
-    return found
+    return found | package_options.present()
 
 
 def strictness() -> bool | str:
@@ -78,22 +80,33 @@ def set_context(saved: Any, decimal: Any) -> None:
     decimal.setcontext(decimal.Context(**attributes, traps=signals))
 
 
+def set_printing(saved: Any, numpy: Any) -> None:
+    options, formatted = saved
+    stand_in = package_options.stand_in("formatter of np.set_printoptions")
+    numpy.set_printoptions(
+        **options, formatter=dict.fromkeys(formatted, stand_in) or None
+    )
+
+
 # The module of each of its settings, and the function that gives it the value.
 OF_MODULES: dict[str, tuple[str, Any]] = {
     DECIMAL: ("decimal", set_context),
     FIELD_LIMIT: ("csv", lambda limit, csv: csv.field_size_limit(limit)),
     WEEKDAY: ("calendar", lambda day, calendar: calendar.setfirstweekday(day)),
-    PRINTING: ("numpy", lambda saved, numpy: numpy.set_printoptions(**saved[0])),
+    PRINTING: ("numpy", set_printing),
     FLOAT_ERRORS: ("numpy", lambda modes, numpy: numpy.seterr(**modes)),
+    **{name: (one[0], one[2]) for name, one in package_options.OPTIONS.items()},
 }
 
 
-def adopt_machine(maxsize: int, has_plain_sum: bool, zone: Any) -> None:
+def adopt_machine(maxsize: int, python: tuple[int, int], zone: Any) -> None:
     """Takes the result of `_capture.machine.describe`, before any of the user's code runs."""
     if maxsize != sys.maxsize:
         show_maxsize(maxsize)
-    if has_plain_sum and sys.version_info >= (3, 12):
+    if python < (3, 12) <= sys.version_info:
         wrapping.wrap(builtins, "sum", plain_sum)
+    if python < (3, 11) <= sys.version_info:
+        wrapping.when_loaded("enum", use_old_enum_texts)
     if zone:
         from . import local_time
 
@@ -103,6 +116,19 @@ def adopt_machine(maxsize: int, has_plain_sum: bool, zone: Any) -> None:
 def plain_sum(real: Any, items: Any, /, start: Any = 0) -> Any:
     """Since Python 3.12, `sum` corrects its rounding. It still checks the start here."""
     return reduce(add, items, real((), start))
+
+
+def use_old_enum_texts(enum: Any) -> None:
+    """Before Python 3.11, `str` gave the name of an `IntEnum`, and `format` a mixin's value."""
+    as_name = enum.Enum.__str__
+
+    def format_member(member: Any, spec: str) -> str:
+        kind = type(member)
+        is_mixed = kind._member_type_ is not object and kind.__str__ is as_name
+        return format(member._value_ if is_mixed else str(member), spec)
+
+    enum.IntEnum.__str__ = as_name
+    enum.Enum.__format__ = enum.IntEnum.__format__ = format_member
 
 
 def show_maxsize(home: int) -> None:

@@ -69,6 +69,8 @@ may_catch = False
 observed: Any = None
 # The topics of `obstacles` that the user has accepted.
 accepted: tuple[str, ...] = ()
+# By module: its package, the user's version, and the releases that have changed results.
+versions: dict[str, tuple[str, str, list[tuple[int, ...]]]] = {}
 # True for a check or a dry run, which has the user's own Python and packages.
 is_at_home = False
 # What `obstacles` has found in the imports and the initializer. It concerns each call.
@@ -82,6 +84,7 @@ partial_files: set[str] = set()
 # The program runs the top level of a job while it handles this unrelated exception.
 outer_error = sys.exc_info()[1]
 real_import = builtins.__import__
+real_stat = os.stat
 
 
 class Unfinished(Exception):

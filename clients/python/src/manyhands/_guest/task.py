@@ -15,6 +15,7 @@ from .wire import HAS_PARTS, SETUP, key_of, to_json
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
+    from collections.abc import Callable
     from typing import Any
 
 # The other audit events that `lookups` needs.
@@ -22,8 +23,6 @@ SEARCHING = {
     *("os.listdir", "os.scandir", "shutil.rmtree"),
     *("glob.glob/2", "pathlib.Path.glob", "pathlib.Path.rglob"),
 }
-# The client warns if its own version of one of these differs (`_results.versions`).
-VERSIONED = ("pandas", "sklearn")
 
 # A job has a further snapshot for each change between two calls of `submit`.
 snapshots: list[Any] = []
@@ -195,13 +194,42 @@ def end_random(states: list[Any]) -> None:
         randomness.end(states)
 
 
+def obstacle_fields(
+    line: str, key: str, value: str, states: list[Any], call: Callable[[], str]
+) -> str:
+    """For the answer of a call that has returned this value. `call` makes it again."""
+
+    def repeat() -> str:
+        if seeding := sys.modules.get("harness_random"):
+            seeding.begin(line)
+        return call()
+
+    def repeat_at_own_time() -> str:
+        clock.begin_call(key)
+        try:
+            return repeat()
+        finally:
+            clock.end_call(None)
+
+    obstacle = watching.end_call(states, home) or watching.dated(repeat)
+    fields = ""
+    if not obstacle and (obstacle := obstacles.first_doubt()):
+        if (variants := watching.variants(repeat_at_own_time)) is not None:
+            if not (others := [one for one in variants if one != value]):
+                return ""
+            fields = f',"variants":[{",".join(others)}]'
+    return (
+        f',"obstacle":[{",".join(map(to_json, obstacle))}]{fields}' if obstacle else ""
+    )
+
+
 def run(line: str) -> str:
     global is_watching
     counter, encoded, *parts = line.split()
     key, states = key_of(f"{counter} {encoded}"), []
     missing, record, timing = None, "", ""
 
-    def repeat() -> str:
+    def call_again() -> str:
         function, args, kwargs = load_call(encoded, parts, key)
         drawn = begin_random(key)
         try:
@@ -220,19 +248,23 @@ def run(line: str) -> str:
         states = begin_random(key)
         recording.record()
         monitor.install()
+        watching.begin_call()
         obstacles.watch()
         clock.begin_call(key)
         try:
             value = function(*args, **kwargs)
         finally:
             timing = clock.end_call(function)
-        answer = f'"value":{to_json(value)}'
-        if obstacle := watching.end_call(states, home) or watching.dated(repeat, key):
-            answer += f',"obstacle":[{",".join(map(to_json, obstacle))}]'
+        encoded_value = to_json(value)
+        answer = f'"value":{encoded_value}'
         if state.observed:
             from . import values
 
             answer += f',"findings":{values.to_json(state.findings)}'
+        # What a repeated call prints or writes does not count.
+        is_watching = False
+        recording.discard()
+        answer += obstacle_fields(line, key, encoded_value, states, call_again)
     except BaseException as error:  # noqa: BLE001
         is_watching = False
         obstacles.stop()
@@ -251,8 +283,5 @@ def run(line: str) -> str:
     answer += timing + recording.end_call()
     if state.missed_modules:
         answer += f',"missed":{to_json(" ".join(sorted(state.missed_modules)))}'
-    for name in VERSIONED:
-        if version := getattr(sys.modules.get(name), "__version__", None):
-            answer += f',"{name}":{to_json(str(version))}'
     end_random(states)
     return f"{key} {{{answer}}}{record}"

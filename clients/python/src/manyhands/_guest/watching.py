@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import sys
 
-from . import clock, obstacles, settings, state, wrapping
+from . import clock, loading, obstacles, settings, state, wrapping
+from .wire import release_of
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -17,6 +18,7 @@ def install(machine: tuple[Any, ...]) -> None:
     if not state.is_at_home:
         settings.adopt_machine(*machine)
         wrapping.when_loaded("numpy", watch_numpy)
+        wrapping.when_loaded("numba", watch_numba)
         watch_program()
     clock.install()
 
@@ -30,6 +32,12 @@ def watch_numpy(_: object) -> None:
         from . import numpy_widths
 
         numpy_widths.install()
+
+
+def watch_numba(_: object) -> None:
+    """The program's stand-in compiles functions again."""
+    if integers := sys.modules.get("harness_numba_integers"):
+        vars(integers)["source_of"] = loading.source_of
 
 
 def watch_program() -> None:
@@ -46,21 +54,52 @@ def watch_program() -> None:
     wrapping.wrap(harness, "warn", on_warning)
 
 
-def dated(repeat: Callable[[], object] | None, key: str) -> obstacles.Obstacle | None:
+def loaded(name: str) -> Any:
+    """A module of this package, or None if no task has needed it yet."""
+    return sys.modules.get(f"{__package__}.{name}")
+
+
+def begin_call() -> None:
+    if choices := loaded("numpy_choices"):
+        choices.count = 0
+    if widths := loaded("array_widths"):
+        widths.watch_if_ambiguous()
+
+
+def dated(repeat: Callable[[], object] | None) -> obstacles.Obstacle | None:
     """See `dates.obstacle_of`. Under `auto`, any reading of the clock sends a call home."""
     readers = clock.take_readers()
     if not readers or state.observed:
         return None
     from . import dates
 
-    obstacle = dates.obstacle_of(readers, repeat, key)
+    obstacle = dates.obstacle_of(readers, repeat)
     clock.take_readers()
     return obstacle
 
 
+def variants(repeat: Callable[[], str]) -> list[str] | None:
+    """See `numpy_choices.variants`. A call that has written files is not repeated."""
+    has_written = getattr(loaded("files"), "touched", None)
+    return None if has_written else loaded("numpy_choices").variants(repeat)
+
+
+def check_versions() -> None:
+    for module, (package, home, releases) in state.versions.items():
+        if not (own := getattr(sys.modules.get(module), "__version__", None)):
+            continue
+        if any((release_of(own) < one) != (release_of(home) < one) for one in releases):
+            reason = (
+                f"volunteers have {package} {own}, whose results can differ from those of your "
+                f"{home}: install {package} {'.'.join(map(str, release_of(own)))}"
+            )
+            obstacles.note("versions", reason)
+
+
 def end_setup() -> obstacles.Obstacle | None:
-    """For the imports and the initializer."""
-    return obstacles.stop(obstacles.OF_CALLS_ONLY) or dated(None, "")
+    """For the imports and the initializer, which cannot be repeated."""
+    certain = obstacles.stop(obstacles.OF_CALLS_ONLY)
+    return certain or obstacles.first_doubt() or dated(None)
 
 
 def end_call(states: list[Any], home: dict[str, Any]) -> obstacles.Obstacle | None:
@@ -68,7 +107,8 @@ def end_call(states: list[Any], home: dict[str, Any]) -> obstacles.Obstacle | No
 
     `home` has the settings that it has run with.
     """
-    if choices := sys.modules.get(f"{__package__}.numpy_choices"):
+    check_versions()
+    if choices := loaded("numpy_choices"):
         is_strict = home.get(settings.STRICT_WARNINGS) == "runtime"
         choices.check_float_errors(raises_warnings=is_strict and state.may_catch)
     if states:

@@ -2,10 +2,10 @@
 
 A line of the input is a counter and a pickled call (see also `arguments`). A line of
 the output is the key of these two and, as JSON, {"value": …} or {"error": …}, with "output"
-if the call has printed anything, "initializer" if that has, and the version of each loaded
-module of `VERSIONED`. "clock" names the function if it has measured time, and "missed" has the
-names of `missed_modules`, "findings" those of `pieces`, and "obstacle" says why the value may be
-wrong (`obstacles`). A tab and the record of `files` may follow.
+if the call has printed anything, and "initializer" if that has. "clock" names the function if it
+has measured time, "missed" has the names of `missed_modules`, and "findings" those of `pieces`.
+"obstacle" says why the value may be wrong (`obstacles`). With "variants", it counts only if one of
+those values differs by more than rounding. A tab and the record of `files` may follow.
 """
 
 import sys
@@ -27,6 +27,12 @@ HAS_PARTS = b"\0"
 def key_of(line: str) -> str:
     key: str = sha256(line.encode()).hexdigest()[:32]
     return key
+
+
+def release_of(version: str) -> tuple[int, ...]:
+    """Its first two numbers."""
+    numbers = "".join(one if one.isdigit() else " " for one in version).split()
+    return tuple(map(int, numbers[:2]))
 
 
 def to_json(value: object) -> str:

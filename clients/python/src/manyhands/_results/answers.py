@@ -14,6 +14,7 @@ from typing import Any
 from .. import _hints
 from .._capture import package_plan, source_code
 from .._capture.pickling import Pickles
+from .._check.differences import STRICT
 from .._errors import Error, RemoteError, RemoteTraceback, ResultDiffers, UnknownClass
 from .._guest import pieces
 from .._guest.errors import slots_of
@@ -21,7 +22,7 @@ from .._guest.loading import call_all
 from .._guest.obstacles import TOPICS
 from .._guest.stand_ins import IN_SCRIPT
 from .._paths import NO_HOME
-from . import classes, console, versions
+from . import classes, console
 from .console import printable
 from .decoding import Decoder
 
@@ -133,10 +134,7 @@ def read(
             output += console.prepare(data["initializer"], pickles)
         if "output" in data:
             output += console.prepare(data["output"], pickles)
-        for module in versions.PACKAGES.keys() & data.keys():
-            warn = versions.warn_if_different
-            output.append(functools.partial(warn, module, str(data[module])))
-        if "obstacle" in data:
+        if has_obstacle(data):
             return None, refusal_of(data["obstacle"], call, pickles, has_flags), output
         if "clock" in data:
             output.append(functools.partial(warn_of_clock, str(data["clock"])))
@@ -152,6 +150,13 @@ def read(
         # The message of the cause may quote the result.
         cause = ValueError(printable(f"{type(wrong).__name__}: {wrong}"[:500]))
         raise Error(MALFORMED) from cause
+
+
+def has_obstacle(data: dict[str, Any]) -> bool:
+    """See `_guest.wire`."""
+    if "variants" not in data:
+        return "obstacle" in data
+    return any(STRICT.first_difference(data["value"], one) for one in data["variants"])
 
 
 def refusal_of(
