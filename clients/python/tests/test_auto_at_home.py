@@ -130,7 +130,7 @@ def test_a_lost_server_is_not_awaited_for_the_final_check(monkeypatch, capfd):
     with contextlib.ExitStack() as stack, Pool(1) as pool:
         stack.callback(released.set)
         assert pool.map_async(abs, NUMBERS, 1).get(240) == NUMBERS
-    assert "did not finish in time" in capfd.readouterr().err
+    assert "did not answer the final check" in capfd.readouterr().err
 
 
 KILLED = """

@@ -103,12 +103,11 @@ fn calls_that_are_unsafe_on_volunteers_run_at_home() {
 
 #[test]
 fn volunteers_give_the_values_of_home_or_an_error() {
-    // Linking and compiling the program with numpy would take minutes.
-    let mut cluster = cluster(&[]);
+    // Otherwise the client would link the program with numpy again.
+    let cluster = cluster(&["ann", "bob"]);
     let with_numpy = python_program().with_file_name("python-numpy.wasm");
     let with_numpy = with_numpy.to_str().expect("UTF-8");
     let _ = cluster.run(&["program", "add", with_numpy]).ended(0);
-    cluster.add_interpreting_volunteers(&["ann", "bob"]);
     pytest("test_differences.py", &cluster);
 }
 
