@@ -7,7 +7,9 @@ use crate::programs::{self, MODULE, TARGET};
 use crate::step::step;
 use crate::tools;
 use anyhow::{Result, ensure};
-use std::path::PathBuf;
+use std::fs;
+use std::hash::{DefaultHasher, Hasher as _};
+use std::path::{Path, PathBuf};
 
 /// Names its workspace to cargo.
 pub(crate) const WORKSPACE: &str = "--manifest-path=programs/javascript/Cargo.toml";
@@ -44,17 +46,29 @@ fn target() -> Result<PathBuf> {
 /// Runs cargo for the program. The same source and clang give the same module wherever the clone
 /// lies.
 fn run(subcommand: &str, flags: &[&str]) -> Result<()> {
+    let engine = cargo::workspace().join("programs/javascript/engine");
+    // The name of the target is that for clang 14. Newer ones know it too.
+    let c_flags = format!("--target=wasm32-wasi -DCHANGES={}", hash_changes(&engine)?);
+
     programs::run_cargo(subcommand, WORKSPACE, &target()?, |command| {
         command
             .args(flags)
             // Otherwise the package rquickjs-sys would download a C compiler.
             .env("RQUICKJS_SYS_NO_WASI_SDK", "1")
-            .env("CC_wasm32_wasip1", "clang")
+            .env("CC_wasm32_wasip1", engine.join("cc.sh"))
             .env("AR_wasm32_wasip1", "llvm-ar")
-            // The name of the target for clang 14. Newer ones know it too.
-            .env("CFLAGS_wasm32_wasip1", "--target=wasm32-wasi");
+            .env("CFLAGS_wasm32_wasip1", c_flags);
         for name in FOREIGN_FLAGS {
             command.env_remove(name);
         }
     })
+}
+
+/// Cargo does not know our changes to the engine, but compiles it again if a flag differs.
+fn hash_changes(engine: &Path) -> Result<u64> {
+    let mut hasher = DefaultHasher::new();
+    for name in ["cc.sh", "quickjs.patch", "calls.h"] {
+        hasher.write(&fs::read(engine.join(name))?);
+    }
+    Ok(hasher.finish())
 }

@@ -141,10 +141,10 @@ pub(crate) fn path_with(folder: &Path) -> Result<OsString> {
     std::env::join_paths(folders).context("the target directory cannot stand in a search path")
 }
 
-/// Installs clang for WASI, and the tools that fetch and unpack sources.
+/// Installs clang for WASI, and the tools that fetch, unpack and patch sources.
 pub(crate) fn c_for_wasi() -> Result<()> {
     let advice = "clang for WASI is missing: install it (Debian: apt-get install clang lld llvm \
-        wasi-libc libclang-rt-dev-wasm32 curl xz-utils)";
+        wasi-libc libclang-rt-dev-wasm32 curl xz-utils patch)";
     let packages = [
         "clang",
         "lld",
@@ -153,8 +153,9 @@ pub(crate) fn c_for_wasi() -> Result<()> {
         "libclang-rt-dev-wasm32",
         "curl",
         "xz-utils",
+        "patch",
     ];
-    let programs = ["clang", "wasm-ld", "llvm-ar", "curl", "xz"];
+    let programs = ["clang", "wasm-ld", "llvm-ar", "curl", "xz", "patch"];
     let is_there = || {
         programs.iter().all(|name| runs(name, &["--version"]))
             && Path::new("/usr/lib/wasm32-wasi/libc.a").is_file()

@@ -29,10 +29,10 @@ const COMMON: &str = "/common";
 /// Exit code for a script that fails, and for invalid args or input.
 const FAILED: u8 = 2;
 
-/// Memory that nested calls of the engine may use for their frames. A script that needs more gets a
-/// RangeError. The sandbox would end the program a little later, at 32,768 words of WebAssembly
-/// locals (GUEST.md, section 3, item 4).
-const STACK_BYTES: usize = 60_000;
+/// Memory for calls that nest in C, such as callbacks (`engine/calls.h`). A script that needs more
+/// gets a RangeError. The sandbox would end the program a little later, at 32,768 words of
+/// WebAssembly locals (GUEST.md, section 3, item 4).
+const STACK_BYTES: usize = 65_000;
 
 fn main() -> ExitCode {
     match run() {

@@ -210,20 +210,21 @@
     return `${Number(cell)}` === cell && Number(cell) ? Number(cell) : cell;
   };
 
-  // As in `text_check.js`, a script that compares cells with strings acts on values as it does on
-  // other text.
+  // A space after each cell changes nothing if the script orders, joins or tests cells by mistake. It
+  // does if the script means their text, as in a comparison with a string.
   const checkCells = () => {
     if (!sample.hasValuesAsText() || affordable === 0) return;
-    const entries = withFirst([]);
-    const resultWith = (read) => {
-      const plan = { maps: true, hasValuesAsText: true };
-      return codeOf(resultOf(withValues(entries, read), plan));
+    const outline = (read) => {
+      const entries = withValues(withFirst([]), read);
+      const plan = codeOf({ entries, maps: true, hasValuesAsText: true });
+      return replay(source, 0, plan)?.replace(/[\s"\\]/g, "");
     };
 
-    const onValues = resultWith(spelled);
-    if (onValues === "undefined" || onValues === resultWith((cell) => cell)) return;
-    const onOtherText = resultWith((cell) => (spelled(cell) === cell ? cell : `${cell} `));
-    if (onOtherText === "undefined" || onOtherText === onValues) return;
+    const onValues = outline(spelled);
+    if (onValues === undefined) return;
+    const onText = outline((cell) => cell);
+    if (onText === undefined || onText === onValues) return;
+    if (outline((cell) => (spelled(cell) === cell ? cell : `${cell} `)) !== onText) return;
     throw (
       "the function gets the cells as text, and gives another result on the values of the earlier " +
       'job: as text, "9" is more than "10", "1" + "2" is "12", and "false" is true. Use mapValue instead'

@@ -1,6 +1,7 @@
 //! javascript: functions as people write them. They run in the module that the binary carries, and
 //! in the one that this machine's clang makes of the same source.
 
+mod calls;
 mod checks;
 
 use crate::programs::job::{Job, assert_refused};
@@ -261,41 +262,6 @@ fn an_error_names_its_place_in_the_input_and_in_the_script() {
         assert_fails(script, "a line", &[said]);
     }
     assert_fails("", "a line", &["function.js has no function map"]);
-}
-
-#[test]
-fn a_recursion_that_is_too_deep_is_a_range_error_of_the_script() {
-    let script = "
-        const endless = {
-            call: () => endless.call() + 1,
-            callback: () => [1].map(endless.callback),
-            comparison: () => [2, 1].sort(endless.comparison),
-            replacement: () => 'a'.replace(/a/, endless.replacement),
-            property: () => ({ get deeper() { return this.deeper } }).deeper,
-            text: () => String({ toString() { return `${this}` } }),
-            construction: () => new (class Deeper { constructor() { new Deeper() } })(),
-            proxy: () => new Proxy({}, { get: (target, name, proxy) => proxy[name] }).deeper,
-            generator: () => { function* deeper() { yield* deeper() } return [...deeper()] },
-        };
-        const map = name => {
-            try { return endless[name]() } catch (error) { return error instanceof RangeError }
-        };";
-    for kind in [
-        "call",
-        "callback",
-        "comparison",
-        "replacement",
-        "property",
-        "text",
-        "construction",
-        "proxy",
-        "generator",
-    ] {
-        assert_gives(script, kind, "true\n");
-    }
-    let depth = "const depth = n => n > 0 ? depth(n - 1) + 1 : 0; line => depth(Number(line))";
-    assert_gives(depth, "100", "100\n");
-    assert_fails(depth, "100000", &["call stack size exceeded, at depth ("]);
 }
 
 #[test]
