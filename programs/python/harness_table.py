@@ -31,6 +31,9 @@ CLOSED_LATER = (
     "remove that quote, or save the table as CSV if these lines are one cell"
 )
 
+# Rows of an earlier job on which the function is called again.
+CHECKED_ROWS = 16
+
 # The table of this task.
 table: "Table | None" = None
 
@@ -142,6 +145,18 @@ class Table:
 
     def map(self, function: "Callable[..., object]", gets_all: bool) -> str:
         """The lines that `map_row` or `map_rows` makes of the table."""
+        output = self.map_rows(function, gets_all)
+        if self.is_exact and output:
+            from itertools import islice
+
+            from harness_text_check import check_cells
+
+            first = islice(self.records(), CHECKED_ROWS)
+            rows = [dict(zip(self.names, cells)) for _, _, cells in first]
+            check_cells(function if gets_all else lambda all: map(function, all), rows)
+        return output
+
+    def map_rows(self, function: "Callable[..., object]", gets_all: bool) -> str:
         output, rows = [], []
         for line, text, cells in self.records():
             harness.line_number = line

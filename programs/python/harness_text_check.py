@@ -1,7 +1,7 @@
-"""Checks whether a `reduce(lines)` takes its lines for the values that they spell.
+"""Checks whether a function on text takes lines or cells for the values that they spell.
 
 It then gives another result on numbers, booleans, None or lists than on their text. The
-rules are those of `text_check.js` in the program javascript.
+rules are those of `text_check.js` and `readings.js` in the program javascript.
 """
 
 import sys
@@ -17,6 +17,11 @@ PROBLEM = (
     "reduce gets text, and gives another result on the values that its lines spell: as "
     'text, "9" is more than "10", "1" + "2" is "12", "False" is true, and a list is a row '
     "of characters. Use map_value and reduce_values instead"
+)
+PROBLEM_OF_CELLS = (
+    "the function gets the cells as text, and gives another result on the values of the "
+    'earlier job: as text, "9" is more than "10", "1" + "2" is "12", and "false" is true. '
+    "Use map_value instead"
 )
 SAMPLE_LINES = 2_000
 # Lines of Python after which the check gives up. On values, a script may loop for ever.
@@ -150,3 +155,55 @@ def checked_reduce(reduce: "Callable[..., object]", text: str, code: str) -> str
         harness.fail(PROBLEM)
     harness.clock_watcher = watcher
     return output
+
+
+class Zero(int):
+    """It is true, because a script may test a cell for truth only to skip empty ones."""
+
+    def __bool__(self) -> bool:
+        return True
+
+
+def spelled(cell: str) -> object:
+    """Its number or boolean, or else itself."""
+    try:
+        value = value_of(cell)
+    except (ValueError, RecursionError):
+        return cell
+    if cell == "0":
+        return Zero()
+    return value if isinstance(value, (int, float)) else cell
+
+
+def cells_matter(map_rows: "Callable[..., object]", rows: list[dict[str, str]]) -> bool:
+    """Whether a function takes the cells of an earlier job's result for its values."""
+
+    def outline_with(read: "Callable[[str], object]") -> str | None:
+        given = [{name: read(cell) for name, cell in row.items()} for row in rows]
+        return outline(map_rows, given)
+
+    on_values = outline_with(spelled)
+    if on_values is None:
+        return False
+    on_text = outline_with(str)
+    if on_text is None or on_text == on_values:
+        return False
+    # A space changes the result of a script that means the text.
+    spaced = outline_with(lambda cell: cell if spelled(cell) is cell else f"{cell} ")
+    return steps_left >= 0 and spaced == on_text
+
+
+def check_cells(map_rows: "Callable[..., object]", rows: list[dict[str, str]]) -> None:
+    if any(name in harness.source() for name in EXACT_TYPES):
+        return
+
+    watcher, harness.clock_watcher = harness.clock_watcher, None
+    if harness.has_files:
+        from harness_undo import outcome_of
+
+        found = outcome_of(lambda: cells_matter(map_rows, rows) or None)
+    else:
+        found = cells_matter(map_rows, rows)
+    if found:
+        harness.fail(PROBLEM_OF_CELLS)
+    harness.clock_watcher = watcher

@@ -60,36 +60,6 @@ fn gaps_codes_and_dates_of_a_table_are_not_calculated_with_by_accident() {
 }
 
 #[test]
-fn a_function_on_text_does_not_take_the_cells_of_an_earlier_stage_for_values() {
-    let user = CommandLine::default();
-    // Only the table of an earlier stage has these quotes and line ends.
-    let table = "\"a\",\"b\",\"ok\"\r\n\"9\",\"25\",\"false\"\n\"0\",\"3\",\"true\"\n";
-    user.file("stage.csv", table);
-    let result = |body: &str| {
-        run(
-            &user,
-            &format!("const mapRow = (r) => {body};"),
-            "stage.csv",
-        )
-    };
-
-    for wrong in ["r.a > r.b", "r.a + r.b", "(r.ok ? 1 : 0)"] {
-        assert_says(&result(wrong).ended(1), "Use mapValue");
-    }
-    for (right, lines) in [
-        ("Number(r.a) + Number(r.b)", "34\n3\n"),
-        ("r.a * 2 > 5", "true\nfalse\n"),
-        ("`${r.a}${r.b}`", "925\n03\n"),
-        ("r.ok === 'true'", "false\ntrue\n"),
-        ("r.b.length", "2\n1\n"),
-        ("(r.a ? 1 : 0)", "1\n1\n"),
-        ("({ b: r.b })", "{\"b\":\"25\"}\n{\"b\":\"3\"}\n"),
-    ] {
-        assert_eq!(result(right).ended(0).text(), lines, "{right}");
-    }
-}
-
-#[test]
 fn equal_rows_get_independent_random_numbers_unless_they_are_in_different_tasks() {
     let user = CommandLine::default();
     user.file("same.csv", "group\n".to_owned() + &"a\n".repeat(1_000));

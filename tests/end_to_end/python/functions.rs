@@ -19,7 +19,7 @@ use std::sync::atomic::Ordering;
 const NUMBERS: &str = "1\n2\n3\n4\n";
 
 /// Jobs of the same function in both languages, over a table.
-fn table_jobs(in_javascript: &str, in_python: &str) -> impl Iterator<Item = Job> {
+fn table_jobs(in_javascript: &str, in_python: &str) -> impl Iterator<Item = Job> + use<> {
     let jobs = javascript::jobs(in_javascript).into_iter();
     jobs.chain([python::job(in_python)]).map(|mut job| {
         job.local.args = vec![b"table=true".to_vec()];
@@ -284,6 +284,41 @@ fn javascript_names_the_cause_of_a_result_that_node_would_not_give() {
     ] {
         for job in javascript::jobs(script) {
             assert_refused(job.run(b"1", "files").1, said);
+        }
+    }
+}
+
+#[test]
+fn a_function_on_text_does_not_take_the_cells_of_an_earlier_stage_for_values() {
+    // Only the table of an earlier stage has these quotes and line ends.
+    let table = b"\"a\",\"b\",\"ok\"\r\n\"9\",\"25\",\"false\"\n\"0\",\"3\",\"true\"\n";
+    let jobs = |in_javascript: &str, in_python: &str| {
+        table_jobs(
+            &format!("const mapRow = ({{ a, b, ok }}) => {in_javascript};"),
+            &format!("def map_row(row):\n  a, b, ok = row.values()\n  return {in_python}"),
+        )
+    };
+
+    for (in_javascript, in_python) in [
+        ("(a > b ? 1 : 0)", "int(a > b)"),
+        ("a + b", "a + b"),
+        ("(ok ? 1 : 0)", "1 if ok else 0"),
+    ] {
+        for job in jobs(in_javascript, in_python) {
+            assert_refused(job.run(table, "files").1, "gets the cells as text");
+        }
+    }
+
+    for (in_javascript, in_python, lines) in [
+        ("Number(a) + Number(b)", "int(a) + int(b)", "34\n3\n"),
+        ("`${a}${b}`", "f'{a}{b}'", "925\n03\n"),
+        ("Number(ok === 'true')", "int(ok == 'true')", "0\n1\n"),
+        ("b.length", "len(b)", "2\n1\n"),
+        ("(a ? 1 : 0)", "1 if a else 0", "1\n1\n"),
+        ("[[ok]]", "[[ok]]", "[\"false\"]\n[\"true\"]\n"),
+    ] {
+        for job in jobs(in_javascript, in_python) {
+            assert_eq!(job.text(table, "files"), lines, "{in_python}");
         }
     }
 }
