@@ -31,6 +31,8 @@ CLOSED_LATER = (
     "remove that quote, or save the table as CSV if these lines are one cell"
 )
 
+# The full-width forms from the minus to the nine.
+NARROW = {wide: wide - 0xFEE0 for wide in range(0xFF0D, 0xFF1A)}
 # Rows of an earlier job on which the function is called again.
 CHECKED_ROWS = 16
 
@@ -80,6 +82,7 @@ class Table:
         self.names = list(counts)
         # Whether a row of empty quoted cells counts.
         self.keeps_empty = self.is_exact
+        self.keeps_gaps = False
         self.marks: dict[str | None, set[str]] = {}
         self.beside_lists: set[str] | None = None
 
@@ -141,6 +144,8 @@ class Table:
                 fail_in_line(line, text, f"this row {problem}: {NAME_ALL}")
             if any(cells) or (self.keeps_empty and '"' in text):
                 yield line, text, cells + [""] * (width - len(cells))
+            elif self.keeps_gaps and is_row_of_gaps(text):
+                yield line, text[2:], [""] * width  # Its quotes make no empty string.
             line = end + 1
 
     def map(self, function: "Callable[..., object]", gets_all: bool) -> str:
@@ -222,6 +227,11 @@ def is_exact(text: str) -> bool:
     return (next(ends, ""), next(ends, "")) == ("\r\n", "\n")
 
 
+def is_row_of_gaps(text: str) -> bool:
+    """As in `record.rs`, for a row whose cells are empty."""
+    return text.startswith('""') and text != '""' and '"' not in text[2:]
+
+
 def cuts_in_brackets(header: list[str]) -> int:
     """Number of cuts within names such as `rain (mm, total)`."""
     depth = cuts = 0
@@ -255,7 +265,7 @@ def has_mark(text: str) -> bool:
     parts = text.split(".")
     if len(parts) == 4 and all("100" <= part <= "255" for part in parts[1:]):
         return "," in text
-    return "." in text or "," in text
+    return "." in text or "," in text or "\uff0e" in text
 
 
 def marks_of(text: str) -> str:
@@ -263,7 +273,21 @@ def marks_of(text: str) -> str:
     return "".join([mark for mark in ".," if read(text, mark) is not None])
 
 
+def usual_form(text: str) -> str:
+    """As `with_leading_minus` and `with_narrow_digits` in `number.rs`."""
+    if text.endswith("-") and "0" <= text[-2:-1] <= "9" and has_mark(text):
+        return "-" + text[:-1]
+    if ord(text[:1] or " ") not in NARROW:
+        return text
+
+    narrow = text.translate(NARROW)
+    digits = len(narrow) - len(narrow.lstrip(DIGITS))
+    is_code = digits > 15 or (digits > 1 and narrow.startswith("0"))
+    return text if is_code else narrow
+
+
 def read(text: str, mark: str) -> float | None:
+    text = usual_form(text)
     sign = "-" if text.startswith(("-", "\u2212")) else "+"
     if text.startswith((sign, "\u2212")):
         text = text[1:]

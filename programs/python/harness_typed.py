@@ -214,6 +214,7 @@ def rows(text: str) -> "Iterator[Item]":
     table, types = find_table(text)
     harness_table.table = table
     table.keeps_empty |= len(types) == 1
+    table.keeps_gaps = True
     columns = list(zip(table.names, [READERS[letter] for letter in types]))
     make_row = GuardedRow if AMBIGUOUS in types else Row
     has_exact_text = EXACT_TEXT in types

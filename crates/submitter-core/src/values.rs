@@ -186,9 +186,9 @@ impl TableWriter<'_> {
                 _ => line.push_str(value),
             }
         }
-        if line.is_empty() {
-            // Readers skip an empty line.
-            line.push_str("\"\"");
+        if line.chars().all(|char| char == self.separator) {
+            // Readers skip an empty row.
+            line.insert_str(0, "\"\"");
         }
         writeln!(self.out, "{line}")
     }

@@ -218,9 +218,7 @@ proptest! {
 
 #[test]
 fn a_number_that_cannot_be_read_leaves_the_figures_of_all_tasks_empty() {
-    for cell in [
-        "(3.25)", "3.25-", "$12", "5%", "12 EUR", "<5", "1e20", "inf",
-    ] {
+    for cell in ["(3.25)", "3-", "$12", "5%", "12 EUR", "<5", "1e20", "inf"] {
         let table = format!("a,b\nx,1\ny,2\nz,{cell}\n");
         assert_eq!(last_sum(&table, None), "", "{cell}");
     }

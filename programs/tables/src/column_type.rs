@@ -113,7 +113,7 @@ impl ColumnType {
         if is_marked_formula(&text) {
             text.to_mut().remove(0);
         }
-        if text.is_empty() && !cell.is_quoted {
+        if text.is_empty() && (!cell.is_quoted || record.is_row_of_gaps()) {
             return Some(Value::Null);
         }
         Some(Value::Text(text))

@@ -46,6 +46,10 @@ impl Mark {
         if (self == Self::Point || !text.contains('.')) && is_plain(text) {
             return Some(text.into());
         }
+        if let Some(usual) = with_leading_minus(text).or_else(|| with_narrow_digits(text)) {
+            return Some(self.normalize(&usual)?.into_owned().into());
+        }
+
         let (sign, text) = match text.strip_prefix(['-', '−']) {
             Some(rest) => ("-", rest),
             None => ("", text.strip_prefix('+').unwrap_or(text)),
@@ -89,7 +93,7 @@ impl Reading {
     pub fn of(text: &str) -> Self {
         let reads = |mark: Mark| mark.normalize(text).is_some();
         let with_point = reads(Mark::Point);
-        if !text.bytes().any(|byte| matches!(byte, b'.' | b',')) {
+        if !text.contains(['.', ',', '．']) {
             return if with_point {
                 Self::Unmarked
             } else {
@@ -123,6 +127,33 @@ pub fn is_amount(cell: &str, is_among_numbers: bool) -> bool {
     };
     let bare = cell.trim_matches(is_sign);
     bare.len() < cell.len() && !Reading::of(cell).is_number() && Reading::of(bare).is_number()
+}
+
+/// `-3.25` for `3.25-`, as accounting programs write it. `1990-` has no decimals, and is a period.
+fn with_leading_minus(text: &str) -> Option<String> {
+    let unsigned = text.strip_suffix('-')?;
+    let ends_with_digit = unsigned.ends_with(|char: char| char.is_ascii_digit());
+    let has_decimals = ends_with_digit && unsigned.contains(['.', ',']);
+    has_decimals.then(|| format!("-{unsigned}"))
+}
+
+/// `12.5` for `１２．５`, as East Asian keyboards type it. Codes such as `０１０` stay text.
+fn with_narrow_digits(text: &str) -> Option<String> {
+    const WIDE: std::ops::RangeInclusive<char> = '－'..='９';
+    /// How far the full-width forms are from ASCII (Unicode, chart U+FF00).
+    const OFFSET: u32 = 0xfee0;
+    const MAX_DIGITS: usize = 15;
+
+    text.chars().next().filter(|first| WIDE.contains(first))?;
+    let narrow = |char: char| match char {
+        wide if WIDE.contains(&wide) => char::from_u32(u32::from(wide) - OFFSET),
+        other => Some(other),
+    };
+    let text: String = text.chars().map(narrow).collect::<Option<_>>()?;
+
+    let digits = text.bytes().take_while(u8::is_ascii_digit).count();
+    let is_code = digits > MAX_DIGITS || (digits > 1 && text.starts_with('0'));
+    (!is_code).then_some(text)
 }
 
 /// Whether a text is a number such as `-12.5` or `3e-4`.
@@ -181,7 +212,14 @@ mod tests {
         }
         assert_eq!(read("−1.5").as_deref(), Some("-1.5"));
         assert_eq!(read("-1,200.5").as_deref(), Some("-1200.5"));
+        assert_eq!(read("1,200.5-").as_deref(), Some("-1200.5"));
+        assert_eq!(read("－１２．５").as_deref(), Some("-12.5"));
         for text in [
+            "1990-",
+            "12.-",
+            "-1.5-",
+            "1.5--",
+            "０１０",
             "1,20",
             "0,200",
             ",200",

@@ -57,6 +57,14 @@ impl Record<'_> {
         let last = self.cells.iter().rposition(|cell| !cell.text.is_empty());
         last.map_or(0, |last| last + 1)
     }
+
+    /// Whether it is `"",,` or the like. Our results write a row of missing values so, because an
+    /// empty row is skipped.
+    #[must_use]
+    pub fn is_row_of_gaps(&self) -> bool {
+        let rest = self.text.strip_prefix("\"\"");
+        rest.is_some_and(|rest| !rest.is_empty() && !rest.contains('"') && self.width() == 0)
+    }
 }
 
 /// The records of a text, also the empty ones.

@@ -22,8 +22,8 @@ pub struct Table<'a> {
     /// Whether the values of the first column begin with `#`, as colours and tickets do.
     pub(crate) has_hash_values: bool,
     pub(crate) header_cells: Vec<Cell<'a>>,
-    /// Whether `""` is a row. Programs write a missing value so if the table has one column.
-    keeps_empty_cell: bool,
+    /// Whether a row of missing values counts, if its quotes show that it is one.
+    keeps_gaps: bool,
 }
 
 impl<'a> Table<'a> {
@@ -52,26 +52,29 @@ impl<'a> Table<'a> {
             body,
             has_hash_values: false,
             header_cells: first.map(|first| first.cells).unwrap_or_default(),
-            keeps_empty_cell: false,
+            keeps_gaps: false,
         };
         let has_hash = |row: Record<'_>| row.cell(0).chars().next().is_none_or(|char| char == '#');
         table.has_hash_values = table.records().take(SAMPLE_ROWS).all(has_hash);
         table
     }
 
-    /// The table as functions on values read it: a missing value in a single column is a row too.
+    /// The table as functions on values read it: `""` in a single column is a row too, and so is `"",,`.
     #[must_use]
     pub const fn for_values(mut self) -> Self {
-        self.keeps_empty_cell = self.names.len() == 1;
+        self.keeps_gaps = true;
         self
     }
 
     /// The records that are not empty. In an exact table, empty cells make a row too.
     pub fn records(&self) -> impl Iterator<Item = Record<'a>> + use<'a> {
-        let keeps_empty = self.body.is_exact || self.keeps_empty_cell;
-        self.body
-            .clone()
-            .filter(move |record| record.width() > 0 || (keeps_empty && record.text.contains('"')))
+        let keeps_gaps = self.keeps_gaps;
+        let keeps_quoted = self.body.is_exact || (keeps_gaps && self.names.len() == 1);
+        self.body.clone().filter(move |record| {
+            record.width() > 0
+                || (keeps_quoted && record.text.contains('"'))
+                || (keeps_gaps && record.is_row_of_gaps())
+        })
     }
 
     /// Whether the table has quotes only where they change the meaning, as our own results do.

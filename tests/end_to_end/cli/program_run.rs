@@ -189,7 +189,7 @@ fn files_that_a_function_writes_in_vain_are_named() {
     let user = CommandLine::default();
     user.file("in", "a\n");
     let function = "const write = (path) => require('fs').writeFileSync(path, 'x');
-        const map = (line) => { write('plot.svg'); write('tmp/scratch'); };
+        const map = (line) => { write('plot.svg'); write('tmp/scratch'); return line; };
         const reduce = (lines) => { write('out/sum.svg'); return 1; };";
     user.file("f.js", function);
     let line = "program run --function f.js --input in --output-dir to --output sum --engine wasmi";
@@ -198,7 +198,6 @@ fn files_that_a_function_writes_in_vain_are_named() {
     for words in [
         "outside out/ are lost: plot.svg. ",
         "reduce stage writes are lost: out/sum.svg. ",
-        "no task has printed anything",
     ] {
         assert!(said.contains(words), "{said}");
     }

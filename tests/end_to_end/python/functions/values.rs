@@ -58,6 +58,23 @@ fn both_languages_read_the_cells_of_each_type_alike() {
 }
 
 #[test]
+fn both_languages_read_rare_forms_of_numbers_and_a_row_of_gaps_alike() {
+    let table = "s,x,n,code\n\"\",3.25-,１２,０１０\n\"\",,,\n,,,\na,－１２．５,3,０２０\n";
+    let expected = r#"["",-3.25,12,"０１０"]
+[null,null,null,null]
+["a",-12.5,3,"０２０"]
+"#;
+    for job in table_jobs(
+        "const mapValue = (row) => Object.values(row)",
+        "def map_value(row): return list(row.values())",
+        table,
+        &[],
+    ) {
+        assert_eq!(run(&job, &[table]), (expected.to_owned(), String::new()));
+    }
+}
+
+#[test]
 fn both_languages_read_dates_and_exact_text_alike() {
     let table = "a,d,m,s\n\
                  45322,31/01/2024 9:05,1/31/2024 12:30:01 AM,\" x \"\n\

@@ -37,8 +37,8 @@ impl TableSurvey {
                 let cell = record.cells.get(at);
                 column.add(text, quotes_of(cell, row_quotes, is_sparing), example);
 
-                // With one column, `""` is how a missing value is written.
-                let may_be_exact = is_sparing && !(has_one_column && text.is_empty());
+                // In a row without values, `""` is how a missing one is written.
+                let may_be_exact = is_sparing && record.width() > 0;
                 column.has_exact_text |= may_be_exact && cell.is_some_and(is_exact_text);
                 if is_damaged && text.contains(char::REPLACEMENT_CHARACTER) {
                     column.first.not_utf8.get_or_insert_with(example);

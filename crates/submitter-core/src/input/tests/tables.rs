@@ -298,6 +298,7 @@ fn our_own_tables_read_back_with_the_same_values() {
     let values = [
         r#""total"|"10115"|"1.10"|""|null|"NA"|"true"|"-3 dB"|"'=1"|18446744073709551616|" a "|"a\nb""#,
         r##""#c"|"20095"|"1.1"|null|null|"NA"|"false"|"+x"|"-"|5|"b"|"c""##,
+        "null|null|null|null|null|null|null|null|null|null|null|null",
     ]
     .map(|row| row.split('|').collect::<Vec<_>>());
     let object = |row: &Vec<&str>| {
