@@ -1,7 +1,7 @@
 //! The samples that have run out of time, so that `--recompute N` can continue them.
 //!
-//! Without its record, a sample only begins again. So a file that is missing or damaged counts as
-//! empty, and commands that write at the same time need no lock.
+//! Without its record, a sample only begins again. So a file that cannot be read or written is no
+//! error, and commands that write at the same time need no lock.
 
 use platform::private_file;
 use shared::ids::JobId;
@@ -49,8 +49,6 @@ impl UnfinishedSamples {
 
     fn save(&self, all: &[(JobId, UnfinishedSample)]) {
         let text = serde_json::to_vec(all).expect("plain fields serialise");
-        if let Err(error) = private_file::replace(&self.path, &text) {
-            tracing::debug!(%error, "the unfinished samples cannot be saved");
-        }
+        private_file::replace(&self.path, &text).ok();
     }
 }
