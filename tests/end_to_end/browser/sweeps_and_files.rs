@@ -199,3 +199,21 @@ fn heavy_work_over_a_range_is_cut_on_the_page_as_on_the_command_line() {
         ["1", "50000"]
     );
 }
+
+#[test]
+fn heavy_work_that_may_need_its_numbers_together_waits_for_a_size_of_tasks() {
+    let cluster = Cluster::start(&[]);
+    let browser = writes_function(&cluster, crate::cli::wrong_values::ENDLESS_TASK);
+    browser.opens_all_details();
+    browser.fill("#limit-fuel", "4000000000");
+    browser.press("Numbers");
+    browser.fill("#range-start", "1");
+    browser.fill("#range-end", "4");
+    browser.until_text("main", "Set the size of tasks yourself");
+    browser.assert_state_is_in_order("submit-unchecked-cut");
+
+    browser.fill("#range-chunk", "2");
+    browser.until_text("#task-count", "2 tasks");
+    let job = browser.agrees_and_submits();
+    assert_eq!(cluster.job_of(&job, &browser.key_file()).task_count, 2);
+}

@@ -11,6 +11,7 @@ const reduceValues = (v) => ({ mean: v.reduce((a, b) => a + b, 0) / v.length, mi
 pub(crate) const COLD: &str = "const mapValue = (row) => (row.temp < 5 ? row.place : undefined);";
 pub(crate) const AGE: &str =
     "const mapValue = (row) => new Date().getFullYear() - (row.temp ?? 0);";
+pub(crate) const ENDLESS_TASK: &str = "const mapLines = (lines) => { while (lines.length); };";
 const COIN: &str = "const mapValue = () => (Math.random() < 0.5 ? 1 : 0);";
 const DEDUPE: &str = "const seen = new Set();
 const mapValue = (row) => (seen.has(row.place) ? undefined : (seen.add(row.place), row.place));
@@ -101,6 +102,26 @@ fn a_function_that_remembers_rows_runs_only_as_one_task_but_a_cache_does_no_harm
         "places.csv --split csv:4KiB",
     );
     assert_eq!(ran.ended(0).text(), "7780\n");
+}
+
+#[test]
+fn heavy_work_that_may_need_its_lines_together_is_cut_only_as_the_user_says() {
+    let cluster = Cluster::start(&[]);
+    cluster.user.file("own.js", ENDLESS_TASK);
+    let own = "--function own.js --range 1..4 --limit fuel=4000000000";
+    for command in ["program run", "job submit"] {
+        let line = format!("{command} {own}");
+        let ran = match command {
+            "job submit" => cluster.run(&words(&line)),
+            _ => cluster.user.run(&words(&line)),
+        };
+        assert_says(&ran.ended(2), "independent, add --chunk 1.");
+    }
+    let jobs = cluster.run(&["job", "list"]).ended(0).json();
+    assert_eq!(jobs.as_array().map(Vec::len), Some(0));
+
+    let job = cluster.submit(&words(&format!("{own} --chunk 2 --no-trial")));
+    assert_eq!(cluster.job(&job).task_count, 2);
 }
 
 #[test]
