@@ -80,15 +80,6 @@ impl Session {
         Ok(check_history(&source, &self.known, self.client.chain()).await?)
     }
 
-    /// Fails if the coordinator is of a release that lacks `what`, a feature for long campaigns.
-    pub(super) fn check_campaigns(&self, what: &str) -> Result<()> {
-        if self.client.status().limits.runs_campaigns {
-            return Ok(());
-        }
-        let words = format!("{what} needs a coordinator of version 0.6.0 or newer");
-        Err(crate::failure::usage(words))
-    }
-
     /// Makes calls retry for `retry_time`, so that they survive a restart of the coordinator. Has
     /// no effect once the client is shared.
     pub(super) fn retry_for(&mut self, retry_time: Duration) {

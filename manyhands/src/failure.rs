@@ -232,6 +232,7 @@ pub(super) fn of_client(error: &ClientError) -> Exit {
         },
         ClientError::Tls(_)
         | ClientError::NotUnderstood { .. }
+        | ClientError::OldCoordinator(_)
         | ClientError::TooLargeForProxy { .. }
         | ClientError::File { .. }
         | ClientError::Browser(_) => Exit::Failed,

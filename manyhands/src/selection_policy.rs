@@ -23,7 +23,7 @@ use submitter::connection::ApiClient;
 use submitter::error::ClientError;
 
 const CHOICES: &str = "use balanced, random, fast, proven, diverse, pool:NAME, a .js or .wasm file, or a name from `manyhands program list --policies`";
-const TOO_OLD: &str = "this server takes no policy programs: the coordinator or a storage node is of an older release, or a storage node does not answer";
+const TOO_OLD: &str = "this server takes no policy programs: a storage node is of an older release, or does not answer";
 
 /// The value of `--policy`.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,13 +1,12 @@
 //! `token` commands: API tokens, for access without a key.
 
 use super::console::Console;
-use super::coordinator_args::{CoordinatorArgs, Session};
+use super::coordinator_args::CoordinatorArgs;
 use super::failure::{Exit, usage, with_exit};
 use super::print::{plain, table, time};
 use anyhow::{Context as _, Result};
 use clap::{Args, Subcommand};
 use platform::private_file;
-use shared::api::problem::ProblemCode;
 use shared::api::tokens::{ADMIN_TOKEN_NAME, CreateToken, RevokeToken, Scope, TokenView};
 use std::io::{IsTerminal as _, stderr, stdin};
 use std::path::PathBuf;
@@ -171,49 +170,24 @@ async fn revoke(args: &RevokeArgs, console: &Console) -> Result<()> {
     if candidates.iter().any(is_admins) && !revokes_own(&id, console)? {
         return Ok(());
     }
-    let created = revoke_and_list(&session, &id, args.recursive).await?;
+
+    let request = RevokeToken {
+        recursive: args.recursive,
+    };
+    let revocation = session.client.revoke_token_and_list(&id, &request).await?;
+    let created = revocation.created;
     let answer = serde_json::json!({ "id": id, "revoked": true, "created": created });
-    session.print.show(&answer, || match created.as_deref() {
-        None => format!(
-            "token {id} is revoked. This coordinator is too old to list the tokens that it has created; see: manyhands audit"
-        ),
-        Some([]) => format!("token {id} is revoked"),
-        Some(created) if args.recursive => format!(
+    session.print.show(&answer, || match created.as_slice() {
+        [] => format!("token {id} is revoked"),
+        created if args.recursive => format!(
             "token {id} is revoked, and so are the tokens that it has created:\n{}",
             token_table(created)
         ),
-        Some(created) => format!(
+        created => format!(
             "token {id} is revoked. The tokens that it has created still work:\n{}\nTo revoke them too: manyhands token revoke {id} --recursive",
             token_table(created).trim_end()
         ),
     })
-}
-
-/// Returns the tokens that this one has created. `None` if the coordinator does not know them.
-async fn revoke_and_list(
-    session: &Session,
-    id: &str,
-    recursive: bool,
-) -> Result<Option<Vec<TokenView>>> {
-    let client = &session.client;
-    match client
-        .revoke_token_and_list(id, &RevokeToken { recursive })
-        .await
-    {
-        Ok(revocation) => Ok(Some(revocation.created)),
-        Err(error) if error.code() != Some(ProblemCode::NotFound) => Err(error.into()),
-        Err(_) if recursive => Err(with_exit(
-            Exit::NotFound,
-            format!(
-                "nothing was revoked: there is no token {id}, or the coordinator is older than version 0.6.0 and lacks --recursive"
-            ),
-        )),
-        // Coordinators up to 0.5.0 have only this route. It also reports an unknown token.
-        Err(_) => {
-            client.revoke_token(id).await?;
-            Ok(None)
-        }
-    }
 }
 
 /// Finds a token by the first digits of its id.

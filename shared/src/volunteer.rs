@@ -70,12 +70,10 @@ pub const MAX_WALL_FACTOR: u32 = 20;
 pub struct Volunteer {
     settings: Settings,
     link: Link,
-    /// Whether the coordinator has sent [`protocol::ToNode::Extended`] on the newest socket.
-    is_extended: bool,
-    /// The same for [`protocol::ToNode::Projects`].
-    has_projects: bool,
+    /// Whether the coordinator has sent [`protocol::ToNode::Projects`] on the newest socket.
+    is_coordinator_recent: bool,
     project: Option<ProjectChoice>,
-    /// Token of the newest connection that has joined, if its coordinator can resume it.
+    /// Token of the newest connection that has joined.
     resumable: Option<String>,
     file_lists: Vec<Digest>,
     backoff: Backoff,
@@ -110,8 +108,7 @@ impl Volunteer {
             speed: Speed::at_least(settings.least_wall_factor),
             settings,
             link: Link::Off,
-            is_extended: false,
-            has_projects: false,
+            is_coordinator_recent: false,
             project: None,
             resumable: None,
             file_lists: Vec::new(),

@@ -160,7 +160,7 @@ impl Prepared {
             note_unchanged(SHARED_FILE, common, &mut notes);
         }
         let (common, files) = if request.files {
-            program.check_takes_files(api.status()).map_err(refused)?;
+            program.check_takes_files().map_err(refused)?;
             let listed = material
                 .task_files
                 .list(draft, common.as_deref(), &limits)?;

@@ -12,9 +12,7 @@ use page_protocol::submit::{
     UploadFacts,
 };
 use shared::api::programs::{ProgramSpeed, ProgramView};
-use shared::api::status::Status;
 use shared::guest::exit_codes::SuccessCodes;
-use shared::guest::rewrite::WITH_FILE_SYSTEM;
 use shared::ids::Digest;
 use shared::job::{ArgvMode, BASE_MEMORY_PAGES, Job};
 use shared::program::caveat::Caveat;
@@ -26,7 +24,7 @@ use shared::program::picture::PictureShape;
 use std::borrow::Cow;
 use std::cell::OnceCell;
 use submitter::publication::{publish, publish_for_files};
-use submitter_core::job_files::{Unsupported, check_server};
+use submitter_core::job_files::{TakesNoFiles, check_takes_files};
 
 /// Text args that may be longer than this get a field with several lines, bytes. A field with one
 /// line would remove the line breaks of what is pasted.
@@ -129,13 +127,8 @@ impl ChosenProgram {
         })
     }
 
-    /// Fails unless it can run in a job with files on this server.
-    pub(super) fn check_takes_files(&self, status: &Status) -> Result<(), Unsupported> {
-        check_server(status)?;
-        if self.rewriter < WITH_FILE_SYSTEM {
-            return Err(Unsupported::Program(self.name.clone()));
-        }
-        Ok(())
+    pub(super) fn check_takes_files(&self) -> Result<(), TakesNoFiles> {
+        check_takes_files(&self.name, self.rewriter)
     }
 
     pub(super) const fn picture_notes(&self) -> Option<&PictureNotes> {

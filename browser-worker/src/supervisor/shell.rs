@@ -236,6 +236,8 @@ impl Shell {
             Effect::End(End::Stopped) => {} // `Shell::end` has reported it
             Effect::End(End::Refused(reason)) => self.end(Reason::of_refusal(reason)),
             Effect::End(End::FalseChain { .. }) => self.end(Reason::FalseLedger),
+            // The server has gone back to an earlier release. A reload brings its own page.
+            Effect::End(End::OldCoordinator) => self.end(Reason::Outdated),
         }
     }
 

@@ -153,23 +153,6 @@ def test_the_whole_verdict_is_shown(message, count, postfix, has_line, capsys):
     assert capsys.readouterr().err == (f"manyhands: {message}\n" if has_line else "")
 
 
-@pytest.mark.parametrize(
-    ("verified", "in_doubt", "verdict"),
-    [
-        (True, 0, "verified"),
-        (True, None, "verified (this server does not report caught liars)"),
-        (False, 0, "not verified"),
-        (False, 2, "2 in doubt"),
-    ],
-)
-def test_a_command_without_verdicts_still_fills_the_bar(verified, in_doubt, verdict):
-    job = manyhands.Job(_job.Server((), True), "ab")
-    job.summary = dict(verified=verified, in_doubt=in_doubt, recomputed={"tasks": 1})
-    with tqdm(file=io.StringIO()) as bar:
-        job._show_verdict(bar)
-        assert bar.postfix == f"{verdict}, 1 recomputed here"
-
-
 class Script:
     """Plays the command, for lies that `--misbehave` cannot tell. Calls return their index."""
 

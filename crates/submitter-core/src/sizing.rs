@@ -135,7 +135,7 @@ pub enum RangeList {
 }
 
 impl RangeList {
-    /// A job `needs_signed_range` to draw a picture, or for a coordinator before version 0.5.
+    /// A job `needs_signed_range` to draw a picture.
     pub fn of(manifest: &Manifest, needs_signed_range: bool) -> Self {
         if runs_functions(manifest) {
             Self::IfUseful

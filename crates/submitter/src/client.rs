@@ -1,5 +1,7 @@
 //! Client for one coordinator and the ledger that it serves.
 
+mod version;
+
 use crate::call::{Call, Caller};
 use crate::error::ClientError;
 use crate::request_sender::RequestSender;
@@ -20,7 +22,7 @@ pub struct Client<T> {
 }
 
 impl<T: Transport> Client<T> {
-    /// Asks the coordinator which ledger it serves.
+    /// Asks the coordinator which ledger it serves. Fails if it is too old for this client.
     pub async fn open(transport: T) -> Result<Self, ClientError> {
         Self::open_within(transport, Duration::ZERO).await
     }
@@ -35,6 +37,8 @@ impl<T: Transport> Client<T> {
         if ChainId::of_origin(&status.origin) != status.chain_id {
             return Err(sender.not_understood("its chain_id is not the hash of its origin"));
         }
+        version::check(&sender, &status).await?;
+
         Ok(Self {
             chain: status.chain_id,
             transport,

@@ -9,9 +9,7 @@ use crate::collection::{CollectError, Collection, Host};
 use crate::error::ClientError;
 use crate::transport::Transport;
 use form_urlencoded::byte_serialize;
-use shared::api::doubts::{
-    Appeal, Doubts, DoubtsPage, MAX_APPEAL_TASKS, MAX_REFEREED_TASKS, Obstacle, TaskReview,
-};
+use shared::api::doubts::{Appeal, Doubts, DoubtsPage, MAX_APPEAL_TASKS, Obstacle, TaskReview};
 use shared::api::problem::ProblemCode;
 use shared::api::routes;
 use shared::api::verdict::{Check, Evidence};
@@ -31,7 +29,7 @@ const LIST_TIME: Duration = Duration::from_mins(10);
 /// Tasks have their numbers in the job itself, even if a subset job ran them.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Review {
-    /// False for storage nodes and older coordinators, which report no doubts.
+    /// False for storage nodes, which report no doubts.
     pub(crate) is_known: bool,
     pub(crate) in_doubt: BTreeSet<u32>,
     /// Those of them that only caught or refuted volunteers have signed.
@@ -177,25 +175,15 @@ pub(crate) async fn appeal<T: Transport, H: Host>(
     collection: &Collection<H>,
     tasks: &BTreeSet<u32>,
 ) -> Result<Option<Obstacle>, ClientError> {
-    let is_recorded = client.status().limits.gives_verdicts;
-    let most = if is_recorded {
-        tasks.len()
-    } else {
-        MAX_REFEREED_TASKS
-    };
     let mut by_job = BTreeMap::<JobId, Vec<(u32, u64)>>::new();
-    let results = tasks.iter().filter_map(|task| collection.result_of(*task));
-    for result in results.take(most) {
+    for result in tasks.iter().filter_map(|task| collection.result_of(*task)) {
         let of_job = by_job.entry(result.job.id()).or_default();
         of_job.push((result.task, result.index));
     }
     let mut obstacle = None;
     for (job, results) in by_job {
         for batch in results.chunks(MAX_APPEAL_TASKS) {
-            let (tasks, mut indexes): (Vec<_>, Vec<_>) = batch.iter().copied().unzip();
-            if !is_recorded {
-                indexes.clear();
-            }
+            let (tasks, indexes) = batch.iter().copied().unzip();
             obstacle = client.appeal(job, Appeal { tasks, indexes }).await?;
         }
     }
@@ -210,7 +198,7 @@ impl<T: Transport> Client<T> {
         appeal: Appeal,
     ) -> Result<Option<Obstacle>, ClientError> {
         let call = Call::of(Caller::Submitter, routes::appeal(job, &appeal));
-        // An older server would let the caller wait for its limit on appeals, for up to an hour.
+        // Without indexes, the server's limit on appeals could keep the caller waiting for an hour.
         let doubts: Doubts = if appeal.indexes.is_empty() {
             self.sender().json_once(&call).await?
         } else {

@@ -5,14 +5,12 @@ mod missing_evidence;
 pub use missing_evidence::MissingEvidence;
 
 use http::StatusCode;
+use semver::Version;
 use shared::api::problem::{Problem, ProblemCode};
 use shared::guest::files::FilesError;
 use shared::ids::{ChainId, Digest};
 use std::path::PathBuf;
 use submitter_core::page_error::{ErrorCode, PageError};
-
-/// What every release says about a path that it does not know.
-pub(crate) const NO_ROUTE: &str = "no such route";
 
 #[derive(Debug, thiserror::Error)]
 pub enum ClientError {
@@ -45,6 +43,8 @@ pub enum ClientError {
     /// The server has another ledger than before.
     #[error(transparent)]
     OtherLedger(#[from] Box<OtherLedger>),
+    #[error(transparent)]
+    OldCoordinator(Box<OldCoordinator>),
     /// The request needs a token and there is none.
     #[error(
         "this needs an admin's token: give one with --token-file, or run it on the coordinator's machine with its --data directory (no token in {looked_in})"
@@ -55,7 +55,7 @@ pub enum ClientError {
     },
     /// The server cannot check the signature that proves the admin's token.
     #[error(
-        "what answers at {url} does not know the admin's token of this machine: it is another coordinator, or one of an older release. \
+        "what answers at {url} does not know the admin's token of this machine: it may be another coordinator. \
          If you are sure that it is yours, send it the token with --token-file {token_file}"
     )]
     ProofUnknown { url: String, token_file: PathBuf },
@@ -99,6 +99,30 @@ pub struct OtherLedger {
     /// Origin of the current ledger.
     pub found_origin: String,
     pub found: ChainId,
+}
+
+/// The coordinator's release is older than this client supports.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "the coordinator at {url} has version {found}, and this client needs {needed} or later. Ask its operator to upgrade it. Until then, {}",
+    self.way_out()
+)]
+pub struct OldCoordinator {
+    pub url: String,
+    pub found: Version,
+    pub needed: Version,
+    /// Whether its page Downloads has any files.
+    pub offers_client: bool,
+}
+
+impl OldCoordinator {
+    fn way_out(&self) -> String {
+        if self.offers_client {
+            format!("use the client that it offers at {}/downloads", self.url)
+        } else {
+            format!("use a client of version {}", self.found)
+        }
+    }
 }
 
 impl ClientError {
@@ -230,13 +254,6 @@ fn in_words(problem: &Problem) -> String {
         text.push_str(&fault.pointer);
         text.push_str(": ");
         text.push_str(&fault.detail);
-    }
-    // The words of `serde::de::Error::unknown_field`. Requests leave out options that are not used.
-    let has = |code, words: &str| problem.code == code && problem.detail.contains(words);
-    if has(ProblemCode::InvalidRequest, "unknown field") || has(ProblemCode::NotFound, NO_ROUTE) {
-        text.push_str(
-            "\nThe coordinator is probably of an older release, which lacks this option.",
-        );
     }
     text
 }

@@ -88,7 +88,6 @@ impl<T: Transport> Client<T> {
 
     /// The approved keys, or `all` known ones, with what they use.
     pub async fn keys_with_usage(&self, all: bool) -> Result<Vec<ApprovedKey>, ClientError> {
-        // Coordinators up to 0.2.0 ignore both parameters.
         self.admin_list(routes::keys(all, true)).await
     }
 

@@ -3,7 +3,7 @@
 use crate::call::{Call, Caller};
 use crate::client::Client;
 use crate::error::ClientError;
-use crate::publication::{PublishError, known_to, sign_and_publish};
+use crate::publication::{PublishError, sign_and_publish};
 use crate::routes::program_path;
 use crate::transport::Transport;
 use shared::api::jobs::JobView;
@@ -17,7 +17,7 @@ use shared::program::{AD_HOC_VERSION, JAVASCRIPT, Prog, ad_hoc_name, is_ad_hoc_n
 use shared::selection::PolicyManifest;
 
 impl<T: Transport> Client<T> {
-    /// Whether the coordinator and all storage nodes know policy programs.
+    /// Whether all storage nodes know policy programs.
     pub fn takes_policies(&self) -> bool {
         let features = &self.status().ledger_features;
         features.iter().any(|one| one == feature::POLICIES)
@@ -25,11 +25,7 @@ impl<T: Transport> Client<T> {
 
     /// All policies that are published under a name.
     pub async fn policies(&self) -> Result<Vec<ProgramView>, ClientError> {
-        let mut listed: Vec<ProgramView> =
-            self.list(Caller::Anyone, "programs?kind=policy").await?;
-        // Older coordinators ignore the parameter.
-        listed.retain(|one| PolicyManifest::is_policy(&one.manifest));
-        Ok(listed)
+        self.list(Caller::Anyone, "programs?kind=policy").await
     }
 
     /// How many of the connected volunteers the policy `NAME@VERSION` admits.
@@ -63,9 +59,8 @@ impl<T: Transport> Client<T> {
         program: &LocalProgram,
     ) -> Result<ProgramView, PublishError> {
         let key = self.submitter_key().ok_or(PublishError::NoKey)?;
-        let status = self.status();
-        status.limits.check_module(program.original.len() as u64)?;
-        let program = known_to(status.rewriter, program)?;
+        let limits = &self.status().limits;
+        limits.check_module(program.original.len() as u64)?;
         let module = (Digest::of(&program.original), Digest::of(&program.module));
         let prog = publication(manifest, key, module, program.rewriter);
         sign_and_publish(self, &prog, manifest.to_bytes(), Some(&program.original)).await

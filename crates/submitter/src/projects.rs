@@ -22,8 +22,7 @@ impl<T: Transport> Client<T> {
         self.list(Caller::Anyone, &path).await
     }
 
-    /// The jobs and reruns of a project that this caller may list, newest first. The coordinator
-    /// must have `runs_campaigns` in its limits.
+    /// The jobs and reruns of a project that this caller may list, newest first.
     pub async fn project_jobs(&self, name: &str) -> Result<Vec<JobView>, ClientError> {
         let path = format!("jobs?project={}", percent_encoded(&name));
         self.list(Caller::Submitter, &path).await
@@ -44,10 +43,9 @@ impl<T: Transport> Client<T> {
         self.json(&Call::get(Caller::Anyone, &path(name))).await
     }
 
-    /// Coordinators of version 0.5.0 answer only the project's owner, so the request is signed.
     pub async fn project_risk(&self, name: &str) -> Result<ProjectRisk, ClientError> {
         let path = format!("{}/risk", path(name));
-        self.json(&Call::get(Caller::Key, &path)).await
+        self.json(&Call::get(Caller::Anyone, &path)).await
     }
 
     /// The volunteers who would take a job of this project, or else a private job.

@@ -11,7 +11,6 @@ use shared::ids::Digest;
 use shared::program::Prog;
 use shared::program::local::{LocalProgram, LocalProgramError};
 use shared::program::notes::{Notes, NotesError, NotesStatement};
-use std::borrow::Cow;
 use submitter_core::page_error::{ErrorCode, PageError};
 
 /// Section 0 with a length of 6 bytes, which are its name.
@@ -21,7 +20,6 @@ const EMPTY_CUSTOM_SECTION: &[u8] = b"\0\x06\x05files";
 pub enum PublishError {
     #[error("this publication is not allowed: {0}")]
     Prog(#[from] DecodeError),
-    /// The module cannot be prepared for this coordinator.
     #[error(transparent)]
     Program(#[from] LocalProgramError),
     #[error(transparent)]
@@ -63,7 +61,6 @@ pub async fn publish<T: Transport>(
     let key = client.submitter_key().ok_or(PublishError::NoKey)?;
     let limits = &client.status().limits;
     limits.check_module(program.original.len() as u64)?;
-    let program = known_to(client.status().rewriter, program)?;
     let prog = program.publication(key, ad_hoc);
     let manifest = program.manifest_bytes.clone();
     sign_and_publish(client, &prog, manifest, Some(&program.original)).await
@@ -99,25 +96,12 @@ pub async fn publish_for_files<T: Transport>(
 ) -> Result<ProgramView, PublishError> {
     let view = publish(program, client, true).await?;
     // A new name must not undo the operator's withdrawal.
-    if view.rewriter >= program.rewriter.min(client.status().rewriter) || view.withdrawn.is_some() {
+    if view.rewriter >= program.rewriter || view.withdrawn.is_some() {
         return Ok(view);
     }
     let original = [program.original.as_slice(), EMPTY_CUSTOM_SECTION].concat();
     let renamed = LocalProgram::new(original, Some(program.manifest_bytes.clone()))?;
     publish(&renamed, client, true).await
-}
-
-/// The program in a form that an older coordinator accepts: rewritten by the version that it knows.
-pub(crate) fn known_to(
-    newest: u16,
-    program: &LocalProgram,
-) -> Result<Cow<'_, LocalProgram>, PublishError> {
-    if newest >= program.rewriter {
-        return Ok(Cow::Borrowed(program));
-    }
-    let (original, manifest) = (program.original.clone(), program.manifest_bytes.clone());
-    let older = LocalProgram::made_by(newest, original, Some(manifest))?;
-    Ok(Cow::Owned(older))
 }
 
 /// Replaces the notes of a published program. Only the publisher's key may sign them.

@@ -61,7 +61,7 @@ pub async fn post_subset<T: Transport>(
 ) -> Result<Arc<VerifiedJob>, SubmitError> {
     let signed = sign_job(client, job).await?;
     let leaves: Vec<_> = subset::leaves(tasks).collect();
-    let request = options.request(&signed, &leaves, client.status());
+    let request = options.request(&signed, &leaves);
     let verified = parent.subset(signed.id(), &request.job, &request.leaves)?;
     let submitted = submit(client, signed.id(), &request).await?;
     match submitted.missing_total {

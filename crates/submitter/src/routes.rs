@@ -456,13 +456,7 @@ impl<T: Transport> Client<T> {
         self.admin_list(routes::tokens()).await
     }
 
-    pub async fn revoke_token(&self, id: &str) -> Result<(), ClientError> {
-        let call = Call::of(Caller::Admin, routes::revoke_token(id));
-        self.bytes(&call, MAX_IGNORED_BYTES).await.map(drop)
-    }
-
-    /// Revokes a token, and lists the tokens that it has created. Coordinators up to 0.5.0 answer
-    /// with `NotFound`.
+    /// Revokes a token, and lists the tokens that it has created.
     pub async fn revoke_token_and_list(
         &self,
         id: &str,

@@ -103,7 +103,14 @@ impl Scripted {
             ledger_features,
             ..status()
         };
-        let answers = std::iter::once(ScriptedAnswer::json(&status)).chain(answers);
+        Self::with_status(&status, answers)
+    }
+
+    pub(crate) fn with_status(
+        status: &Status,
+        answers: impl IntoIterator<Item = ScriptedAnswer>,
+    ) -> Self {
+        let answers = std::iter::once(ScriptedAnswer::json(status)).chain(answers);
         Self {
             answers: RefCell::new(answers.collect()),
             requests: RefCell::default(),
@@ -177,9 +184,9 @@ impl Transport for Scripted {
     }
 }
 
-fn status() -> Status {
+pub(crate) fn status() -> Status {
     Status {
-        version: "0.1.0".to_owned(),
+        version: env!("CARGO_PKG_VERSION").to_owned(),
         origin: ORIGIN.to_owned(),
         chain_id: chain(),
         leader_key: LeaderKey([1; 32]),

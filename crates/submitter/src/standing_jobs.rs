@@ -66,7 +66,7 @@ pub fn request_of(job: &Job) -> JobRequest {
 }
 
 impl<T: Transport> Client<T> {
-    /// Fails unless the coordinator and all storage nodes know standing jobs.
+    /// Fails unless all storage nodes know standing jobs.
     pub fn check_standing_jobs(&self) -> Result<(), SubmitError> {
         match ReuseMode::on(&self.status().ledger_features, false) {
             ReuseMode::Never => Err(SubmitError::NoStandingJobs),
@@ -160,12 +160,11 @@ impl<T: Transport> Client<T> {
         let signed = signed.ok_or(SubmitError::NoKey)?;
         // Fails if it is too large.
         let id = SignedStandingJob::read(&signed)?.id();
-        let gives_verdicts = self.status().limits.gives_verdicts;
         let request = PostStandingJob {
             standing: signed,
             title: options.title,
             priority: options.priority,
-            accept_doubt: gives_verdicts.then_some(options.accepts_doubt),
+            accept_doubt: Some(options.accepts_doubt),
         };
         if let Some(list) = common.filter(|_| standing.job.files) {
             self.put_blob(Digest::of(list), Bytes::copy_from_slice(list))

@@ -57,9 +57,9 @@ pub enum SubmitError {
         "the storage nodes have not confirmed this version yet; the log of the coordinator says why"
     )]
     VersionWaits,
-    /// A coordinator or storage node of an older release does not know standing jobs.
+    /// A storage node of an older release does not know standing jobs.
     #[error(
-        "this coordinator has no standing jobs yet, because it or one of its storage nodes is of an older release"
+        "this coordinator has no standing jobs yet, because one of its storage nodes is of an older release"
     )]
     NoStandingJobs,
     /// The coordinator no longer has the common file of an earlier standing job.
@@ -157,7 +157,7 @@ impl JobUpload {
         common: Option<Bytes>,
     ) -> Result<Self, SubmitError> {
         let signed = sign_job(client, job).await?;
-        let request = options.request(&signed, &chunks, client.status());
+        let request = options.request(&signed, &chunks);
         let id = signed.id();
         Ok(Self {
             signed,
@@ -332,7 +332,7 @@ pub(crate) async fn upload_chunks<T: Transport>(
             None => Err(SubmitError::InputChanged(count)),
         }
     });
-    let mut batches = Batches::for_client(client);
+    let mut batches = Batches::default();
     let uploads = checked
         .map(Some)
         .chain(stream::iter([None]))

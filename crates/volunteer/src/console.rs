@@ -255,6 +255,11 @@ pub(super) fn end_sentence(end: &End) -> Option<String> {
             "the coordinator says that it serves the ledger {}, but gives another chain id: do not trust it",
             sanitised(origin)
         )),
+        End::OldCoordinator => Some(
+            "the coordinator is older than version 0.5.0, which this volunteer needs. Ask its \
+             operator to upgrade it. Until then, volunteer on its page, in a browser"
+                .into(),
+        ),
     }
 }
 

@@ -31,11 +31,6 @@ impl Introduction {
         let mut wait = FIRST_WAIT;
         while let Err(error) = self.send_once(chain).await {
             match error.downcast_ref::<FetchError>() {
-                Some(FetchError::Refused { status: 404, .. }) => {
-                    let older = "the coordinator is of an older release, which takes no names";
-                    self.console.warn(older);
-                    return;
-                }
                 Some(error) if error.may_pass() => tracing::debug!(%error, "the name waits"),
                 known => {
                     let why = match known {

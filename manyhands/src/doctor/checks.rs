@@ -351,14 +351,6 @@ fn certificate(observed: &Observed) -> Judged {
 /// Never fails: the operator may save the disk in another way.
 fn backup(health: &Health) -> Judged {
     let advice = "Run `manyhands backup` every day. If systemd should do that, read `journalctl -u manyhands-backup`.";
-    if !health.records_backups {
-        let found = "this release of the coordinator does not report its backups".to_owned();
-        return (
-            Verdict::Warning,
-            found,
-            "Check them yourself, or upgrade the coordinator.",
-        );
-    }
     let Some(last) = health.last_backup else {
         let found = "none is recorded in the coordinator's data directory".to_owned();
         return (Verdict::Warning, found, advice);

@@ -134,8 +134,8 @@ pub(super) async fn agreed_log(session: &Session, job: JobId, task: u32) -> Opti
     agreed.cloned()
 }
 
-/// Says why tasks of a job failed, if the server knows it. Storage nodes and older coordinators do
-/// not. Returns whether it said anything.
+/// Says why tasks of a job failed, if the server knows it. Storage nodes do not. Returns whether it
+/// said anything.
 pub(super) async fn tell_failures(session: &Session, job: JobId, files: &OwnFiles) -> bool {
     let Ok(mut failures) = session.client.failures(job).await else {
         return false;

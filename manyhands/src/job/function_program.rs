@@ -16,7 +16,7 @@ use shared::program::local::LocalProgram;
 use shared::program::manifest::Manifest;
 use shared::program::python::trusted_pythons;
 use submitter::publication::publish;
-use submitter_core::job_files::check_support;
+use submitter_core::job_files::check_takes_files;
 use terminal::event::Code;
 use tokio::task::spawn_blocking;
 
@@ -53,7 +53,8 @@ pub(super) async fn prepare(
     let manifest = Manifest::parse(&program.manifest)?;
     packages.check_version(&manifest, &session.console)?;
     if let Some(plan) = plan.filter(|_| packages.has_files()) {
-        check_support(client.status(), &program)?;
+        let name = format!("{}@{}", program.name, program.version);
+        check_takes_files(&name, program.rewriter)?;
         let (engine, console) = (engine.clone(), session.console.clone());
         let module = client.cached_module(program.module_sha256, engine.cache());
         let module = module.await?;

@@ -54,7 +54,6 @@ impl ListArgs {
         let session = self.coordinator.connect_as_submitter(console).await?;
         let mut jobs = match &self.project {
             Some(name) => {
-                session.check_campaigns("--project")?;
                 // A wrong name is an error, not an empty list.
                 session.client.project(name).await?;
                 session.client.project_jobs(name).await?

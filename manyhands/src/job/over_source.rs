@@ -1,9 +1,8 @@
 //! `job submit --source`: a job whose tasks are the chunks of published data.
 
-use super::reading::CheckArgs;
 use crate::coordinator_args::Session;
 use crate::failure::{Exit, exit_of, usage, with_exit};
-use crate::source::behind::{accept, warn_if_behind};
+use crate::source::behind::warn_if_behind;
 use anyhow::Result;
 use clap::Args;
 use shared::api::sources::SourceView;
@@ -46,20 +45,12 @@ impl SourceArgs {
     }
 
     /// The version to compute over. `None` if the job has another input.
-    pub(super) async fn find(
-        &self,
-        session: &Session,
-        checks: &CheckArgs,
-        is_standing: bool,
-    ) -> Result<Option<VerifiedSource>> {
+    pub(super) async fn find(&self, session: &Session) -> Result<Option<VerifiedSource>> {
         let Some(wanted) = &self.source else {
             return Ok(None);
         };
         let (view, version) = self.choose(session, wanted).await?;
-        // Newer servers refuse a wrong input themselves, and a standing job waits for its correction.
-        if !session.client.status().limits.gives_verdicts && !is_standing {
-            accept(session, &version, Some(&view), checks.accept()).await?;
-        }
+        // The server itself refuses an input that is known to be wrong.
         let is_doubted = view.verdict().is_some_and(|verdict| verdict.is_doubted());
         if (self.is_name() && view.version.version == view.newest) || is_doubted {
             warn_if_behind(&session.console, &view);

@@ -109,7 +109,6 @@ impl RerunArgs {
         args: &SubmitArgs,
         policy_file: Option<&PolicyFile>,
     ) -> Result<Posted> {
-        session.check_campaigns("--rerun with --program")?;
         let view = own_job(session, job).await?;
         for id in std::iter::once(&job).chain(&view.corrections) {
             if !session.client.job(*id).await?.state.has_ended() {

@@ -442,7 +442,7 @@ async fn print_warnings(
 ) -> u32 {
     let mut tasks = 0_u32;
     for job in collection.jobs() {
-        // Storage nodes and older coordinators have no warnings. The result does not need them.
+        // Storage nodes have no warnings. The result does not need them.
         let Ok(mut reported) = session.client.job_warnings(job.id()).await else {
             continue;
         };

@@ -161,22 +161,17 @@ async fn sharing_of(client: &ApiClient, job: JobId) -> Result<Option<Sharing>> {
         Err(error) if !error.is_temporary() => return Ok(None),
         link => link?,
     };
-    let (inputs, inputs_expire_at_ms) = match client.shared_inputs(job).await {
-        Ok(inputs) => (inputs.readers, inputs.expires_at_ms),
-        // Older coordinators cannot share inputs.
-        Err(error) if error.code() == Some(ProblemCode::NotFound) => (InputReaders::Nobody, None),
-        Err(error) => return Err(error.into()),
-    };
+    let inputs = client.shared_inputs(job).await?;
     Ok(Some(Sharing {
         has_link: link.link.is_some(),
         link_expires_at_ms: link.expires_at_ms,
-        inputs,
-        inputs_expire_at_ms,
+        inputs: inputs.readers,
+        inputs_expire_at_ms: inputs.expires_at_ms,
     }))
 }
 
 fn time_line(progress: &JobProgress) -> String {
-    match progress.took_ms() {
+    match progress.took_ms {
         Some(ms) => format!("took {}", time_words(ms)),
         None => progress.activity().line(),
     }
@@ -332,6 +327,7 @@ mod tests {
                 "seconds_left": [60, 180], "created_at_ms": 0, "ended_at_ms": null, "picture": null,
             },
             "reason": null, "reruns": 0, "squares": "", "tasks_per_square": 1,
+            "activity": {"volunteers": null, "quiet_minutes": 0, "seconds_left": [60, 180]},
             "helpers": [{"name": "Theo\u{1b}", "results": 4}],
         });
         let shown = text(

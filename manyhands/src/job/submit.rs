@@ -60,7 +60,7 @@ use submitter::reader::Wait;
 use submitter::sources::VerifiedSource;
 use submitter::submission::{PreparedJob, Progress, Submission, SubmissionInput};
 use submitter_core::function::{EntryPoint, FunctionInput};
-use submitter_core::job_files::{check_server, check_support};
+use submitter_core::job_files::check_takes_files;
 use submitter_core::job_request::{self, JobRequest, LimitArg};
 
 pub(super) const EXAMPLES: &str = "Examples:
@@ -219,7 +219,7 @@ impl SubmitArgs {
         let job = job.resolve(&self.coordinator, console).await?;
         let mut session = self.coordinator.connect_to_post(console).await?;
         session.retry_for(RETRY_TIME);
-        self.check_server(&session)?;
+        self.check_limits(&session.client.status().limits)?;
         let policy_file = policy_file.as_ref();
         let (collecting, posted) = if let Some(program) = &self.program {
             let posting = self
@@ -285,7 +285,7 @@ impl SubmitArgs {
         let mut session = self.coordinator.connect_to_post(console).await?;
         session.retry_for(RETRY_TIME);
         let title = Box::pin(self.listing.title(&session.client, &self.title)).await?;
-        self.check_server(&session)?;
+        self.check_limits(&session.client.status().limits)?;
         if let Some(plan) = &plan {
             check_files(session.client.status(), plan)?;
         }
@@ -293,7 +293,7 @@ impl SubmitArgs {
         if is_standing {
             session.client.check_standing_jobs()?;
         }
-        let source = Box::pin(self.source.find(&session, &self.output.checks, is_standing)).await?;
+        let source = Box::pin(self.source.find(&session)).await?;
         let given = (self.policy.as_ref(), policy_file.as_ref());
         let policy = Box::pin(ChosenPolicy::find(&session, given, &Policy::Balanced)).await?;
         let found = match function {
@@ -527,11 +527,7 @@ impl SubmitArgs {
             // codes.
             Some(SuccessCodes::Listed(codes)) => {
                 let notes = json!({ "success_exit_codes": codes }).to_string();
-                match annotate(&view, notes.into_bytes(), &session.client).await {
-                    // Older coordinators keep no notes. With --wait the option itself is enough.
-                    Err(_) if self.wait => Ok(view),
-                    annotated => Ok(annotated?),
-                }
+                Ok(annotate(&view, notes.into_bytes(), &session.client).await?)
             }
             _ => Ok(view),
         }
@@ -560,7 +556,7 @@ impl SubmitArgs {
         }
         let (status, console) = (session.client.status(), &session.console);
         if plan.is_some() {
-            check_support(status, program)?;
+            check_takes_files(&name(program), program.rewriter)?;
         }
 
         let limits = job_request::limits(manifest.limits, &self.limits);
@@ -756,14 +752,6 @@ impl SubmitArgs {
         Ok(prepared)
     }
 
-    /// Fails if the server does not offer what the options ask for.
-    fn check_server(&self, session: &Session) -> Result<()> {
-        if self.max_failures.is_some() {
-            session.check_campaigns("--max-failures")?;
-        }
-        self.check_limits(&session.client.status().limits)
-    }
-
     pub(super) fn check_limits(&self, server: &ServerLimits) -> Result<()> {
         if self.deadline.is_some_and(|ms| ms > MAX_LASTS_MS) {
             let days = MAX_LASTS_MS / DAY_MS;
@@ -784,7 +772,6 @@ impl SubmitArgs {
 
 /// Fails unless the server takes a job with these files.
 fn check_files(status: &Status, plan: &FilesPlan) -> Result<()> {
-    check_server(status)?;
     let checked = status.limits.check_files(plan.bytes());
     checked.map_err(|error| usage(format!("--files: {error}")))
 }

@@ -143,7 +143,7 @@ pub(super) async fn try_job(
             is_source,
             is_public: args.listing.shows_result(),
         };
-        input.range_list = RangeList::of(&options.manifest, needs_signed_range(session, program));
+        input.range_list = RangeList::of(&options.manifest, draws_picture(program));
         if args.input.for_function() == FunctionInput::Sweep {
             options.manifest.reduce = Reduce::None;
         }
@@ -208,12 +208,10 @@ pub(super) async fn try_job(
     }
 }
 
-fn needs_signed_range(session: &Session, program: &ProgramView) -> bool {
-    let version = session.client.status().version.get(..4);
+fn draws_picture(program: &ProgramView) -> bool {
     let notes = program.notes.as_ref();
     let notes = notes.and_then(|signed| Notes::parse(&signed.notes).ok());
-    matches!(version, Some("0.1." | "0.2." | "0.3." | "0.4."))
-        || notes.is_some_and(|notes| notes.picture.is_some())
+    notes.is_some_and(|notes| notes.picture.is_some())
 }
 
 /// Gets the module as it was built, for the names of its functions. Call it on a thread that may

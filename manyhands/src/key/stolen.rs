@@ -6,20 +6,12 @@ use crate::failure::{Exit, with_exit};
 use crate::print::{plain, table};
 use anyhow::Result;
 use shared::api::keys::KeyRevocation;
-use shared::api::problem::ProblemCode;
 
 /// Fails with "cannot do this now" while a storage node has not confirmed the change.
 pub(super) async fn revoke(args: &RevokeArgs, console: &Console) -> Result<()> {
     let session = args.coordinator.connect(console).await?;
     let key = known_key(&args.public_key, &session).await?;
-    let revocation = match session.client.set_stolen(key, !args.undo).await {
-        Err(error) if error.code() == Some(ProblemCode::NotFound) => {
-            let words =
-                "nothing was changed: --stolen needs a coordinator of version 0.6.0 or later";
-            return Err(with_exit(Exit::NotFound, words));
-        }
-        answer => answer?,
-    };
+    let revocation = session.client.set_stolen(key, !args.undo).await?;
     session.print.show(&revocation, || report(&revocation))?;
     if revocation.pending_nodes.is_empty() {
         return Ok(());

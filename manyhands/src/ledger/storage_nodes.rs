@@ -152,7 +152,7 @@ fn words(view: &StorageView) -> String {
     text
 }
 
-/// The public keys of a policy, by role. Older coordinators name none.
+/// The public keys of a policy, by role.
 fn keys(policy: &PolicyView) -> Vec<(&'static str, String)> {
     let leader = policy.leader_key.map(|key| ("leader", key.to_string()));
     let referee = policy.referee_key.map(|key| ("referee", key.to_string()));

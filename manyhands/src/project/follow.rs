@@ -99,7 +99,6 @@ impl FollowArgs {
         let session = coordinator
             .connect_with_retries(RETRY_TIME, console)
             .await?;
-        session.check_campaigns("project follow")?;
         // A wrong name leaves no folder behind.
         session.client.project(name).await?;
         let mut follower = Follower {

@@ -53,7 +53,6 @@ pub(super) async fn take_step(args: &ProjectArgs, step: Handover, console: &Cons
     } else {
         coordinator.connect_to_post(console).await?
     };
-    session.check_campaigns("handing a project over")?;
     let client = &session.client;
     let project = if is_admin {
         client.hand_project_over(name, &step).await?

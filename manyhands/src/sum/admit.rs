@@ -156,11 +156,9 @@ impl ContributorsArgs {
         });
         let row = |one: &Contributor| {
             let mut row = vec![one.key.to_string(), time(one.admitted_at_ms)];
-            row.extend(question.map(|_| match one.answered {
-                Some(true) => "yes".to_owned(),
-                Some(false) => "no".to_owned(),
-                None => "unknown: the coordinator is too old".to_owned(),
-            }));
+            if let Some(has_answered) = one.answered {
+                row.push(if has_answered { "yes" } else { "no" }.to_owned());
+            }
             row.push(plain(labels.of(one.key).unwrap_or_default()));
             row
         };

@@ -44,7 +44,7 @@ pub struct Health {
     pub public_url: Option<String>,
     /// When the coordinator's own TLS certificate ends.
     pub certificate_end_ms: Option<UnixMs>,
-    /// Whether it knows of its backups. Coordinators up to version 0.3.0 do not.
+    /// Always true. Released clients read it.
     #[serde(default)]
     pub records_backups: bool,
     /// The last backup that `manyhands backup` has made of its data directory.

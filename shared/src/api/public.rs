@@ -114,17 +114,9 @@ pub struct JobProgress {
 }
 
 impl JobProgress {
-    /// The field `activity`, or what an older server reports instead.
+    /// Empty once the job and its reruns have ended.
     pub fn activity(&self) -> Activity {
-        self.activity
-            .unwrap_or_else(|| Activity::basic(self.waiting, self.job.seconds_left))
-    }
-
-    /// The field `took_ms`. An older server's answer has it only for a job without reruns.
-    pub fn took_ms(&self) -> Option<u64> {
-        let ended = self.job.ended_at_ms.filter(|_| self.reruns == 0);
-        self.took_ms
-            .or(ended.map(|at| at.since(self.job.created_at_ms)))
+        self.activity.unwrap_or_default()
     }
 }
 

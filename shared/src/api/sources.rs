@@ -148,7 +148,7 @@ impl SourceView {
         if self.verdict.is_some() || !is_computed {
             return self.verdict.clone();
         }
-        // Servers up to version 0.5.0 give no verdict.
+        // The server gives no verdict if it cannot trace the data to the outputs of a job.
         let input = is_corrected.then_some(InputEvidence {
             state: InputState::Corrected,
             step: None,

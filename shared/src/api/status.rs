@@ -40,7 +40,7 @@ pub struct Status {
     pub limits: ServerLimits,
     /// Unfinished jobs that are waiting, and why; at most 100.
     pub waiting: Vec<JobWaits>,
-    /// Newest version of the rewriter that a publication may name. Coordinators of the first
+    /// Newest version of the rewriter that a publication may name. Storage nodes of the first
     /// release omit it, which means 1.
     #[serde(default = "first_rewriter")]
     pub rewriter: u16,
@@ -162,19 +162,16 @@ pub struct ServerLimits {
     /// Highest memory limit, in pages of 64 KiB.
     #[serde(default = "base_memory_pages")]
     pub memory_pages: u32,
-    /// Maximum size of the files of a job together, bytes. 0 if the server knows no jobs with
-    /// files.
+    /// Maximum size of the files of a job together, bytes.
     #[serde(default)]
     pub files_bytes: u64,
-    /// Whether the server takes small blobs in batches (`POST blobs`).
+    /// Always true: the server takes small blobs in batches (`POST blobs`).
     #[serde(default)]
     pub takes_batches: bool,
-    /// Whether the server gives verdicts. Only then does it take `input_from` and `accept_doubt`
-    /// with a job, and more than 16 tasks or their `indexes` in an appeal.
+    /// Always true: the server gives verdicts.
     #[serde(default)]
     pub gives_verdicts: bool,
-    /// Whether the server takes `corrects` and `max_failures` with a job, and lists a key's jobs by
-    /// project.
+    /// Always true: the server takes `corrects` and `max_failures` with a job.
     #[serde(default)]
     pub runs_campaigns: bool,
 }

@@ -32,10 +32,10 @@ pub struct PolicyView {
     pub sha256: Digest,
     /// Number of storage nodes that form a quorum.
     pub threshold: u32,
-    /// Key that signs blocks. Coordinators up to version 0.5.0 omit it.
+    /// Key that signs blocks.
     #[serde(default)]
     pub leader_key: Option<LeaderKey>,
-    /// Key that signs the referee's votes. Coordinators up to version 0.5.0 omit it.
+    /// Key that signs the referee's votes.
     #[serde(default)]
     pub referee_key: Option<NodeKey>,
 }

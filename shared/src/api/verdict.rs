@@ -209,7 +209,7 @@ impl Verdict {
         }
     }
 
-    /// The verdict in an answer. Servers up to version 0.5.0 report only `doubts`.
+    /// The verdict in an answer. Storage nodes give none.
     pub fn reported(verdict: Option<&Self>, doubts: Option<Doubts>) -> Self {
         match verdict {
             Some(verdict) => verdict.clone(),

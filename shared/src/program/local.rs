@@ -42,7 +42,7 @@ impl LocalProgram {
     }
 
     /// Like [`new`](Self::new), but with another version of the rewriter: for a program that is
-    /// already published, or for an older coordinator.
+    /// already published.
     pub fn made_by(
         rewriter: u16,
         original: Vec<u8>,

@@ -35,12 +35,6 @@ impl Volunteer {
         }
     }
 
-    /// Whether the coordinator is too old to learn which jobs the node takes.
-    pub(super) const fn cannot_choose_jobs(&self) -> bool {
-        (self.settings.capacity.only_public && !self.is_extended)
-            || (self.project.is_some() && !self.has_projects)
-    }
-
     pub(super) fn capacity_changed(&mut self) {
         if let Some(joined) = self.link.joined() {
             joined.knows_capacity = false;
@@ -54,17 +48,14 @@ impl Volunteer {
             && assignment.limits.wall_ms <= self.settings.capacity.wall_ms
     }
 
-    /// Sends the capacity if the coordinator can read it and does not know it yet.
+    /// Sends the capacity if the coordinator does not know it yet.
     pub(super) fn send_capacity(&mut self) {
-        if self.is_extended
-            && let Some(joined) = self.link.joined()
+        if let Some(joined) = self.link.joined()
             && !joined.knows_capacity
         {
             joined.knows_capacity = true;
-            if self.has_projects {
-                self.effects
-                    .push(Effect::Send(ToCoordinator::Project(self.project.clone())));
-            }
+            let project = ToCoordinator::Project(self.project.clone());
+            self.effects.push(Effect::Send(project));
             let pause = match (self.mode, self.is_on_battery) {
                 (WorkMode::Active, _) => None,
                 (_, true) => Some(Pause::Battery),

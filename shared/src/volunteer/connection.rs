@@ -35,7 +35,7 @@ impl Volunteer {
     }
 
     fn open(&mut self, now: UnixMs) {
-        (self.is_extended, self.has_projects) = (false, false);
+        self.is_coordinator_recent = false;
         self.link = Link::Opening {
             until: now.plus(HANDSHAKE_MS),
         };
@@ -132,8 +132,13 @@ impl Volunteer {
             // These need no answer. The heartbeat has already reset the silence timeout.
             (Link::Off | Link::Waiting { .. } | Link::Closing { .. }, _) | (_, ToNode::Beat) => {}
             (_, ToNode::Refuse { reason }) => self.refused(reason),
-            (Link::Unchallenged { .. }, ToNode::Extended) => self.is_extended = true,
-            (Link::Unchallenged { .. }, ToNode::Projects) => self.has_projects = true,
+            (Link::Unchallenged { .. }, ToNode::Extended) => {}
+            (Link::Unchallenged { .. }, ToNode::Projects) => self.is_coordinator_recent = true,
+            (Link::Unchallenged { .. }, ToNode::Challenge { .. })
+                if !self.is_coordinator_recent =>
+            {
+                self.close(AfterClose::End(End::OldCoordinator));
+            }
             (
                 Link::Unchallenged { .. },
                 ToNode::Challenge {
@@ -256,14 +261,6 @@ impl Volunteer {
         if let Some(ledger) = &self.ledger {
             let origin = ledger.origin.clone();
             self.report(Report::Joined { origin });
-        }
-        if self.cannot_choose_jobs() {
-            let notice = if self.project.is_some() {
-                "this coordinator is older than 0.5.0 and has no projects, so this volunteer takes no tasks"
-            } else {
-                "this coordinator is older than 0.3.0 and cannot give a volunteer only public jobs, so this one takes none"
-            };
-            self.report(Report::Notice(notice.into()));
         }
     }
 }

@@ -212,4 +212,6 @@ pub enum End {
     Refused(RefuseReason),
     /// The coordinator's chain id does not belong to its origin.
     FalseChain { origin: String },
+    /// The coordinator is older than version 0.5.0, and would not understand this volunteer.
+    OldCoordinator,
 }

@@ -24,7 +24,7 @@ pub enum PreloadStep {
 
 #[derive(Debug)]
 pub enum PreloadEnd {
-    /// `None` if the request failed, as it does with coordinators before 0.5.0.
+    /// `None` if the request failed.
     Listed(Option<Preloads>),
     Loaded(Digest, Result<(), UnableReason>),
 }

@@ -15,7 +15,7 @@ const SHOWN_AFTER_MS: u64 = 500;
 pub enum Progress {
     /// Compilers do not report how far they are, so this has the time so far.
     Compiling { seconds: u64 },
-    /// Uncompressed sizes. Coordinators before 0.5.0 name no total for compressed answers.
+    /// Uncompressed sizes. An answer need not name its total.
     Downloading {
         total_bytes: Option<u64>,
         bytes: u64,

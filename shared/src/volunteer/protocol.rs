@@ -18,21 +18,15 @@
 //!            ◀─────────────────── Goodbye
 //! ```
 //!
-//! Versions 0.1.0 and 0.2.0 close the socket at a message that they do not know. So a node asks for
-//! the newer ones with [`EXTENDED_QUERY`], and sends them only after the coordinator has agreed:
+//! A node closes the socket at a message that it does not know. So it gets those that came after the
+//! first release only if it has asked for them, with [`EXTENDED_QUERY`] and [`PROJECTS_QUERY`].
+//! Present nodes ask for both, and leave a coordinator that does not confirm the second.
 //!
 //! ```text
-//!   Extended ────────────────────▶            before the Challenge
+//!   Extended, Projects ──────────▶            before the Challenge
 //!            ◀─────────────────── Resume, before the Join, if it still holds tasks or votes
-//!            ◀─────────────────── Capacity, before the first Slots and after each change
+//!            ◀─────────────────── Project, Capacity: before the first Slots and after each change
 //!   AssignWithFiles ─────────────▶            only to a node that has sent Capacity
-//! ```
-//!
-//! Projects are agreed on in the same way, with [`PROJECTS_QUERY`]:
-//!
-//! ```text
-//!   Projects ────────────────────▶            before the Challenge
-//!            ◀─────────────────── Project, before each Capacity
 //! ```
 
 use crate::ids::{

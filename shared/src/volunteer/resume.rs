@@ -30,9 +30,7 @@ impl Volunteer {
     }
 
     pub(super) fn ask_to_resume(&mut self) {
-        if self.is_extended
-            && let Some(blob_token) = self.resumable.clone()
-        {
+        if let Some(blob_token) = self.resumable.clone() {
             self.effects
                 .push(Effect::Send(ToCoordinator::Resume { blob_token }));
         }
@@ -49,6 +47,6 @@ impl Volunteer {
         } else {
             self.drop_all();
         }
-        self.resumable = self.is_extended.then(|| blob_token.to_owned());
+        self.resumable = Some(blob_token.to_owned());
     }
 }

@@ -138,8 +138,8 @@ impl Shell {
         shell
     }
 
-    /// Opens a socket to a coordinator of this version, which answers with this token.
-    fn join_extended(&mut self, token: &str) -> Vec<Effect> {
+    /// Opens a socket to a coordinator, which answers with this token.
+    fn join_with_token(&mut self, token: &str) -> Vec<Effect> {
         let mut welcome = welcome(4);
         if let ToNode::Welcome { blob_token, .. } = &mut welcome {
             token.clone_into(blob_token);
@@ -149,6 +149,7 @@ impl Shell {
             Event::Retry,
             Event::Opened,
             Event::Received(ToNode::Extended),
+            Event::Received(ToNode::Projects),
             Event::Received(challenge(ORIGIN)),
             Event::Proved(proof()),
             Event::Received(welcome),
@@ -159,9 +160,16 @@ impl Shell {
             .collect()
     }
 
+    /// Opens the socket, up to the challenge.
+    fn greet(&mut self) {
+        self.handle(Event::Opened);
+        self.handle(Event::Received(ToNode::Extended));
+        self.handle(Event::Received(ToNode::Projects));
+    }
+
     fn join(&mut self, window: u16) -> Vec<Effect> {
         self.handle(Event::Start);
-        self.handle(Event::Opened);
+        self.greet();
         self.handle(Event::Received(challenge(ORIGIN)));
         self.handle(Event::Proved(proof()));
         self.handle(Event::Received(welcome(window)))
@@ -194,10 +202,7 @@ impl Shell {
 
     fn reconnect(&mut self) -> Vec<Effect> {
         assert!(self.after(LAST_RETRY_MS).contains(&Effect::Open));
-        self.handle(Event::Opened);
-        self.handle(Event::Received(challenge(ORIGIN)));
-        self.handle(Event::Proved(proof()));
-        self.handle(Event::Received(welcome(4)))
+        self.join_with_token("another token")
     }
 }
 
@@ -294,15 +299,16 @@ fn a_vote_is_sent_again_after_a_reconnect_until_it_is_settled() {
 }
 
 #[test]
-fn a_vote_signed_while_the_connection_is_gone_is_not_sent_because_its_seat_is_assigned_again() {
+fn a_vote_that_is_signed_after_its_seat_was_lost_is_not_sent() {
     let mut shell = Shell::joined(4);
     shell.handle(assign([1]));
     shell.handle(Event::Prepared(nonce(1)));
     shell.handle(Event::Ran(nonce(1), done(b"one")));
-    let effects = shell.lose_connection();
+    shell.lose_connection();
+    let effects = shell.reconnect();
     assert!(effects.contains(&Effect::Forget(Digest::of(b"one"))));
-    shell.handle(Event::Signed(nonce(1), Signature([3; 64])));
-    assert_eq!(votes(&shell.reconnect()), []);
+    let effects = shell.handle(Event::Signed(nonce(1), Signature([3; 64])));
+    assert_eq!(votes(&effects), []);
 }
 
 #[test]

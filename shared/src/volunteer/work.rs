@@ -310,8 +310,7 @@ impl Volunteer {
     /// sent for a while.
     pub(super) fn send_slots(&mut self) {
         let unfinished = self.queue.unfinished();
-        let is_full =
-            self.votes.is_full() || self.mode != WorkMode::Active || self.cannot_choose_jobs();
+        let is_full = self.votes.is_full() || self.mode != WorkMode::Active;
         let Link::Joined(joined) = &mut self.link else {
             return;
         };

@@ -171,7 +171,7 @@ pub(crate) fn status(origin: &str) -> String {
 pub(crate) fn status_with(origin: &str, ledger_features: &[&str]) -> String {
     let features = ledger_features.iter();
     let status = Status {
-        version: "0.0.0".into(),
+        version: env!("CARGO_PKG_VERSION").into(),
         origin: origin.into(),
         chain_id: ChainId::of_origin(origin),
         leader_key: SecretKey::from_seed(&[9; 32]).leader_key(),

@@ -88,7 +88,7 @@ fn options_that_a_standing_job_cannot_have_are_refused() {
 }
 
 #[test]
-fn a_coordinator_of_an_older_release_is_asked_for_no_standing_job() {
+fn a_coordinator_with_older_storage_nodes_is_asked_for_no_standing_job() {
     let (user, fake) = (CommandLine::default(), Fake::start());
     fake.answers(STATUS, 200, status(ORIGIN));
     let refused = run(&user, &fake, &[&SUBMIT[..], &["--standing"]].concat());

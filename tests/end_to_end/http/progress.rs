@@ -85,7 +85,7 @@ on_both_databases! {
         let counts = TaskCounts { waiting: 2, stored: 3, failed: 1, ..TaskCounts::default() };
         assert_eq!((after.job.tasks, after.job.state), (counts, JobState::Stopped));
         assert_eq!(after.job.helpers, 4);
-        assert!(after.activity.is_some() && after.took_ms().is_none(), "its rerun goes on");
+        assert!(after.activity.is_some() && after.took_ms.is_none(), "its rerun goes on");
         assert!(after.deadline_ms > Some(server.clock.now()));
 
         let own: JobProgress = server.anyone().get(&format!("jobs/{rerun}/progress")).await.ok();

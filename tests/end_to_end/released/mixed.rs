@@ -22,6 +22,12 @@ fn released() -> PathBuf {
     named.expect("`cargo xtask compat` names the binary").into()
 }
 
+fn released_format() -> usize {
+    let format = std::env::var_os("MANYHANDS_RELEASED_FORMAT");
+    let format = format.and_then(|format| format.to_str()?.parse().ok());
+    format.expect("`cargo xtask compat` names the format")
+}
+
 fn released_user() -> CommandLine {
     let mut user = CommandLine::default();
     user.use_binary(Some(released()));
@@ -50,11 +56,13 @@ fn count_with_both(cluster: &mut Cluster) {
     }
 }
 
-fn upgrade_storage(cluster: &mut Cluster, nodes: &mut StorageNodes) {
-    cluster.user.use_binary(None);
+/// The jobs in between are posted with `client`, which is the present binary if it is `None`.
+fn upgrade_storage(cluster: &mut Cluster, nodes: &mut StorageNodes, client: Option<&PathBuf>) {
     for name in ["s1", "s2", "s3"] {
         nodes.stop(name);
+        cluster.user.use_binary(None);
         nodes.start_again(&cluster.user, name);
+        cluster.user.use_binary(client.cloned());
         count(cluster);
     }
 }
@@ -105,11 +113,39 @@ fn a_released_volunteer_and_one_of_this_version_give_the_same_answers() {
 
 #[test]
 #[ignore = "needs the released binary: cargo xtask compat"]
-fn these_volunteers_and_clients_work_with_a_released_coordinator() {
+fn this_client_refuses_a_released_coordinator_but_reads_from_its_storage_nodes() {
+    let (mut cluster, nodes) = Cluster::start_in_with_storage(released_user(), 3, &[]);
+    join(&mut cluster);
+    let job = cluster.count_words("lines:256KiB", &[]);
+    cluster.assert_wordcount(&job);
+
+    cluster.user.use_binary(None);
+    for command in [&["job", "list"][..], &["job", "results", &job]] {
+        let said = cluster.run(command).ended(1).stderr;
+        assert!(said.contains("Ask its operator to upgrade it"), "{said}");
+    }
+    let _ = cluster.run(&["ledger", "verify"]).ended(0);
+    let from_node = ["job", "results", &job, "--url", &nodes.url("s1")];
+    let result = cluster.user.run(&from_node).ended(0).stdout;
+    assert!(result == cluster.local("wordcount", "input.txt"));
+}
+
+#[test]
+#[ignore = "needs the released binary: cargo xtask compat"]
+fn this_volunteer_works_for_a_coordinator_since_format_5_and_refuses_earlier_ones() {
     let mut cluster = Cluster::start_in(released_user(), &[]);
     cluster.user.use_binary(None);
-    join(&mut cluster);
-    count_with_both(&mut cluster);
+    if released_format() < 5 {
+        let ran = cluster.user.run(&["volunteer", "--url", &cluster.url()]);
+        let said = ran.ended(1).stderr;
+        assert!(said.contains("older than version 0.5.0"), "{said}");
+        return;
+    }
+    cluster.volunteer("ann", &[]);
+    cluster.volunteer("bob", &[]);
+    cluster.user.use_binary(Some(released()));
+    cluster.text_file(400_000);
+    count(&cluster);
 }
 
 #[test]
@@ -118,7 +154,7 @@ fn storage_nodes_can_be_upgraded_before_the_coordinator() {
     let (mut cluster, mut nodes) = Cluster::start_in_with_storage(released_user(), 3, &[]);
     join(&mut cluster);
     count(&cluster);
-    upgrade_storage(&mut cluster, &mut nodes);
+    upgrade_storage(&mut cluster, &mut nodes, Some(&released()));
     upgrade_coordinator(&mut cluster);
     count_with_both(&mut cluster);
 }
@@ -130,7 +166,7 @@ fn a_coordinator_can_be_upgraded_before_its_storage_nodes() {
     join(&mut cluster);
     upgrade_coordinator(&mut cluster);
     count_with_both(&mut cluster);
-    upgrade_storage(&mut cluster, &mut nodes);
+    upgrade_storage(&mut cluster, &mut nodes, None);
 }
 
 #[test]
@@ -171,9 +207,6 @@ fn a_released_coordinator_goes_on_from_a_backup_after_an_upgrade() {
 #[test]
 #[ignore = "needs the released binary: cargo xtask compat"]
 fn the_released_binary_prints_the_recorded_fields_of_json() {
-    let format = std::env::var_os("MANYHANDS_RELEASED_FORMAT");
-    let format = format.and_then(|format| format.to_str()?.parse().ok());
-    let format = format.expect("`cargo xtask compat` names the format");
-    let missing = super::json_fields::missing_fields(released_user, format);
+    let missing = super::json_fields::missing_fields(released_user, released_format());
     assert!(missing.is_empty(), "{missing:#?}");
 }

@@ -406,27 +406,13 @@ class Job:
         if not self.summary or bar.disable:
             return
         count = self.summary["recomputed"]["tasks"]
-        if verdict := self.summary.get("verdict"):
-            counted = f"{verdict['message']} Recomputed tasks: {count}."
-            has_room = count and _progress.fits(bar, counted)
-            self._server.show_state(counted if has_room else verdict["message"], bar)
-        else:
-            bar.set_postfix_str(
-                f"{older_verdict(self.summary)}, {count} recomputed here"
-            )
+        message = self.summary["verdict"]["message"]
+        counted = f"{message} Recomputed tasks: {count}."
+        has_room = count and _progress.fits(bar, counted)
+        self._server.show_state(counted if has_room else message, bar)
         if time := self.summary.get("time"):
             bar.close()
             _progress.say(time["message"])
-
-
-def older_verdict(summary: dict[str, Any]) -> str:
-    """Commands up to version 0.5.0 print no `verdict`."""
-    if doubts := summary["in_doubt"]:
-        return f"{doubts} in doubt"
-    state = "verified" if summary["verified"] else "not verified"
-    if doubts is None:
-        state += " (this server does not report caught liars)"
-    return state
 
 
 def count(watch: Command, bar: "tqdm[Any]") -> None:

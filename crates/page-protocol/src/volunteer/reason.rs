@@ -87,7 +87,7 @@ pub enum Reason {
     InsecureContext,
     /// The key is banned.
     Banned,
-    /// The page is older than the coordinator.
+    /// The page is of another release than the coordinator.
     Outdated,
     /// Another program uses the same key.
     TakenOver,

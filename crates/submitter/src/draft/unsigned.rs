@@ -1,7 +1,6 @@
 //! The options of a job that the coordinator gets beside its signed bytes.
 
 use shared::api::jobs::{EarlierResult, Priority, SubmitJob};
-use shared::api::status::Status;
 use shared::job::SignedJob;
 use shared::job::leaf::{Leaf, encode_list};
 use std::num::NonZeroU32;
@@ -22,23 +21,18 @@ pub struct UnsignedOptions {
 }
 
 impl UnsignedOptions {
-    /// The request that submits a job with these leaves to the coordinator with this `status`.
-    pub(crate) fn request(self, signed: &SignedJob, leaves: &[Leaf], status: &Status) -> SubmitJob {
-        let mut request = SubmitJob {
+    /// The request that submits a job with these leaves.
+    pub(crate) fn request(self, signed: &SignedJob, leaves: &[Leaf]) -> SubmitJob {
+        let has_origin = !self.input_from.is_empty() || signed.job().input.source().is_some();
+        SubmitJob {
             job: signed.encode(),
             leaves: encode_list(leaves),
             title: self.title,
             priority: self.priority,
             max_failures: self.max_failures,
+            input_from: self.input_from,
+            accept_doubt: has_origin.then_some(self.accepts_doubt),
             ..SubmitJob::default()
-        };
-
-        // Older coordinators refuse both fields.
-        let has_origin = !self.input_from.is_empty() || signed.job().input.source().is_some();
-        if has_origin && status.limits.gives_verdicts {
-            request.input_from = self.input_from;
-            request.accept_doubt = Some(self.accepts_doubt);
         }
-        request
     }
 }

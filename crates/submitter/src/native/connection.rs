@@ -2,7 +2,7 @@
 
 use crate::call::{Call, Caller};
 use crate::client::Client;
-use crate::error::{ClientError, NO_ROUTE};
+use crate::error::ClientError;
 use crate::ledger::known::KnownLedgers;
 use crate::request_sender::RequestSender;
 use crate::transport::{Answer, Broken, Header, RetryLimit, Transport, signed_headers};
@@ -226,9 +226,8 @@ impl Transport for HttpTransport {
                 self.signs_reads.store(true, Ordering::Relaxed);
                 Ok(())
             }
-            // Coordinators of the first release cannot check the proof and want the admin's token
-            // itself. A program that listens in the coordinator's place would want it too. So the
-            // token is sent only if the user names its file.
+            // A program that listens in the coordinator's place would refuse the proof, to get the
+            // token itself. So the token is sent only if the user names its file.
             Some(ProblemCode::Unauthenticated)
                 if caller == Caller::Admin && !self.settings.token_for_all =>
             {
@@ -345,8 +344,7 @@ pub async fn check_is_reachable(address: &Address, ca: Option<&Path>) -> Result<
     }
 }
 
-/// Whether the coordinator says that it has no such project. False if it does not answer. Fails if
-/// its release has no projects.
+/// Whether the coordinator says that it has no such project. False if it does not answer.
 pub async fn lacks_project(
     address: &Address,
     ca: Option<&Path>,
@@ -359,10 +357,7 @@ pub async fn lacks_project(
     let answer = RequestSender::without_ledger(&transport)
         .json::<serde_json::Value>(&call)
         .await;
-    match answer {
-        Err(error) if error.to_string().contains(NO_ROUTE) => Err(error),
-        other => Ok(other.is_err_and(|error| error.code() == Some(ProblemCode::NotFound))),
-    }
+    Ok(answer.is_err_and(|error| error.code() == Some(ProblemCode::NotFound)))
 }
 
 /// Makes a node a member of the private group of an invitation.

@@ -116,7 +116,7 @@ fn a_common_file_that_the_coordinator_has_lost_must_be_given_again() {
 }
 
 #[test]
-fn a_coordinator_of_an_older_release_gets_no_standing_job() {
+fn a_coordinator_with_older_storage_nodes_gets_no_standing_job() {
     at_once(async {
         let client = Client::open(Scripted::new([])).await.unwrap();
         let refused = client

@@ -28,26 +28,16 @@ impl Upload {
     }
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Batches {
-    /// Coordinators up to 0.2.0 take none.
-    are_taken: bool,
     batch: Batch,
     len: u64,
 }
 
 impl Batches {
-    pub(super) fn for_client<T: Transport>(client: &Client<T>) -> Self {
-        Self {
-            are_taken: client.status().limits.takes_batches,
-            batch: Batch::default(),
-            len: 0,
-        }
-    }
-
     /// Takes a chunk, and returns what is ready to be sent.
     pub(super) fn add(&mut self, chunk: Chunk) -> Option<Upload> {
-        if !self.are_taken || chunk.bytes.len() > MAX_BATCHED_BYTES {
+        if chunk.bytes.len() > MAX_BATCHED_BYTES {
             return Some(Upload::One(chunk));
         }
         let mut full = None;

@@ -1,7 +1,7 @@
 //! Pauses of the main loop, for the machine's owner or at the download limit, and its status.
 //!
-//! Long tasks that have begun are suspended. Others are handed back as stopped, and no
-//! released coordinator holds that against a node or a task.
+//! Long tasks that have begun are suspended. Others are handed back as stopped, and the
+//! coordinator does not hold that against a node or a task.
 
 use super::{Shell, TaskReport};
 use crate::control::Status;

@@ -44,8 +44,6 @@ struct Shelf {
 
 pub(super) struct Coordinator {
     pub(super) url: String,
-    /// Whether nodes may say what they take.
-    pub(super) is_extended: bool,
     shelf: Shelf,
     arriving: mpsc::Receiver<(SocketAddr, WebSocket)>,
     naming: mpsc::Receiver<(String, Vec<u8>)>,
@@ -105,7 +103,6 @@ impl Coordinator {
         spawn(routes);
         Self {
             url,
-            is_extended: false,
             shelf,
             arriving,
             naming,
@@ -165,10 +162,9 @@ impl Coordinator {
             work_bits: WORK_BITS,
             server_time_ms: UnixMs(0),
         };
-        if self.is_extended {
-            send(&mut socket, &ToNode::Extended).await;
+        for message in [ToNode::Extended, ToNode::Projects, challenge] {
+            send(&mut socket, &message).await;
         }
-        send(&mut socket, &challenge).await;
         let Some(ToCoordinator::Join {
             node_key,
             signature,

@@ -17,12 +17,6 @@ const COPY_DATA: &str = r#"(module
     (drop (call $read (i32.load (i32.const 0)) (i32.const 8) (i32.const 1) (i32.const 16)))
     (drop (call $write (i32.const 1) (i32.const 8) (i32.const 1) (i32.const 16)))))"#;
 
-async fn start_coordinator() -> Coordinator {
-    let mut coordinator = Coordinator::start().await;
-    coordinator.is_extended = true;
-    coordinator
-}
-
 /// A task whose file `data` has these chunks.
 fn task(coordinator: &Coordinator, number: u8, chunks: &[&str]) -> Assignment {
     let file = FileEntry {
@@ -74,7 +68,7 @@ async fn restart(running: Running, coordinator: &Coordinator) -> Running {
 
 #[tokio::test]
 async fn files_are_fetched_once_for_all_slots_and_after_a_restart_only_if_damaged() {
-    let mut coordinator = start_coordinator().await;
+    let mut coordinator = Coordinator::start().await;
     let tasks = [1, 2].map(|number| task(&coordinator, number, &["one", "two", "one"]));
     let list = tasks[0].common_sha256;
     let blobs = [list, Digest::of(b"one"), Digest::of(b"two")];
@@ -96,7 +90,7 @@ async fn files_are_fetched_once_for_all_slots_and_after_a_restart_only_if_damage
     assert_eq!(outputs(&mut node, &tasks).await, [b"onetwo"; 2]);
     assert_eq!(blobs.map(|blob| coordinator.downloads(blob)), [1, 1, 2]);
 
-    let mut other = start_coordinator().await;
+    let mut other = Coordinator::start().await;
     let running = restart(running, &other).await;
     let mut node = other.welcome(LIMITS).await;
     assert!(next_capacity(&mut node).await.1.is_empty());
@@ -105,7 +99,7 @@ async fn files_are_fetched_once_for_all_slots_and_after_a_restart_only_if_damage
 
 #[tokio::test]
 async fn a_cache_that_the_owner_removes_is_filled_again() {
-    let mut coordinator = start_coordinator().await;
+    let mut coordinator = Coordinator::start().await;
     let [first, second] = [1, 2].map(|number| task(&coordinator, number, &["one", "two"]));
     let running = start(config(&coordinator));
     let mut node = coordinator.welcome(LIMITS).await;
@@ -117,7 +111,7 @@ async fn a_cache_that_the_owner_removes_is_filled_again() {
 
 #[tokio::test]
 async fn files_above_a_limit_are_not_fetched_and_the_download_limit_pauses_the_volunteer() {
-    let mut coordinator = start_coordinator().await;
+    let mut coordinator = Coordinator::start().await;
     let running = start(VolunteerConfig {
         capacity: Capacity {
             files_bytes: 100_000,
@@ -154,7 +148,7 @@ async fn files_above_a_limit_are_not_fetched_and_the_download_limit_pauses_the_v
 
 #[tokio::test]
 async fn jobs_whose_files_do_not_fit_together_take_turns() {
-    let mut coordinator = start_coordinator().await;
+    let mut coordinator = Coordinator::start().await;
     let running = start(VolunteerConfig {
         slots: 2,
         disk_bytes: Some(8 << 20),

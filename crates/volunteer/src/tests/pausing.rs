@@ -3,8 +3,7 @@
 use super::*;
 
 #[tokio::test]
-async fn a_pause_hands_tasks_back_as_stopped_and_needs_no_newer_message() {
-    // This coordinator does not send `Extended`, like versions 0.1.0 and 0.2.0.
+async fn a_pause_hands_tasks_back_as_stopped() {
     let mut coordinator = Coordinator::start().await;
     let module = wasm(&coordinator, ENDLESS);
     let running = start(VolunteerConfig {
@@ -22,7 +21,6 @@ async fn a_pause_hands_tasks_back_as_stopped_and_needs_no_newer_message() {
     assert_eq!(next_unable(&mut node).await, handed_back);
     let free = |message| match message {
         ToCoordinator::Slots { free } => Some(free),
-        ToCoordinator::Capacity { .. } => panic!("this coordinator would close the socket"),
         _ => None,
     };
     assert_eq!(node.next(free).await, 0);

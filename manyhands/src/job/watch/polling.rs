@@ -134,11 +134,7 @@ impl<'a> Poller<'a> {
         let standing_jobs = match self.watched {
             Watched::Job(_) => Vec::new(),
             Watched::Standing(id) => vec![client.standing_job(id).await?],
-            Watched::All => match client.standing_jobs(None).await {
-                // Older coordinators have no standing jobs.
-                Err(error) if error.code() == Some(ProblemCode::NotFound) => Vec::new(),
-                listed => listed?,
-            },
+            Watched::All => client.standing_jobs(None).await?,
         };
         let is_review = matches!(self.watched, Watched::All) && Instant::now() >= self.review_at;
         let projects = if is_review {
@@ -177,8 +173,7 @@ impl<'a> Poller<'a> {
 
     async fn own_projects(&self) -> Result<Vec<ProjectView>> {
         let client = &self.session.client;
-        let key = client.submitter_key();
-        let Some(key) = key.filter(|_| client.status().limits.runs_campaigns) else {
+        let Some(key) = client.submitter_key() else {
             return Ok(Vec::new());
         };
         let mut views = Vec::new();

@@ -26,7 +26,7 @@ pub struct Activity {
 }
 
 impl Activity {
-    /// Without any facts about volunteers. Servers up to 0.4.0 report only this much.
+    /// Without any facts about volunteers.
     pub fn basic(waiting: Option<WaitingReason>, seconds_left: Option<[u64; 2]>) -> Self {
         Self {
             seconds_left,

@@ -42,8 +42,7 @@ impl Priority {
         Self::ALL.into_iter().find(|one| one.as_str() == name)
     }
 
-    /// `None` for the default. Requests leave that out, because coordinators up to version 0.3.0
-    /// refuse any priority.
+    /// `None` for the default.
     pub fn unless_normal(self) -> Option<Self> {
         (self != Self::Normal).then_some(self)
     }

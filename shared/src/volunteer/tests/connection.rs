@@ -7,7 +7,7 @@ use crate::volunteer::protocol::RefuseReason;
 fn it_joins_by_answering_the_challenge_and_then_asks_for_as_much_as_the_window_holds() {
     let mut shell = Shell::new(settings());
     assert_eq!(shell.handle(Event::Start), [Effect::Open]);
-    assert_eq!(shell.handle(Event::Opened), []);
+    shell.greet();
     let effects = shell.handle(Event::Received(challenge(ORIGIN)));
     assert!(matches!(
         effects.as_slice(),
@@ -26,7 +26,7 @@ fn it_joins_by_answering_the_challenge_and_then_asks_for_as_much_as_the_window_h
 fn a_chain_id_that_is_not_that_of_the_origin_ends_it() {
     let mut shell = Shell::new(settings());
     shell.handle(Event::Start);
-    shell.handle(Event::Opened);
+    shell.greet();
     let ToNode::Challenge {
         nonce,
         work_bits,
@@ -50,12 +50,24 @@ fn a_chain_id_that_is_not_that_of_the_origin_ends_it() {
 }
 
 #[test]
+fn a_coordinator_that_does_not_know_projects_ends_it_even_after_a_newer_one() {
+    let mut shell = Shell::joined(4);
+    shell.lose_connection();
+    shell.handle(Event::Retry);
+    shell.handle(Event::Opened);
+    shell.handle(Event::Received(ToNode::Extended));
+    let effects = shell.handle(Event::Received(challenge(ORIGIN)));
+    assert_eq!(effects, [Effect::Close]);
+    assert_eq!(shell.lose_connection(), [Effect::End(End::OldCoordinator)]);
+}
+
+#[test]
 fn another_ledger_at_a_known_address_is_told_and_votes_for_the_old_one_are_dropped() {
     let mut shell = Shell::joined(4);
     shell.vote(1, b"one");
     shell.lose_connection();
     shell.after(LAST_RETRY_MS);
-    shell.handle(Event::Opened);
+    shell.greet();
     let effects = shell.handle(Event::Received(challenge("another")));
     assert!(effects.contains(&Effect::Report(Report::OtherLedger {
         before: ORIGIN.into(),
@@ -66,12 +78,11 @@ fn another_ledger_at_a_known_address_is_told_and_votes_for_the_old_one_are_dropp
 }
 
 #[test]
-fn a_lost_connection_halts_guests_and_is_tried_again_after_a_while() {
+fn a_lost_connection_discards_waiting_tasks_and_is_tried_again_after_a_while() {
     let mut shell = Shell::joined(4);
     shell.handle(assign([1, 2]));
     shell.handle(Event::Prepared(nonce(1)));
     let effects = shell.lose_connection();
-    assert!(effects.contains(&Effect::Halt(nonce(1))));
     assert!(effects.contains(&Effect::Discard(nonce(2))));
     let retry_ms = FIRST_RETRY_MS / 2;
     let why = "reset".into();

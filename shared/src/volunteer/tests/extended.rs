@@ -1,4 +1,4 @@
-//! Tests of what released coordinators do not know: capacity, files, and resumed connections.
+//! Tests of capacity, files, and resumed connections.
 
 use super::*;
 use crate::volunteer::protocol::{LEASE_MS, Pause, RESUME_MS, RefuseReason, SHORT_WALL_MS};
@@ -18,6 +18,8 @@ fn told(capacity: Capacity, file_lists: &[Digest]) -> Effect {
     })
 }
 
+const NO_PROJECT: Effect = Effect::Send(ToCoordinator::Project(None));
+
 fn alive(running: Vec<SeatNonce>) -> Effect {
     sent(ToCoordinator::Alive { running })
 }
@@ -25,7 +27,7 @@ fn alive(running: Vec<SeatNonce>) -> Effect {
 /// Runs the long task 1 and the short task 2.
 fn running() -> Shell {
     let mut shell = Shell::new(settings());
-    shell.join_extended("first");
+    shell.join_with_token("first");
     shell.handle(Event::Received(ToNode::Assign(vec![
         long(1),
         assignment(2),
@@ -39,37 +41,20 @@ fn running() -> Shell {
 fn the_capacity_is_sent_before_the_slots_and_after_each_change() {
     let mut shell = Shell::new(settings());
     let slots = sent(ToCoordinator::Slots { free: 4 });
-    let effects = shell.join_extended("first");
+    let effects = shell.join_with_token("first");
     assert!(effects.ends_with(&[told(Capacity::UNLIMITED, &[]), slots]));
-    assert_eq!(shell.handle(Event::Capacity(SMALL)), [told(SMALL, &[])]);
+    assert_eq!(
+        shell.handle(Event::Capacity(SMALL)),
+        [NO_PROJECT, told(SMALL, &[])]
+    );
     let [one, two] = [Digest([1; 32]), Digest([2; 32])];
     assert_eq!(
         shell.handle(Event::FileLists(vec![one, two])),
-        [told(SMALL, &[one, two])]
+        [NO_PROJECT, told(SMALL, &[one, two])]
     );
     assert_eq!(shell.handle(Event::FileLists(vec![two, one])), []);
     let effects = shell.handle(Event::Received(ToNode::Assign(vec![long(1)])));
     assert!(effects.contains(&unable(1, UnableReason::Capability)));
-}
-
-#[test]
-fn a_released_coordinator_gets_no_new_message_also_after_a_newer_one() {
-    let mut shell = running();
-    shell.lose_connection();
-    shell.handle(Event::Retry);
-    shell.handle(Event::Opened);
-    shell.handle(Event::Received(challenge(ORIGIN)));
-    let mut effects = shell.handle(Event::Proved(proof()));
-    effects.extend(shell.handle(Event::Received(welcome(4))));
-    effects.extend(shell.handle(Event::Capacity(SMALL)));
-    effects.retain(|effect| matches!(effect, Effect::Send(_)));
-    assert!(matches!(
-        effects.as_slice(),
-        [
-            Effect::Send(ToCoordinator::Join { .. }),
-            Effect::Send(ToCoordinator::Slots { .. })
-        ]
-    ));
 }
 
 #[test]
@@ -112,7 +97,7 @@ fn a_long_task_goes_on_while_the_volunteer_reconnects() {
     }));
     let mut effects = shell.lose_connection();
     effects.extend(shell.after(RESUME_MS));
-    effects.extend(shell.join_extended("first"));
+    effects.extend(shell.join_with_token("first"));
     let blob_token = "first".into();
     assert!(effects.contains(&sent(ToCoordinator::Resume { blob_token })));
     assert!(effects.contains(&alive(vec![nonce(1)])));
@@ -122,7 +107,7 @@ fn a_long_task_goes_on_while_the_volunteer_reconnects() {
 #[test]
 fn a_short_task_that_has_begun_is_finished_while_the_coordinator_restarts() {
     let mut shell = Shell::new(settings());
-    shell.join_extended("first");
+    shell.join_with_token("first");
     shell.handle(assign([1, 2]));
     shell.handle(Event::Prepared(nonce(1)));
 
@@ -132,7 +117,7 @@ fn a_short_task_that_has_begun_is_finished_while_the_coordinator_restarts() {
 
     shell.handle(Event::Ran(nonce(1), done(b"one")));
     shell.handle(Event::Signed(nonce(1), Signature([3; 64])));
-    let effects = shell.join_extended("first");
+    let effects = shell.join_with_token("first");
     let blob_token = "first".into();
     assert!(effects.contains(&sent(ToCoordinator::Resume { blob_token })));
     assert_eq!(votes(&effects), [nonce(1)]);
@@ -147,7 +132,7 @@ fn a_vote_that_was_signed_offline_is_sent_before_the_list_of_what_is_held() {
         shell.handle(Event::Signed(nonce(1), Signature([3; 64]))),
         []
     );
-    let effects = shell.join_extended("first");
+    let effects = shell.join_with_token("first");
     let list = effects
         .iter()
         .position(|effect| *effect == alive(vec![nonce(2)]));
@@ -157,7 +142,7 @@ fn a_vote_that_was_signed_offline_is_sent_before_the_list_of_what_is_held() {
 #[test]
 fn a_long_task_is_halted_once_its_connection_cannot_be_resumed() {
     let ends: [fn(&mut Shell) -> Vec<Effect>; 2] = [
-        |shell| shell.join_extended("second"),
+        |shell| shell.join_with_token("second"),
         |shell| shell.handle(Event::Stop),
     ];
     for end in ends {
@@ -192,7 +177,7 @@ fn a_long_task_and_a_vote_outlast_hours_in_which_no_coordinator_lets_the_volunte
             }
             effects.extend(shell.lose_connection());
         }
-        effects.extend(shell.join_extended("first"));
+        effects.extend(shell.join_with_token("first"));
         let blob_token = "first".into();
         assert!(effects.contains(&sent(ToCoordinator::Resume { blob_token })));
         assert!(!effects.contains(&Effect::Halt(nonce(1))));
@@ -216,7 +201,7 @@ fn a_long_task_outlasts_a_short_sleep_of_the_machine() {
 #[test]
 fn the_coordinator_learns_that_a_node_pauses_and_whether_it_is_on_battery() {
     let mut shell = Shell::new(settings());
-    shell.join_extended("first");
+    shell.join_with_token("first");
     let paused = |pause| {
         told(
             Capacity {
@@ -233,7 +218,7 @@ fn the_coordinator_learns_that_a_node_pauses_and_whether_it_is_on_battery() {
     );
     assert_eq!(
         shell.handle(Event::OnBattery(true)),
-        [paused(Some(Pause::Battery))]
+        [NO_PROJECT, paused(Some(Pause::Battery))]
     );
     assert_eq!(shell.handle(Event::OnBattery(true)), []);
     assert!(
@@ -244,51 +229,19 @@ fn the_coordinator_learns_that_a_node_pauses_and_whether_it_is_on_battery() {
 }
 
 #[test]
-fn a_node_for_public_jobs_asks_a_released_coordinator_for_no_tasks() {
-    let mut shell = Shell::new(Settings {
-        capacity: Capacity {
-            only_public: true,
-            ..SMALL
-        },
-        ..settings()
-    });
-    shell.handle(Event::Start);
-    shell.handle(Event::Opened);
-    shell.handle(Event::Received(challenge(ORIGIN)));
-    let mut effects = shell.handle(Event::Proved(proof()));
-    effects.extend(shell.handle(Event::Received(welcome(4))));
-    effects.extend(shell.handle(Event::Tick));
-    let asks = |effect: &Effect| matches!(effect, Effect::Send(ToCoordinator::Slots { free: 1.. }));
-    assert!(!effects.iter().any(asks), "{effects:?}");
-}
-
-#[test]
-fn a_node_names_its_project_before_it_asks_for_tasks_and_asks_a_released_coordinator_for_none() {
+fn a_node_names_its_project_before_it_asks_for_tasks() {
     let choice = Some(crate::volunteer::protocol::ProjectChoice {
         name: "tides".into(),
         helps_others: true,
     });
     let named = sent(ToCoordinator::Project(choice.clone()));
     let asks = sent(ToCoordinator::Slots { free: 4 });
-    for has_projects in [true, false] {
-        let mut shell = Shell::new(settings());
-        for event in [Event::Project(choice.clone()), Event::Start, Event::Opened] {
-            shell.handle(event);
-        }
-        if has_projects {
-            shell.handle(Event::Received(ToNode::Projects));
-        }
-        let mut effects = shell.join_extended("token");
-        effects.retain(|effect| [&named, &asks].contains(&effect));
-        if has_projects {
-            assert_eq!(effects, [named.clone(), asks.clone()]);
-        } else {
-            assert!(effects.is_empty());
-        }
-        let effects = shell.handle(Event::Project(None));
-        assert_eq!(
-            effects.contains(&sent(ToCoordinator::Project(None))),
-            has_projects
-        );
-    }
+    let mut shell = Shell::new(settings());
+    shell.handle(Event::Project(choice));
+
+    let mut effects = shell.join_with_token("token");
+    effects.retain(|effect| [&named, &asks].contains(&effect));
+    assert_eq!(effects, [named, asks]);
+    let effects = shell.handle(Event::Project(None));
+    assert!(effects.contains(&sent(ToCoordinator::Project(None))));
 }

@@ -36,7 +36,7 @@ fn message() -> impl Strategy<Value = ToNode> {
     ];
     prop_oneof![
         2 => origin.prop_map(challenge),
-        2 => Just(ToNode::Extended),
+        2 => Just(ToNode::Projects),
         2 => (0u8..12).prop_map(|number| ToNode::AssignWithFiles(vec![long(number)])),
         2 => (0u16..9).prop_map(welcome),
         1 => reason.prop_map(|reason| ToNode::Refuse { reason }),
@@ -131,7 +131,7 @@ proptest! {
     ) {
         let mut shell = Shell::new(settings());
         let mut watch = Watch::default();
-        watch.see(&shell.join_extended("token"))?;
+        watch.see(&shell.join_with_token("token"))?;
         for (event, pause_ms) in events {
             shell.now = shell.now.plus(pause_ms);
             // The shell promises that a guest ends once, and only after it was started.

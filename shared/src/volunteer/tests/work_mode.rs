@@ -64,7 +64,7 @@ fn a_volunteer_that_is_started_again_sends_its_unsettled_votes() {
     let why = "gone".into();
     shell.handle(Event::Closed { why, jitter: 0 });
     assert_eq!(shell.handle(Event::Start), [Effect::Open]);
-    shell.handle(Event::Opened);
+    shell.greet();
     shell.handle(Event::Received(challenge(ORIGIN)));
     shell.handle(Event::Proved(proof()));
     let effects = shell.handle(Event::Received(welcome(4)));

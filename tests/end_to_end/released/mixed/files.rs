@@ -51,7 +51,7 @@ fn a_tool_that_a_released_coordinator_has_published_takes_files_after_the_upgrad
     cluster.user.use_binary(None);
     let submit = ["job", "submit", "--program=tool.wasm", "--files=tool.wasm"];
     let said = cluster.run(&submit).ended(1).stderr;
-    assert!(said.contains("ask its operator to upgrade"), "{said}");
+    assert!(said.contains("Ask its operator to upgrade"), "{said}");
     upgrade_coordinator(&mut cluster);
     cluster.until_results_are_shared();
     let _ = cluster.run(&submit).ended(0);

@@ -10,21 +10,25 @@ fn publish(cluster: &Cluster, version: usize) {
 }
 
 /// Checks the published result with the client of each version.
-fn assert_counted(cluster: &mut Cluster, version: usize) {
+fn assert_counted_by_both(cluster: &mut Cluster, version: usize) {
+    for binary in [None, Some(released())] {
+        cluster.user.use_binary(binary);
+        assert_counted(cluster, version);
+    }
+}
+
+fn assert_counted(cluster: &Cluster, version: usize) {
     let counts = format!("counts@{version}");
     cluster.until("the run is published", |cluster| {
         let (status, _) = cluster.get(&format!("/api/v1/sources/{counts}"))?;
         (status == 200).then_some(())
     });
-    for binary in [None, Some(released())] {
-        cluster.user.use_binary(binary);
-        let _ = cluster
-            .run(&["source", "result", &counts, "--output", "counts"])
-            .ended(0);
-        let result = std::fs::read(cluster.user.home().join("counts")).unwrap();
-        assert!(result == cluster.local("wordcount", "input.txt"));
-        let _ = cluster.run(&["ledger", "verify"]).ended(0);
-    }
+    let _ = cluster
+        .run(&["source", "result", &counts, "--output", "counts"])
+        .ended(0);
+    let result = std::fs::read(cluster.user.home().join("counts")).unwrap();
+    assert!(result == cluster.local("wordcount", "input.txt"));
+    let _ = cluster.run(&["ledger", "verify"]).ended(0);
 }
 
 #[test]
@@ -42,12 +46,12 @@ fn a_released_standing_job_goes_on_under_this_coordinator_with_released_storage_
         "--publish",
         "counts",
     ]);
-    assert_counted(&mut cluster, 1);
+    assert_counted(&cluster, 1);
     upgrade_coordinator(&mut cluster);
     for (version, binary) in [(2, None), (3, Some(released()))] {
         cluster.user.use_binary(binary);
         publish(&cluster, version);
-        assert_counted(&mut cluster, version);
+        assert_counted_by_both(&mut cluster, version);
     }
 }
 
@@ -60,7 +64,7 @@ fn an_empty_result_waits_for_released_storage_nodes_and_readers_are_told() {
     publish(&cluster, 1);
     let job = ["--program", "wordcount", "--source", "book"];
     let id = cluster.submit_standing(&[&job[..], &["--publish", "counts"]].concat());
-    assert_counted(&mut cluster, 1);
+    assert_counted(&cluster, 1);
     cluster.user.file("input.txt", "\n");
     let publish = ["source", "publish", "book", "--input", "input.txt"];
     let _ = cluster.run(&publish).ended(0);
@@ -79,5 +83,5 @@ fn an_empty_result_waits_for_released_storage_nodes_and_readers_are_told() {
     }
     // After a restart it tries again at once.
     upgrade_coordinator(&mut cluster);
-    assert_counted(&mut cluster, 2);
+    assert_counted_by_both(&mut cluster, 2);
 }

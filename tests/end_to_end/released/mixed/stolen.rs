@@ -1,8 +1,7 @@
-//! Stolen keys and tokens, while some servers or clients are released ones.
+//! Stolen keys, while some servers or clients are released ones.
 
 use super::{join, released, released_user, upgrade_coordinator};
 use tests::cluster::Cluster;
-use tests::command_line::words;
 
 #[test]
 #[ignore = "needs the released binary: cargo xtask compat"]
@@ -13,21 +12,6 @@ fn released_storage_nodes_are_named_as_serving_a_stolen_key_until_they_are_upgra
     cluster.assert_wordcount(&job);
     let key = cluster.submitter().submitter_key().to_string();
     let revoke = ["key", "revoke", &key, "--stolen"];
-
-    // A released coordinator cannot do this, and that is said.
-    cluster.user.use_binary(None);
-    let refused = cluster.run_as_admin(&revoke).ended(3).stderr;
-    assert!(refused.contains("nothing was changed"), "{refused}");
-    let create = words("token create --scope admin --name ci --output ci");
-    let token = cluster.run_as_admin(&create).ended(0).json();
-    let end_token = [
-        "token",
-        "revoke",
-        token["id"].as_str().unwrap(),
-        "--recursive",
-    ];
-    let _ = cluster.run_as_admin(&end_token).ended(3);
-    let _ = cluster.run_as_admin(&end_token[..3]).ended(0);
 
     upgrade_coordinator(&mut cluster);
     for (name, older) in [("s1", "s1, s2, s3"), ("s2", "s2, s3"), ("s3", "s3")] {

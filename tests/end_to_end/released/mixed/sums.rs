@@ -26,11 +26,9 @@ fn adds_up(cluster: &Cluster, study: &str) {
 
 #[test]
 #[ignore = "needs the released binary: cargo xtask compat"]
-fn a_released_helper_and_contributor_add_up_with_leaders_and_owners_of_both_versions() {
+fn a_released_helper_and_contributor_add_up_with_this_leader_and_owners_of_both_versions() {
     let (mut cluster, mut nodes) = Cluster::start_in_with_storage(released_user(), 1, &[]);
     make_helper(&cluster, &mut nodes, "s1");
-    cluster.user.use_binary(None);
-    adds_up(&cluster, "before");
     upgrade_coordinator(&mut cluster);
     adds_up(&cluster, "after");
     cluster.user.use_binary(Some(released()));

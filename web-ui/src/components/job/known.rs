@@ -143,7 +143,7 @@ impl KnownJob {
         let compared = update.and_then(|update| update.recomputed.as_ref()?.time);
         compared.or_else(|| {
             Some(TimeTaken {
-                took_ms: self.progress.as_ref()?.took_ms()?,
+                took_ms: self.progress.as_ref()?.took_ms?,
                 ..TimeTaken::default()
             })
         })
@@ -264,7 +264,7 @@ mod tests {
             reason: None,
             waiting: Some(WaitingReason::BUSY),
             reruns: 0,
-            activity: None,
+            activity: Some(Activity::basic(Some(WaitingReason::BUSY), Some([3, 6]))),
             took_ms: None,
             deadline_ms: None,
             squares: String::new(),
