@@ -28,7 +28,7 @@ pub(super) const SHORT_RETRY_TIME: Duration = Duration::from_secs(2);
 
 /// Options of every command that talks to a coordinator.
 #[derive(Debug, Clone, Args)]
-#[command(next_help_heading = "Coordinator")]
+#[command(next_help_heading = super::global_options::HEADING)]
 pub(super) struct CoordinatorArgs {
     /// Address of the coordinator
     #[arg(long, value_name = "URL", default_value = DEFAULT_URL, env = "MANYHANDS_URL")]

@@ -1,5 +1,6 @@
 //! Layout of `--help`, and of `-h`, which fits on a screen. The first page lists the commands by role.
 
+use crate::global_options;
 use clap::{Arg, Command};
 use std::fmt::Write as _;
 
@@ -54,7 +55,8 @@ pub(super) fn styled(root: Command, is_brief: bool) -> Command {
         template("", &format!("{commands}\n{SEE_MORE}"))
     } else {
         let options = heading(&root, "Options");
-        let rest = format!("{commands}{options}{{options}}{{after-help}}");
+        let global = global_options_help(&root);
+        let rest = format!("{commands}{global}{options}{{options}}{{after-help}}");
         template(&examples(&root, usize::MAX), &rest)
     };
     root.mut_subcommands(|command| styled_subcommand(command, "", is_brief))
@@ -84,7 +86,7 @@ fn is_main(arg: &Arg, command: &str) -> bool {
     match MAIN_OPTIONS.iter().find(|(name, _)| *name == command) {
         _ if arg.is_positional() || arg.is_required_set() => true,
         Some((_, names)) => is_in(names),
-        None if is_in("data") => arg.get_help_heading() != Some("Coordinator"),
+        None if is_in("data") => arg.get_help_heading() != Some(global_options::HEADING),
         None => !is_in(RARE_OPTIONS),
     }
 }
@@ -127,6 +129,18 @@ fn grouped_commands(root: &Command) -> String {
         writeln!(text, "{line}").expect("writing to a String cannot fail");
     }
     text
+}
+
+/// The first page does not parse these options itself, so they are rendered apart.
+fn global_options_help(root: &Command) -> String {
+    let list = global_options::command()
+        .mut_args(|arg| arg.hide_env_values(true))
+        .disable_help_flag(true)
+        .help_template("{options}")
+        .max_term_width(WIDTH)
+        .render_help();
+    let title = format!("{}, before or after a command", global_options::HEADING);
+    format!("{}{}", heading(root, &title), list.ansi())
 }
 
 fn heading(root: &Command, title: &str) -> String {

@@ -21,6 +21,7 @@ mod equal_runs;
 mod expiry;
 mod failure;
 mod function_check;
+mod global_options;
 mod guest;
 mod help;
 mod job;
@@ -61,6 +62,8 @@ mod toolchain;
 mod verbosity_args;
 mod volunteer;
 mod wildcards;
+
+pub use global_options::HEADING as GLOBAL_OPTIONS;
 
 use anyhow::Result;
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
@@ -211,9 +214,6 @@ pub fn command() -> clap::Command {
 /// If this were generic, all commands would be compiled in the binary, after everything else.
 #[must_use]
 pub fn run(mut args: Vec<OsString>) -> ExitCode {
-    if cfg!(windows) {
-        args = wildcards::expand(args);
-    }
     // Arguments after `--` belong to the guest program.
     let own = || args.iter().take_while(|arg| *arg != "--");
     let form = if own().any(|arg| arg == "--json") {
@@ -223,6 +223,11 @@ pub fn run(mut args: Vec<OsString>) -> ExitCode {
     };
     let help_flag = own().find(|arg| *arg == "-h" || *arg == "--help");
     let command = help::styled(Cli::command(), help_flag.is_some_and(|flag| flag == "-h"));
+
+    args = global_options::move_behind_command(&command, args);
+    if cfg!(windows) {
+        args = wildcards::expand(args);
+    }
     match config_file::flags(&command, &args) {
         Ok(flags) => args.extend(flags),
         Err(error) => return failure::tell(&error, form),
@@ -234,6 +239,7 @@ pub fn run(mut args: Vec<OsString>) -> ExitCode {
         Ok(cli) => cli,
         Err(error) => return failure::tell_usage_error(error, &self::command(), form),
     };
+
     // Before the runtime starts its threads.
     if matches!(&cli.command, Command::Volunteer(args) if args.runs_at_lowest_priority()) {
         platform::priority::continue_in_low_session();

@@ -1,5 +1,6 @@
 //! Texts of `--help` and `-h`, and the manual's reference of commands, which is made from them.
 
+use super::fake::{Fake, status};
 use clap::Command;
 use std::fmt::Write as _;
 use tests::command_line::CommandLine;
@@ -8,8 +9,11 @@ const REFERENCE: &str = "docs/reference/commands.md";
 const INTRODUCTION: &str = "\
 # Commands
 
-This page is generated from `manyhands COMMAND --help`. `-h` shows only the main options.
+This page is generated from `manyhands COMMAND --help`. `-h` shows only the main options. The
+global options are listed only here, under [manyhands](#manyhands). They can stand before or after a
+command's name, and a command that has no use for one refuses it.
 ";
+const TAKES_GLOBAL_OPTIONS: &str = "Takes all [global options](#manyhands).";
 
 /// Calls `check` for a command and all below it, with the words that name each.
 fn for_each(command: &Command, words: &[&str], check: &mut impl FnMut(&Command, &[&str])) {
@@ -17,6 +21,15 @@ fn for_each(command: &Command, words: &[&str], check: &mut impl FnMut(&Command, 
     for sub in command.get_subcommands() {
         for_each(sub, &[words, &[sub.get_name()]].concat(), check);
     }
+}
+
+/// The help without its section of global options. `None` if it has no such section.
+fn without_global_options(help: &str) -> Option<String> {
+    let (before, section) = help.split_once(&format!("\n{}:\n", manyhands::GLOBAL_OPTIONS))?;
+    let is_of_section = |line: &&str| line.is_empty() || line.starts_with(' ');
+    let after: Vec<&str> = section.lines().skip_while(is_of_section).collect();
+    let rest = format!("{before}\n{}", after.join("\n"));
+    Some(rest.trim_end().to_owned())
 }
 
 #[test]
@@ -35,7 +48,11 @@ fn every_command_has_help_with_examples_first_and_the_reference_shows_it() {
             let name = [&["manyhands"], words].concat().join(" ");
             let lines: Vec<&str> = text.lines().map(str::trim_end).collect();
             let text = lines.join("\n");
-            writeln!(reference, "\n{level} {name}\n\n```text\n{text}\n```").unwrap();
+            let section = match without_global_options(&text) {
+                Some(own) => format!("```text\n{own}\n```\n\n{TAKES_GLOBAL_OPTIONS}"),
+                None => format!("```text\n{text}\n```"),
+            };
+            writeln!(reference, "\n{level} {name}\n\n{section}").unwrap();
         }
     });
 
@@ -64,6 +81,26 @@ fn the_brief_help_of_every_command_fits_on_a_screen() {
         assert!(text.lines().map(rows).sum::<usize>() <= 40, "{text}");
         assert!(text.contains("Use --help"), "{text}");
     });
+}
+
+#[test]
+fn global_options_work_before_a_command_and_are_refused_by_one_that_has_no_use_for_them() {
+    let (user, fake) = (CommandLine::default(), Fake::start());
+    fake.answers("/api/v1/status", 200, status("test"));
+    let url = fake.url();
+    for words in [
+        ["--url", url, "--json", "program", "show", "lost"],
+        ["--json", "program", "--url", url, "show", "lost"],
+    ] {
+        // Only the server can have said that there is no such program.
+        let said = user.run(&words).ended(3).stderr;
+        assert!(said.starts_with(r#"{"error":"#), "{said}");
+    }
+
+    let twice = user.run(&["--url", url, "program", "list", "--url", url]);
+    assert!(twice.ended(2).stderr.contains("multiple times"));
+    let useless = user.run(&["--token-file", "t", "serve"]).ended(2).stderr;
+    assert!(useless.contains("'--token-file'"), "{useless}");
 }
 
 #[test]
