@@ -1,5 +1,7 @@
 # Coordinator, volunteer and all commands in one image, built from source:
 #     docker build --tag manyhands .
+#     docker run --init --publish 127.0.0.1:8080:8080 --volume manyhands:/data manyhands
+# Without --init, orphaned processes stay as zombies.
 FROM rust:1.95-slim-bookworm AS build
 RUN rustup target add wasm32-unknown-unknown wasm32-wasip1
 # They fetch the sources of the program `python`.

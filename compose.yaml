@@ -10,6 +10,8 @@ services:
       - data:/data
     ports:
       - '127.0.0.1:8080:8080'
+    # As process 1, the coordinator would not collect orphaned processes, which stay as zombies.
+    init: true
     restart: unless-stopped
     healthcheck:
       test: [ "CMD", "manyhands", "program", "list" ]
