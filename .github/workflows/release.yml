@@ -30,7 +30,7 @@ jobs:
       - if: matrix.name == 'windows'
         run: sudo apt-get update && sudo apt-get install --yes gcc-mingw-w64-x86-64-win32
       - run: cargo xtask dist ${{ matrix.flags }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.name }}
           path: ${{ matrix.files }}
@@ -45,7 +45,7 @@ jobs:
       - run: docker build --tag "manyhands:${GITHUB_REF_NAME#v}" .
       - run: docker save manyhands | gzip > "manyhands-${GITHUB_REF_NAME#v}-image.tar.gz"
         shell: bash
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: image
           path: manyhands-*-image.tar.gz
@@ -57,7 +57,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           merge-multiple: true
       - run: sha256sum manyhands* > SHA256SUMS
