@@ -129,7 +129,7 @@ fn write_control(root: &Path, architecture: &str, release: &Release) -> Result<(
         .split_whitespace()
         .next()
         .context("du prints no size")?;
-    let libraries = libraries(&root.join("usr/bin/manyhands"))?;
+    let libraries = libraries(&headers(&root.join("usr/bin/manyhands"))?)?;
     let control = format!(
         "Package: manyhands\nVersion: {}\nArchitecture: {architecture}\nMaintainer: {}\n\
          Installed-Size: {size}\nDepends: {libraries}, systemd | systemd-standalone-sysusers\n\
@@ -158,16 +158,15 @@ pub(super) fn glibc(binary: &Path) -> Result<Option<String>> {
     Ok(newest_glibc(&headers(binary)?).ok().map(str::to_owned))
 }
 
-/// The packages of the shared libraries that a binary is linked with.
-fn libraries(binary: &Path) -> Result<String> {
-    let headers = headers(binary)?;
+/// The packages of the shared libraries that the headers of a binary name.
+fn libraries(headers: &str) -> Result<String> {
     let mut packages = Vec::new();
-    for library in words_after(&headers, "NEEDED") {
+    for library in words_after(headers, "NEEDED") {
         match library {
-            "libc.so.6" => packages.push(format!("libc6 (>= {})", newest_glibc(&headers)?)),
+            "libc.so.6" => packages.push(format!("libc6 (>= {})", newest_glibc(headers)?)),
             "libgcc_s.so.1" => packages.push("libgcc-s1".into()),
-            // Parts of libc6.
-            "libm.so.6" => {}
+            // Parts of libc6. Only a binary for a glibc before 2.34 needs the last four.
+            "libm.so.6" | "libdl.so.2" | "libpthread.so.0" | "librt.so.1" | "libutil.so.1" => {}
             linker if linker.starts_with("ld-linux") => {}
             other => bail!("the binary needs {other}, and its package is not known here"),
         }
@@ -212,5 +211,12 @@ mod tests {
             words_after(headers, "NEEDED").collect::<Vec<_>>(),
             ["libc.so.6"]
         );
+    }
+
+    #[test]
+    fn a_binary_for_an_old_glibc_depends_only_on_libc6() {
+        let headers = "NEEDED libm.so.6\nNEEDED libpthread.so.0\nNEEDED libc.so.6\n\
+            NEEDED libdl.so.2\n0x06969188 0x00 02 GLIBC_2.28\n";
+        assert_eq!(libraries(headers).unwrap(), "libc6 (>= 2.28)");
     }
 }
