@@ -28,6 +28,9 @@ pub(crate) struct DistArgs {
     /// Pack this binary instead of building one
     #[arg(long, value_name = "FILE")]
     binary: Option<PathBuf>,
+    /// Licences of the C runtime in that binary, if zig has linked it
+    #[arg(long, value_name = "FILE", requires = "binary")]
+    runtime_licences: Option<PathBuf>,
     /// Maintainer of the Debian package [default: the author of the last commit]
     #[arg(long, value_name = "NAME <EMAIL>")]
     maintainer: Option<String>,
@@ -65,6 +68,7 @@ pub(crate) fn run(args: &DistArgs) -> Result<()> {
     };
     for package in pack(
         &binary,
+        args.runtime_licences.as_deref(),
         &target,
         &target.join("dist"),
         &release,
@@ -121,7 +125,7 @@ fn write_checksums(folder: &Path, files: &[PathBuf]) -> Result<PathBuf> {
 pub(crate) fn pack_for_tests(binary: &Path, target: &Path) -> Result<PathBuf> {
     let folder = target.join("dist/tests");
     let release = Release::of_last_commit(None)?;
-    pack(binary, target, &folder, &release, Effort::Least)?;
+    pack(binary, None, target, &folder, &release, Effort::Least)?;
     Ok(folder)
 }
 
@@ -162,6 +166,7 @@ impl Release {
 /// Makes the packages that this machine can make, and their checksums. `folder` is emptied first.
 fn pack(
     binary: &Path,
+    runtime_licences: Option<&Path>,
     target: &Path,
     folder: &Path,
     release: &Release,
@@ -181,7 +186,7 @@ fn pack(
     );
     let prefix = folder.join(&name);
     step("files of an installation", || {
-        prefix::fill(&prefix, binary, &python)
+        prefix::fill(&prefix, binary, &python, runtime_licences)
     })?;
     let mut packages = vec![step("wheel", || {
         let mut glibc = None;

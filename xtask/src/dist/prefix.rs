@@ -67,7 +67,12 @@ const PYTHON_LICENCES: &str =
     "PSF-2.0 MPL-2.0 MIT Apache-2.0 Zlib bzip2-1.0.6 BSD-2-Clause BSD-3-Clause";
 
 /// Fills the folder `prefix`, which must not exist yet. `python` is the file of that program.
-pub(super) fn fill(prefix: &Path, binary: &Path, python: &Path) -> Result<()> {
+pub(super) fn fill(
+    prefix: &Path,
+    binary: &Path,
+    python: &Path,
+    runtime_licences: Option<&Path>,
+) -> Result<()> {
     let installed = prefix.join("bin/manyhands");
     create_parent(&installed)?;
     // Two thirds of the binary are names for debuggers.
@@ -82,6 +87,9 @@ pub(super) fn fill(prefix: &Path, binary: &Path, python: &Path) -> Result<()> {
             .arg(guide)
             .arg(prefix.join(DOCUMENTS)),
     )?;
+    if let Some(file) = runtime_licences {
+        add_runtime_licences(prefix, file)?;
+    }
     complete(prefix, &installed, python, None)
 }
 
@@ -98,9 +106,14 @@ pub(super) fn fill_for_other_system(
     for name in ["CHANGELOG.md", "LICENSE-APACHE", "LICENSE-MIT"] {
         copy(name, &documents.join(name))?;
     }
-    let copied = fs::copy(runtime, documents.join("C-RUNTIME-LICENSES"));
-    copied.with_context(|| format!("cannot copy {}", runtime.display()))?;
+    add_runtime_licences(prefix, runtime)?;
     complete(prefix, native, python, Some(system))
+}
+
+fn add_runtime_licences(prefix: &Path, file: &Path) -> Result<()> {
+    let copied = fs::copy(file, prefix.join(DOCUMENTS).join("C-RUNTIME-LICENSES"));
+    copied.with_context(|| format!("cannot copy {}", file.display()))?;
+    Ok(())
 }
 
 /// Adds what every installation has. `system` is that of the binary, unless it is for this machine.
