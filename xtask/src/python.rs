@@ -13,18 +13,19 @@ const FOR_CLIENT_TESTS: &str = "ipython joblib matplotlib mpmath multiprocess nb
     pytest scikit-learn simpy sympy tqdm";
 const IMPORTS: &str = "import IPython, pandas, pytest, sklearn.linear_model, tqdm.auto";
 /// Folders that ruff checks.
-const LINTED: [&str; 5] = [
+const LINTED: [&str; 6] = [
     "examples",
     "crates/bench/python",
     "clients/python",
     "crates/python-build/src",
     "programs/python",
+    "packaging/smoke",
 ];
 /// Arguments of mypy. The benchmark imports packages without types.
 const TYPED: [&str; 4] = [
     "crates/python-build/src --no-site-packages --ignore-missing-imports",
     "programs/python clients/python/hatch_build.py",
-    "clients/python/src examples",
+    "clients/python/src examples packaging/smoke",
     "crates/bench/python clients/python/src --ignore-missing-imports --allow-untyped-calls --no-warn-unused-ignores",
 ];
 
