@@ -1,4 +1,4 @@
-# Runs the demo on the three systems, and links a Python with scipy.
+# Runs the demo on the three systems, and a function that uses scipy.
 name: demo
 
 on:
@@ -25,6 +25,17 @@ jobs:
       # Without an argument, this installs what rust-toolchain.toml names.
       - run: rustup toolchain install
       - run: cargo xtask demo --once
-      - name: Link a Python with scipy
-        run: target/debug/manyhands program add-python --local --with scipy --data target/scipy
+      # Without --python, packages that fail with 3.14 are linked with 3.12, with only a warning.
+      - name: Link Python 3.14 with scipy
+        run: |
+          target/debug/manyhands program add-python --local \
+            --python 3.14 --with scipy --data target/scipy
+        shell: bash
+      # The debug binary may need more than the default two minutes to import scipy.
+      - name: Run a function that uses scipy
+        run: |
+          target/debug/manyhands program run --function packaging/smoke/scipy_function.py \
+            --python 3.14 --with scipy --data target/scipy --range 0..1 --limit wall=30m \
+            | tee target/scipy.txt
+          grep -F 'Python 3.14: x = 2.000, y = 3.000' target/scipy.txt
         shell: bash
