@@ -35,6 +35,16 @@ WEAK int boinc_finish(int status) { exit(status); }
  * collects both. */
 WEAK int boinc_init_diagnostics(int) { return 0; }
 WEAK int boinc_finish_diag(void) { return 0; }
+WEAK int boinc_install_signal_handlers(void) { return 0; }
+WEAK int diagnostics_init(int, const char *, const char *) { return 0; }
+
+/* These only inform the client, for its display and for credit. */
+WEAK int boinc_report_app_status(double, double, double) { return 0; }
+WEAK void boinc_ops_per_cpu_sec(double, double) {}
+WEAK void boinc_ops_cumulative(double, double) {}
+WEAK void boinc_set_credit_claim(double) {}
+WEAK void boinc_web_graphics_url(char *) {}
+WEAK void boinc_remote_desktop_addr(char *) {}
 
 /* work_unit.c has already put each file under the name that the application expects. */
 WEAK int boinc_resolve_filename(const char *name, char *path, int size) {
@@ -86,6 +96,38 @@ WEAK int boinc_rmdir(const char *path) { return rmdir(path) ? ERR_RMDIR : 0; }
 
 WEAK int boinc_mkdir(const char *path) {
     return is_dir(path) || !mkdir(path, 0777) ? 0 : ERR_MKDIR;
+}
+
+/* Makes the folders that lead from `folder` to `file`. */
+WEAK int boinc_make_dirs(const char *folder, const char *file) {
+    char path[MAXPATHLEN];
+    if (snprintf(path, sizeof path, "%s/%s", folder, file) >= MAXPATHLEN)
+        return ERR_BUFFER_OVERFLOW;
+    for (char *slash = path + strlen(folder); (slash = strchr(slash + 1, '/')); *slash = '/') {
+        *slash = 0;
+        if (boinc_mkdir(path)) return ERR_MKDIR;
+    }
+    return 0;
+}
+
+WEAK void boinc_getcwd(char *path) { getcwd(path, MAXPATHLEN); }
+
+WEAK void relative_to_absolute(const char *relative, char *path) {
+    boinc_getcwd(path);
+    if (*relative) strlcat(path, "/", MAXPATHLEN);
+    strlcat(path, relative, MAXPATHLEN);
+}
+
+WEAK void boinc_path_to_dir(const char *file, char *path) {
+    const char *slash = strrchr(file, '/');
+    if (slash) sprintf(path, "%.*s", (int)(slash - file), file);
+    else strcpy(path, ".");
+}
+
+WEAK FILE *boinc_temp_file(const char *folder, const char *prefix, char *path) {
+    snprintf(path, MAXPATHLEN, "%s/%s_XXXXXX", folder, prefix);
+    int file = mkstemp(path);
+    return file < 0 ? nullptr : fdopen(file, "w");
 }
 
 WEAK int boinc_delete_file(const char *path) {

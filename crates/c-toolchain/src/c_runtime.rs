@@ -53,6 +53,7 @@ const OBJECTS: &[(&str, &str)] = embedded![
 /// different headers should be in different files.
 const MEMBERS: &[(&str, &str)] = embedded![
     "boinc.c",
+    "boinc_errors.c",
     "conversions.c",
     "files.c",
     "getopt.c",

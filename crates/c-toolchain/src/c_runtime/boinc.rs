@@ -17,6 +17,7 @@ pub(crate) const ARCHIVES: [&str; 5] = [
 
 pub(super) const HEADERS: &[(&str, &str)] = embedded![
     "boinc/api/boinc_api.h",
+    "boinc/include/boinc/app_ipc.h",
     "boinc/include/boinc/boinc_api.h",
     "boinc/include/boinc/config.h",
     "boinc/include/boinc/diagnostics.h",
@@ -24,8 +25,10 @@ pub(super) const HEADERS: &[(&str, &str)] = embedded![
     "boinc/include/boinc/filesys.h",
     "boinc/include/boinc/graphics2.h",
     "boinc/include/boinc/mfile.h",
+    "boinc/include/boinc/str_replace.h",
     "boinc/include/boinc/str_util.h",
     "boinc/include/boinc/util.h",
+    "boinc/include/boinc/version.h",
 ];
 
 /// The folders that the compiler searches last, so that a real BOINC comes first.

@@ -1,5 +1,5 @@
-/* The common calls of BOINC's API, with the names and types of api/boinc_api.h and lib/app_ipc.h
- * in BOINC's source. runtime/boinc.c defines the C functions. Other calls do not compile. */
+/* BOINC's API, with the names and types of api/boinc_api.h in BOINC's source. runtime/boinc.c
+ * defines the C functions. Calls that a task cannot serve, such as early uploads, are missing. */
 
 #pragma once
 #include "filesys.h"
@@ -43,9 +43,20 @@ double boinc_worker_thread_cpu_time(void);
 int boinc_send_trickle_up(char *variety, char *text);
 int boinc_receive_trickle_down(char *name, int size);
 void boinc_register_timer_callback(FUNC_PTR);
+int boinc_report_app_status(double cpu_time, double checkpoint_cpu_time, double fraction_done);
+void boinc_ops_per_cpu_sec(double floating, double integer);
+void boinc_ops_cumulative(double floating, double integer);
+void boinc_set_credit_claim(double credit);
+void boinc_web_graphics_url(char *url);
+void boinc_remote_desktop_addr(char *address);
 #ifdef __cplusplus
 }
 
+/* BOINC's header brings these too, through hostinfo.h and prefs.h. */
+#include "app_ipc.h"
+#include "mfile.h"
+#include "str_util.h"
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <string>
@@ -53,25 +64,11 @@ void boinc_register_timer_callback(FUNC_PTR);
 #include <unistd.h>
 #include <vector>
 
-struct HOST_INFO {
-    int p_ncpus;
-};
-
-/* All volunteers must compute the same result, so nothing here describes a user or a machine. */
-struct APP_INIT_DATA {
-    int major_version, minor_version, release, app_version, userid, teamid, hostid, slot;
-    char app_name[256], plan_class[256], user_name[256], team_name[256];
-    char wu_name[256], result_name[256], project_dir[256], boinc_dir[256];
-    char *project_preferences;
-    double user_total_credit, user_expavg_credit, host_total_credit, host_expavg_credit;
-    double wu_cpu_time, starting_elapsed_time, fraction_done_start, fraction_done_end, ncpus;
-    HOST_INFO host_info;
-};
-
 inline int boinc_get_init_data(APP_INIT_DATA &data) {
-    data = APP_INIT_DATA();
+    data.clear();
     data.project_dir[0] = data.boinc_dir[0] = '.';
     data.fraction_done_end = data.ncpus = data.host_info.p_ncpus = 1;
+    data.checkpoint_period = DEFAULT_CHECKPOINT_PERIOD;
     return 0;
 }
 
@@ -94,6 +91,10 @@ inline double boinc_elapsed_time() { return boinc_worker_thread_cpu_time(); }
 
 inline int boinc_wu_cpu_time(double &seconds) {
     seconds = boinc_worker_thread_cpu_time();
+    return 0;
+}
+
+inline int boinc_report_app_status_aux(double, double, double, int, double, double, double) {
     return 0;
 }
 

@@ -1,6 +1,9 @@
 /* The flags and calls of lib/diagnostics.h in BOINC's source. */
 
 #pragma once
+#include <assert.h>
+#include <signal.h>
+#include <stdio.h>
 
 enum {
     BOINC_DIAG_DUMPCALLSTACKENABLED = 1 << 0,
@@ -14,14 +17,29 @@ enum {
     BOINC_DIAG_REDIRECTSTDOUTOVERWRITE = 1 << 8,
     BOINC_DIAG_TRACETOSTDERR = 1 << 9,
     BOINC_DIAG_TRACETOSTDOUT = 1 << 10,
-    BOINC_DIAG_DEFAULTS = BOINC_DIAG_DUMPCALLSTACKENABLED | BOINC_DIAG_REDIRECTSTDERR
+    BOINC_DIAG_HEAPCHECKEVERYALLOC = 1 << 11,
+    BOINC_DIAG_BOINCAPPLICATION = 1 << 12,
+    BOINC_DIAG_PERUSERLOGFILES = 1 << 13,
+    BOINC_DIAG_DEFAULTS = BOINC_DIAG_DUMPCALLSTACKENABLED | BOINC_DIAG_HEAPCHECKENABLED |
+                          BOINC_DIAG_MEMORYLEAKCHECKENABLED | BOINC_DIAG_REDIRECTSTDERR |
+                          BOINC_DIAG_TRACETOSTDERR
 };
+
+#ifdef _DEBUG
+#define BOINCASSERT assert
+#define BOINCTRACE(...) fprintf(stderr, __VA_ARGS__)
+#else
+#define BOINCASSERT(condition)
+#define BOINCTRACE(...)
+#endif
 
 #ifdef __cplusplus
 extern "C" {
 #endif
 int boinc_init_diagnostics(int flags);
 int boinc_finish_diag(void);
+int boinc_install_signal_handlers(void);
+int diagnostics_init(int flags, const char *stdout_prefix, const char *stderr_prefix);
 #ifdef __cplusplus
 }
 #endif

@@ -4,6 +4,8 @@
 #pragma once
 #include "filesys.h"
 #include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
 #include <string>
 
 class MFILE {
@@ -62,6 +64,15 @@ public:
     }
 
     long tell() const { return file ? ftell(file) : -1; }
+
+    /* Takes the bytes that are not flushed yet. The caller frees them. */
+    void get_buf(char *&bytes, int &length) {
+        bytes = static_cast<char *>(malloc(pending.size() + 1));
+        if (!bytes) abort();
+        memcpy(bytes, pending.c_str(), pending.size() + 1);
+        length = static_cast<int>(pending.size());
+        pending.clear();
+    }
 
 private:
     FILE *file;
