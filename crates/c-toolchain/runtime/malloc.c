@@ -23,6 +23,8 @@ static Block *bins[BINS];
 static uint64_t filled[BINS / 64];
 /* A used block of size 0 behind the newest region. */
 static Block *end;
+/* The size of all regions together. */
+static size_t heap_bytes;
 
 void (*__manyhands_free_spare_memory)(void);
 
@@ -117,6 +119,7 @@ static Block *grow(size_t size) {
     if (last && last->size >= size) return last;
     size_t pages = (size - (last ? last->size : 0) + ALIGNMENT + PAGE - 1) / PAGE;
     if (__builtin_wasm_memory_grow(0, pages) == SIZE_MAX) return NULL;
+    heap_bytes += pages * PAGE;
     Block *block = continues ? end : at(top, ALIGNMENT - HEADER);
     end = at(top, pages * PAGE - HEADER);
     end->size = USED;
@@ -203,3 +206,17 @@ int posix_memalign(void **result, size_t alignment, size_t bytes) {
 
 void *memalign(size_t alignment, size_t bytes) { return aligned_alloc(alignment, bytes); }
 void *valloc(size_t bytes) { return aligned_alloc(PAGE, bytes); }
+
+/* Counts the free blocks when it is asked, so that `malloc` and `free` count nothing. The other
+ * fields of mallinfo(3) are 0: there are no fast bins or mappings, and memory cannot shrink. */
+struct mallinfo2 __manyhands_heap_usage(void) {
+    struct mallinfo2 usage = {.arena = heap_bytes};
+    for (unsigned bin = 0; bin < BINS; bin++) {
+        for (Block *block = bins[bin]; block; block = block->next) {
+            usage.ordblks++;
+            usage.fordblks += block->size;
+        }
+    }
+    usage.uordblks = heap_bytes - usage.fordblks;
+    return usage;
+}

@@ -57,6 +57,7 @@ const MEMBERS: &[(&str, &str)] = embedded![
     "conversions.c",
     "files.c",
     "getopt.c",
+    "malloc_extensions.c",
     "mmap.c",
     "openmp.c",
     "printf.c",

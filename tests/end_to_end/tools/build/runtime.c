@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <emmintrin.h>
+#include <malloc.h>
 #include <pthread.h>
 #include <setjmp.h>
 #include <stdint.h>
@@ -45,6 +46,29 @@ static void blocks_keep_their_bytes_and_are_joined_when_free(void) {
     assert(used_mib() - before <= 34);
     blocks[1] = calloc(MIB, MIB);
     assert(!blocks[1]);
+}
+
+static void the_allocator_reports_its_use(void) {
+    struct mallinfo2 before = mallinfo2();
+    size_t outside_heap = __builtin_wasm_memory_size(0) * 65536 - before.arena;
+    void *volatile block = pvalloc(4 * MIB - 1);
+    struct mallinfo2 during = mallinfo2();
+    assert((uintptr_t)block % 65536 == 0 && malloc_usable_size(block) >= 4 * MIB);
+    assert((during.uordblks - before.uordblks) / MIB == 4);
+    assert(outside_heap + during.arena == __builtin_wasm_memory_size(0) * 65536);
+    free(block);
+    struct mallinfo after = mallinfo();
+    assert((size_t)after.arena == during.arena && after.fordblks >= 4 * MIB && after.ordblks);
+    assert((size_t)after.uordblks - before.uordblks <= 16);
+    block = pvalloc(SIZE_MAX);
+    assert(!block && !malloc_trim(0));
+    assert(mallopt(M_MMAP_MAX, 0) && !mallopt(M_PERTURB, 1));
+
+    char report[300], expected[60];
+    FILE *file = fmemopen(report, sizeof report, "w");
+    assert(malloc_info(1, file) && !malloc_info(0, file) && !fclose(file));
+    sprintf(expected, "<system type=\"current\" size=\"%d\"/>", after.arena);
+    assert(strstr(report, expected));
 }
 
 static void gzip_is_read_and_written(void) {
@@ -122,6 +146,7 @@ static void *twice(void *number) { pthread_exit((void *)(2 * (intptr_t)number));
 
 int main(void) {
     blocks_keep_their_bytes_and_are_joined_when_free();
+    the_allocator_reports_its_use();
     gzip_is_read_and_written();
     our_own_intrinsics_compute_what_x86_does();
     char line[16];
