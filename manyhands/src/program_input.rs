@@ -396,8 +396,8 @@ pub(super) struct ToolArgs {
     /// public ledger permanently
     #[arg(long = "arg", value_name = "NAME=VALUE")]
     named: Vec<NamedArg>,
-    /// Arguments for a tool (a program without a manifest); with --files, --sweep or --output-dir,
-    /// {} stands for the task's input file
+    /// Arguments for a tool (a program without a manifest); {} is the input file with out/ or
+    /// --split files, or in a job with files
     #[arg(last = true, value_name = "ARGS")]
     plain: Vec<String>,
 }

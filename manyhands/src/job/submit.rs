@@ -279,7 +279,7 @@ impl SubmitArgs {
         let proof = self.output.proof.as_deref();
         let mut plan = self
             .input
-            .plan_files(output, proof, folder, function, console)?;
+            .plan_files(output, proof, folder, function, &self.tool, console)?;
         let local = self.local_program(program)?;
         let policy_file = PolicyArg::read(self.policy.as_ref(), console)?;
         let mut session = self.coordinator.connect_to_post(console).await?;

@@ -178,9 +178,9 @@ impl RunArgs {
             .check_secrets(common, function.as_ref(), console)?;
         let native_tool = self.compare.find_tool(name)?;
         let (output, folder) = (self.output.as_deref(), self.output_dir.as_deref());
-        let mut plan = self
-            .input
-            .plan_files(output, None, folder, function.as_ref(), console)?;
+        let mut plan =
+            self.input
+                .plan_files(output, None, folder, function.as_ref(), &self.tool, console)?;
         let program = match function.as_ref().and_then(|one| one.python.as_ref()) {
             Some(needs) => self.load_python(needs, plan.as_mut(), console)?,
             None => self.load(name)?.into(),

@@ -79,7 +79,7 @@ impl CommandDraft<'_> {
         }
         let has_paths = has_files && !is_source && self.input.range.is_none();
         self.input
-            .warn_about_braces(self.manifest, &self.args, has_files, self.console);
+            .warn_about_braces(self.manifest, &self.args, self.console);
 
         let draft = JobDraft {
             manifest: self.manifest,

@@ -1,6 +1,6 @@
 //! `--files`, `--keep-files` and `--sweep`, which like `--output-dir` make a job with files.
 
-use super::InputArgs;
+use super::{InputArgs, ToolArgs};
 use crate::console::Console;
 use crate::failure::{unreadable, usage};
 use crate::output_dir::check_spares_input;
@@ -48,10 +48,11 @@ impl InputArgs {
         proof: Option<&Path>,
         output_dir: Option<&Path>,
         function: Option<&OwnFunction>,
+        tool: &ToolArgs,
         console: &Console,
     ) -> Result<Option<FilesPlan>> {
         let imported = function.and_then(OwnFunction::files);
-        let keeps_files = self.keep_files || output_dir.is_some();
+        let keeps_files = self.keep_files || output_dir.is_some() || self.braces_mean_input(tool);
         if !self.has_files_or_sweep() && !keeps_files && imported.is_none() {
             return Ok(None);
         }
@@ -101,12 +102,18 @@ impl InputArgs {
         }))
     }
 
+    /// Whether `{}` in a tool's arguments makes a job with files. Braces alone do not, because they
+    /// may be the tool's own syntax, as in jq.
+    fn braces_mean_input(&self, tool: &ToolArgs) -> bool {
+        let has = |text: &str| tool.plain.iter().any(|arg| arg.contains(text));
+        has("{}") && (has("out/") || self.split == Some(SplitSpec::Files))
+    }
+
     /// Warns of braces in a tool's arguments that are not replaced.
     pub(super) fn warn_about_braces(
         &self,
         manifest: &Manifest,
         args: &[Vec<u8>],
-        has_files: bool,
         console: &Console,
     ) {
         if manifest.argv_mode != ArgvMode::Plain {
@@ -118,11 +125,6 @@ impl InputArgs {
                 "Warning: unlike in GNU parallel, the tool gets {placeholder} unchanged. Use {{}} \
                  for the whole path of the input, as in out/{{}}.txt"
             ));
-        }
-        // Braces alone may be the tool's own syntax, as in jq.
-        let means_files = self.split == Some(SplitSpec::Files) || args.contains("out/");
-        if args.contains("{}") && !has_files && means_files {
-            console.say("The tool gets {} unchanged. With --keep-files, --output-dir, --files or --sweep it is the name of the input.");
         }
     }
 }
@@ -244,4 +246,29 @@ fn refused(error: &SweepError) -> anyhow::Error {
         return usage(format!("--sweep: {error}, or add --encoding {name}"));
     }
     usage(format!("--sweep: {error}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn braces_mean_the_input_beside_out_or_with_whole_files() {
+        for (line, split, expected) in [
+            ("{} out/{}.png", None, true),
+            ("{}", Some(SplitSpec::Files), true),
+            (".a // {}", None, false),
+            ("{a} out/all", Some(SplitSpec::Files), false),
+        ] {
+            let input = InputArgs {
+                split,
+                ..InputArgs::standard_input()
+            };
+            let tool = ToolArgs {
+                named: Vec::new(),
+                plain: line.split(' ').map(str::to_owned).collect(),
+            };
+            assert_eq!(input.braces_mean_input(&tool), expected, "{line}");
+        }
+    }
 }

@@ -68,6 +68,10 @@ fn a_tool_reads_and_writes_files_on_volunteers_as_on_this_machine() {
         |command: &str| cluster.run(&words(&format!("job submit --wait --program {command}")));
     let here = |command: &str| cluster.user.run(&words(&format!("program run {command}")));
     for (to, run) in [("there", &there as &dyn Fn(&str) -> Ran), ("here", &here)] {
+        // No option asks for files, so only the arguments do.
+        let _ = run("join.wasm --input in/b -o braces -- out/all {}").ended(0);
+        assert_eq!(cluster.user.read_text("braces"), "B");
+
         let run = |rest: &str| run(&format!("join.wasm --files data {rest}"));
         let sweep = format!("--input in --sweep d=x,y --output-dir {to} -o {to}.csv");
         let _ = run(&format!("{sweep} -- out/all {{}} data/{{d}}")).ended(0);
