@@ -3,5 +3,6 @@
 
 pub mod address;
 pub mod http_client;
+pub mod proxy;
 pub mod reason;
 pub mod tls;

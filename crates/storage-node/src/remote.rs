@@ -344,7 +344,10 @@ impl RemoteNode {
                 node: self.label.clone(),
                 problem: Box::new(problem),
             },
-            Err(_) => self.bad_answer(format!("it is not signed and has the status {status}")),
+            Err(_) => self.bad_answer(format!(
+                "it is not signed and has the status {status}{}",
+                self.http.proxy().note()
+            )),
         }
     }
 
@@ -355,7 +358,7 @@ impl RemoteNode {
         }
         LinkError::Unreachable {
             node: self.label.clone(),
-            reason: innermost.to_string(),
+            reason: format!("{innermost}{}", self.http.proxy().note()),
         }
     }
 

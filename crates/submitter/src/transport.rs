@@ -50,7 +50,7 @@ pub trait Transport {
         None
     }
 
-    /// The coordinator's address, for messages.
+    /// The coordinator's address, and that of a proxy on the way, for messages.
     fn url(&self) -> String;
 
     fn retry_limit(&self) -> RetryLimit;

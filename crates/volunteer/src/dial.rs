@@ -1,6 +1,4 @@
-//! Connects to the coordinator, directly or through the proxy that the environment names. The
-//! command line uses the same proxy, because reqwest reads `http_proxy`, `https_proxy`, `all_proxy`
-//! and `no_proxy` with the same matcher.
+//! Connects to the coordinator, directly or through a proxy.
 
 use anyhow::{Context as _, Result, anyhow};
 use http::Uri;
@@ -8,9 +6,11 @@ use hyper_rustls::{HttpsConnector, MaybeHttpsStream};
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::client::legacy::connect::dns::GaiResolver;
 use hyper_util::client::legacy::connect::proxy::{SocksV4, SocksV5, Tunnel};
-use hyper_util::client::proxy::matcher::{Intercept, Matcher};
+use hyper_util::client::proxy::matcher::Intercept;
 use hyper_util::rt::TokioIo;
 use platform::remote::address::Address;
+use platform::remote::proxy::ProxyChoice;
+use platform::remote::reason::in_plain_words;
 use rustls::ClientConfig;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -38,47 +38,35 @@ pub(super) struct Route {
     /// Local address to connect from.
     pub(super) bind: Option<IpAddr>,
     pub(super) tls: Arc<ClientConfig>,
-    /// Finds the proxy for an address, if any.
-    proxies: Arc<Matcher>,
+    pub(super) proxy: ProxyChoice,
 }
 
 impl Route {
-    /// Uses the proxy settings of the environment, or those of macOS and Windows. A coordinator on this machine is reached
-    /// directly, as a proxy could not reach it.
     pub(super) fn new(address: Address, bind: Option<IpAddr>, tls: Arc<ClientConfig>) -> Self {
-        let proxies = if address.is_loopback() {
-            Matcher::builder().build()
-        } else {
-            Matcher::from_system()
-        };
         Self {
+            proxy: ProxyChoice::of(&address),
             address,
             bind,
             tls,
-            proxies: Arc::new(proxies),
         }
     }
 
     pub(super) async fn dial(&self) -> Result<Line> {
-        let address = &self.address;
-        let asked: Uri = address.text().parse()?;
-        let from = self
-            .bind
-            .map(|bind| format!(" from {bind}"))
-            .unwrap_or_default();
-        match self.proxies.intercept(&asked) {
-            None => {
-                let line = tcp(GaiResolver::new(), self.bind).oneshot(self.target()?);
-                let line = line.await.map_err(root_cause);
-                let line = line.with_context(|| format!("cannot reach {address}{from}"))?;
-                Ok(TokioIo::new(MaybeHttpsStream::Http(line)))
-            }
-            Some(proxy) => self.tunnel(&proxy).await.with_context(|| {
-                let proxy = proxy.uri().to_string();
-                let proxy = proxy.trim_end_matches('/');
-                format!("cannot reach {address}{from} through the proxy {proxy}")
-            }),
-        }
+        let line = match &self.proxy.0 {
+            None => self.connect_directly().await,
+            Some(proxy) => self.tunnel(proxy).await,
+        };
+        line.with_context(|| {
+            let from = self.bind.map(|bind| format!(" from {bind}"));
+            let from = from.unwrap_or_default();
+            format!("cannot reach {}{from}{}", self.address, self.proxy.note())
+        })
+    }
+
+    async fn connect_directly(&self) -> Result<Line> {
+        let line = tcp(GaiResolver::new(), self.bind).oneshot(self.target()?);
+        let line = line.await.map_err(root_cause)?;
+        Ok(TokioIo::new(MaybeHttpsStream::Http(line)))
     }
 
     /// Opens a tunnel through a proxy. RFC 6455 (section 4.1) asks for one for every WebSocket,
@@ -151,7 +139,9 @@ fn tcp<R>(resolver: R, bind: Option<IpAddr>) -> HttpConnector<R> {
     tcp
 }
 
-/// The innermost cause, without the layers above it.
+/// The innermost cause, without the layers above it. It is put into plain words here, because later
+/// they would replace the whole message, with the address of the proxy.
 fn root_cause(error: impl std::error::Error + Send + Sync + 'static) -> anyhow::Error {
-    anyhow!("{}", anyhow::Error::new(error).root_cause())
+    let cause = anyhow::Error::new(error).root_cause().to_string();
+    anyhow!("{}", in_plain_words(&cause))
 }

@@ -76,16 +76,17 @@ impl FetchError {
 impl Fetcher {
     /// Uses the TLS settings and the local address of the route.
     pub(super) fn new(route: Route, limit: DownloadLimit) -> Result<Self> {
-        let mut client = reqwest::Client::builder()
+        let client = reqwest::Client::builder()
             .tls_backend_preconfigured(route.tls.as_ref().clone())
             .local_address(route.bind)
             .redirect(reqwest::redirect::Policy::none())
             .connect_timeout(CONNECT_TIMEOUT)
             .read_timeout(SILENCE);
-        if route.address.is_loopback() {
-            client = client.no_proxy();
-        }
-        let client = client.build().context("cannot make an HTTP client")?;
+        let client = route
+            .proxy
+            .apply(client)
+            .and_then(reqwest::ClientBuilder::build);
+        let client = client.context("cannot make an HTTP client")?;
         Ok(Self {
             client,
             route,
@@ -139,7 +140,8 @@ impl Fetcher {
         request: &NameNode,
     ) -> Result<(), FetchError> {
         let url = self.at(&format!("nodes/{node}/name"));
-        send(&url, self.client.post(&url).json(request)).await?;
+        self.send(&url, self.client.post(&url).json(request))
+            .await?;
         Ok(())
     }
 
@@ -185,7 +187,7 @@ impl Fetcher {
         if let Some(token) = token {
             request = request.bearer_auth(token);
         }
-        let mut response = send(url, request).await?;
+        let mut response = self.send(url, request).await?;
         let coding = response.headers().get(CONTENT_ENCODING);
         let is_gzip = coding.is_some_and(|coding| coding == gzip::CODING);
         let max_body = if is_gzip {
@@ -239,23 +241,25 @@ impl Fetcher {
         });
         hashing.await.map_err(|error| damaged(error.to_string()))
     }
-}
 
-/// Sends a request. An error status becomes an error.
-async fn send(
-    url: &str,
-    request: reqwest::RequestBuilder,
-) -> Result<reqwest::Response, FetchError> {
-    let sent = request.send().await;
-    let response = sent.map_err(|error| FetchError::broken(url, error))?;
-    if response.status().is_success() {
-        return Ok(response);
+    /// Sends a request. An error status becomes an error.
+    async fn send(
+        &self,
+        url: &str,
+        request: reqwest::RequestBuilder,
+    ) -> Result<reqwest::Response, FetchError> {
+        let url = format!("{url}{}", self.route.proxy.note());
+        let sent = request.send().await;
+        let response = sent.map_err(|error| FetchError::broken(&url, error))?;
+        if response.status().is_success() {
+            return Ok(response);
+        }
+        Err(FetchError::Refused {
+            url,
+            status: response.status().as_u16(),
+            detail: read_detail(response).await,
+        })
     }
-    Err(FetchError::Refused {
-        url: url.into(),
-        status: response.status().as_u16(),
-        detail: read_detail(response).await,
-    })
 }
 
 /// What an answer says about its error. Empty if that cannot be read.

@@ -135,7 +135,7 @@ async fn run_connection(route: Route, heard: mpsc::Sender<SocketEvent>, mut outg
 async fn connect(route: &Route) -> Result<Stream> {
     let line = route.dial().await?;
     let stream = upgrade(route, line).await;
-    stream.with_context(|| format!("cannot reach {}", route.address))
+    stream.with_context(|| format!("cannot reach {}{}", route.address, route.proxy.note()))
 }
 
 async fn upgrade(route: &Route, line: Line) -> Result<Stream> {

@@ -93,6 +93,20 @@ fn a_coordinator_behind_a_proxy_may_be_away_for_a_while() {
 }
 
 #[test]
+fn the_refusal_of_the_users_proxy_names_that_proxy() {
+    // Does not count as loopback. Only the proxy sees this address.
+    const OUTSIDE: &str = "http://0.0.0.0:9";
+    let proxy = Fake::start();
+    proxy.answers(&format!("{OUTSIDE}{STATUS}"), 403, "<html>Denied</html>");
+    let user = CommandLine::default();
+    let mut list = user.command(&["node", "list", "--url", OUTSIDE]);
+    let ran = list.env("http_proxy", proxy.url()).output().unwrap();
+    let said = String::from_utf8_lossy(&ran.stderr);
+    let expected = format!("(through the proxy {}) did not answer", proxy.url());
+    assert!(said.contains(&expected), "{said}");
+}
+
+#[test]
 fn a_job_is_still_watched_when_a_proxy_has_no_coordinator_for_a_while() {
     let user = CommandLine::default();
     let fake = Fake::start();

@@ -1,6 +1,7 @@
 //! HTTP clients for coordinators and storage nodes. All have the same timeouts and TLS settings.
 
 use super::address::Address;
+use super::proxy::ProxyChoice;
 use super::tls::{self, TlsError};
 use reqwest::redirect::Policy;
 use reqwest::{Client, IntoUrl, Method, RequestBuilder};
@@ -31,29 +32,33 @@ pub struct HttpClient {
     /// Has no read timeout. That runs from the start of a request until its answer begins, also
     /// while the body is sent (`PendingRequest::poll` in reqwest 0.13).
     for_slow_requests: Client,
+    proxy: ProxyChoice,
 }
 
 impl HttpClient {
     /// `ca` is a PEM file with more certificates to trust.
     pub fn new(address: &Address, ca: Option<&Path>) -> Result<Self, HttpClientError> {
         let tls = tls::config_for(address, ca)?;
+        let proxy = ProxyChoice::of(address);
         let builder = || {
             let builder = Client::builder()
                 .tls_backend_preconfigured(tls.clone())
                 .redirect(Policy::none())
                 .connect_timeout(CONNECT_TIMEOUT)
                 .user_agent(concat!("manyhands/", env!("CARGO_PKG_VERSION")));
-            // A proxy could not reach a server on this machine.
-            if address.is_loopback() {
-                builder.no_proxy()
-            } else {
-                builder
-            }
+            proxy.apply(builder)
         };
+        let usual = builder()?.read_timeout(SILENCE_TIMEOUT).build()?;
+        let for_slow_requests = builder()?.build()?;
         Ok(Self {
-            usual: builder().read_timeout(SILENCE_TIMEOUT).build()?,
-            for_slow_requests: builder().build()?,
+            usual,
+            for_slow_requests,
+            proxy,
         })
+    }
+
+    pub const fn proxy(&self) -> &ProxyChoice {
+        &self.proxy
     }
 
     pub fn get(&self, url: impl IntoUrl) -> RequestBuilder {

@@ -37,7 +37,7 @@ const MEANINGS: [(&str, &str); 9] = [
     ),
     (
         "tunnel error: unsuccessful",
-        "the proxy that http_proxy, https_proxy or all_proxy names does not connect there; hosts that need no proxy belong into no_proxy",
+        "the proxy does not connect there; add hosts that need no proxy to no_proxy",
     ),
     // tokio, when a connection is not answered.
     ("deadline has elapsed", "nobody answers there"),

@@ -254,7 +254,7 @@ impl Transport for HttpTransport {
     }
 
     fn url(&self) -> String {
-        self.settings.address.text()
+        format!("{}{}", self.settings.address, self.http.proxy().note())
     }
 
     fn retry_limit(&self) -> RetryLimit {

@@ -2,6 +2,7 @@
 
 use super::*;
 use hyper_util::client::legacy::connect::dns::Name;
+use hyper_util::client::proxy::matcher::Matcher;
 use std::convert::Infallible;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use tokio::io::{
@@ -15,12 +16,17 @@ use tokio::time::{Instant, advance, timeout};
 const ELSEWHERE: &str = "http://127.0.9.9:9";
 const GREETING: &[u8] = b"I am the coordinator";
 
-fn route(proxies: Matcher) -> Route {
+fn route(proxy: &str) -> Route {
+    let proxies = Matcher::builder().all(proxy).build();
     Route {
         address: ELSEWHERE.parse().unwrap(),
         bind: None,
         tls: Arc::new(platform::remote::tls::client_config(None).unwrap()),
-        proxies: Arc::new(proxies),
+        proxy: ProxyChoice(
+            proxies
+                .intercept(&Uri::from_static(ELSEWHERE))
+                .map(Arc::new),
+        ),
     }
 }
 
@@ -70,8 +76,8 @@ async fn http_proxy(answer: &'static str) -> (SocketAddr, JoinHandle<Vec<String>
 #[tokio::test]
 async fn an_http_proxy_is_asked_to_connect_with_the_password_of_its_address() {
     let (proxy, asked) = http_proxy("HTTP/1.1 200 Connection established\r\n\r\n").await;
-    let proxies = Matcher::builder().http(format!("http://ann:secret@{proxy}"));
-    let line = route(proxies.build()).dial().await.unwrap();
+    let route = route(&format!("http://ann:secret@{proxy}"));
+    let line = route.dial().await.unwrap();
     assert_eq!(greeting(line).await, GREETING);
     let head = asked.await.unwrap();
     assert_eq!(head[0], "CONNECT 127.0.9.9:9 HTTP/1.1");
@@ -82,13 +88,27 @@ async fn an_http_proxy_is_asked_to_connect_with_the_password_of_its_address() {
 #[tokio::test]
 async fn a_proxy_that_refuses_is_named_and_its_password_is_not() {
     let (proxy, _) = http_proxy("HTTP/1.1 407 Proxy Authentication Required\r\n\r\n").await;
-    let proxies = Matcher::builder().http(format!("http://ann:secret@{proxy}"));
-    let error = route(proxies.build()).dial().await.unwrap_err();
-    let error = format!("{error:#}");
-    assert!(error.contains(&format!("through the proxy http://{proxy}:")));
+    let route = route(&format!("http://ann:secret@{proxy}"));
+    let error = route.dial().await.unwrap_err();
+    // As the console shows it.
+    let error = in_plain_words(&format!("{error:#}"));
+    assert!(error.contains(&format!("(through the proxy http://{proxy}):")));
     assert!(!error.contains("secret"), "{error}");
-    let plain = platform::remote::reason::in_plain_words(&error);
-    assert!(plain.contains("http://NAME:PASSWORD@HOST:PORT"), "{plain}");
+    assert!(error.contains("http://NAME:PASSWORD@HOST:PORT"), "{error}");
+}
+
+#[tokio::test]
+async fn an_http_client_uses_the_proxy_and_the_password_of_the_route() {
+    let (proxy, asked) = http_proxy("HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n").await;
+    let route = route(&format!("http://ann:secret@{proxy}"));
+    let client = reqwest::Client::builder().tls_backend_preconfigured(route.tls.as_ref().clone());
+    let client = route.proxy.apply(client).unwrap().build().unwrap();
+    client.get(ELSEWHERE).send().await.unwrap();
+
+    let head = asked.await.unwrap();
+    assert_eq!(head[0], "GET http://127.0.9.9:9/ HTTP/1.1");
+    let auth = "proxy-authorization: Basic YW5uOnNlY3JldA==";
+    assert!(head.iter().any(|line| line == auth), "{head:?}");
 }
 
 /// RFC 1928: a greeting, the request to connect, and then the bytes of the other side.
@@ -109,22 +129,11 @@ async fn a_socks_proxy_resolves_and_connects() {
         greet(client).await;
         request
     });
-    let proxies = Matcher::builder().all(format!("socks5h://{proxy}"));
-    let line = route(proxies.build()).dial().await.unwrap();
+    let route = route(&format!("socks5h://{proxy}"));
+    let line = route.dial().await.unwrap();
     assert_eq!(greeting(line).await, GREETING);
     // Version 5, connect, to an IPv4 address and port.
     assert_eq!(asked.await.unwrap(), [5, 1, 0, 1, 127, 0, 9, 9, 0, 9]);
-}
-
-#[tokio::test]
-async fn what_no_proxy_names_is_reached_without_one() {
-    let (listener, address) = listen().await;
-    let proxies = Matcher::builder().all(ELSEWHERE).no("127.0.0.0/8");
-    let mut route = route(proxies.build());
-    route.address = format!("http://{address}").parse().unwrap();
-    let (line, accepted) = tokio::join!(route.dial(), listener.accept());
-    line.unwrap();
-    accepted.unwrap();
 }
 
 /// The queue of connections is full, so the system drops further ones, like a network that drops
