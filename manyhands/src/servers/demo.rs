@@ -1,6 +1,8 @@
 //! `demo`: a server on this machine with all that one person needs to try it: volunteers, Python,
 //! and a sample picture that waits for their browser.
 
+mod browser;
+
 use super::line_of_server;
 use super::serve::ServeArgs;
 use crate::data_args::DataArgs;
@@ -97,8 +99,8 @@ impl DemoArgs {
         if !cfg!(target_os = "linux") {
             eprintln!("On this system, programs are confined only by their WebAssembly engine.");
         }
-        if !self.no_browser && opener::open_browser(url).is_err() {
-            eprintln!("No browser could be started. Open the address yourself.");
+        if !self.no_browser {
+            browser::open(url);
         }
         if !self.no_python {
             commands.offer_python().await;
