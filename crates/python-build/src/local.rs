@@ -15,13 +15,26 @@ use std::path::{Path, PathBuf};
 use terminal::failure::{Exit, with_exit};
 use terminal::small_file::read_module;
 
-/// Where packages have the program, seen from the folder of this binary.
-const PACKAGED: &str = "../share/manyhands";
+/// Where packages have the program, below the prefix of their installation.
+const PACKAGED: &str = "share/manyhands";
 
 /// The file of this installation's own `python`, if it has one.
 pub fn packaged() -> Option<PathBuf> {
-    let folder = std::env::current_exe().ok()?.parent()?.join(PACKAGED);
-    Some(file_in(&folder, PYTHON)).filter(|file| file.is_file())
+    packaged_with(&std::env::current_exe().ok()?)
+}
+
+fn packaged_with(binary: &Path) -> Option<PathBuf> {
+    // On some systems `current_exe` is the link that was started, such as that of pipx (see its
+    // documentation). The binary no longer exists if an update has replaced it.
+    let binary = fs::canonicalize(binary).unwrap_or_else(|_| binary.to_owned());
+    let folder = binary.parent()?;
+    // `pip install --user` on Windows has `PREFIX/Python314/Scripts` (`nt_user` in Python's
+    // sysconfig). Elsewhere, a folder that far up belongs to another installation.
+    let levels = if folder.ends_with("Scripts") { 2 } else { 1 };
+
+    let prefixes = folder.ancestors().skip(1).take(levels);
+    let mut files = prefixes.map(|prefix| file_in(&prefix.join(PACKAGED), PYTHON));
+    files.find(|file| file.is_file())
 }
 
 /// Whether the data directory has the current program of this set. Returns its file.
@@ -100,6 +113,28 @@ fn file_in(folder: &Path, name: &str) -> PathBuf {
 mod tests {
     use super::*;
     use shared::guest::custom_sections::with_manifest;
+
+    #[cfg(unix)]
+    #[test]
+    fn the_packaged_python_is_found_through_a_link_and_above_scripts() {
+        let root = tempfile::tempdir().unwrap();
+        let root = fs::canonicalize(root.path()).unwrap();
+        let create = |name: &str| {
+            let path = root.join(name);
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(&path, "").unwrap();
+            path
+        };
+        let python = create("prefix/share/manyhands/python.wasm");
+        let binary = create("prefix/bin/manyhands");
+        let link = root.join("link");
+        std::os::unix::fs::symlink(&binary, &link).unwrap();
+
+        for binary in [binary, link, create("prefix/Python314/Scripts/manyhands")] {
+            assert_eq!(packaged_with(&binary).as_ref(), Some(&python));
+        }
+        assert_eq!(packaged_with(&create("prefix/other/bin/manyhands")), None);
+    }
 
     #[test]
     fn a_program_that_another_release_has_made_is_not_used() {
