@@ -166,7 +166,13 @@ fn date(text: &str) -> Option<ExcelDateTime> {
         .map(|byte| if byte.is_ascii_digit() { b'0' } else { byte });
     let forms = ["0000-00-00", "0000-00-00T00:00:00", "0000-00-00 00:00:00"];
     let is_date = forms.iter().any(|form| form.bytes().eq(shape.clone()));
-    is_date.then(|| ExcelDateTime::parse_from_str(text).ok())?
+    if !is_date {
+        return None;
+    }
+    // Of earlier days, the library takes only 1899-12-31 (`validate_ymd`). That is its day 0,
+    // which a spreadsheet shows as 1900-01-00.
+    let date = ExcelDateTime::parse_from_str(text).ok()?;
+    (date.to_excel() >= 1.0).then_some(date)
 }
 
 fn warnings(columns: &[Column], header: &[String]) -> Vec<String> {
@@ -235,6 +241,14 @@ fn survey(rows: &Rows, above: usize) -> Result<(Vec<Column>, usize), Spreadsheet
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_day_before_1900_is_no_date() {
+        for text in ["1899-12-30", "1899-12-31", "1899-12-31T12:00:00"] {
+            assert!(date(text).is_none(), "{text}");
+        }
+        assert!(date("1900-01-01").is_some());
+    }
 
     #[test]
     fn what_a_spreadsheet_cannot_hold_is_refused_with_its_place() {
