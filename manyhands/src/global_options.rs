@@ -21,11 +21,11 @@ pub(super) fn move_behind_command(root: &Command, args: Vec<OsString>) -> Vec<Os
     let mut rest = args.into_iter().peekable();
     let mut names = Vec::from_iter(rest.next());
     let mut moved = Vec::new();
-    let mut named = root;
+    let mut innermost = root;
 
     while let Some(word) = rest.peek() {
-        if let Some(subcommand) = named.find_subcommand(word) {
-            named = subcommand;
+        if let Some(subcommand) = innermost.find_subcommand(word) {
+            innermost = subcommand;
             names.extend(rest.next());
         } else if let Some(words) = words_of_option(&options, word) {
             moved.extend(rest.by_ref().take(words));
@@ -35,7 +35,7 @@ pub(super) fn move_behind_command(root: &Command, args: Vec<OsString>) -> Vec<Os
     }
 
     // Only a help or an error can follow, which is then about the missing command.
-    if named.is_subcommand_required_set() {
+    if innermost.is_subcommand_required_set() {
         moved.clear();
     }
     names.into_iter().chain(moved).chain(rest).collect()

@@ -184,13 +184,13 @@ impl<'a, T: Transport> RequestSender<'a, T> {
             Ok(problem) => ClientError::Refused(Box::new(problem)),
             // A plain file server can serve a ledger, but it does not answer with problem+json.
             Err(_) if of_ledger && status == StatusCode::NOT_FOUND => not_found(),
-            Err(_) => ClientError::of_stranger(self.transport.url(), status),
+            Err(_) => ClientError::of_stranger(self.transport.url_and_proxy(), status),
         }
     }
 
     fn unreachable(&self, Broken { reason, connected }: Broken) -> ClientError {
         ClientError::Unreachable {
-            url: self.transport.url(),
+            url: self.transport.url_and_proxy(),
             reason,
             connected,
         }
@@ -198,7 +198,7 @@ impl<'a, T: Transport> RequestSender<'a, T> {
 
     pub(crate) fn not_understood(&self, reason: impl Into<String>) -> ClientError {
         ClientError::NotUnderstood {
-            url: self.transport.url(),
+            url: self.transport.url_and_proxy(),
             reason: reason.into(),
         }
     }

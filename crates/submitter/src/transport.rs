@@ -53,6 +53,11 @@ pub trait Transport {
     /// The coordinator's address, and that of a proxy on the way, for messages.
     fn url(&self) -> String;
 
+    /// The same with the proxy, if there is one, for errors that the proxy may have caused.
+    fn url_and_proxy(&self) -> String {
+        self.url()
+    }
+
     fn retry_limit(&self) -> RetryLimit;
 
     /// Shows a message to the user.

@@ -130,9 +130,9 @@ impl Volunteer {
     pub(super) fn received(&mut self, now: UnixMs, message: ToNode) {
         match (&self.link, message) {
             // These need no answer. The heartbeat has already reset the silence timeout.
-            (Link::Off | Link::Waiting { .. } | Link::Closing { .. }, _) | (_, ToNode::Beat) => {}
+            (Link::Off | Link::Waiting { .. } | Link::Closing { .. }, _)
+            | (_, ToNode::Beat | ToNode::Extended) => {}
             (_, ToNode::Refuse { reason }) => self.refused(reason),
-            (Link::Unchallenged { .. }, ToNode::Extended) => {}
             (Link::Unchallenged { .. }, ToNode::Projects) => self.is_coordinator_recent = true,
             (Link::Unchallenged { .. }, ToNode::Challenge { .. })
                 if !self.is_coordinator_recent =>

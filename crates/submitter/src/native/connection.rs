@@ -254,7 +254,11 @@ impl Transport for HttpTransport {
     }
 
     fn url(&self) -> String {
-        format!("{}{}", self.settings.address, self.http.proxy().note())
+        self.settings.address.text()
+    }
+
+    fn url_and_proxy(&self) -> String {
+        self.url() + &self.http.proxy().note()
     }
 
     fn retry_limit(&self) -> RetryLimit {
