@@ -65,8 +65,8 @@ fn values_are_downloaded_with_their_types_and_reach_the_next_function_in_the_for
     browser.click("#next-stage a");
     browser.until_text("#files-note", "result-");
     browser.press("Your own function");
-    browser.fill("#function", "const mapRow = (row) => row.score;");
-    browser.until_text("#tasks", "name it mapValue");
+    browser.fill("#function", "const mapRow = (row) => row.score + row.n;");
+    browser.until_text("#tried", "Use mapValue instead");
     let best = "const mapValue = (row) => row;
 const reduceValues = (rows) => rows.reduce((a, b) => (b.score > a.score ? b : a));";
     browser.fill("#function", best);

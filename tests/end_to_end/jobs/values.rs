@@ -196,13 +196,12 @@ fn later_stages_and_shared_data_keep_the_types() {
     );
     let on_text = "const mapRow = (row) => number(row.kg);
         const reduce = (lines) => lines.reduce((sum, line) => sum + Number(line), 0);";
-    let (kg, ran) = result(on_text, &format!("--input-from {values}"));
-    assert_eq!(kg, "4.875\n");
-    assert_says(&ran, "name it mapValue");
     let strings = post("const mapRow = (row) => row;", "--input weights.csv");
-    let (kg, ran) = result(on_text, &format!("--input-from {strings}"));
-    assert_eq!(kg, "4.875\n");
-    assert!(!ran.stderr.contains("Warning"), "{}", ran.stderr);
+    for earlier in [values, strings] {
+        let (kg, ran) = result(on_text, &format!("--input-from {earlier}"));
+        assert_eq!(kg, "4.875\n");
+        assert!(!ran.stderr.contains("Warning"), "{}", ran.stderr);
+    }
 
     cluster.user.file("input.txt", "1984 a a\n");
     let counts = cluster.count_words("lines:1KiB", &["--no-trial"]);

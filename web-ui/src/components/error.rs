@@ -3,7 +3,7 @@
 use super::bytes::bytes;
 use super::outcome::outcome_words;
 use super::submit::column_types::type_error_words;
-use super::submit::doubts::doubt_words;
+use super::submit::doubts::{doubt_words, unchecked_cut_words};
 use super::submit::hints::with_hints;
 use crate::texts::{Language, Texts, lang_of_words, use_texts};
 use page_protocol::submit::{Cause, ErrorCode, PageError};
@@ -114,7 +114,7 @@ fn cause_sentence(texts: &Texts, cause: &Cause) -> String {
         Cause::HeaderRow => texts.say("error-header-row"),
         Cause::Types(error) => type_error_words(texts, error),
         Cause::Doubtful(line) => doubt_words(texts, line),
-        Cause::UncheckedCut => texts.say("sheet-unchecked-cut"),
+        Cause::UncheckedCut => unchecked_cut_words(texts),
         Cause::NotUnpacked => texts.say("error-not-unpacked"),
         Cause::TooManyTasks => texts.say("error-many-tasks"),
         Cause::Split => texts.say("error-unknown-split"),

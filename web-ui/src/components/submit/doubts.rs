@@ -23,6 +23,11 @@ pub(crate) fn doubt_of(error: &PageError) -> Option<Doubt> {
     }
 }
 
+/// Only the form has this error, so the first part of the pages need not carry its text.
+pub(crate) fn unchecked_cut_words(texts: &Texts) -> String {
+    texts.say("sheet-unchecked-cut")
+}
+
 /// The label of the encoding to offer first, if an error says that a file is not UTF-8.
 pub(crate) fn likely_encoding(error: &PageError) -> Option<&'static str> {
     match doubt_of(error)? {

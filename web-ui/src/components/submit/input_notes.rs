@@ -147,7 +147,7 @@ mod tests {
             }
         }
         let notes = notes.list();
-        assert_eq!(notes.len(), 9, "all changes are one note");
+        assert_eq!(notes.len(), 7, "all changes are one note");
         let [english, chinese] = Language::ALL.map(Texts::whole);
         for note in &notes {
             assert_eq!(note_words(&english, note), note.text);
