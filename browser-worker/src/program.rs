@@ -1,6 +1,7 @@
 //! Prepares a program for running: checks and compiles its module.
 
 use crate::checker::check;
+use crate::sandbox_worker::{SandboxCode, SandboxCodeError};
 use js_sys::{Uint8Array, WebAssembly};
 use shared::guest::rewrite::RunnableModule;
 use wasm_bindgen::JsValue;
@@ -13,6 +14,8 @@ pub struct Program {
     pub module: JsValue,
     /// The checker's result.
     pub runnable: RunnableModule,
+    /// The sandbox that it needs instead of the usual one, if it can load side modules.
+    pub own_sandbox: Option<SandboxCode>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -23,8 +26,8 @@ pub enum ProgramError {
     /// The module is allowed, but this browser cannot compile it.
     #[error("this browser cannot run the module: {0}")]
     Engine(String),
-    /// The checker's files did not load. A later attempt may succeed.
-    #[error("the files that check a module did not load")]
+    /// The files of the checker or the sandbox did not load. A later attempt may succeed.
+    #[error("the files that check or run a module did not load")]
     NotLoaded,
     /// The checker failed.
     #[error("this browser could not check the module")]
@@ -35,9 +38,20 @@ impl Program {
     /// Checks and compiles a rewritten module.
     pub async fn compile(bytes: &[u8]) -> Result<Self, ProgramError> {
         let runnable = check(bytes).await?;
+        let own_sandbox = if runnable.side_table.is_some() {
+            let loaded = SandboxCode::load_with_rewriter().await;
+            Some(loaded.map_err(|error| match error {
+                SandboxCodeError::Program(error) => error,
+                SandboxCodeError::Missing | SandboxCodeError::Fetch(_) => ProgramError::NotLoaded,
+            })?)
+        } else {
+            None
+        };
+
         Ok(Self {
             module: compile(bytes).await?,
             runnable,
+            own_sandbox,
         })
     }
 }

@@ -6,14 +6,16 @@
 
 mod blob_reader;
 mod run;
+mod side_modules;
 mod trap;
 
 use crate::run_request::{FullReport, FullRequest, Report};
 use js_sys::{Object, Reflect, Uint8Array, WebAssembly};
 use shared::guest::files::LostFiles;
 use shared::guest::halt::Halt;
-use shared::guest::wasi::{Fault, Fuel, GuestMemory, Wasi, WasiFunction, WasiResult};
+use shared::guest::wasi::{Fault, Fuel, GuestMemory, Meter, Wasi, WasiFunction, WasiResult};
 use shared::volunteer::protocol::UnableReason;
+use side_modules::SideLinker;
 use std::cell::{Cell, RefCell};
 use wasm_bindgen::prelude::*;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
@@ -28,6 +30,8 @@ struct HostState {
     memory: GuestView,
     /// The guest's fuel counter.
     fuel: Counter,
+    /// `None` in a sandbox without the rewriter.
+    side_linker: Option<SideLinker>,
     /// Set when a WASI call has ended the run.
     end: Option<Result<Halt, UnableReason>>,
 }
@@ -39,15 +43,16 @@ thread_local! {
     static INSIDE: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Handles requests from the worker that started this one.
-pub fn start() {
+/// Handles requests from the worker that started this one. Without a `meter`, guests cannot load
+/// side modules.
+pub fn start(meter: Option<Meter>) {
     let Ok(scope) = js_sys::global().dyn_into::<DedicatedWorkerGlobalScope>() else {
         return; // only a worker can be a sandbox
     };
     let port = scope.clone();
     let on_message = Closure::<dyn FnMut(_)>::new(move |event: MessageEvent| {
         let report = match FullRequest::read(&event.data()) {
-            Some((bridge, request)) => run::run(&bridge, request),
+            Some((bridge, request)) => run::run(&bridge, request, meter),
             None => unable(UnableReason::Engine),
         };
         let posted = report
@@ -86,6 +91,7 @@ pub fn call(function: WasiFunction, args: &[u64]) -> i32 {
             wasi,
             memory,
             fuel,
+            side_linker,
             end,
         } = world.as_mut()?;
         let before = fuel.get()?;
@@ -96,6 +102,10 @@ pub fn call(function: WasiFunction, args: &[u64]) -> i32 {
         }
         *end = Some(match result {
             WasiResult::Errno(errno) => return Some(errno.number().into()),
+            WasiResult::Load => match side_linker.as_ref().and_then(|linker| linker.load(wasi)) {
+                Some(errno) => return Some(errno.number().into()),
+                None => Err(UnableReason::Engine),
+            },
             WasiResult::Exit(code) => Ok(Halt::Exit(code)),
             WasiResult::OutOfFuel => Ok(Halt::OutOfFuel),
             WasiResult::OutputTooLarge => Ok(Halt::OutputTooLarge),

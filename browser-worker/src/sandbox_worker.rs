@@ -35,8 +35,17 @@ pub enum SandboxCodeError {
 impl SandboxCode {
     /// Fetches and compiles the sandbox's files.
     pub async fn load() -> Result<Self, SandboxCodeError> {
-        let script = address("sandbox", "script").ok_or(SandboxCodeError::Missing)?;
-        let module = address("sandbox", "module").ok_or(SandboxCodeError::Missing)?;
+        Self::load_worker("sandbox").await
+    }
+
+    /// The same for programs that can load side modules.
+    pub async fn load_with_rewriter() -> Result<Self, SandboxCodeError> {
+        Self::load_worker("sandbox-loading").await
+    }
+
+    async fn load_worker(name: &str) -> Result<Self, SandboxCodeError> {
+        let script = address(name, "script").ok_or(SandboxCodeError::Missing)?;
+        let module = address(name, "module").ok_or(SandboxCodeError::Missing)?;
         let bytes = fetch::file(&module, MAX_MODULE_BYTES as u64).await?;
         Ok(Self {
             script,

@@ -48,6 +48,7 @@ mod secrets;
 mod secure;
 mod sharing;
 mod shell;
+pub(crate) mod side_modules;
 mod standing;
 mod states;
 mod stopping;

@@ -10,6 +10,7 @@ mod lowering;
 mod programs;
 mod random;
 mod rules;
+pub(crate) mod side_modules;
 mod wasi_table;
 
 use crate::released::outcomes::assert_all_end_as_certified;
@@ -101,6 +102,26 @@ fn real_programs_use_the_same_fuel_in_every_engine() {
 #[test]
 fn every_way_to_end_is_the_same_in_every_engine() {
     assert_all_end_alike(&ends::cases());
+}
+
+#[test]
+fn loaded_code_has_the_same_result_and_fuel_in_every_engine() {
+    use side_modules::End;
+
+    let (cases, ends): (Vec<_>, Vec<_>) = side_modules::cases().into_iter().unzip();
+    let answers = assert_all_end_alike(&cases);
+    assert_eq!(answers[0], answers[1], "the cache changes the fuel");
+    for ((case, end), answer) in cases.iter().zip(ends).zip(answers) {
+        let Answer::Finished(outcome, _) = answer else {
+            unreachable!("all have ended alike");
+        };
+        let expected = match end {
+            End::Returns(value) => Outcome::ok(&value.to_le_bytes(), outcome.fuel),
+            End::Exits(code) => Outcome::exit(code, b"", outcome.fuel),
+            End::Fails(status) => Outcome::failed(status, outcome.fuel),
+        };
+        assert_eq!(outcome, expected, "{}", case.name);
+    }
 }
 
 /// Leaves out wasmi, which fills all new pages with zeros. The others touch only two pages.

@@ -159,6 +159,7 @@ impl Case {
         let end = engine.run(
             program,
             RunSpec {
+                job: None,
                 argv: self.argv.clone(),
                 stdin: self.stdin.clone().into(),
                 common: self.common.as_deref().map(Arc::from),

@@ -23,8 +23,9 @@ use wasm_bindgen_cli_support::{Bindgen, Output};
 pub(crate) const TARGET: &str = "wasm32-unknown-unknown";
 /// The crate of the workers; each of its programs becomes one.
 const WORKERS: &str = "browser-worker";
-/// The worker that runs guests. The other workers start it, so it gets its name before them.
-const SANDBOX: &str = "sandbox";
+/// The workers that run guests. The others start them, so they get their names first. The server
+/// gives files that begin with `sandbox-` a policy of their own.
+const SANDBOXES: [&str; 2] = ["sandbox", "sandbox-loading"];
 /// Budget for [`first_load::kilobytes`] in a release.
 const MAX_HOME_KB: f64 = 300.0;
 /// Budget for [`first_load::largest_page`] in a release.
@@ -102,16 +103,18 @@ pub(crate) fn build(size: Size, folder: &Path) -> Result<()> {
 
     let mut assets = Assets::new(size.quality());
     let mut names = Names::default();
-    if workers.iter().any(|worker| worker == SANDBOX) {
-        let bound = Bound::of(&built.join("sandbox.wasm"))?;
-        let module = assets.add(SANDBOX, "wasm", bound.module);
-        let glue = assets.add("sandbox-glue", "js", bound.glue.into_bytes());
-        let script = assets.add(SANDBOX, "js", starters::sandbox(&glue));
-        names.add(SANDBOX, &script, &module);
+    let (sandboxes, workers): (Vec<_>, Vec<_>) = workers
+        .into_iter()
+        .partition(|worker| SANDBOXES.contains(&worker.as_str()));
+    for sandbox in &sandboxes {
+        let bound = Bound::of(&built.join(format!("{sandbox}.wasm")))?;
+        let module = assets.add(sandbox, "wasm", bound.module);
+        let glue = assets.add(&format!("{sandbox}-glue"), "js", bound.glue.into_bytes());
+        let script = assets.add(sandbox, "js", starters::sandbox(&glue));
+        names.add(sandbox, &script, &module);
     }
     let (helpers, others): (Vec<_>, Vec<_>) = workers
         .iter()
-        .filter(|worker| *worker != SANDBOX)
         .partition(|worker| HELPERS.contains(&worker.as_str()));
     for group in [helpers, others] {
         let to_workers = names.clone();

@@ -1,6 +1,7 @@
 //! Runs one guest, from its request to its report.
 
 use super::blob_reader::job_files;
+use super::side_modules::SideLinker;
 use super::trap::TrapWatch;
 use super::{Counter, GuestView, HOST_STATE, HostState, INSIDE, unable};
 use crate::clock;
@@ -8,7 +9,7 @@ use crate::run_request::{FullReport, FullRequest, Report, RunRequest};
 use crate::wasi_bridge::SANDBOX;
 use js_sys::{Function, Object, RangeError, Reflect, Uint8Array, WebAssembly};
 use shared::guest::halt::{Counters, Halt, outcome_of};
-use shared::guest::wasi::{Stdin, Wasi, WasiConfig, WasiFunction, Written};
+use shared::guest::wasi::{Meter, Stdin, Wasi, WasiConfig, WasiFunction, Written};
 use shared::volunteer::protocol::UnableReason;
 use shared::vote::outcome::{Outcome, Status};
 use std::cell::RefCell;
@@ -22,7 +23,7 @@ struct Cost {
 }
 
 /// Runs a guest to its end.
-pub(super) fn run(bridge: &JsValue, full: FullRequest) -> FullReport {
+pub(super) fn run(bridge: &JsValue, full: FullRequest, meter: Option<Meter>) -> FullReport {
     let FullRequest {
         request,
         guest,
@@ -43,6 +44,7 @@ pub(super) fn run(bridge: &JsValue, full: FullRequest) -> FullReport {
         seed: request.seed.0,
         random_task: request.random_task,
         output_limit: request.output_limit,
+        side_table: request.runnable.side_table,
     });
     if request.runnable.initial_pages > u64::from(request.memory_pages) {
         let outcome = Outcome::failed(Status::OutOfMemory, 0);
@@ -67,6 +69,8 @@ pub(super) fn run(bridge: &JsValue, full: FullRequest) -> FullReport {
         wasi,
         memory: GuestView::new(memory),
         fuel,
+        side_linker: meter
+            .and_then(|meter| SideLinker::new(meter, &request.runnable, &instance.exports())),
         end: None,
     }));
     let began_us = clock::ticks_us();

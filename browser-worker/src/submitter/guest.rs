@@ -218,7 +218,8 @@ impl Runner {
         let received = Rc::new(RefCell::new(None));
         let sandbox = {
             let (received, wake) = (Rc::clone(&received), wake.clone());
-            SandboxWorker::start(&self.sandbox_code, move |message| {
+            let code = self.program.own_sandbox.as_ref();
+            SandboxWorker::start(code.unwrap_or(&self.sandbox_code), move |message| {
                 received.replace(Some(message));
                 // Resolving a promise does not fail.
                 let _ = wake.call0(&JsValue::UNDEFINED);

@@ -162,10 +162,7 @@ impl ChosenProgram {
         let manifest = &self.manifest;
         let upload = self.upload.as_ref().map(|program| UploadFacts {
             is_plain_tool: program.is_plain_tool,
-            imports: {
-                let imports = program.facts.imports.iter();
-                imports.map(|import| import.name().to_owned()).collect()
-            },
+            imports: program.facts.import_names(),
             original_sha256: self.original_sha256,
             original_bytes: program.original.len() as u64,
             changes: program.changes,

@@ -3,7 +3,7 @@
 use crate::run_request::FullRequest;
 use crate::sandbox_worker::{SandboxCode, SandboxWorker};
 use crate::supervisor::{Message, Supervisor};
-use shared::ids::SeatNonce;
+use shared::ids::{JobId, SeatNonce};
 use std::collections::BTreeMap;
 
 /// A sandbox is ended after this many runs, so that nothing in it can grow without limit.
@@ -19,9 +19,21 @@ pub(super) struct Pool {
     next: u32,
 }
 
+/// Which guests a sandbox may run.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Guests {
+    /// Those of any program that cannot load side modules.
+    WithFixedCode,
+    /// Those of a program that can, in jobs that do not allow it.
+    NotLoading,
+    /// Those of one job, because they can make the engine compile any code.
+    LoadingFor(JobId),
+}
+
 #[derive(Debug)]
 struct Sandbox {
     worker: SandboxWorker,
+    guests: Guests,
     runs: u32,
     /// The assignment of the running guest.
     guest: Option<SeatNonce>,
@@ -33,19 +45,13 @@ impl Pool {
         &mut self,
         supervisor: &Supervisor,
         sandbox_code: &SandboxCode,
+        guests: Guests,
         nonce: SeatNonce,
         request: &FullRequest,
     ) -> bool {
-        let idle = self
-            .sandboxes
-            .iter()
-            .find(|(_, sandbox)| sandbox.guest.is_none());
-        let number = match idle {
-            Some((number, _)) => *number,
-            None => match self.add(supervisor, sandbox_code) {
-                Some(number) => number,
-                None => return false,
-            },
+        let idle = self.find_idle(|sandbox| sandbox.guests == guests);
+        let Some(number) = idle.or_else(|| self.add(supervisor, sandbox_code, guests)) else {
+            return false;
         };
         let Some(sandbox) = self.sandboxes.get_mut(&number) else {
             return false;
@@ -59,7 +65,23 @@ impl Pool {
         false
     }
 
-    fn add(&mut self, supervisor: &Supervisor, sandbox_code: &SandboxCode) -> Option<u32> {
+    fn find_idle(&self, is_wanted: impl Fn(&Sandbox) -> bool) -> Option<u32> {
+        let mut all = self.sandboxes.iter();
+        let idle = all.find(|(_, sandbox)| sandbox.guest.is_none() && is_wanted(sandbox));
+        idle.map(|(number, _)| *number)
+    }
+
+    /// Replaces an idle sandbox for other guests, so that there are never more than slots.
+    fn add(
+        &mut self,
+        supervisor: &Supervisor,
+        sandbox_code: &SandboxCode,
+        guests: Guests,
+    ) -> Option<u32> {
+        if let Some(other) = self.find_idle(|_| true) {
+            self.sandboxes.remove(&other);
+        }
+
         let number = self.next;
         let handle = supervisor.clone();
         let on_event = move |message| handle.send(Message::Sandbox(number, message));
@@ -67,6 +89,7 @@ impl Pool {
         self.next = self.next.wrapping_add(1);
         let sandbox = Sandbox {
             worker,
+            guests,
             runs: 0,
             guest: None,
         };

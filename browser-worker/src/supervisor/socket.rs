@@ -2,7 +2,7 @@
 
 use crate::supervisor::{Message, Supervisor};
 use js_sys::{ArrayBuffer, Uint8Array};
-use shared::volunteer::protocol::{EXTENDED_QUERY, NODE_PATH, PROJECTS_QUERY};
+use shared::volunteer::protocol::node_target;
 use wasm_bindgen::prelude::*;
 use web_sys::{BinaryType, CloseEvent, MessageEvent, WebSocket, WorkerGlobalScope};
 
@@ -47,9 +47,7 @@ impl Socket {
             "ws"
         };
         let host = location.host();
-        let socket = WebSocket::new(&format!(
-            "{scheme}://{host}{NODE_PATH}?{EXTENDED_QUERY}&{PROJECTS_QUERY}"
-        ))?;
+        let socket = WebSocket::new(&format!("{scheme}://{host}{}", node_target()))?;
         socket.set_binary_type(BinaryType::Arraybuffer);
         let reporter = |supervisor: &Supervisor| {
             let supervisor = supervisor.clone();

@@ -3,7 +3,7 @@
 use super::file_index::FileLease;
 use super::input_cache::Prepared;
 use super::outputs::Outputs;
-use super::pool::Pool;
+use super::pool::{Guests, Pool};
 use super::{Message, Supervisor};
 use crate::clock;
 use crate::run_request::{FullReport, FullRequest, Report, RunRequest};
@@ -167,7 +167,15 @@ impl Work {
             return self.finish_run(events, nonce, RunEnd::Unable(UnableReason::Engine));
         };
         let request = request(&prepared);
-        if self.pool.run(supervisor, &sandbox_code, nonce, &request) {
+        let code = prepared
+            .program
+            .own_sandbox
+            .as_ref()
+            .unwrap_or(&sandbox_code);
+        if self
+            .pool
+            .run(supervisor, code, guests(&prepared), nonce, &request)
+        {
             let task = running(&prepared.assignment, clock::now());
             self.running.insert(nonce, task);
             self.leases
@@ -294,6 +302,17 @@ impl Work {
             self.voted.insert(nonce, task);
         }
         events.push_back(Event::Ran(nonce, end));
+    }
+}
+
+fn guests(prepared: &Prepared) -> Guests {
+    let (runnable, assignment) = (&prepared.program.runnable, &prepared.assignment);
+    if runnable.loads_code(&assignment.args) {
+        Guests::LoadingFor(assignment.job_id)
+    } else if runnable.side_table.is_some() {
+        Guests::NotLoading
+    } else {
+        Guests::WithFixedCode
     }
 }
 

@@ -30,6 +30,8 @@ pub(super) struct Joined {
     pub(super) capabilities: Capabilities,
     /// Whether the node solved the Work puzzle, which unknown keys must do.
     pub(super) work_done: bool,
+    /// Whether its guests can load side modules. The socket's address says that.
+    pub(super) loads_code: bool,
 }
 
 impl Handshake {
@@ -102,6 +104,7 @@ impl Handshake {
             owners,
             capabilities,
             work_done,
+            loads_code: false,
         })
     }
 }

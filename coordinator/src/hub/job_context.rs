@@ -3,6 +3,7 @@
 use scheduler::{NeededFiles, Needs, SeatRef};
 use shared::crypto::codec::Reader;
 use shared::guest::files::FileList;
+use shared::guest::wasi::allows_loading;
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce};
 use shared::job::Job;
 use shared::job::leaf::{Leaf, RangeInput, range_line};
@@ -156,6 +157,7 @@ impl JobContext {
                 bytes: files.bytes(),
             }),
             wall_ms: self.job.limits.wall_ms,
+            loads_code: allows_loading(&self.job.args),
             // The engine learns of listings later, because they can change.
             is_private: true,
             project: None,

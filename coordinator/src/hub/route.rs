@@ -19,8 +19,8 @@ use axum::routing::any;
 use scheduler::{NodeId, Reputation};
 use shared::ids::NodeKey;
 use shared::volunteer::protocol::{
-    Capabilities, EXTENDED_QUERY, MAX_FRAME_BYTES, NODE_PATH, NodeLimits, PROJECTS_QUERY,
-    RefuseReason, ToCoordinator, ToNode, decode, encode,
+    Capabilities, EXTENDED_QUERY, LOADS_CODE_QUERY, MAX_FRAME_BYTES, NODE_PATH, NodeLimits,
+    PROJECTS_QUERY, RefuseReason, ToCoordinator, ToNode, decode, encode,
 };
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
@@ -68,8 +68,11 @@ async fn open(
         .into_iter()
         .filter(|(name, _)| query.clone().any(|part| part == *name));
     let agreed: Vec<ToNode> = asked.map(|(_, message)| message).collect();
+    let loads_code = query.clone().any(|part| part == LOADS_CODE_QUERY);
+
     match hub.take_seat(network_of(peer.ip())) {
-        Ok(seat) => upgrade.on_upgrade(move |socket| accept(hub, seat, socket, peer.ip(), agreed)),
+        Ok(seat) => upgrade
+            .on_upgrade(move |socket| accept(hub, seat, socket, peer.ip(), agreed, loads_code)),
         // Refuse over the open socket: a browser does not show its page why an upgrade failed.
         Err(reason) => {
             upgrade.on_upgrade(move |mut socket| async move { refuse(&mut socket, reason).await })
@@ -98,13 +101,14 @@ async fn accept(
     mut socket: WebSocket,
     peer: IpAddr,
     agreed: Vec<ToNode>,
+    loads_code: bool,
 ) {
     for message in agreed {
         if send(&mut socket, &message).await.is_err() {
             return;
         }
     }
-    match join(&hub, &seat.entered, &mut socket, peer).await {
+    match join(&hub, &seat.entered, &mut socket, peer, loads_code).await {
         Ok(Admitted::New {
             node,
             node_key,
@@ -151,6 +155,7 @@ async fn join(
     entered: &NetworkSlot,
     socket: &mut WebSocket,
     peer: IpAddr,
+    loads_code: bool,
 ) -> Result<Admitted, Option<RefuseReason>> {
     let work_bits = match hub.config.join_work {
         0 => 0,
@@ -166,7 +171,10 @@ async fn join(
         }
         message => (None, message),
     };
-    let joined = handshake.join(message).map_err(Some)?;
+    let joined = Joined {
+        loads_code,
+        ..handshake.join(message).map_err(Some)?
+    };
     let (reputation, pools) = admit(hub, entered, &joined).await?;
 
     let window = joined

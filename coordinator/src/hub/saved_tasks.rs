@@ -27,6 +27,8 @@ pub(super) struct SavedConnection {
     pub(super) owners: Vec<SubmitterKey>,
     pub(super) capabilities: Capabilities,
     pub(super) capacity: Option<Capacity>,
+    #[serde(default)]
+    pub(super) loads_code: bool,
 }
 
 /// What the last coordinator has left.

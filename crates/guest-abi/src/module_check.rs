@@ -6,12 +6,15 @@ mod features;
 mod functions;
 mod imports;
 mod refusal;
+mod side;
 
 #[cfg(test)]
 mod tests;
 
 pub(crate) use features::is_vector;
+pub(crate) use imports::LOAD_MODULE;
 pub use refusal::ModuleRefusal;
+pub(crate) use side::check_side_module;
 
 use crate::wasi::WasiFunction;
 use functions::FunctionChecks;
@@ -42,6 +45,9 @@ pub const MAX_MODULE_PAGES: u64 = 32_768;
 pub const SMALL_MODULE_PAGES: u64 = 16_384;
 /// Name of the custom section that may hold the program manifest.
 pub const MANIFEST_SECTION: &str = "manyhands";
+/// Name of the empty custom section that marks a rewritten program which can load side modules. A
+/// program cannot add the mark itself, because every version of the rewriter drops such a section.
+pub(crate) const LOADER_SECTION: &str = "manyhands.load";
 
 /// WebAssembly features that a rewritten program may use.
 pub(crate) const FEATURES: WasmFeatures = WasmFeatures::MUTABLE_GLOBAL
@@ -61,15 +67,18 @@ const LOWERED: [(WasmFeatures, &str); 2] = [
 ];
 
 /// What is known of an accepted module, for display and for running it.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ModuleFacts {
     pub size_bytes: usize,
     /// Number of functions that it defines.
     pub functions: u32,
     /// Size of their code.
     pub code_bytes: u64,
-    /// The WASI functions that it imports, in the order of its imports.
+    /// The WASI functions that it imports, in the order of its imports. `sock_send` stands for
+    /// `manyhands.load` if it can load code.
     pub imports: Vec<WasiFunction>,
+    /// Whether it can load side modules.
+    pub can_load_code: bool,
     /// Names of the features that it uses beyond the first version of WebAssembly.
     pub features: Vec<&'static str>,
     /// Memory at the start.
@@ -78,6 +87,8 @@ pub struct ModuleFacts {
     pub memory_max_pages: Option<u64>,
     /// Number of elements in all tables at the start.
     pub table_elements: u64,
+    /// Number of elements in its first table, if it has one.
+    pub first_table_elements: Option<u64>,
     /// Names of its exports, in their order.
     pub exports: Vec<String>,
     /// Position of the program manifest in the module, if it has one.
@@ -85,6 +96,23 @@ pub struct ModuleFacts {
 }
 
 impl ModuleFacts {
+    /// Whether `import` stands for `manyhands.load`.
+    pub fn is_load(&self, import: WasiFunction) -> bool {
+        self.can_load_code && import == WasiFunction::SockSend
+    }
+
+    /// Names of the functions that it imports, for display.
+    pub fn import_names(&self) -> Vec<String> {
+        let name = |import: &WasiFunction| {
+            if self.is_load(*import) {
+                format!("{LOAD_MODULE}.{}", imports::LOAD)
+            } else {
+                import.name().to_owned()
+            }
+        };
+        self.imports.iter().map(name).collect()
+    }
+
     pub(crate) fn needs_lowering(&self) -> bool {
         LOWERED.iter().any(|(_, name)| self.features.contains(name))
     }
@@ -98,7 +126,12 @@ pub const fn runs_on_every_release(rewritten_bytes: u64) -> bool {
 
 /// Checks an uploaded module.
 pub fn check_module(bytes: &[u8]) -> Result<ModuleFacts, ModuleRefusal> {
-    let mut bounds = Bounds::upload(bytes.len());
+    check_upload(bytes, Loading::Imported)
+}
+
+/// Checks an upload to version 3 of the rewriter or a later one.
+pub(crate) fn check_upload(bytes: &[u8], loading: Loading) -> Result<ModuleFacts, ModuleRefusal> {
+    let mut bounds = Bounds::upload(bytes.len(), loading);
     let mut lowered = Vec::new();
     // A feature is allowed once the validator has missed it. That finds every use, also in a type.
     loop {
@@ -159,15 +192,7 @@ impl Check {
             exports: Exports::default(),
             facts: ModuleFacts {
                 size_bytes: bytes.len(),
-                functions: 0,
-                code_bytes: 0,
-                imports: Vec::new(),
-                features: Vec::new(),
-                memory_pages: 0,
-                memory_max_pages: None,
-                table_elements: 0,
-                exports: Vec::new(),
-                manifest: None,
+                ..ModuleFacts::default()
             },
         }
     }
@@ -200,9 +225,13 @@ impl Check {
                 let end = start.saturating_add(section.data().len());
                 self.facts.manifest = Some(start..end);
             }
+            Payload::CustomSection(section) if section.name() == LOADER_SECTION => {
+                self.facts.can_load_code |= self.bounds.loading == Loading::Marked;
+            }
             Payload::TypeSection(reader) => self.functions.note_types(reader)?,
             Payload::ImportSection(reader) => {
-                self.imports = imports::read(reader)?;
+                self.imports = imports::read(reader, self.bounds.loading)?;
+                self.facts.can_load_code |= self.imports.iter().any(|import| import.is_load);
                 let count = self.imports.len() as u64;
                 self.check_function_count(count, reader.range().start)?;
             }
@@ -231,6 +260,9 @@ impl Check {
             wasmparser::ValidPayload::End(types) => {
                 self.facts.imports = imports::check_types(&self.imports, types.as_ref())?;
                 self.exports.check(types.as_ref())?;
+                if self.facts.can_load_code && self.facts.first_table_elements.is_none() {
+                    return Err(ModuleRefusal::Loader("it has no table for their functions"));
+                }
                 self.facts.exports = std::mem::take(&mut self.exports.names);
                 self.facts.features = self.functions.features.names();
                 return Ok(Some(self.facts.clone()));
@@ -243,6 +275,9 @@ impl Check {
     fn tables(&mut self, reader: &wasmparser::TableSectionReader<'_>) -> Result<(), ModuleRefusal> {
         for table in reader.clone().into_iter_with_offsets() {
             let (offset, table) = table?;
+            self.facts
+                .first_table_elements
+                .get_or_insert(table.ty.initial);
             self.facts.table_elements = self.facts.table_elements.saturating_add(table.ty.initial);
             if self.facts.table_elements > MAX_TABLE_ELEMENTS {
                 return Err(ModuleRefusal::limit(
@@ -334,6 +369,17 @@ impl Exports {
     }
 }
 
+/// How a module shows that it can load side modules.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Loading {
+    /// It cannot: an upload to a version of the rewriter before 4.
+    Refused,
+    /// An upload imports `manyhands.load`.
+    Imported,
+    /// A rewritten module has the [`LOADER_SECTION`].
+    Marked,
+}
+
 /// The limits that depend on the version of the rewriter, and on whether a module is rewritten.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Bounds {
@@ -343,6 +389,7 @@ pub(crate) struct Bounds {
     locals: u64,
     /// See [`FunctionChecks::check_width`].
     work: u64,
+    loading: Loading,
 }
 
 impl Bounds {
@@ -353,14 +400,16 @@ impl Bounds {
         functions: 50_000,
         locals: MAX_LOCALS,
         work: 1 << 30,
+        loading: Loading::Refused,
     };
 
-    /// For an upload of this size to version 3.
-    fn upload(bytes: usize) -> Self {
+    /// For an upload of this size to version 3 or a later one.
+    fn upload(bytes: usize, loading: Loading) -> Self {
         Self {
             bytes: MAX_MODULE_BYTES,
             functions: MAX_FUNCTIONS,
             work: work(bytes, 64),
+            loading,
             ..Self::SMALL_UPLOAD
         }
     }
@@ -375,6 +424,7 @@ impl Bounds {
             functions: 100_100,
             locals: 5_100,
             work: work(bytes, 256),
+            loading: Loading::Marked,
         }
     }
 }

@@ -14,6 +14,7 @@ mod optimiser;
 mod reading;
 mod runnable;
 mod sections;
+mod side;
 mod vectors;
 
 #[cfg(test)]
@@ -24,11 +25,12 @@ pub use injected::{
     FLAG_GROW_REFUSED, FLAG_HOST_REFUSED, FLAG_NOTHING, FLAG_OUT_OF_FUEL, InjectedNames,
 };
 pub use optimiser::{OPTIMISER, optimise};
-pub use runnable::{RunnableModule, RunnableModuleError};
+pub use runnable::{RunnableModule, RunnableModuleError, SharedExports};
+pub use side::{MAX_RUN_WORK, SHARED_MODULE, SideModule, SideNeeds, meter_side_module};
 
 use crate::module_check::{
-    Bounds, FEATURES, MAX_REWRITTEN_BYTES, ModuleFacts, ModuleRefusal, SMALL_MODULE_BYTES, check,
-    check_module, check_rewritten,
+    Bounds, FEATURES, Loading, MAX_REWRITTEN_BYTES, ModuleFacts, ModuleRefusal, SMALL_MODULE_BYTES,
+    check, check_rewritten, check_upload,
 };
 use crate::wasi::WasiFunction;
 use sections::Sections;
@@ -37,7 +39,7 @@ use wasmparser::Validator;
 
 /// Newest version of the rewriter and its cost table. Each Prog entry names the version it was made
 /// with. What a version makes of a module never changes, because publishers have signed it.
-pub const REWRITER: u16 = 3;
+pub const REWRITER: u16 = 4;
 /// Engines refuse larger functions (`limits.rs` of wasmparser).
 const MAX_FUNCTION_BYTES: usize = 7_654_321;
 /// Oldest version of the rewriter.
@@ -53,6 +55,9 @@ pub const WITH_FILE_SYSTEM: u16 = 3;
 /// First version that takes modules of more than 16 MiB or that need lowering, and allows more than
 /// 1 GiB of memory.
 pub const WITH_HIGH_LIMITS: u16 = 3;
+/// First version whose programs can load [`side`] modules. Of all others it makes what version 3
+/// makes.
+const WITH_SIDE_MODULES: u16 = 4;
 
 /// Whether programs made by this version answer `function` themselves, because the host does not
 /// support it.
@@ -108,6 +113,8 @@ pub enum RewriteError {
         "there is no version {0} of the rewriter here: {FIRST_REWRITER} to {REWRITER} are known"
     )]
     UnknownVersion(u16),
+    #[error("it would take too long to compile: {0}")]
+    TooMuchWork(&'static str),
     /// The original or the rewritten module is not valid.
     #[error("the module cannot be rewritten: {0}")]
     Invalid(String),
@@ -136,12 +143,17 @@ pub fn rewrite_by(version: u16, module: &[u8]) -> Result<RewrittenModule, Rewrit
     if !(FIRST_REWRITER..=REWRITER).contains(&version) {
         return Err(RewriteError::UnknownVersion(version));
     }
-    let (facts, limit) = if version >= WITH_HIGH_LIMITS {
-        (check_module(module)?, MAX_REWRITTEN_BYTES)
+    let (facts, limit) = if version >= WITH_SIDE_MODULES {
+        (
+            check_upload(module, Loading::Imported)?,
+            MAX_REWRITTEN_BYTES,
+        )
+    } else if version >= WITH_HIGH_LIMITS {
+        (check_upload(module, Loading::Refused)?, MAX_REWRITTEN_BYTES)
     } else {
         (check(module, Bounds::SMALL_UPLOAD)?, SMALL_MODULE_BYTES)
     };
-    let names = InjectedNames::unused(&facts.exports, version >= WITH_FILE_SYSTEM);
+    let names = InjectedNames::unused(&facts, version >= WITH_FILE_SYSTEM);
     let sections = if facts.needs_lowering() {
         let lowered = ModuleFacts {
             functions: facts.functions + lowering::FUNCTIONS,

@@ -12,6 +12,7 @@ mod fuel;
 mod function;
 mod iovec;
 mod listing;
+mod loading;
 mod memory;
 mod paths;
 mod poll;
@@ -32,6 +33,7 @@ mod hostile_tests;
 pub use errno::Errno;
 pub use fuel::Fuel;
 pub use function::{ValueType, WasiFunction};
+pub use loading::{LOAD_CODE_ARG, Load, Meter, SideCache, allows_loading};
 pub use memory::{Fault, GuestMemory};
 pub use random::REDUCE_RANDOM_TASK;
 pub use stdio::{STDERR_TAIL_BYTES, Stdin};
@@ -41,6 +43,7 @@ use crate::files::{
 };
 use clock::VirtualClock;
 use descriptors::{Descriptor, Descriptors, Target};
+use loading::Loader;
 use random::RandomStream;
 use std::sync::Arc;
 use stdio::{StderrTail, Stdout};
@@ -69,6 +72,8 @@ pub struct WasiConfig {
     pub random_task: u32,
     /// Maximum size of standard output, bytes. Writing more ends the run with status 4.
     pub output_limit: u64,
+    /// [`crate::rewrite::RunnableModule::side_table`] of the program.
+    pub side_table: Option<u64>,
 }
 
 /// What the runner must do after a call.
@@ -88,6 +93,8 @@ pub enum WasiResult {
     OutOfMemory,
     /// End the run without an outcome: the host cannot read the job's files.
     Unreadable,
+    /// The guest has paid for a side module. Call [`Wasi::load`] for the answer.
+    Load,
 }
 
 impl<E: Into<Errno>> From<E> for WasiResult {
@@ -123,6 +130,8 @@ pub struct Wasi {
     label: Option<TaskLabel>,
     clock: VirtualClock,
     random: RandomStream,
+    /// Only a program that can load side modules has one.
+    loader: Option<Loader>,
 }
 
 impl Wasi {
@@ -144,6 +153,9 @@ impl Wasi {
                 .then_some((rights::COMMON_DIRECTORY, rights::COMMON));
             (Tree::of_common(config.common), rights)
         };
+        let loader = config
+            .side_table
+            .map(|table_elements| Loader::new(table_elements, &config.argv));
         let mut wasi = Self {
             argv: Some(config.argv),
             stdin: config.stdin,
@@ -154,6 +166,7 @@ impl Wasi {
             label: None,
             clock: VirtualClock::default(),
             random: RandomStream::new(config.seed, config.random_task),
+            loader,
         };
         if let Some((rights, inheriting)) = root_rights {
             wasi.open(
@@ -214,6 +227,11 @@ impl Wasi {
         args: Args<'_>,
     ) -> Result<(), WasiResult> {
         use WasiFunction as F;
+        if let (F::SockSend, Some(loader)) = (function, &mut self.loader) {
+            loader.read(memory, fuel, args)?;
+            return Err(WasiResult::Load);
+        }
+
         let has_files = self.tree.has_files();
         match function {
             _ if !has_files && !function.is_supported() => return Err(Errno::Nosys.into()),

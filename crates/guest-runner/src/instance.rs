@@ -4,6 +4,7 @@
 use super::crash::read_trace;
 use super::host::RunState;
 use super::run::{RunWatchdog, Trace};
+use super::side_modules::SideModules;
 use super::{RunEnd, RunSpec};
 use shared::guest::crash::TrapKind;
 use shared::guest::files::LostFiles;
@@ -12,6 +13,7 @@ use shared::guest::rewrite::{InjectedNames, RunnableModule};
 use shared::guest::wasi::{Wasi, WasiConfig, Written};
 use shared::volunteer::protocol::UnableReason;
 use shared::vote::outcome::{Outcome, Status};
+use std::sync::Arc;
 
 /// How execution stopped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -40,12 +42,16 @@ pub(crate) trait GuestInstance: Sized {
     type Program;
     /// The engine's handles of memory and fuel counter.
     type Handles;
+    /// A side module that the engine has compiled.
+    type Code: Clone;
+
+    fn side_modules(program: &Self::Program) -> Arc<SideModules<Self::Code>>;
 
     /// Instantiates a program and sets its counters. [`Stop::Trap`] means that a data or element
     /// segment does not fit.
     fn new(
         program: &Self::Program,
-        state: RunState<Self::Handles>,
+        state: RunState<Self::Handles, Self::Code>,
         counters: FirstCounters<'_>,
     ) -> Result<Self, Stop>;
 
@@ -94,9 +100,12 @@ pub(crate) fn run<Instance: GuestInstance>(
             seed: spec.seed.0,
             random_task: spec.random_task,
             output_limit: spec.output_limit,
+            side_table: runnable.side_table,
         }),
         handles: None,
         end: None,
+        side_modules: Instance::side_modules(program),
+        shared_exports: runnable.shared_exports(),
     };
     let mut instance = match Instance::new(program, state, counters) {
         Ok(instance) => instance,

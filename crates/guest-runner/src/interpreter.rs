@@ -5,6 +5,7 @@ mod thread_time;
 
 pub(crate) use instance::InterpretedInstance;
 
+use crate::side_modules::SideModules;
 use instance::State;
 use std::sync::Arc;
 use std::time::Duration;
@@ -36,6 +37,7 @@ pub(crate) struct Program {
     engine: wasmi::Engine,
     linker: Arc<Linker<State>>,
     module: Module,
+    pub(crate) side_modules: Arc<SideModules<Module>>,
     time_counter: Option<TimeCounter>,
 }
 
@@ -48,7 +50,11 @@ impl Program {
         }
         let engine = wasmi::Engine::new(&config);
         let module = Module::new(&engine, module).map_err(|error| error.to_string())?;
+
+        let for_side = engine.clone();
+        let side_modules = SideModules::new(move |side| Module::new(&for_side, side).ok());
         Ok(Self {
+            side_modules: Arc::new(side_modules),
             linker: Arc::new(instance::linker(&engine)),
             engine,
             module,

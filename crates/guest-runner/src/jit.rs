@@ -5,6 +5,7 @@ mod limits;
 
 pub(crate) use instance::CompiledInstance;
 
+use crate::side_modules::SideModules;
 use instance::State;
 use rayon_core::{ThreadPool, ThreadPoolBuilder};
 use shared::guest::rewrite::{OPTIMISER, optimise};
@@ -12,7 +13,7 @@ use std::borrow::Cow;
 use std::fs::File;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::io;
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 use wasmtime::{
     Config, Engine, Error, Instance, InstancePre, Linker, Module, Store, WasmBacktraceDetails,
     WasmFeatures,
@@ -46,7 +47,11 @@ const SMALLEST_MODULE: &[u8] = b"\0asm\x01\0\0\0\
     \x0a\x04\x01\x02\0\x0b";
 
 /// A program as machine code, which is freed with the last clone.
-pub(crate) type Program = InstancePre<State>;
+#[derive(Clone)]
+pub(crate) struct Program {
+    linked: InstancePre<State>,
+    pub(crate) side_modules: Arc<SideModules<Module>>,
+}
 
 /// The compiler and the functions that programs import.
 pub(crate) struct Jit {
@@ -120,8 +125,16 @@ impl Jit {
     }
 
     fn link(&self, module: wasmtime::Result<Module>) -> Result<Program, String> {
-        let program = module.and_then(|module| self.linker.instantiate_pre(&module));
-        program.map_err(|error| text(&error))
+        let linked = module.and_then(|module| self.linker.instantiate_pre(&module));
+        let linked = linked.map_err(|error| text(&error))?;
+
+        // The rules for side modules have limits of their own, which bound the time of compiling.
+        let engine = self.linker.engine().clone();
+        let compile = move |side: &[u8]| Module::from_binary(&engine, &optimise(side).ok()?).ok();
+        Ok(Program {
+            linked,
+            side_modules: Arc::new(SideModules::new(compile)),
+        })
     }
 }
 

@@ -13,6 +13,7 @@ mod jit;
 pub mod local_run;
 mod processes;
 mod run;
+mod side_modules;
 pub mod unconfined;
 
 #[cfg(test)]
@@ -96,6 +97,14 @@ impl CompiledProgram {
         match &self.code {
             Code::Elsewhere(program) => program.compile_ahead(),
             Code::Interpreted(_) | Code::Compiled(_) => true,
+        }
+    }
+
+    fn has_too_many_side_modules(&self) -> bool {
+        match &self.code {
+            Code::Interpreted(program) => program.side_modules.are_too_many(),
+            Code::Compiled(program) => program.side_modules.are_too_many(),
+            Code::Elsewhere(_) => false,
         }
     }
 }

@@ -2,7 +2,8 @@
 //!
 //! A process runs one guest at a time, and only guests of one program. So a guest that breaks out
 //! of the engine can falsify no other program's results. Idle processes are kept, because they have
-//! their program loaded.
+//! their program loaded. A guest that loads side modules can make the engine compile any code, so its
+//! process serves only that guest's job.
 //!
 //! A process either interprets its program or runs its machine code. `program` chooses for each
 //! run, and `compilation` gets the machine code. This process never runs that code.
@@ -98,12 +99,11 @@ impl Processes {
         })
     }
 
-    /// Takes the newest idle process that has loaded this. `None` asks for one that has loaded
-    /// nothing.
-    fn take(&self, loaded: Option<Loaded>) -> Option<GuestProcess> {
+    /// Takes the newest idle process that is `wanted`.
+    fn take(&self, wanted: impl Fn(&GuestProcess) -> bool) -> Option<GuestProcess> {
         let mut idle = self.idle();
         loop {
-            let at = idle.iter().rposition(|process| process.loaded == loaded)?;
+            let at = idle.iter().rposition(&wanted)?;
             let mut process = idle.remove(at);
             // The kernel may have killed it to get memory.
             if process.is_running() {
@@ -114,10 +114,16 @@ impl Processes {
 
     /// Ends the idle processes that have loaded this.
     fn end_idle(&self, loaded: Loaded) {
-        while self.take(Some(loaded)).is_some() {}
+        while self
+            .take(|process| process.loaded == Some(loaded))
+            .is_some()
+        {}
     }
 
     fn keep(&self, process: GuestProcess) {
+        if process.is_full {
+            return;
+        }
         let mut idle = self.idle();
         idle.push(process);
         let surplus = (idle.len() > self.settings.slots.max(MIN_IDLE)).then(|| idle.remove(0));

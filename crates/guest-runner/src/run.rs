@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use shared::guest::crash::TrapKind;
 use shared::guest::files::{JobFiles, LostFiles};
 use shared::guest::wasi::{REDUCE_RANDOM_TASK, Stdin};
-use shared::ids::JobSeed;
+use shared::ids::{JobId, JobSeed};
 use shared::job::{BASE_MEMORY_PAGES, Limits, MAX_FUEL};
 use shared::volunteer::protocol::UnableReason;
 use shared::vote::outcome::Outcome;
@@ -15,6 +15,9 @@ use std::time::{Duration, Instant};
 /// Input and limits of a run.
 #[derive(Debug, Clone)]
 pub struct RunSpec {
+    /// A run that loads code shares its process only with runs of the same job. An engine that
+    /// serves only one job needs no id.
+    pub job: Option<JobId>,
     /// Arguments, starting with `argv[0]`. `shared::guest::argv` makes them.
     pub argv: Vec<Vec<u8>>,
     pub stdin: Stdin,
@@ -54,6 +57,7 @@ impl RunSpec {
         limits: &Limits,
     ) -> Self {
         Self {
+            job: None,
             argv,
             stdin: stdin.into(),
             common: None,
@@ -74,6 +78,7 @@ impl RunSpec {
     /// (GUEST.md section 1).
     pub fn reduce(argv: Vec<Vec<u8>>, stdin: impl Into<Stdin>, seed: JobSeed) -> Self {
         Self {
+            job: None,
             argv,
             stdin: stdin.into(),
             common: None,

@@ -3,9 +3,10 @@
 use super::*;
 use crate::host::{RunEnded, RunState};
 use crate::run::RunWatchdog;
+use crate::side_modules::SideModules;
 use cpu_watch::CpuWatch;
 use shared::guest::files::LostFiles;
-use shared::guest::rewrite::rewrite;
+use shared::guest::rewrite::{SharedExports, rewrite};
 use shared::guest::wasi::{Fuel, Wasi, WasiConfig, WasiFunction};
 use shared::ids::{Digest, JobSeed};
 use shared::job::Limits;
@@ -18,6 +19,7 @@ use std::time::{Duration, Instant};
 pub(crate) mod cpu_watch;
 mod files;
 pub(crate) mod processes;
+mod side_modules;
 mod tiers;
 
 static ENGINES: LazyLock<[Engine; 2]> = LazyLock::new(|| {
@@ -443,7 +445,7 @@ fn a_guest_that_never_ends_stops_when_told() {
 #[cfg_attr(not(target_os = "linux"), ignore = "it reads /proc")]
 fn one_endless_call_stops_when_told() {
     let stop = Arc::new(AtomicBool::new(false));
-    let mut state = RunState::<()> {
+    let mut state = RunState::<(), ()> {
         wasi: Wasi::new(WasiConfig {
             argv: Vec::new(),
             stdin: Vec::new().into(),
@@ -453,10 +455,13 @@ fn one_endless_call_stops_when_told() {
             seed: [1; 32],
             random_task: 0,
             output_limit: 0,
+            side_table: None,
         }),
         watch: RunWatchdog::start(Arc::clone(&stop), None),
         handles: None,
         end: None,
+        side_modules: Arc::new(SideModules::new(|_| None)),
+        shared_exports: SharedExports::new(),
     };
     let (thread, call) = CpuWatch::spawn(move || {
         let (mut memory, mut fuel) = (vec![0; 1 << 30], Fuel(i64::MAX));

@@ -58,6 +58,7 @@ fn with_arguments(argv: Vec<Vec<u8>>) -> Wasi {
         seed: [0; 32],
         random_task: 0,
         output_limit: 0,
+        side_table: None,
     })
 }
 

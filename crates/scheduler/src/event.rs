@@ -137,6 +137,8 @@ pub enum Event {
         capacity: Capacity,
         file_lists: Vec<Digest>,
     },
+    /// The guests of a node can load side modules.
+    LoadsCode { node: NodeId },
     /// Why a job begins no tasks from now on; `None` lets it go on. Tasks that have begun go on. A
     /// hold for an unknown job applies to the next job that is added, if that is the one.
     JobHeld { job: JobId, hold: Option<Hold> },

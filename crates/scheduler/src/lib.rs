@@ -174,6 +174,7 @@ impl Scheduler {
                 capacity,
                 file_lists,
             } => self.capacity_reported(node, capacity, file_lists),
+            Event::LoadsCode { node } => self.loading_reported(node),
             Event::JobEnded { job } => self.job_ended(job),
             Event::NodeJoined(info) => self.node_joined(info),
             Event::NodeLeft { node } => self.node_left(node),

@@ -14,6 +14,7 @@ pub(super) use roster::{MAX_WINDOW, Roster};
 pub(super) use speed::{Runs, Speed, smooth, speed};
 
 use super::event::{NodeId, NodeInfo};
+use super::index::NodeIndex;
 use super::seats::ReturnReason;
 use super::{Scheduler, bug};
 use shared::ids::{Digest, NodeKey};
@@ -89,12 +90,26 @@ impl Scheduler {
         file_lists: Vec<Digest>,
     ) {
         if let Some(at) = self.roster.find(id) {
-            self.roster.set_capacity(at, capacity, file_lists);
-            self.roster_changed();
-            self.apply_preferences(at..=at);
-            self.unstick_for(at);
-            self.fill_node(at);
+            self.roster.change_offer(at, |node| {
+                node.capacity = Some(capacity);
+                node.file_lists = file_lists;
+            });
+            self.offer_changed(at);
         }
+    }
+
+    pub(super) fn loading_reported(&mut self, id: NodeId) {
+        if let Some(at) = self.roster.find(id) {
+            self.roster.change_offer(at, |node| node.loads_code = true);
+            self.offer_changed(at);
+        }
+    }
+
+    fn offer_changed(&mut self, at: NodeIndex) {
+        self.roster_changed();
+        self.apply_preferences(at..=at);
+        self.unstick_for(at);
+        self.fill_node(at);
     }
 
     /// Replaces the private groups of a node, and takes it out of the jobs of all other groups.

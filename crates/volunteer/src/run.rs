@@ -107,6 +107,7 @@ pub(super) async fn execute(
         assignment.random_task,
         &assignment.limits,
     );
+    spec.job = Some(assignment.job_id);
     spec.common = prepared.common;
     spec.files = prepared.files;
     let wall = Duration::from_millis(assignment.limits.wall_ms.into());

@@ -70,15 +70,6 @@ fn check_published(program: &LocalProgram, rewriter: u16, published: Digest) -> 
     Ok(())
 }
 
-fn imports(program: &LocalProgram) -> Vec<String> {
-    program
-        .facts
-        .imports
-        .iter()
-        .map(|import| import.name().to_owned())
-        .collect()
-}
-
 fn describe_json(program: &LocalProgram) -> serde_json::Value {
     let facts = &program.facts;
     let manifest: Option<serde_json::Value> = if program.is_plain_tool {
@@ -94,7 +85,7 @@ fn describe_json(program: &LocalProgram) -> serde_json::Value {
         "rewriter": program.rewriter,
         "functions": facts.functions,
         "code_bytes": facts.code_bytes,
-        "imports": imports(program),
+        "imports": program.facts.import_names(),
         "features": facts.features,
         "exports": facts.exports,
         "memory_pages": facts.memory_pages,
@@ -145,7 +136,10 @@ fn describe(program: &LocalProgram) -> String {
         "memory pages",
         &format!("{} at the start, {most}", facts.memory_pages),
     );
-    add("imports", &none_if_empty(&imports(program).join(", ")));
+    add(
+        "imports",
+        &none_if_empty(&program.facts.import_names().join(", ")),
+    );
     add("features", &none_if_empty(&facts.features.join(", ")));
     add(
         "can",

@@ -42,7 +42,9 @@ impl Caveat {
             imports.any(|import| functions.contains(import))
         };
         let unanswered = facts.imports.iter().filter(|import| {
-            !import.is_supported() && !is_answered_by_program(program.rewriter, **import)
+            !import.is_supported()
+                && !facts.is_load(**import)
+                && !is_answered_by_program(program.rewriter, **import)
         });
         let (need_files, unsupported): (Vec<WasiFunction>, Vec<_>) =
             unanswered.partition(|import| {

@@ -46,6 +46,8 @@ pub const NODE_PATH: &str = "/api/v1/node";
 pub const EXTENDED_QUERY: &str = "extended";
 /// Further part of that query, with which a node asks for [`ToNode::Projects`].
 pub const PROJECTS_QUERY: &str = "projects";
+/// Further part of that query, with which a node says that its guests can load side modules.
+pub const LOADS_CODE_QUERY: &str = "loads-code";
 /// Largest frame, bytes.
 pub const MAX_FRAME_BYTES: usize = 1 << 20;
 /// Largest input or output that is sent inside a frame, bytes.
@@ -69,6 +71,11 @@ pub const SHORT_WALL_MS: u32 = 120_000;
 pub const RESUME_MS: u64 = 300_000;
 /// Maximum number of file lists that a node may name.
 pub const MAX_FILE_LISTS: usize = 32;
+
+/// Path and query of the WebSocket for a node of this release.
+pub fn node_target() -> String {
+    format!("{NODE_PATH}?{EXTENDED_QUERY}&{PROJECTS_QUERY}&{LOADS_CODE_QUERY}")
+}
 
 /// Time to fetch so many bytes over the slowest link that is waited for, 1 Mbit/s. A node gets as
 /// long to compile a module as to fetch it.

@@ -208,7 +208,7 @@ async fn a_publication_that_breaks_a_rule_is_refused_with_the_rule() {
     let mut prog = program.prog(user.key());
     for (rewriter, module, words) in [
         (0, prog.original_sha256, "rewriter is 0"),
-        (REWRITER + 1, prog.module_sha256, "rewriter is 4"),
+        (REWRITER + 1, prog.module_sha256, "rewriter is 5"),
         (1, prog.original_sha256, "the rewriter makes"),
         (2, Digest::of(b"something else"), "the rewriter makes"),
     ] {

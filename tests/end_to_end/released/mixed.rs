@@ -7,6 +7,7 @@ mod keys;
 mod policies;
 mod resuming;
 mod reuse;
+mod side_modules;
 mod sources;
 mod standing;
 mod stolen;

@@ -16,7 +16,7 @@ const AT_ONCE: usize = 50;
 /// does not answer in time, or could not run its guest, is ended. A request without a module is for
 /// the guest of the request before.
 const RUN: &str = r"
-    const [bridgeText, orders, done] = arguments;
+    const [worker, bridgeText, orders, done] = arguments;
     const bytes = (text) => {
         const chars = atob(text);
         const bytes = new Uint8Array(chars.length);
@@ -25,7 +25,7 @@ const RUN: &str = r"
         return bytes;
     };
     const text = (bytes) => btoa(String.fromCharCode(...bytes));
-    const files = globalThis.manyhandsAssets.sandbox;
+    const files = globalThis.manyhandsAssets[worker];
     let sandbox = null;
     let guest = null;
     const run = async ([order, module, input, common], program, bridge) => {
@@ -82,7 +82,13 @@ impl Browser {
             });
             let requests: Vec<Value> = requests.collect();
             let bridge = BASE64_STANDARD.encode(wasi_bridge::bytes());
-            let reports = self.script_async(RUN, &json!([bridge, requests]));
+            let can_load = |case: &Case| case.request().runnable.side_table.is_some();
+            let worker = if some.iter().any(can_load) {
+                "sandbox-loading"
+            } else {
+                "sandbox"
+            };
+            let reports = self.script_async(RUN, &json!([worker, bridge, requests]));
             let reports = reports.as_array().expect("the script gives a list").clone();
             assert_eq!(reports.len(), some.len());
             answers.extend(

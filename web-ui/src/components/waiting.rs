@@ -44,9 +44,12 @@ pub(crate) fn lacking_sentence(texts: &Texts, lacking: &Lacking) -> String {
         lacking
             .other_project
             .then(|| texts.say("waiting-lacking-project")),
-        lacking
-            .version
-            .then(|| texts.say("waiting-lacking-version")),
+        lacking.needed_version().map(|version| {
+            texts.say_with(
+                "waiting-lacking-version",
+                [("version", version.to_owned().into())],
+            )
+        }),
         lacking
             .memory_mib
             .map(|amount| texts.say_with("waiting-lacking-memory", [("amount", amount.into())])),

@@ -156,6 +156,7 @@ impl Engine {
     fn join_away(&mut self, node_key: NodeKey, saved: SavedNode) -> Connection {
         let (hub, node) = (self.hub.clone(), saved.node);
         let token_sha256 = saved.connection.as_ref().map(|one| one.token_sha256);
+        let loads_code = saved.connection.as_ref().is_some_and(|one| one.loads_code);
         let (owners, capabilities, capacity) = match saved.connection {
             Some(SavedConnection {
                 owners,
@@ -173,6 +174,7 @@ impl Engine {
                 owners,
                 capabilities,
                 work_done: true,
+                loads_code,
             },
             token_sha256,
             network: saved.network,

@@ -51,6 +51,7 @@ impl Engine {
                 owners: joined.owners.clone(),
                 capabilities: capabilities.clone(),
                 capacity: None,
+                loads_code: joined.loads_code,
             })
         });
         self.nodes.insert(
@@ -76,6 +77,10 @@ impl Engine {
             pools,
             reputation,
         }));
+        if joined.loads_code {
+            self.event(Event::LoadsCode { node });
+        }
+
         // The ban may be so new that the store did not have it when the node joined.
         let reputation = self.scheduler.reputation(&key);
         if reputation.is_some_and(|reputation| reputation.is_banned(self.hub.clock.now())) {

@@ -226,6 +226,7 @@ impl Hub {
                 bytes,
             }),
             wall_ms: query.wall_ms.unwrap_or_default(),
+            loads_code: false,
             is_private: query.public != Some(true),
             project: query.project.as_deref().map(ProjectId::of),
         };

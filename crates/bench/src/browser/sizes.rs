@@ -66,10 +66,11 @@ impl Sizes {
 /// Name of the asset with this beginning and ending.
 fn asset(web: &Path, stem: &str, ending: &str) -> Result<String> {
     let folder = web.join("assets");
+    let is_hash = |rest: &str| !rest.contains('-');
     let entries = std::fs::read_dir(&folder);
     for entry in entries.with_context(|| format!("cannot list {}", folder.display()))? {
         let name = entry?.file_name().to_string_lossy().into_owned();
-        if name.starts_with(stem) && name.ends_with(ending) {
+        if name.strip_prefix(stem).is_some_and(is_hash) && name.ends_with(ending) {
             return Ok(name);
         }
     }

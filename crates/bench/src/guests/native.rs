@@ -29,6 +29,7 @@ pub(super) fn config(rounds: u32) -> WasiConfig {
         seed: [0; 32],
         random_task: 0,
         output_limit: 1 << 20,
+        side_table: None,
     }
 }
 

@@ -65,7 +65,7 @@ pub enum ModuleRefusal {
     )]
     TableGrow { offset: u64 },
     #[error(
-        "it uses {name} (at offset {offset:#x}), which needs version 3 of the rewriter: publish it at a coordinator of 0.3.0 or later"
+        "it uses {name} (at offset {offset:#x}), which only programs of version 3 of the rewriter or later may use"
     )]
     NeedsLowering {
         feature: WasmFeatures,
@@ -81,6 +81,10 @@ pub enum ModuleRefusal {
          `-mllvm -wasm-use-legacy-eh=false`, or convert it with `wasm-opt --translate-to-exnref`"
     )]
     LegacyExceptions { offset: u64 },
+    #[error("it imports manyhands.load to load side modules, but {0}")]
+    Loader(&'static str),
+    #[error("it is no side module: {0}")]
+    Side(&'static str),
 }
 
 impl ModuleRefusal {

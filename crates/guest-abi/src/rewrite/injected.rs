@@ -1,7 +1,8 @@
 //! What every program gets: counters, functions that end a run, and the fuel costs of instructions.
 
 use super::files::Files;
-use crate::wasi::WasiFunction;
+use crate::module_check::ModuleFacts;
+use crate::wasi::{Errno, WasiFunction};
 use std::collections::BTreeSet;
 use wasm_encoder::{
     BlockType, CodeSection, ConstExpr, ExportKind, ExportSection, Function, FunctionSection,
@@ -13,8 +14,8 @@ use wasmparser::Operator;
 pub const FLAG_NOTHING: i32 = 0;
 /// The guest asked for more memory than its cap, and the request was refused.
 pub const FLAG_GROW_REFUSED: i32 = 1;
-/// The host could not provide memory that the guest may have. The guest was trapped, so that its
-/// answer does not depend on the host.
+/// The host could not provide memory that the guest may have, or cannot load side modules. The guest
+/// was trapped, so that its answer does not depend on the host.
 pub const FLAG_HOST_REFUSED: i32 = 2;
 /// The fuel was used up; the guest was trapped. A fuel counter below zero means the same, whatever
 /// the flag says.
@@ -25,6 +26,8 @@ const FUEL: &str = "manyhands_fuel";
 const CAP: &str = "manyhands_cap";
 const FLAG: &str = "manyhands_flag";
 const FILES: &str = "manyhands_files";
+const TABLE: &str = "manyhands_table";
+const STACK: &str = "manyhands_stack";
 /// Stack budget of a run, words. It allows at most 4,096 frames, and a few small ones that do not
 /// count.
 const STACK_WORDS: i64 = 32_768;
@@ -82,12 +85,23 @@ pub struct InjectedNames {
     pub flag: String,
     /// See [`super::RunnableModule::files_switch`].
     pub(super) files_switch: Option<String>,
+    /// Only in a program that can load side modules.
+    pub(super) shared: Option<SharedNames>,
+}
+
+/// Names of the further exports that side modules import.
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub(super) struct SharedNames {
+    /// The first table.
+    pub(super) table: String,
+    /// The stack budget.
+    pub(super) stack: String,
 }
 
 impl InjectedNames {
     /// Chooses names that the program does not export.
-    pub(super) fn unused(exports: &[String], has_files_switch: bool) -> Self {
-        let exports: BTreeSet<_> = exports.iter().map(String::as_str).collect();
+    pub(super) fn unused(facts: &ModuleFacts, has_files_switch: bool) -> Self {
+        let exports: BTreeSet<_> = facts.exports.iter().map(String::as_str).collect();
         let unused = |stem: &str| {
             let mut name = stem.to_owned();
             while exports.contains(name.as_str()) {
@@ -100,29 +114,45 @@ impl InjectedNames {
             cap: unused(CAP),
             flag: unused(FLAG),
             files_switch: has_files_switch.then(|| unused(FILES)),
+            shared: facts.can_load_code.then(|| SharedNames {
+                table: unused(TABLE),
+                stack: unused(STACK),
+            }),
         }
     }
 
     /// Finds the names at the end of a rewritten module's exports. `None` if they do not have the
     /// form that [`unused`](Self::unused) gives them.
-    pub(super) fn find(exports: &[String]) -> Option<Self> {
-        let mut last = exports.iter().rev();
+    pub(super) fn find(facts: &ModuleFacts) -> Option<Self> {
+        let mut last = facts.exports.iter().rev();
         let mut previous = |stem: &str| {
             let name = last.next()?;
             (name.trim_end_matches('_') == stem).then(|| name.clone())
         };
-        Some(Self {
+        let mut names = Self {
             flag: previous(FLAG)?,
             cap: previous(CAP)?,
             fuel: previous(FUEL)?,
             files_switch: previous(FILES),
-        })
+            shared: None,
+        };
+        if facts.can_load_code {
+            names.shared = Some(SharedNames {
+                stack: previous(STACK)?,
+                table: previous(TABLE)?,
+            });
+        }
+        Some(names)
     }
 
     /// Exports the globals. `globals` is the number of the program's own ones. Volunteers of every
     /// release take the last three exports for the counters.
     pub(super) fn add_exports(&self, exports: &mut ExportSection, globals: u32) {
         let at = Globals::after(globals);
+        if let Some(shared) = &self.shared {
+            exports.export(&shared.table, ExportKind::Table, 0);
+            exports.export(&shared.stack, ExportKind::Global, at.stack);
+        }
         if let Some(name) = &self.files_switch {
             exports.export(name, ExportKind::Global, at.files_switch);
         }
@@ -297,6 +327,36 @@ impl Injected {
         ] {
             function.instruction(&instruction);
         }
+        function
+    }
+
+    /// Replaces `manyhands.load`, and calls the imported `sock_send` with its two parameters.
+    ///
+    /// Released hosts answer that with `Nosys`, which no host that can load code does. The run then
+    /// has no outcome, so a released volunteer or client never contradicts the others.
+    pub(super) fn load_wrapper(&self, import: u32, globals: u32) -> Function {
+        const ADDRESS: u32 = 0;
+        const LENGTH: u32 = 1;
+        const FUEL_LEFT: u32 = 2;
+        const ANSWER: u32 = 3;
+        let at = Globals::after(globals);
+        let mut function = Function::new([(1, ValType::I64), (1, ValType::I32)]);
+        function
+            .instructions()
+            .global_get(at.fuel)
+            .i64_const(HOST_CALL_COST);
+        self.charge(&mut function, at, FUEL_LEFT);
+
+        let to = &mut function.instructions();
+        to.local_get(ADDRESS).local_get(LENGTH);
+        to.i32_const(0).i32_const(0).i32_const(0);
+        to.call(import).local_tee(ANSWER);
+
+        to.i32_const(Errno::Nosys.number().into()).i32_eq();
+        to.if_(BlockType::Empty);
+        to.i32_const(FLAG_HOST_REFUSED).global_set(at.flag);
+        to.unreachable().end();
+        to.local_get(ANSWER).end();
         function
     }
 

@@ -2,7 +2,13 @@
 //! it.
 
 use super::injected::InjectedNames;
+use super::side::SHARED_NAMES;
 use crate::module_check::{ModuleRefusal, check_rewritten};
+use crate::wasi::allows_loading;
+use std::collections::BTreeMap;
+
+/// See [`RunnableModule::shared_exports`].
+pub type SharedExports = BTreeMap<&'static str, String>;
 
 /// What a runner must know of a rewritten module.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -12,6 +18,8 @@ pub struct RunnableModule {
     /// Names of the counters. These are the module's last three exports, whatever the program
     /// itself exports.
     pub names: InjectedNames,
+    /// Number of elements in the table that side modules share. `None` unless it can load them.
+    pub side_table: Option<u64>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -29,10 +37,11 @@ impl RunnableModule {
     /// of the wrong type ends the run.
     pub fn read(module: &[u8]) -> Result<Self, RunnableModuleError> {
         let facts = check_rewritten(module)?;
-        let names = InjectedNames::find(&facts.exports).ok_or(RunnableModuleError::NotRewritten)?;
+        let names = InjectedNames::find(&facts).ok_or(RunnableModuleError::NotRewritten)?;
         Ok(Self {
             initial_pages: facts.memory_pages,
             names,
+            side_table: facts.first_table_elements.filter(|_| facts.can_load_code),
         })
     }
 
@@ -41,6 +50,32 @@ impl RunnableModule {
     /// [`super::WITH_FILE_SYSTEM`] has it.
     pub fn files_switch(&self) -> Option<&str> {
         self.names.files_switch.as_deref()
+    }
+
+    /// Whether a run with these arguments may load side modules.
+    pub fn loads_code(&self, argv: &[Vec<u8>]) -> bool {
+        self.side_table.is_some() && allows_loading(argv)
+    }
+
+    /// The names of a metered side module's imports, each with that of the export to give it. Empty
+    /// unless the program can load side modules.
+    pub fn shared_exports(&self) -> SharedExports {
+        let names = &self.names;
+        let Some(shared) = &names.shared else {
+            return SharedExports::new();
+        };
+        let exports = [
+            "memory",
+            &shared.table,
+            &names.fuel,
+            &shared.stack,
+            &names.cap,
+            &names.flag,
+        ];
+        SHARED_NAMES
+            .into_iter()
+            .zip(exports.map(str::to_owned))
+            .collect()
     }
 }
 

@@ -6,20 +6,23 @@ use super::code::{Context, Indices};
 use super::files::Files;
 use super::injected::{Globals, Injected, InjectedNames, mutable};
 use super::reading::Shape;
+use super::side::Work;
 use super::{BY_PATH, Changes, RewriteError, WITH_FILES, WITH_HIGH_LIMITS, add_function};
 use crate::module_check::{
-    FEATURES, MANIFEST_SECTION, MAX_MODULE_PAGES, ModuleFacts, SMALL_MODULE_PAGES,
+    FEATURES, LOAD_MODULE, LOADER_SECTION, MANIFEST_SECTION, MAX_MODULE_PAGES, ModuleFacts,
+    SMALL_MODULE_PAGES,
 };
+use crate::wasi::WasiFunction;
 use std::collections::{BTreeMap, BTreeSet};
 use wasm_encoder::reencode::Reencode as _;
 use wasm_encoder::{
     BlockType, CodeSection, ConstExpr, CustomSection, DataCountSection, DataSection,
-    ElementSection, ExportSection, FunctionSection, GlobalSection, ImportSection, MemorySection,
-    MemoryType, Module, TableSection, TypeSection, ValType,
+    ElementSection, EntityType, ExportSection, FunctionSection, GlobalSection, ImportSection,
+    MemorySection, MemoryType, Module, TableSection, TypeSection, ValType,
 };
 use wasmparser::{
-    CompositeInnerType, ExternalKind, FuncValidatorAllocations, FunctionBody, Parser, Payload,
-    ValidPayload, Validator,
+    CompositeInnerType, ExternalKind, FuncValidatorAllocations, FunctionBody, ImportSectionReader,
+    Parser, Payload, TypeRef, ValidPayload, Validator,
 };
 
 #[derive(Debug, Clone, Default)]
@@ -55,6 +58,8 @@ pub(super) struct Sections {
     files: Option<Files>,
     bodies: usize,
     pub(super) changes: Changes,
+    /// Counted and limited only in a side module.
+    pub(super) work: Option<Work>,
 }
 
 impl Sections {
@@ -86,6 +91,7 @@ impl Sections {
             files: files.filter(|_| version >= WITH_FILES),
             bodies: 0,
             changes: Changes::default(),
+            work: None,
         }
     }
 
@@ -148,16 +154,12 @@ impl Sections {
                 for signature in &self.signatures {
                     let types = self.types.ty();
                     types.function(signature.params.clone(), signature.results.clone());
-                }
-            }
-            Payload::ImportSection(reader) => {
-                for import in reader.clone().into_imports() {
-                    if let wasmparser::TypeRef::Func(ty) = import?.ty {
-                        self.function_types.push(ty);
+                    if let Some(work) = &mut self.work {
+                        work.add_type(signature.params.len() + signature.results.len())?;
                     }
                 }
-                indices.parse_import_section(&mut self.imports, reader.clone())?;
             }
+            Payload::ImportSection(reader) => self.read_imports(reader)?,
             Payload::FunctionSection(reader) => {
                 for ty in reader.clone() {
                     let ty = ty?;
@@ -197,6 +199,30 @@ impl Sections {
                 self.changes.dropped_bytes += section.data().len() as u64;
             }
             _ => {}
+        }
+        Ok(())
+    }
+
+    /// Leaves out the memory and the table of a side module, whose imports are written anew.
+    fn read_imports(&mut self, reader: &ImportSectionReader<'_>) -> Result<(), RewriteError> {
+        for import in reader.clone().into_imports() {
+            let import = import?;
+            let TypeRef::Func(ty) = import.ty else {
+                continue;
+            };
+            self.function_types.push(ty);
+
+            if import.module == LOAD_MODULE {
+                let host = WasiFunction::SockSend;
+                let host_type = EntityType::Function(self.types.len());
+                let params = host.params().iter().map(|_| ValType::I32);
+                self.types.ty().function(params, [ValType::I32]);
+                self.imports
+                    .import(WasiFunction::MODULE, host.name(), host_type);
+            } else {
+                let ty = EntityType::Function(ty);
+                self.imports.import(import.module, import.name, ty);
+            }
         }
         Ok(())
     }
@@ -282,6 +308,9 @@ impl Sections {
             changes.canonical += plan.shape.lanes().len() as u64;
             let context = self.context(module, *params);
             let function = by_path::function(&context, body, plan, &small, index)?;
+            if let Some(work) = &mut self.work {
+                work.add_function(function.byte_len() as u64, plan.shape.words.into())?;
+            }
             add_function(&mut self.code, &function)?;
         }
         Ok(())
@@ -307,6 +336,11 @@ impl Sections {
         let has_switch = names.files_switch.is_some();
         let imports = (0..self.imports.len()).zip(&self.function_types);
         for ((import, ty), function) in imports.zip(&facts.imports) {
+            if facts.is_load(*function) {
+                self.code
+                    .function(&self.injected.load_wrapper(import, globals));
+                continue;
+            }
             let params = signature(&self.signatures, *ty).params.len();
             let files = self.files.as_ref().map(|files| (files, *function));
             let wrapper = self
@@ -355,6 +389,28 @@ impl Sections {
                 data: manifest.into(),
             });
         }
+        if facts.can_load_code {
+            module.section(&CustomSection {
+                name: LOADER_SECTION.into(),
+                data: Vec::new().into(),
+            });
+        }
+        module.finish()
+    }
+
+    /// Finishes a side module. `imports` has the program's counters as the only globals.
+    pub(super) fn finish_side_module(mut self, imports: &ImportSection) -> Vec<u8> {
+        // Nothing calls the function that grows the memory.
+        self.injected.add_code(&mut self.code, 0, 0);
+
+        let mut module = Module::new();
+        module.section(&self.types);
+        module.section(imports);
+        module.section(&self.functions);
+        if !self.elements.is_empty() {
+            module.section(&self.elements);
+        }
+        module.section(&self.code);
         module.finish()
     }
 }

@@ -7,9 +7,11 @@ mod hostile;
 mod nans;
 mod optimiser;
 mod paths;
+mod side_modules;
 mod vectors;
 
 use super::*;
+use crate::module_check::check_module;
 use wasmi::{Config, Engine, Instance, Linker, Store, Val};
 
 /// More fuel than any test uses.

@@ -14,6 +14,8 @@ pub enum Errno {
     Exist = 20,
     /// A pointer outside the guest's memory.
     Fault = 21,
+    /// The run has loaded as much code as it may.
+    Fbig = 22,
     /// A name is not UTF-8, or has a character that is not allowed.
     Ilseq = 25,
     /// A value outside its range.
@@ -28,13 +30,15 @@ pub enum Errno {
     Nametoolong = 37,
     /// No such file.
     Noent = 44,
+    /// The bytes are no side module for this program.
+    Noexec = 45,
     /// The function is not supported.
     Nosys = 52,
     /// Not a directory.
     Notdir = 54,
     /// The directory is not empty.
     Notempty = 55,
-    /// A directory cannot have a second name.
+    /// A directory cannot have a second name, or the job does not allow loading code.
     Perm = 63,
     /// The files of the job are read-only.
     Rofs = 69,

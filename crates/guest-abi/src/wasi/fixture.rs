@@ -39,7 +39,7 @@ pub(super) fn job_files(files: &[(&str, &str)]) -> JobFiles {
 pub(super) struct World {
     pub(super) memory: Vec<u8>,
     pub(super) fuel: Fuel,
-    wasi: Wasi,
+    pub(super) wasi: Wasi,
 }
 
 impl World {
@@ -55,6 +55,7 @@ impl World {
             seed: SEED,
             random_task: TASK,
             output_limit: 1 << 20,
+            side_table: None,
         };
         change(&mut config);
         Self {

@@ -24,7 +24,7 @@ impl Fuel {
         self.charge(names.saturating_mul(NAME_FUEL))
     }
 
-    fn charge(&mut self, price: u64) -> Result<(), WasiResult> {
+    pub(super) fn charge(&mut self, price: u64) -> Result<(), WasiResult> {
         let price = i64::try_from(price).unwrap_or(i64::MAX);
         self.0 = self.0.saturating_sub(price);
         if self.0 < 0 {

@@ -116,12 +116,23 @@ impl StderrTail {
         self.bytes
     }
 
+    /// Adds a line of the host's own.
+    pub(super) fn add_line(&mut self, text: &str) {
+        self.bytes.extend_from_slice(text.as_bytes());
+        self.bytes.push(b'\n');
+        self.drop_surplus();
+    }
+
+    fn drop_surplus(&mut self) {
+        let surplus = self.bytes.len().saturating_sub(STDERR_TAIL_BYTES);
+        self.bytes.drain(..surplus);
+    }
+
     fn take(&mut self, memory: &impl GuestMemory, at: u32, len: u32) -> Result<(), Fault> {
         let kept = usize::try_from(len).map_or(STDERR_TAIL_BYTES, |len| len.min(STDERR_TAIL_BYTES));
         let kept = u32::try_from(kept).map_err(|_| Fault)?;
         append(&mut self.bytes, memory, at.wrapping_add(len - kept), kept)?;
-        let surplus = self.bytes.len().saturating_sub(STDERR_TAIL_BYTES);
-        self.bytes.drain(..surplus);
+        self.drop_surplus();
         Ok(())
     }
 }

@@ -4,15 +4,18 @@ use super::thread_time::thread_time;
 use super::{Program, TimeCounter};
 use crate::host::{GuestAccess, RunEnded, RunState, answer};
 use crate::instance::{FirstCounters, GuestInstance, Stop};
+use crate::side_modules::SideModules;
 use shared::guest::crash::TrapKind;
 use shared::guest::halt::{Counters, Halt};
+use shared::guest::rewrite::SharedExports;
 use shared::guest::wasi::{ValueType, WasiFunction, Written};
 use shared::volunteer::protocol::UnableReason;
+use std::sync::Arc;
 use std::time::Duration;
 use wasmi::errors::{ErrorKind, HostError, InstantiationError, MemoryError, TableError};
 use wasmi::{
-    Caller, Error, FuncType, Global, Instance, Linker, Memory, Store, TrapCode, TypedResumableCall,
-    Val, ValType,
+    Caller, Error, FuncType, Global, Instance, Linker, Memory, Module, Store, TrapCode,
+    TypedResumableCall, Val, ValType,
 };
 
 /// wasmi fuel between two checks of the watchdog. Takes a guest about 10 ms.
@@ -21,7 +24,7 @@ const SLICE_FUEL: u64 = 2_000_000;
 const COUNTED_PART: Duration = Duration::from_millis(20);
 
 type Handles = (Memory, Global);
-pub(super) type State = RunState<Handles>;
+pub(super) type State = RunState<Handles, Module>;
 
 pub(crate) struct InterpretedInstance {
     store: Store<State>,
@@ -36,6 +39,11 @@ pub(crate) struct InterpretedInstance {
 impl GuestInstance for InterpretedInstance {
     type Program = Program;
     type Handles = Handles;
+    type Code = Module;
+
+    fn side_modules(program: &Program) -> Arc<SideModules<Module>> {
+        Arc::clone(&program.side_modules)
+    }
 
     fn new(program: &Program, state: State, counters: FirstCounters<'_>) -> Result<Self, Stop> {
         let mut store = Store::new(&program.engine, state);
@@ -187,6 +195,7 @@ impl HostError for RunEnded {}
 
 impl GuestAccess for Caller<'_, State> {
     type Handles = Handles;
+    type Code = Module;
 
     fn fuel(&mut self) -> Option<i64> {
         let (_, fuel) = self.data().handles?;
@@ -201,6 +210,14 @@ impl GuestAccess for Caller<'_, State> {
     fn memory_and_state(&mut self) -> Option<(&mut [u8], &mut State)> {
         let (memory, _) = self.data().handles?;
         Some(memory.data_and_store_mut(self))
+    }
+
+    fn link(&mut self, code: &Module, exports: &SharedExports) -> Option<()> {
+        let imports = code
+            .imports()
+            .map(|import| self.get_export(exports.get(import.name())?));
+        let imports: Vec<_> = imports.collect::<Option<_>>()?;
+        Instance::new(self, code, &imports).ok().map(drop)
     }
 }
 

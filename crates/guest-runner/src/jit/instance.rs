@@ -3,17 +3,20 @@
 use super::Program;
 use crate::host::{GuestAccess, RunState, answer};
 use crate::instance::{FirstCounters, GuestInstance, Stop};
+use crate::side_modules::SideModules;
 use shared::guest::crash::TrapKind;
 use shared::guest::halt::{Counters, Halt};
+use shared::guest::rewrite::SharedExports;
 use shared::guest::wasi::{ValueType, WasiFunction, Written};
 use shared::volunteer::protocol::UnableReason;
+use std::sync::Arc;
 use wasmtime::{
-    Caller, Engine, Error, FuncType, Global, Instance, Linker, Memory, OutOfMemory, Store, Trap,
-    Val, ValType,
+    Caller, Engine, Error, FuncType, Global, Instance, Linker, Memory, Module, OutOfMemory, Store,
+    Trap, Val, ValType,
 };
 
 type Handles = (Memory, Global);
-pub(super) type State = RunState<Handles>;
+pub(super) type State = RunState<Handles, Module>;
 
 pub(crate) struct CompiledInstance {
     store: Store<State>,
@@ -25,11 +28,16 @@ pub(crate) struct CompiledInstance {
 impl GuestInstance for CompiledInstance {
     type Program = Program;
     type Handles = Handles;
+    type Code = Module;
+
+    fn side_modules(program: &Program) -> Arc<SideModules<Module>> {
+        Arc::clone(&program.side_modules)
+    }
 
     fn new(program: &Program, state: State, counters: FirstCounters<'_>) -> Result<Self, Stop> {
-        let store = Store::try_new(program.module().engine(), state);
+        let store = Store::try_new(program.linked.module().engine(), state);
         let mut store = store.map_err(|_| Stop::Unable(UnableReason::HostMemory))?;
-        let instance = program.instantiate(&mut store);
+        let instance = program.linked.instantiate(&mut store);
         let instance = instance.map_err(|error| {
             if error.is::<Trap>() {
                 stop_of(&error, &store)
@@ -129,6 +137,7 @@ fn stop_of(error: &Error, store: &Store<State>) -> Stop {
 
 impl GuestAccess for Caller<'_, State> {
     type Handles = Handles;
+    type Code = Module;
 
     fn fuel(&mut self) -> Option<i64> {
         let (_, fuel) = self.data().handles?;
@@ -143,6 +152,14 @@ impl GuestAccess for Caller<'_, State> {
     fn memory_and_state(&mut self) -> Option<(&mut [u8], &mut State)> {
         let (memory, _) = self.data().handles?;
         Some(memory.data_and_store_mut(self))
+    }
+
+    fn link(&mut self, code: &Module, exports: &SharedExports) -> Option<()> {
+        let imports = code
+            .imports()
+            .map(|import| self.get_export(exports.get(import.name())?));
+        let imports: Vec<_> = imports.collect::<Option<_>>()?;
+        Instance::new(self, code, &imports).ok().map(drop)
     }
 }
 

@@ -9,7 +9,7 @@ use crate::confinement::Sandbox;
 use crate::run::RunWatchdog;
 use crate::{RunEnd, RunSpec};
 use shared::guest::files::{FileList, JobFiles};
-use shared::ids::Digest;
+use shared::ids::{Digest, JobId};
 use shared::volunteer::protocol::UnableReason;
 use std::fs::File;
 use std::io::{self, Read, Write as _};
@@ -39,6 +39,10 @@ pub(super) struct GuestProcess {
     channel: Channel,
     pub(super) sandbox: Sandbox,
     pub(super) loaded: Option<Loaded>,
+    /// The only job whose tasks it may run, because these load code.
+    pub(super) job: Option<JobId>,
+    /// See [`Report::Full`].
+    pub(super) is_full: bool,
     /// The common file that it has.
     common: Option<Arc<[u8]>>,
     /// The file list that it has.
@@ -100,6 +104,8 @@ impl GuestProcess {
             channel,
             sandbox: Sandbox::default(),
             loaded: None,
+            job: None,
+            is_full: false,
             common: None,
             file_list: None,
         };
@@ -176,15 +182,20 @@ impl GuestProcess {
         reports.suspend = Some(&spec.suspend);
         // A run also reports its time just before its end, and that end must not be lost.
         let mut is_wanted = true;
+        let mut is_full = false;
         loop {
             match receive::<Report>(&mut reports)? {
                 Report::Spent(time) if is_wanted => is_wanted = goes_on(time),
                 Report::Spent(_) => return Ok(None),
+                Report::Full => is_full = true,
                 Report::Read { chunk, offset, len } => {
                     let files = spec.files.as_ref().ok_or_else(unexpected)?;
                     self.send_data(files, chunk, offset, len)?;
                 }
-                Report::Unable(reason) => return Ok(Some(RunEnd::Unable(reason))),
+                Report::Unable(reason) => {
+                    self.is_full = is_full;
+                    return Ok(Some(RunEnd::Unable(reason)));
+                }
                 Report::Finished {
                     outcome,
                     stderr_tail,
@@ -193,6 +204,7 @@ impl GuestProcess {
                     output_bytes,
                 } if output_bytes <= spec.output_limit => {
                     let output = read_bytes(&mut reports, output_bytes)?;
+                    self.is_full = is_full;
                     return Ok(Some(RunEnd::Finished {
                         outcome,
                         output,

@@ -104,6 +104,8 @@ pub(super) enum Report {
         offset: u32,
         len: u32,
     },
+    /// The process has compiled so many side modules that it should end after this run.
+    Full,
     /// The engine cannot run the program, for this reason.
     Refused(String),
     /// The run has this outcome. Its output follows.

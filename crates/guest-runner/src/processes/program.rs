@@ -12,7 +12,7 @@ use super::messages::{Form, LoadRequest};
 use crate::run::RunWatchdog;
 use crate::{EngineChoice, GuestError, RunEnd, RunPhase, RunSpec};
 use shared::guest::rewrite::RunnableModule;
-use shared::ids::Digest;
+use shared::ids::{Digest, JobId};
 use shared::volunteer::MAX_WALL_FACTOR;
 use shared::volunteer::protocol::UnableReason;
 use std::cell::Cell;
@@ -29,6 +29,15 @@ pub(crate) struct Program {
     sha256: Digest,
     compilation: Arc<Compilation>,
     long_wait: Once,
+}
+
+/// Which process a run needs.
+#[derive(Debug, Clone, Copy, Default)]
+struct Wanted {
+    /// See [`GuestProcess::job`].
+    job: Option<JobId>,
+    /// Whether the run has failed as machine code.
+    must_interpret: bool,
 }
 
 impl Program {
@@ -51,7 +60,7 @@ impl Program {
             program.compilation.compile()?;
         }
         let watch = RunWatchdog::start(Arc::default(), None);
-        processes.keep(program.process(&watch, &|| {})?);
+        processes.keep(program.process(Wanted::default(), &watch, &|| {})?);
         Ok(program)
     }
 
@@ -85,6 +94,11 @@ impl Program {
         };
         let waiting = RunWatchdog::start(Arc::clone(&spec.stop), Some(spec.compiler_wait));
         let must_wait = || self.compilation.is_worth_waiting() && waiting.ended().is_none();
+        let mut wanted = Wanted::default();
+        if self.runnable.loads_code(&spec.argv) {
+            wanted.job = spec.job;
+        }
+
         loop {
             if is_large {
                 report(RunPhase::Waiting);
@@ -97,7 +111,7 @@ impl Program {
                         .call_once(self.processes.settings.on_long_wait);
                 }
             }
-            if let Some(end) = self.attempt(spec, &must_wait, &report) {
+            if let Some(end) = self.attempt(spec, &mut wanted, &must_wait, &report) {
                 return end;
             }
         }
@@ -107,6 +121,7 @@ impl Program {
     fn attempt(
         &self,
         spec: &RunSpec,
+        wanted: &mut Wanted,
         must_wait: &dyn Fn() -> bool,
         report: &dyn Fn(RunPhase),
     ) -> Option<RunEnd> {
@@ -115,7 +130,7 @@ impl Program {
         if let Some(reason) = loading.ended() {
             return Some(RunEnd::Unable(reason));
         }
-        let mut process = match self.process(&loading, &|| report(RunPhase::Waiting)) {
+        let mut process = match self.process(*wanted, &loading, &|| report(RunPhase::Waiting)) {
             Ok(process) => process,
             Err(error) => return Some(unable(&error, &loading)),
         };
@@ -131,7 +146,7 @@ impl Program {
                 is_late: in_time.is_some_and(|in_time| began.elapsed() > in_time),
             };
             self.compilation.count_time(more, progress);
-            !(is_interpreted && (must_wait() || self.is_compiled()))
+            wanted.must_interpret || !(is_interpreted && (must_wait() || self.is_compiled()))
         };
         let watch = RunWatchdog::start(Arc::clone(&spec.stop), spec.wall);
         let end = match process.run(spec, &watch, &goes_on) {
@@ -141,8 +156,13 @@ impl Program {
         if end == RunEnd::Unable(UnableReason::Engine) && !is_interpreted && self.may_interpret() {
             // Frames of machine code can be larger than the program's stack budget says: the
             // compiler keeps values that the program computes again.
-            let why = "a run as machine code failed, perhaps for lack of stack or addresses";
-            self.compilation.give_up(why);
+            if self.runnable.loads_code(&spec.argv) {
+                // One job's code must not slow down the program's other jobs.
+                wanted.must_interpret = true;
+            } else {
+                let why = "a run as machine code failed, perhaps for lack of stack or addresses";
+                self.compilation.give_up(why);
+            }
             return None;
         }
         self.processes.keep(process);
@@ -153,24 +173,28 @@ impl Program {
     /// is idle: at the lowest priority, a process can take long to start.
     fn process(
         &self,
+        wanted: Wanted,
         watch: &RunWatchdog,
         on_load: &dyn Fn(),
     ) -> Result<GuestProcess, ProcessError> {
-        if let Some(code) = self.compilation.code() {
+        if !wanted.must_interpret
+            && let Some(code) = self.compilation.code()
+        {
             self.processes.end_idle(Loaded::Module(self.sha256));
-            match self.process_with(Some(&code), watch, on_load) {
+            match self.process_with(Some(&code), wanted.job, watch, on_load) {
                 Err(ProcessError::Refused(why)) if self.may_interpret() => {
                     self.compilation.give_up(&why);
                 }
                 process => return process,
             }
         }
-        self.process_with(None, watch, on_load)
+        self.process_with(None, wanted.job, watch, on_load)
     }
 
     fn process_with(
         &self,
         code: Option<&MachineCode>,
+        job: Option<JobId>,
         watch: &RunWatchdog,
         on_load: &dyn Fn(),
     ) -> Result<GuestProcess, ProcessError> {
@@ -179,7 +203,7 @@ impl Program {
             Some(_) => Loaded::MachineCode(self.sha256),
             None => Loaded::Module(self.sha256),
         });
-        if let Some(process) = processes.take(loaded) {
+        if let Some(process) = processes.take(|idle| idle.loaded == loaded && idle.job == job) {
             return Ok(process);
         }
         on_load();
@@ -188,7 +212,7 @@ impl Program {
             Some(MachineCode::Bytes(code)) => (Form::Code, code.as_slice(), None),
             Some(MachineCode::File(file)) => (Form::CodeFile, [].as_slice(), Some(file)),
         };
-        let mut process = match processes.take(None) {
+        let mut process = match processes.take(|idle| idle.loaded.is_none()) {
             // A confined process cannot be given a file.
             Some(process) if file.is_none() => process,
             _ => GuestProcess::start(&processes.settings, file, watch)?,
@@ -201,6 +225,7 @@ impl Program {
         };
         process.load(request, bytes, watch)?;
         process.loaded = loaded;
+        process.job = job;
         Ok(process)
     }
 }

@@ -136,6 +136,7 @@ fn pass_on(channel: &Arc<GuestEnd>, work: &SyncSender<Work>) -> io::Result<()> {
                 };
                 stop = Arc::default();
                 Work::Run(RunSpec {
+                    job: None,
                     argv: request.argv,
                     stdin: read_bytes(channel, request.stdin_bytes)?.into(),
                     common: common.clone(),
@@ -234,6 +235,10 @@ fn run(mut channel: &GuestEnd, program: Option<&CompiledProgram>, spec: RunSpec)
         Some(program) => Engine::new().run(program, spec),
         None => RunEnd::Unable(UnableReason::Engine),
     };
+    if program.is_some_and(CompiledProgram::has_too_many_side_modules) {
+        send(&mut channel, &Report::Full)?;
+    }
+
     match end {
         RunEnd::Finished {
             outcome,

@@ -1,6 +1,6 @@
 //! The address of a coordinator: `http://HOST:PORT` or `https://HOST[:PORT]`, without a path.
 
-use shared::volunteer::protocol::{EXTENDED_QUERY, NODE_PATH, PROJECTS_QUERY};
+use shared::volunteer::protocol::node_target;
 use std::fmt;
 use std::str::FromStr;
 use url::{Host, Url};
@@ -67,7 +67,7 @@ impl Address {
         let scheme = if self.is_tls() { "wss" } else { "ws" };
         let text = self.text();
         let rest = text.split_once(':').map_or("", |(_, rest)| rest);
-        format!("{scheme}:{rest}{NODE_PATH}?{EXTENDED_QUERY}&{PROJECTS_QUERY}")
+        format!("{scheme}:{rest}{}", node_target())
     }
 
     /// Host name or IP address. IPv6 addresses have no brackets, because resolvers do not accept
@@ -144,13 +144,13 @@ mod tests {
         let address: Address = "https://example.org".parse().unwrap();
         assert_eq!(
             address.socket(),
-            "wss://example.org/api/v1/node?extended&projects"
+            "wss://example.org/api/v1/node?extended&projects&loads-code"
         );
         assert_eq!((address.host(), address.port()), ("example.org", 443));
         let six: Address = "http://[::1]:8080".parse().unwrap();
         assert_eq!(
             six.socket(),
-            "ws://[::1]:8080/api/v1/node?extended&projects"
+            "ws://[::1]:8080/api/v1/node?extended&projects&loads-code"
         );
         assert_eq!((six.host(), six.port()), ("::1", 8080));
     }

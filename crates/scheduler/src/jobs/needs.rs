@@ -32,6 +32,8 @@ pub struct Needs {
     /// `None` unless it is a job with files.
     pub files: Option<NeededFiles>,
     pub wall_ms: u32,
+    /// Whether the job allows its program to load side modules.
+    pub loads_code: bool,
     /// Whether the job is missing from the public list.
     pub is_private: bool,
     /// Set by [`crate::Event::JobPublished`].
@@ -59,6 +61,7 @@ impl Needs {
             if node.memory_pages < self.memory_pages {
                 lacking.memory_mib = Some(self.memory_pages.div_ceil(PAGES_PER_MIB));
             }
+            lacking.loads_code |= self.loads_code && !node.loads_code;
             lacking.other_project |=
                 node.only_project.is_some() && node.only_project != self.project;
             let Some(capacity) = node.capacity else {

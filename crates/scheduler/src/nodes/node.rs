@@ -48,6 +48,8 @@ pub(crate) struct Node {
     pub(crate) id: NodeId,
     /// `None` for versions 0.1.0 and 0.2.0, which do not say it.
     pub(crate) capacity: Option<Capacity>,
+    /// Whether its guests can load side modules.
+    pub(crate) loads_code: bool,
     /// The only project whose jobs it takes at present.
     pub(crate) only_project: Option<ProjectId>,
     pub(crate) siblings: Option<Siblings>,

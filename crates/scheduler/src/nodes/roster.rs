@@ -16,7 +16,6 @@ use crate::projects::ProjectId;
 use crate::reputation::Rank;
 use rustc_hash::FxHashMap;
 use shared::ids::{Digest, NodeKey, SeatNonce, SubmitterKey, UnixMs};
-use shared::volunteer::protocol::Capacity;
 use slab::Slab;
 use smallvec::SmallVec;
 use std::cmp::Reverse;
@@ -107,6 +106,7 @@ impl Roster {
             slots: info.slots,
             memory_pages: info.memory_pages,
             capacity: None,
+            loads_code: false,
             only_project: None,
             siblings: None,
             has_reported: false,
@@ -148,17 +148,13 @@ impl Roster {
         at
     }
 
-    pub(crate) fn set_capacity(
-        &mut self,
-        at: NodeIndex,
-        capacity: Capacity,
-        file_lists: Vec<Digest>,
-    ) {
+    /// Changes which jobs a node can take.
+    pub(crate) fn change_offer(&mut self, at: NodeIndex, change: impl FnOnce(&mut Node)) {
         self.takers.remove(at, &self.nodes);
         let Some(node) = self.nodes.get_mut(at.0) else {
             return bug("a node changes that is not connected");
         };
-        (node.capacity, node.file_lists) = (Some(capacity), file_lists);
+        change(node);
         self.takers.add(at, node);
     }
 

@@ -42,6 +42,7 @@ fn a_released_node_gets_only_what_its_version_runs() {
         wall_ms: 120_000,
         is_private: false,
         project: None,
+        loads_code: false,
     };
     for (needs, seats) in [
         (most, 2),
@@ -120,6 +121,33 @@ fn a_job_that_nobody_can_take_says_why_and_holds_up_no_other() {
     world.submit_with(JobPlan { id, ..job(1) }, files(8));
     let jobs: Vec<_> = world.running.iter().map(|(_, seat)| seat.job).collect();
     assert_eq!(jobs, [id, id]);
+}
+
+#[test]
+fn a_job_that_loads_code_waits_for_nodes_that_can_and_says_so() {
+    let mut world = World::new();
+    world.join_capable((1..=3).map(node), 1);
+    for number in 1..=3 {
+        world.capacity(NodeId(number), Capacity::UNLIMITED, &[]);
+    }
+    let needs = Needs {
+        loads_code: true,
+        ..Needs::default()
+    };
+    world.submit_with(job(1), needs);
+    let expected = Lacking {
+        loads_code: true,
+        ..Lacking::default()
+    };
+    assert_eq!(lacking(&world), Some(expected));
+    assert!(world.running.is_empty());
+
+    let able = BTreeSet::from([NodeId(2), NodeId(3)]);
+    for node in able.clone() {
+        world.tell(Event::LoadsCode { node });
+    }
+    let asked: BTreeSet<NodeId> = world.running.iter().map(|(node, _)| *node).collect();
+    assert_eq!(asked, able);
 }
 
 #[test]

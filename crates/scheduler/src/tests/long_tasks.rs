@@ -14,6 +14,7 @@ pub(super) const SIX_HOURS: Needs = Needs {
     wall_ms: 6 * 3_600_000,
     is_private: false,
     project: None,
+    loads_code: false,
 };
 const OTHER: JobId = JobId([2; 32]);
 

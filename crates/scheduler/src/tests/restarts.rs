@@ -28,6 +28,7 @@ const ONE_HOUR: Needs = Needs {
     wall_ms: 3_600_000,
     is_private: false,
     project: None,
+    loads_code: false,
 };
 
 /// One job of long tasks, its nodes, and what the store has.

@@ -45,6 +45,7 @@ impl World {
         let needs = Needs {
             is_private: false,
             project: None,
+            loads_code: false,
             memory_pages: plan.memory_pages,
             module_bytes: self.chance.pick(&[MIB, 16 * MIB, 20 * MIB]).unwrap(),
             files: self.chance.percent(50).then_some(files),

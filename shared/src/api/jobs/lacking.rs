@@ -33,9 +33,23 @@ pub struct Lacking {
     /// none of the owner's jobs.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub refuted: bool,
+    /// Whether some are older than version 0.7.0, and the job loads code.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub loads_code: bool,
 }
 
 impl Lacking {
+    /// The release that the job needs, if some volunteers have an older one.
+    pub const fn needed_version(&self) -> Option<&'static str> {
+        if self.loads_code {
+            Some("0.7.0")
+        } else if self.version {
+            Some("0.3.0")
+        } else {
+            None
+        }
+    }
+
     /// The command of a volunteer that lacks none of the amounts; `None` if no amount is lacking.
     pub fn command(&self) -> Option<String> {
         let flags = [
@@ -55,7 +69,8 @@ impl Lacking {
 impl std::fmt::Display for Lacking {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let needs = [
-            self.version.then(|| "Manyhands 0.3.0 or newer".to_owned()),
+            self.needed_version()
+                .map(|version| format!("Manyhands {version} or newer")),
             self.memory_mib.map(|mib| format!("{mib} MiB of memory")),
             self.module_mib
                 .map(|mib| format!("space for a program of {mib} MiB")),

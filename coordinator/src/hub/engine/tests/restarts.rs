@@ -38,6 +38,7 @@ async fn join(world: &World, number: u8, free: u16) -> mpsc::Receiver<Outgoing> 
                 memory_pages: 10_000,
             },
             work_done: true,
+            loads_code: false,
         },
         token_sha256: Some(Digest::of(&[number])),
         network: Network([number; 8]),

@@ -163,6 +163,7 @@ impl World {
                     memory_pages: 10_000,
                 },
                 work_done: true,
+                loads_code: false,
             };
             let new = NewNode {
                 node: volunteer.id(),

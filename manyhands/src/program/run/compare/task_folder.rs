@@ -68,6 +68,7 @@ fn arguments(spec: &RunSpec) -> Result<Vec<String>> {
         seed: spec.seed.0,
         random_task: spec.random_task,
         output_limit: spec.output_limit,
+        side_table: None,
     });
     let mut call = |function, memory: &mut Vec<u8>, second: usize| {
         let result = wasi.call(memory, &mut Fuel(i64::MAX), function, &[0, second as u64]);
