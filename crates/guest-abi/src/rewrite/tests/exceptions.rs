@@ -107,7 +107,7 @@ fn every_use_of_exceptions_is_found_and_earlier_versions_refuse_it() {
         assert!(features.contains(&"exception-handling"), "{rest}");
         for version in [1, 2] {
             let error = rewrite_by(version, &original).unwrap_err().to_string();
-            assert!(error.contains("needs version 3"), "{rest}: {error}");
+            assert!(error.contains("of version 3"), "{rest}: {error}");
         }
     }
 }
