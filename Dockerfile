@@ -2,10 +2,11 @@
 #     docker build --tag manyhands .
 #     docker run --init --publish 127.0.0.1:8080:8080 --volume manyhands:/data manyhands
 # Without --init, orphaned processes stay as zombies.
-FROM rust:1.95-slim-bookworm AS build
+FROM rust:1.100-slim-bookworm AS build
 RUN rustup target add wasm32-unknown-unknown wasm32-wasip1
 # They fetch the sources of the program `python`.
-RUN apt-get update && apt-get install --yes --no-install-recommends curl npm python3-pip
+COPY --from=node:26-bookworm-slim /usr/local /usr/local
+RUN apt-get update && apt-get install --yes --no-install-recommends curl python3-pip
 WORKDIR /source
 COPY . .
 # A new volume takes the owner of the folder that it hides, so the image has an empty one.

@@ -24,6 +24,9 @@ jobs:
           persist-credentials: false
       # Without an argument, this installs what rust-toolchain.toml names.
       - run: rustup toolchain install
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - run: cargo xtask demo --once
       # Without --python, packages that fail with 3.14 are linked with 3.12, with only a warning.
       - name: Link Python 3.14 with scipy

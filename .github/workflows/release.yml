@@ -24,6 +24,9 @@ jobs:
         with:
           persist-credentials: false
       - run: rustup toolchain install
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - name: The tag is this version
         run: test "v$(cargo pkgid manyhands | sed 's/.*[#@]//')" = "$GITHUB_REF_NAME"
       # xtask installs system packages only as root.

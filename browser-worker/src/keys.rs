@@ -77,7 +77,6 @@ pub struct ProfileKey {
 }
 
 impl ProfileKey {
-    #[must_use]
     pub fn sign(&self, message: Vec<u8>) -> Signing {
         self.signer.sign(message)
     }

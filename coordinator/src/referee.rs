@@ -134,7 +134,7 @@ impl IdleProcesses {
 
 /// A message with its length.
 pub fn encode(message: &impl Serialize) -> Result<Vec<u8>> {
-    let bytes = postcard::to_extend(message, Vec::new())?;
+    let bytes = postcard::to_vec(message)?;
     Ok([&(bytes.len() as u64).to_le_bytes(), bytes.as_slice()].concat())
 }
 

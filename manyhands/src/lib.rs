@@ -212,7 +212,6 @@ pub fn command() -> clap::Command {
 /// Parses and runs a command line. `args` starts with the program's name.
 ///
 /// If this were generic, all commands would be compiled in the binary, after everything else.
-#[must_use]
 pub fn run(mut args: Vec<OsString>) -> ExitCode {
     // Arguments after `--` belong to the guest program.
     let own = || args.iter().take_while(|arg| *arg != "--");

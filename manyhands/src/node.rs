@@ -373,7 +373,7 @@ async fn ban(args: &UnbanArgs, terms: Option<&BanArgs>, console: &Console) -> Re
         } else {
             ""
         };
-        let lifted = node.lifted.map(lifted_words).unwrap_or_default();
+        let lifted = node.lifted.map_or_default(lifted_words);
         format!("node {} {words}{doubt}{lifted}", node.node_key)
     })
 }

@@ -38,8 +38,7 @@ pub fn from_hex<const N: usize>(text: &str) -> Option<[u8; N]> {
         return None;
     }
     let mut out = [0; N];
-    for (byte, pair) in out.iter_mut().zip(digits.chunks_exact(2)) {
-        let &[high, low] = pair else { return None };
+    for (byte, &[high, low]) in out.iter_mut().zip(digits.as_chunks().0) {
         let high = char::from(high).to_digit(16)?;
         let low = char::from(low).to_digit(16)?;
         *byte = u8::try_from(high * 16 + low).ok()?;
@@ -164,88 +163,109 @@ macro_rules! byte_id {
 
 byte_id!(
     /// SHA-256 of some bytes, and the address of a blob.
-    Digest, 32
+    Digest,
+    32
 );
 byte_id!(
     /// SHA-256 of the ledger's origin; part of everything signed (LEDGER.md section 1).
-    ChainId, 32
+    ChainId,
+    32
 );
 byte_id!(
     /// SHA-256 of a Job without its signature (LEDGER.md section 2).
-    JobId, 32
+    JobId,
+    32
 );
 byte_id!(
     /// SHA-256 of a version of a source without its signature (LEDGER.md section 2, Source).
-    SourceId, 32
+    SourceId,
+    32
 );
 byte_id!(
     /// SHA-256 of a standing job without its signature (LEDGER.md section 2, StandingJob).
-    StandingJobId as OrderId, 32
+    StandingJobId as OrderId,
+    32
 );
 byte_id!(
     /// SHA-256 of a Study without its signature (LEDGER.md section 2).
-    StudyId, 32
+    StudyId,
+    32
 );
 byte_id!(
     /// SHA-256 of a Question without its signature (LEDGER.md section 2).
-    QuestionId, 32
+    QuestionId,
+    32
 );
 byte_id!(
     /// X25519 public key to which shares of a private sum are encrypted.
-    HpkeKey, 32
+    HpkeKey,
+    32
 );
 byte_id!(
     /// Ed25519 public key of a volunteer node.
-    NodeKey, 32
+    NodeKey,
+    32
 );
 byte_id!(
     /// Ed25519 public key of a submitter or program publisher.
-    SubmitterKey, 32
+    SubmitterKey,
+    32
 );
 byte_id!(
     /// Ed25519 public key of the leader (coordinator).
-    LeaderKey, 32
+    LeaderKey,
+    32
 );
 byte_id!(
     /// Ed25519 public key with which a storage node acknowledges blocks.
-    AckKey, 32
+    AckKey,
+    32
 );
 byte_id!(
     /// Ed25519 signature. Signatures are never compared, hashed or deduplicated (LEDGER.md section
     /// 1).
-    Signature, 64
+    Signature,
+    64
 );
 byte_id!(
     /// Nonce of one assignment of a seat, which identifies the assignment.
-    SeatNonce, 16
+    SeatNonce,
+    16
 );
 byte_id!(
     /// Id of a team of volunteers. It is random, and only the team's link has it.
-    TeamId, 16
+    TeamId,
+    16
 );
 byte_id!(
     /// Secret with which a volunteer links devices to one account. It is random.
-    AccountSecret, 16
+    AccountSecret,
+    16
 );
 byte_id!(
     /// Id of an invitation to a private group: the SHA-256 of its secret.
-    InvitationId, 32
+    InvitationId,
+    32
 );
 byte_id!(
     /// Nonce that a joining node must sign.
-    ChallengeNonce, 32
+    ChallengeNonce,
+    32
 );
 byte_id!(
     /// Nonce that makes equal jobs of one submitter different.
-    JobNonce, 16
+    JobNonce,
+    16
 );
 byte_id!(
     /// Nonce of one signed HTTP request.
-    RequestNonce, 16
+    RequestNonce,
+    16
 );
 byte_id!(
     /// Seed of a job's `random_get`.
-    JobSeed, 32
+    JobSeed,
+    32
 );
 
 impl Digest {
@@ -314,7 +334,7 @@ mod tests {
             serde_json::to_string(&id).unwrap(),
             format!("\"{}\"", "ab".repeat(16))
         );
-        assert_eq!(postcard::to_allocvec(&id).unwrap(), vec![0xab; 16]);
+        assert_eq!(postcard::to_vec(&id).unwrap(), vec![0xab; 16]);
         assert_eq!(
             postcard::from_bytes::<RequestNonce>(&[0xab; 16]).unwrap(),
             id

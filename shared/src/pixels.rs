@@ -61,7 +61,7 @@ pub fn squares(squares: &str, columns: u32) -> Pixels {
     let (width, height) = (columns * SQUARE, rows * SQUARE);
     let mut rgba = GROUND.repeat(width * height);
     for (y, line) in rgba.chunks_exact_mut(width * PIXEL).enumerate() {
-        for (x, pixel) in line.chunks_exact_mut(PIXEL).enumerate() {
+        for (x, pixel) in line.as_chunks_mut::<PIXEL>().0.iter_mut().enumerate() {
             if let Some(state) = states.get(y / SQUARE * columns + x / SQUARE) {
                 pixel.copy_from_slice(&pixel_of(*state, x % SQUARE, y % SQUARE));
             }
@@ -156,11 +156,11 @@ impl GrowingPicture {
             };
             let place = y.wrapping_mul(self.width).wrapping_add(columns.start);
             let before = checksum(place, line);
-            for (x, pixel) in columns.clone().zip(line.chunks_exact_mut(PIXEL)) {
+            for (x, pixel) in columns.clone().zip(line.as_chunks_mut::<PIXEL>().0) {
                 let from = first_of(x, self.width, self.shape.width).saturating_sub(area.x);
                 let from = from as usize * 3;
                 if let Some([red, green, blue]) = row.get(from..from + 3) {
-                    pixel.copy_from_slice(&[*red, *green, *blue, 255]);
+                    *pixel = [*red, *green, *blue, 255];
                 }
             }
             let change = checksum(place, line).wrapping_sub(before);

@@ -246,8 +246,7 @@ impl Chaos {
             // MinIO has checksums of its own. It returns wrong bytes only for swapped objects.
             Fault::DamagedBlobs => {
                 let aside = self.minio.folder().join("aside");
-                for pair in self.newest_objects().chunks_exact(2) {
-                    let [first, second] = pair else { continue };
+                for [first, second] in self.newest_objects().as_chunks().0 {
                     for (from, to) in [(first, &aside), (second, first), (&aside, second)] {
                         let _ = fs::rename(from, to);
                     }

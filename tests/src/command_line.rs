@@ -35,8 +35,7 @@ pub fn words(line: &str) -> Vec<&str> {
 
 /// The cache of machine code that all tests share, so that each program is compiled once.
 pub fn shared_cache() -> PathBuf {
-    let test = std::env::current_exe().expect("the test has a file");
-    test.with_file_name("manyhands-cache")
+    manyhands().with_file_name("manyhands-cache")
 }
 
 /// A user with an empty home directory.

@@ -295,8 +295,7 @@ impl TestServerBuilder {
 
     /// Starts the server.
     pub async fn start(self) -> TestServer {
-        // Another test of this process may have done it already.
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        platform::remote::tls::install_provider();
         let dir = temp_dir();
         let (store, postgres) = self.new_store(&dir).await;
         let own_token = admin_token(&store, &self.clock).await;

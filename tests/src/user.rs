@@ -52,8 +52,7 @@ impl TestUser {
 
     /// A submitter at a coordinator in another process.
     pub fn at(url: &str, chain: ChainId, key: SecretKey) -> Self {
-        // Another test of this process may have done it already.
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        platform::remote::tls::install_provider();
         Self {
             http: reqwest::Client::new(),
             url: url.to_owned(),

@@ -6,9 +6,9 @@ use sha2::{Digest as _, Sha256};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-const PACKAGE: &str = "axe-core@4.14.1";
+const PACKAGE: &str = "axe-core@4.14.2";
 /// SHA-256 of the file that is used, so that this version always means the same code.
-const SHA256: &str = "29348999450cdf2849a8e70b7912fc2da85a849da39c0d0d5394f51d4a9ed95c";
+const SHA256: &str = "4f9b0b180ddb9182920e95d5ae9cf1c4d55b71b9ceacf1d1cf42b06b13de7e34";
 /// Path below npm's folder.
 const FILE: &str = "node_modules/axe-core/axe.min.js";
 

@@ -9,6 +9,9 @@ use clap::Args;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+/// The compiler of formats 1 to 6. Another one would build other modules from their source.
+pub(crate) const RELEASED_TOOLCHAIN: &str = "1.95.0";
+
 struct Release {
     /// Number of its data format.
     format: u8,
@@ -126,6 +129,7 @@ fn build_released(folder: &Path, release: &Release) -> Result<PathBuf> {
     step("the released version", || {
         let mut build = cargo::command(&["run", "--locked", "--package", "xtask", "--", "build"]);
         build.current_dir(folder);
+        build.env("RUSTUP_TOOLCHAIN", RELEASED_TOOLCHAIN);
         succeed(build.env("CARGO_TARGET_DIR", folder.join("target")))
     })?;
     Ok(binary)

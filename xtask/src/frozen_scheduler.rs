@@ -12,8 +12,6 @@ use std::process::Command;
 
 /// Version 0.5.0.
 const COMMIT: &str = "2883652b";
-/// Another compiler would give other bytes. This one stays when the project's compiler changes.
-const TOOLCHAIN: &str = "1.95.0";
 const TARGET: &str = "wasm32-unknown-unknown";
 const PATCH: &str = "xtask/src/frozen_scheduler/wasm32.patch";
 const MODULE: &str = "manyhands/src/servers/replay/scheduler-0.5.0.wasm";
@@ -33,7 +31,7 @@ pub(crate) fn replace_module() -> Result<()> {
         let mut build = cargo::command(&BUILD.split(' ').collect::<Vec<_>>());
         build
             .current_dir(&source)
-            .env("RUSTUP_TOOLCHAIN", TOOLCHAIN)
+            .env("RUSTUP_TOOLCHAIN", compat::RELEASED_TOOLCHAIN)
             .env("CARGO_BUILD_TARGET", TARGET)
             .env("CARGO_TARGET_DIR", &folder)
             .env("CARGO_INCREMENTAL", "0")

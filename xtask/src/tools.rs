@@ -13,7 +13,7 @@ use std::process::{Command, Stdio};
 /// Version of geckodriver that the tests pass with.
 const GECKODRIVER: &str = "0.37.1";
 const ZIG: &str = "ziglang==0.17.1";
-const ESBUILD: &str = "esbuild@0.27.2";
+const ESBUILD: &str = "esbuild@0.28.2";
 /// Folder in the target directory with the tools that are not Debian's.
 pub(crate) const BIN: &str = "tools/bin";
 

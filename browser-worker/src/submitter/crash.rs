@@ -40,7 +40,7 @@ const TRAPS: [(TrapKind, &[&str]); 5] = [
 /// unknown. Each further line is an active function, beginning with the one to look at first.
 /// `original` is the module as it was built.
 pub(super) fn describe(trap: &Trap, original: Option<&[u8]>) -> String {
-    let names = original.map(FunctionNames::read).unwrap_or_default();
+    let names = original.map_or_default(FunctionNames::read);
     let frames = frames(&trap.stack);
     let cause = cause(trap, &frames, &names);
     let calls = names.own(&frames);

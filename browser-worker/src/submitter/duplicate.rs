@@ -142,7 +142,7 @@ async fn function_of(api: &Api, id: JobId, job: &Job, args: &mut Vec<(String, St
     // In a job with files, a common file is one of them.
     if job.common_sha256.is_none() || job.files {
         let code = args.iter().position(|(name, _)| name == CODE_ARG);
-        return code.map(|at| args.remove(at).1).unwrap_or_default();
+        return code.map_or_default(|at| args.remove(at).1);
     }
     let max = api.status().limits.chunk_bytes;
     let script = api.blob(id, job.common_sha256, max).await;

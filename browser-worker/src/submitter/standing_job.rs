@@ -77,7 +77,8 @@ pub(super) async fn renew(
 fn error_of(error: RenewError) -> PageError {
     let words = error.to_string();
     match error {
-        RenewError::Submit(error) | RenewError::OldGoesOn { error, .. } => error.into(),
+        RenewError::Submit(error) => error.into(),
+        RenewError::OldGoesOn { error, .. } => (*error).into(),
         RenewError::OtherKey(_) | RenewError::CommonInFiles => {
             PageError::new(ErrorCode::Refused, words)
         }

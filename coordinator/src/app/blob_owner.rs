@@ -26,8 +26,7 @@ use storage_node::{Link, shared_blobs_owner};
 /// the stores.
 pub fn take_over_blobs(config: &ServeConfig) -> LocalBoxFuture<'_, Result<Vec<Location>>> {
     Box::pin(async move {
-        // Another part of this process may have installed a provider already. Any one will do.
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        platform::remote::tls::install_provider();
         ensure!(
             config.data.join(LedgerKeys::CHECKPOINT).exists(),
             "there is no coordinator in {}; name its data directory with --data",

@@ -52,8 +52,7 @@ async fn run_until_stopped(
     listening: oneshot::Sender<Listening>,
     stop: CancellationToken,
 ) -> Result<()> {
-    // Another part of this process may have installed a provider already. Any one will do.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    platform::remote::tls::install_provider();
     let data = Arc::new(DataDir::open(&config.data)?);
     if !config.recover_from.is_empty() {
         LedgerKeys::read(data.path()).checkpoint()?;

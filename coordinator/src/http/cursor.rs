@@ -39,7 +39,7 @@ pub(super) fn write(place: &impl Display) -> String {
 /// A page of the store as the API shows it.
 pub(super) fn page<R, T>(page: store::Page<R, impl Display>, view: impl Fn(R) -> T) -> Page<T> {
     Page {
-        next_page_token: page.next.as_ref().map(write).unwrap_or_default(),
+        next_page_token: page.next.as_ref().map_or_default(write),
         items: page.items.into_iter().map(view).collect(),
     }
 }

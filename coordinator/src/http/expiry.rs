@@ -32,7 +32,7 @@ pub(super) fn expiry_of_share(
 
 /// The days for an entry of the audit log, after a space. Empty without any.
 pub(super) fn audited(days: Option<u32>) -> String {
-    days.map(|days| format!(" days={days}")).unwrap_or_default()
+    days.map_or_default(|days| format!(" days={days}"))
 }
 
 fn refused(detail: &str) -> ApiError {

@@ -81,7 +81,7 @@ pub(super) async fn list(
     let next = page.next.map(|(created, id)| Pair(created.0, id));
     Ok(axum::Json(Page {
         items: page.items,
-        next_page_token: next.as_ref().map(cursor::write).unwrap_or_default(),
+        next_page_token: next.as_ref().map_or_default(cursor::write),
     }))
 }
 

@@ -38,7 +38,7 @@ pub(super) async fn require(api: &Api, name: &str) -> Result<(), ApiError> {
 /// Features that all storage nodes know, as far as the last check saw.
 pub(super) fn known_by_all(api: &Api) -> Vec<String> {
     let health = api.policy.health();
-    let features = health.map(|health| health.without).unwrap_or_default();
+    let features = health.map_or_default(|health| health.without);
     let known = features.iter().filter(|(_, without)| without.is_empty());
     known.map(|(name, _)| (*name).to_owned()).collect()
 }

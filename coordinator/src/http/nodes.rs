@@ -63,7 +63,7 @@ pub(super) async fn list(
     });
     Ok(Json(Page {
         items: items.collect(),
-        next_page_token: page.next.as_ref().map(cursor::write).unwrap_or_default(),
+        next_page_token: page.next.as_ref().map_or_default(cursor::write),
     }))
 }
 

@@ -171,7 +171,7 @@ impl PolicyRuns {
         let mut cache = self.lock();
         let at = cache.iter().position(|(cached, _)| *cached == policy);
         let cached = at.and_then(|at| cache.remove(at));
-        let run = cached.map(|(_, run)| run).unwrap_or_default();
+        let run = cached.map_or_default(|(_, run)| run);
         if cache.len() >= MAX_CACHED {
             cache.pop_front();
         }

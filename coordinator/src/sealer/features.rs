@@ -85,7 +85,7 @@ impl StorageMembership {
             return Ok(all);
         }
         let members = self.members().await?;
-        let seats = members.map(|members| members.nodes).unwrap_or_default();
+        let seats = members.map_or_default(|members| members.nodes);
         let asked = seats
             .iter()
             .map(|(seat, link)| self.known_features(seat, link));

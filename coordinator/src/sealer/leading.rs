@@ -460,8 +460,8 @@ pub(super) fn tip_of(chain: ChainId, stored: Option<&BlockRecord>) -> Result<Tip
         ))
     };
     let header = Header::decode_signed(chain, &stored.block.header).map_err(|_| damaged())?;
-    let roots = stored.block.roots.chunks_exact(Digest::LEN);
-    let roots = roots.filter_map(Digest::from_slice).collect();
+    let (roots, _) = stored.block.roots.as_chunks();
+    let roots = roots.iter().copied().map(Digest).collect();
     let tree = TreeHasher::restore(stored.block.size, roots).map_err(|_| damaged())?;
     let head = Head {
         height: header.height,

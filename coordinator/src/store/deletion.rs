@@ -158,12 +158,7 @@ impl Store {
         after: Option<Digest>,
         limit: u32,
     ) -> Result<Vec<Digest>> {
-        let query = sql!(
-            BLOBS,
-            num,
-            after.map(right_after).unwrap_or_default(),
-            limit
-        );
+        let query = sql!(BLOBS, num, after.map_or_default(right_after), limit);
         let rows = query.fetch_all(&self.reader).await?;
         rows.iter().map(|row| row.digest("sha256")).collect()
     }

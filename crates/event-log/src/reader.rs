@@ -114,10 +114,8 @@ impl<R: Read> Reader<R> {
         if checksum != self.chain.add(&bytes) {
             return Err(self.changed());
         }
-        match postcard::take_from_bytes(&bytes) {
-            Ok((record, [])) => Ok(Some(record)),
-            _ => Err(self.changed()),
-        }
+        let record = postcard::from_bytes_exact(&bytes).map_err(|_| self.changed())?;
+        Ok(Some(record))
     }
 
     fn read_length(&mut self) -> Result<Option<u64>, ReadError> {

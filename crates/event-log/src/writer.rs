@@ -30,7 +30,7 @@ impl<W: Write> Writer<W> {
     }
 
     fn write_record(&mut self, record: &impl Serialize) -> Result<()> {
-        let bytes = postcard::to_extend(record, Vec::new()).map_err(Error::other)?;
+        let bytes = postcard::to_vec(record).map_err(Error::other)?;
         self.sink.write_all(&guard(bytes.len() as u64))?;
         self.sink.write_all(&bytes)?;
         self.sink.write_all(&self.chain.add(&bytes))

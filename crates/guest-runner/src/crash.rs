@@ -48,7 +48,7 @@ impl Crash {
         rewritten: &[u8],
         original: Option<&[u8]>,
     ) -> Result<Self, DiagnosisError> {
-        let names = original.map(FunctionNames::read).unwrap_or_default();
+        let names = original.map_or_default(FunctionNames::read);
         let traced = TracedModule::new(rewritten, names.index_of("__cxa_throw"))?;
         let spec = RunSpec {
             // Tracing takes time but no fuel, so the run is known to end.

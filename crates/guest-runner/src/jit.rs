@@ -20,7 +20,7 @@ use wasmtime::{
 };
 
 /// Name that volunteers report.
-pub(crate) const NAME: &str = "wasmtime 48";
+pub(crate) const NAME: &str = "wasmtime 52";
 
 /// Maximum stack that a guest may use, bytes. The stack budget of GUEST.md section 3 ends a
 /// recursion at 32,768 words of 8 bytes, a quarter of this. The rest is for what the compiler adds

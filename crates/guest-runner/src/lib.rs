@@ -170,7 +170,7 @@ impl Engine {
         match (self.choice, &self.processes) {
             (EngineChoice::Jit, _) => jit::NAME,
             (EngineChoice::Auto, Some(processes)) => match Jit::get() {
-                Ok(_) => "wasmtime 48, wasmi 2.0",
+                Ok(_) => "wasmtime 52, wasmi 2.0",
                 Err(why) => {
                     processes.warnings.stays_interpreted(&why);
                     interpreter::NAME

@@ -6,13 +6,12 @@ use serde::de::DeserializeOwned;
 
 /// Encodes a message.
 pub fn to_bytes<T: Serialize>(message: &T) -> Vec<u8> {
-    postcard::to_allocvec(message).expect("messages have no type that cannot serialise")
+    postcard::to_vec(message).expect("messages have no type that cannot serialise")
 }
 
 /// Decodes a message. `None` if the bytes are none, or if some are left over.
 pub fn from_bytes<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {
-    let (message, rest) = postcard::take_from_bytes(bytes).ok()?;
-    rest.is_empty().then_some(message)
+    postcard::from_bytes_exact(bytes).ok()
 }
 
 #[cfg(test)]

@@ -27,7 +27,7 @@ impl OneRow {
     /// `ranges` are those of the columns, which have no empty cells.
     pub(crate) fn new(columns: Vec<Column>, ranges: Vec<Units>) -> Self {
         let widest = ranges.iter().map(|range| range.span()).max().unwrap_or(1);
-        let bits = i128::BITS - widest.leading_zeros() + EXTRA_BITS;
+        let bits = widest.cast_unsigned().bit_width() + EXTRA_BITS;
         Self {
             columns,
             ranges,

@@ -391,7 +391,7 @@ impl Group<'_> {
         Figure {
             group: self.name.map(str::to_owned),
             statistic,
-            column: column.map(|column| column.name.clone()).unwrap_or_default(),
+            column: column.map_or_default(|column| column.name.clone()),
             bin: None,
             value: divide(self.number(at), *weight).to_string(),
             noise: self.noise / estimate(*weight),

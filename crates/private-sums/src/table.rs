@@ -205,7 +205,7 @@ impl Header {
     fn find(text: &str, lines_above: u64, columns: &[Column]) -> Result<Self, FileProblem> {
         let wanted: Vec<String> = columns.iter().map(|column| fold(&column.name)).collect();
         // Of equal ones `max_by_key` takes the last. So a single column is cut only at tabs.
-        let candidates = [b',', b';', b'\t'].into_iter().flat_map(|separator| {
+        let candidates = b",;\t".iter().copied().flat_map(|separator| {
             let first = rows(text, separator, lines_above).take(HEADER_ROWS);
             first.map(move |row| (separator, row))
         });

@@ -97,7 +97,7 @@ impl Bound {
 
     /// Number of bits in a report of `len` numbers.
     pub const fn bits(self, len: usize) -> usize {
-        let each = (u128::BITS - self.value().leading_zeros()) as usize;
+        let each = self.value().bit_width() as usize;
         match self {
             Self::Each(_) => each.saturating_mul(len),
             Self::Sum(_) => each.saturating_mul(len.saturating_add(1)),

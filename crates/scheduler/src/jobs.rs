@@ -341,7 +341,7 @@ impl Scheduler {
             idle_reason(self.now, node, self.jobs.iter().take(SAMPLE))
         } else {
             let reputation = self.reputations.reputation(&node.key);
-            let until_ms = reputation.map(Reputation::rests_until).unwrap_or_default();
+            let until_ms = reputation.map_or_default(Reputation::rests_until);
             IdleReason::Backoff { until_ms }
         };
         if node.idle != Some(reason) {

@@ -19,7 +19,7 @@ impl Scheduler {
             self.redraw_late_lots(at);
             let node = self.roster.get(at);
             let is_proven = node.is_some_and(|node| node.proven);
-            for held in node.map(|node| node.in_flight.clone()).unwrap_or_default() {
+            for held in node.map_or_default(|node| node.in_flight.clone()) {
                 // A node needs a moment to return after a restart, and may have the result by then.
                 let lease = self.assignments.lease(held.nonce);
                 if !held.is_long && lease.is_some_and(|lease| !lease.is_timed) {

@@ -237,13 +237,13 @@ impl Search<'_> {
         draw: &mut Draw,
         enough: usize,
         fits: impl Fn(&NodeIndex) -> bool,
-    ) -> SmallVec<[NodeIndex; COMPARED]> {
+    ) -> SmallVec<NodeIndex, COMPARED> {
         let Self { roster, job, .. } = self;
         let places = roster.candidates(job);
         // Random tries are quick if many nodes fit.
         if places > TRIES || enough == 1 {
             let tried = (0..TRIES.min(places)).map(|_| roster.candidate(job, draw.below(places)));
-            let found: SmallVec<_> = tried.filter(&fits).take(enough).collect();
+            let found: SmallVec<_, _> = tried.filter(&fits).take(enough).collect();
             if !found.is_empty() {
                 return found;
             }
@@ -254,7 +254,7 @@ impl Search<'_> {
             Policy::Proven => Some(roster.proven_nodes()),
             _ => None,
         };
-        let mut found: SmallVec<_> = if let Some(group) = group {
+        let mut found: SmallVec<_, _> = if let Some(group) = group {
             let from = roster.random_index(draw);
             let members = group.range(from..).chain(group.range(..from));
             members.copied().take(SEARCHED).filter(fits).collect()

@@ -167,5 +167,5 @@ impl Replay {
 }
 
 fn encode(value: &(impl Serialize + ?Sized)) -> Vec<u8> {
-    postcard::to_extend(value, Vec::new()).expect("the scheduler's types can all be serialised")
+    postcard::to_vec(value).expect("the scheduler's types can all be serialised")
 }

@@ -37,7 +37,7 @@ impl Scheduler {
             }
             return self.tally_check(task_at);
         }
-        let outcomes: SmallVec<[_; 3]> = task.counted_votes().map(|vote| vote.outcome).collect();
+        let outcomes: SmallVec<_, 3> = task.counted_votes().map(|vote| vote.outcome).collect();
         task.seating = if is_together && !task.is_contested() {
             Seating::Together
         } else if outcomes.is_empty() {

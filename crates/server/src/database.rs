@@ -21,13 +21,7 @@ const POSTGRES_DISK_FULL: &str = "53100";
 /// Suffixes of the files that belong to a SQLite database.
 const SQLITE_FILES: [&str; 4] = ["", "-wal", "-shm", "-journal"];
 
-/// Whether a connection can be given to its next user.
-///
-/// When the disk is full, SQLite rolls a transaction back by itself
-/// (`sqlite.org/lang_transaction.html`, section 3). The ROLLBACK that sqlx sends then fails, and
-/// sqlx 0.9 still counts the connection as inside that transaction
-/// (`sqlx-sqlite/src/connection/worker.rs`). No other transaction can begin on it, so it must be
-/// closed.
+/// Whether a connection can be given to its next user. One whose ROLLBACK has failed cannot.
 pub async fn is_reusable<C: Connection>(connection: &mut C) -> Result<bool, sqlx::Error> {
     // Waits for the ROLLBACK of a dropped transaction, which is queued before the ping.
     connection.ping().await?;
@@ -129,8 +123,10 @@ mod tests {
         sqlx::query(sql).execute(connection).await.map(|_| ())
     }
 
+    /// When the disk is full, SQLite rolls a transaction back by itself
+    /// (`sqlite.org/lang_transaction.html`, section 3).
     #[tokio::test]
-    async fn a_connection_whose_transaction_sqlite_has_ended_is_not_used_again() {
+    async fn a_connection_is_used_again_only_outside_a_transaction() {
         let mut connection = SqliteConnectOptions::new().connect().await.unwrap();
         run(&mut connection, "CREATE TABLE t (a BLOB)")
             .await
@@ -138,7 +134,8 @@ mod tests {
         run(&mut connection, "PRAGMA max_page_count = 10")
             .await
             .unwrap();
-        let transaction = connection.begin().await.unwrap();
+        let mut transaction = connection.begin().await.unwrap();
+        assert!(!is_reusable(&mut *transaction).await.unwrap());
         drop(transaction);
         assert!(is_reusable(&mut connection).await.unwrap());
         let mut transaction = connection.begin().await.unwrap();
@@ -149,7 +146,8 @@ mod tests {
         .await;
         assert!(is_full(&filled.unwrap_err()));
         drop(transaction);
-        assert!(!is_reusable(&mut connection).await.unwrap());
+        assert!(is_reusable(&mut connection).await.unwrap());
+        connection.begin().await.unwrap().commit().await.unwrap();
     }
 
     #[test]

@@ -10,7 +10,7 @@ use axum::http::{HeaderMap, Method, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
 use futures_util::{StreamExt as _, stream};
-use http_range_header::{RangeUnsatisfiableError, parse_range_header};
+use http_range_header::parse_range_header;
 use shared::api::problem::{MEDIA_TYPE, Problem, ProblemCode};
 use shared::ids::Digest;
 use std::ops::Range;
@@ -33,13 +33,9 @@ impl Download {
         let is_same = text(IF_RANGE).is_none_or(|tag| tag == format!("\"{sha256}\""));
         let asked = text(RANGE).filter(|_| is_same && method == Method::GET);
         let asked = asked.and_then(|asked| parse_range_header(asked).ok());
-        let asked = asked.filter(|asked| asked.ranges.len() == 1 && len > 0);
+        let asked = asked.filter(|asked| asked.len() == 1 && len > 0);
         let (status, range) = match asked.map(|asked| asked.validate(len)) {
             None => (StatusCode::OK, 0..len),
-            // A suffix that is longer than the blob means all of it (section 14.1.2).
-            Some(Err(RangeUnsatisfiableError::FileSuffixOutOfBounds)) => {
-                (StatusCode::PARTIAL_CONTENT, 0..len)
-            }
             Some(ranges) => match ranges.ok().and_then(|mut ranges| ranges.pop()) {
                 Some(range) => (StatusCode::PARTIAL_CONTENT, *range.start()..range.end() + 1),
                 None => (StatusCode::RANGE_NOT_SATISFIABLE, 0..0),

@@ -19,8 +19,7 @@ pub fn take_over_blobs(
     named: Option<Location>,
 ) -> LocalBoxFuture<'_, Result<Location>> {
     Box::pin(async move {
-        // Another part of this process may have installed a provider already. Any one will do.
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        platform::remote::tls::install_provider();
         ensure!(
             directory.join(ACK_KEY).exists(),
             "there is no storage node in {}; name its data directory with --data",

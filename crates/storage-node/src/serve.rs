@@ -90,7 +90,7 @@ async fn run_until_stopped(
     listening: oneshot::Sender<StorageListening>,
     stop: CancellationToken,
 ) -> Result<()> {
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    platform::remote::tls::install_provider();
     let data = Arc::new(DataDir::open(&config.data)?);
     let (settings, is_read_only) = tokio::select! {
         found = Box::pin(outage::retry("start", || node_settings(&config, &data, &clock))) => found?,

@@ -397,25 +397,19 @@ pub enum WireError {
 }
 
 pub fn encode<T: Serialize>(message: &T) -> Vec<u8> {
-    let bytes = postcard::to_extend(message, vec![VERSION]);
-    bytes.expect("writing to memory does not fail, and every sequence knows its length")
+    let mut bytes = vec![VERSION];
+    postcard::to_extend(message, &mut bytes)
+        .expect("writing to memory does not fail, and every sequence knows its length");
+    bytes
 }
 
 /// Reads a message. Fails when bytes are left over.
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, WireError> {
-    let unreadable = |error: postcard::Error| WireError::Decode(error.to_string());
     let (version, body) = bytes.split_first().unwrap_or((&0, &[]));
     if *version != VERSION {
         return Err(WireError::Version(*version));
     }
-    let (message, rest) = postcard::take_from_bytes(body).map_err(unreadable)?;
-    if !rest.is_empty() {
-        return Err(WireError::Decode(format!(
-            "{} bytes are left over",
-            rest.len()
-        )));
-    }
-    Ok(message)
+    postcard::from_bytes_exact(body).map_err(|error| WireError::Decode(error.to_string()))
 }
 
 /// Stored form of a block's acks.

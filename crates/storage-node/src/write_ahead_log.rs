@@ -8,6 +8,7 @@ const HEADER: usize = 32;
 const FRAME_HEADER: usize = 24;
 /// Page size in bytes: SQLite's default.
 const PAGE: usize = 4096;
+const FRAME: usize = FRAME_HEADER + PAGE;
 /// First bytes of a log whose checksums use big-endian words. Otherwise they are little-endian.
 const BIG_ENDIAN: [u8; 4] = 0x377f_0683_u32.to_be_bytes();
 
@@ -18,7 +19,7 @@ pub(super) fn is_damaged(log: &[u8]) -> bool {
     let Some((header, frames)) = log.split_first_chunk::<HEADER>() else {
         return false;
     };
-    let frames: Vec<&[u8]> = frames.chunks_exact(FRAME_HEADER + PAGE).collect();
+    let (frames, _) = frames.as_chunks::<FRAME>();
     let Some(first) = frames.first() else {
         return false;
     };
@@ -34,9 +35,9 @@ pub(super) fn is_damaged(log: &[u8]) -> bool {
             let salt = header.get(at..at + 4);
             salt == first.get(at - 8..at - 4)
         });
-        return is_of_first && frames.iter().any(|frame| is_commit(frame));
+        return is_of_first && frames.iter().any(is_commit);
     }
-    let good = count_good(&frames, salts, sums.unwrap_or_default(), is_big);
+    let good = count_good(frames, salts, sums.unwrap_or_default(), is_big);
     let behind = frames.iter().skip(good);
     let commits = behind.filter(|frame| frame.get(8..16) == salts && is_commit(frame));
     // The transaction with the bad frame has a commit frame too.
@@ -44,20 +45,20 @@ pub(super) fn is_damaged(log: &[u8]) -> bool {
 }
 
 /// How many frames SQLite would read.
-fn count_good(frames: &[&[u8]], salts: Option<&[u8]>, mut sums: Sums, is_big: bool) -> usize {
-    let is_good = |frame: &&&[u8]| {
+fn count_good(frames: &[[u8; FRAME]], salts: Option<&[u8]>, mut sums: Sums, is_big: bool) -> usize {
+    let is_good = |frame: &&[u8; FRAME]| {
         let (place, page) = (frame.get(..8), frame.get(FRAME_HEADER..));
         let (Some(place), Some(page)) = (place, page) else {
             return false;
         };
         sums = sum(page, sum(place, sums, is_big), is_big);
-        frame.get(8..16) == salts && sums_in(frame, 16) == Some(sums)
+        frame.get(8..16) == salts && sums_in(*frame, 16) == Some(sums)
     };
     frames.iter().take_while(is_good).count()
 }
 
 /// Whether a frame ends a transaction: only then does it hold the database's size in pages.
-fn is_commit(frame: &[u8]) -> bool {
+fn is_commit(frame: &[u8; FRAME]) -> bool {
     frame.get(4..8).is_some_and(|pages| pages != [0; 4])
 }
 

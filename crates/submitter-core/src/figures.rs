@@ -23,7 +23,7 @@ pub fn table(figures: &[Figure], format: TableFormat) -> String {
             Cell::string(figure.bin.as_deref().unwrap_or_default()),
             Cell::plain(&figure.value),
             Cell::plain(rounded(figure.noise)),
-            Cell::plain(figure.max_shift.map(rounded).unwrap_or_default()),
+            Cell::plain(figure.max_shift.map_or_default(rounded)),
         ])
     };
     format.line(head.iter()) + &figures.iter().map(line).collect::<String>()

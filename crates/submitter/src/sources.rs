@@ -286,7 +286,7 @@ impl<T: Transport> Client<T> {
         name: &str,
         key: Option<SubmitterKey>,
     ) -> Result<(), ClientError> {
-        let query = key.map(|key| format!("?key={key}")).unwrap_or_default();
+        let query = key.map_or_default(|key| format!("?key={key}"));
         let call = Call {
             method: Method::DELETE,
             ..Call::get(Caller::Key, &format!("{}/wishes{query}", path_of(name)))

@@ -178,9 +178,7 @@ async fn read(
                 Err(error) => SocketEvent::Garbled(error),
             },
             Ok(Message::Close(frame)) => {
-                let reason = frame
-                    .map(|frame| frame.reason.to_string())
-                    .unwrap_or_default();
+                let reason = frame.map_or_default(|frame| frame.reason.to_string());
                 return if reason.is_empty() {
                     "the coordinator closed the connection".into()
                 } else {

@@ -441,7 +441,7 @@ async fn it_joins_over_tls_when_it_is_given_the_certificate_and_only_then() {
     let signed = rcgen::generate_simple_self_signed(vec!["localhost".into()]).unwrap();
     let chain = vec![signed.cert.der().clone()];
     let key = PrivateKeyDer::try_from(signed.signing_key.serialize_der()).unwrap();
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = Arc::new(platform::remote::tls::provider());
     let server = rustls::ServerConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
         .unwrap()

@@ -158,14 +158,11 @@ fn row(job: &JobView, ids: IdColumn) -> Vec<String> {
         time(job.created_at_ms),
         job.parent
             .or(job.corrects)
-            .map(|parent| ids.text(&parent))
-            .unwrap_or_default(),
+            .map_or_default(|parent| ids.text(&parent)),
         match job.deleted_at_ms {
             Some(_) => "(deleted)".to_owned(),
             None => plain(&job.title),
         },
-        job.waiting
-            .map(|reason| reason.to_string())
-            .unwrap_or_default(),
+        job.waiting.map_or_default(|reason| reason.to_string()),
     ]
 }

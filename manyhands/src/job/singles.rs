@@ -51,7 +51,7 @@ impl SinglesArgs {
         session.retry_for(RETRY_TIME);
         let id = self.find_or_post(&session, job).await?;
         session.print.show(&json!({ "job_id": id }), || {
-            id.as_ref().map(JobId::to_string).unwrap_or_default()
+            id.as_ref().map_or_default(JobId::to_string)
         })
     }
 

@@ -43,10 +43,7 @@ impl DeleteArgs {
         };
         if !self.yes {
             if let Ok(node) = session.client.node(NodeKey(key.0)).await {
-                let name = node
-                    .name
-                    .map(|name| format!(" ({name})"))
-                    .unwrap_or_default();
+                let name = node.name.map_or_default(|name| format!(" ({name})"));
                 return Err(usage(format!(
                     "this permanently erases the name and team of the volunteer {key}{name} and of its linked devices, and unlinks them. To do it, add --yes"
                 )));

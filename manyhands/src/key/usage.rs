@@ -93,7 +93,7 @@ fn row(key: &ApprovedKey, ids: IdColumn) -> Vec<String> {
         UnixMs(0) => "no".to_owned(),
         at => time(at),
     };
-    let [stored, tasks, fuel] = key.usage.as_ref().map(cells).unwrap_or_default();
+    let [stored, tasks, fuel] = key.usage.as_ref().map_or_default(cells);
     let note = plain(&key.note);
     let expires = key.expires_at_ms.map_or_else(|| "-".to_owned(), time);
     vec![

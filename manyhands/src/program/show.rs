@@ -18,7 +18,7 @@ use submitter::policy::check_policy;
 
 pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands program show wordcount\n  \
-    manyhands program show wordcount@1.2.0 --json\n  \
+    manyhands program show wordcount@1.2.1 --json\n  \
     manyhands program show careful";
 
 #[derive(Debug, Args)]

@@ -83,7 +83,7 @@ fn with_advice(error: RenewError) -> anyhow::Error {
         RenewError::ArgvMode { .. } | RenewError::Args { .. } | RenewError::Function(_) => {
             usage(format!("{words}; use job submit --standing"))
         }
-        RenewError::OldGoesOn { old, error, .. } => anyhow::Error::new(error).context(format!(
+        RenewError::OldGoesOn { old, error, .. } => anyhow::Error::new(*error).context(format!(
             "{words}; to end that: manyhands standing cancel {old}"
         )),
     }

@@ -231,8 +231,7 @@ pub(super) fn rules(
     };
     let most = rules
         .max_questions()
-        .map(|most| format!(" of {most}"))
-        .unwrap_or_default();
+        .map_or_default(|most| format!(" of {most}"));
     pairs.push(("Questions", format!("{}{most}{interval}", view.questions)));
     pairs.push(("Noise", words::noise(rules)));
     pairs.extend(words::exposure(rules).map(|warning| ("", warning.to_owned())));

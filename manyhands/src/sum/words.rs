@@ -217,7 +217,7 @@ pub(super) fn figures(figures: &[Figure], shown: Shown) -> String {
             }
         }),
         ("MAX SHIFT", shown != Shown::Report, &|figure| {
-            figure.max_shift.map(rounded).unwrap_or_default()
+            figure.max_shift.map_or_default(rounded)
         }),
         ("", shown == Shown::Total, &|figure| {
             bar(figure.number(), most(figure))

@@ -58,7 +58,7 @@ fn describe(
     let described = table.names.iter().zip(columns).map(|(name, cells)| {
         let (column, doubt) = cells.finish(style, mark);
         if let Some((why, line)) = doubt {
-            let place = line.map(place).unwrap_or_default();
+            let place = line.map_or_default(place);
             warn(&format!("{place}column {name} gets no sum, because {why}"));
         }
         (name, column)

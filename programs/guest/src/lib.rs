@@ -22,7 +22,6 @@ const REFUSED: u8 = 2;
 pub type Stage = fn(&Args, &[u8]) -> Result<Vec<u8>, Problem>;
 
 /// Runs the stage that argv names.
-#[must_use]
 pub fn run(name: &str, map: Stage, reduce: Stage) -> ExitCode {
     match run_stage(map, reduce) {
         Ok(()) => ExitCode::SUCCESS,

@@ -64,7 +64,7 @@ impl NumberReader {
         if self.table.is_some_and(Table::excludes_decimal_commas) || !text.contains(['.', ',']) {
             return Some(Mark::Point);
         }
-        let find = || self.table.map(cells_beside_lists).unwrap_or_default();
+        let find = || self.table.map_or_default(cells_beside_lists);
         if text.contains(',') && self.beside_lists.get_or_init(find).contains(text) {
             return None;
         }
@@ -73,7 +73,7 @@ impl NumberReader {
             Reading::Two => {}
             _ => return Some(Mark::Point),
         }
-        let find = || self.table.map(ShownMarks::of).unwrap_or_default();
+        let find = || self.table.map_or_default(ShownMarks::of);
         let shown = self.shown.get_or_init(find);
         let column = shown.of_cell.get(text).copied().unwrap_or_default();
         let choice = match (self.table.is_some_and(Table::is_exact), text.contains(',')) {

@@ -8,7 +8,6 @@
     clippy::indexing_slicing,
     clippy::cast_possible_truncation,
     clippy::many_single_char_names,
-    clippy::needless_range_loop,
     reason = "the computations are written as textbooks have them"
 )]
 

@@ -50,7 +50,7 @@ fn place(all: u32, rows: u32, attacked: Attacked) -> u64 {
     }
     let mut solutions = 0;
     while free != 0 {
-        let queen = free & free.wrapping_neg();
+        let queen = free.isolate_lowest_one();
         free ^= queen;
         solutions += place(all, rows - 1, attacked.below(queen));
     }

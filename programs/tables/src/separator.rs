@@ -6,7 +6,7 @@ use crate::record::{NO_SEPARATOR, Record, Records};
 use std::cmp::Reverse;
 
 /// Of two that fit equally well, the later one counts.
-pub(crate) const SEPARATORS: [u8; 3] = [b';', b',', b'\t'];
+pub(crate) const SEPARATORS: [u8; 3] = *b";,\t";
 
 /// How well a separator suits a table. Earlier fields weigh more.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]

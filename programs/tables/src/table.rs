@@ -51,7 +51,7 @@ impl<'a> Table<'a> {
             header,
             body,
             has_hash_values: false,
-            header_cells: first.map(|first| first.cells).unwrap_or_default(),
+            header_cells: first.map_or_default(|first| first.cells),
             keeps_gaps: false,
         };
         let has_hash = |row: Record<'_>| row.cell(0).chars().next().is_none_or(|char| char == '#');

@@ -79,7 +79,7 @@ mod tests {
         ];
         for waiting in reasons.map(Some).into_iter().chain([None]) {
             let job = Job { waiting, last: 7 };
-            let bytes = postcard::to_allocvec(&job).unwrap();
+            let bytes = postcard::to_vec(&job).unwrap();
             assert_eq!(postcard::from_bytes::<Job>(&bytes).unwrap(), job);
             let json = serde_json::to_value(&job).unwrap();
             assert_eq!(json["waiting"], serde_json::to_value(waiting).unwrap());

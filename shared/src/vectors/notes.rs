@@ -69,7 +69,9 @@ fn certified() -> Note {
 fn hashes(name: &str) -> Vec<Digest> {
     let bytes = vector(name);
     bytes
-        .chunks_exact(32)
+        .as_chunks::<32>()
+        .0
+        .iter()
         .map(|hash| Digest::from_slice(hash).unwrap())
         .collect()
 }

@@ -417,7 +417,7 @@ pub struct OwnerProof {
 pub struct Capabilities {
     /// Tasks it runs at once.
     pub slots: u16,
-    /// Engines that may run guests, such as `V8` or `wasmtime 48, wasmi 2.0`; at most 64 bytes.
+    /// Engines that may run guests, such as `V8` or `wasmtime 52, wasmi 2.0`; at most 64 bytes.
     pub engine: String,
     /// Name and version of the node's software; at most 64 bytes.
     pub agent: String,
@@ -493,8 +493,9 @@ pub enum FrameError {
 
 /// Encodes a message as a frame.
 pub fn encode<T: Serialize>(message: &T) -> Vec<u8> {
-    postcard::to_extend(message, vec![VERSION])
-        .expect("messages have no type that cannot serialise")
+    let mut frame = vec![VERSION];
+    postcard::to_extend(message, &mut frame).expect("messages have no type that cannot serialise");
+    frame
 }
 
 /// Decodes a frame. It must have the right version and size, and no bytes may be left over.

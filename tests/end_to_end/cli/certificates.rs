@@ -41,8 +41,7 @@ fn commands_trust_the_certificates_of_the_system() {
 
 /// `GET` over TLS; any certificate is accepted.
 async fn get(cluster: &Cluster, path: &str) -> reqwest::Response {
-    // Any provider will do.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    platform::remote::tls::install_provider();
     let client = reqwest::Client::builder().tls_danger_accept_invalid_certs(true);
     let client = client.build().expect("a client");
     let url = format!("{}{path}", cluster.url());

@@ -19,7 +19,7 @@ const DATABASE: [&str; 3] = [
 ];
 
 /// A program that is not needed here.
-const PRIMES: &str = "primes@1.0.0";
+const PRIMES: &str = "primes@1.0.1";
 
 fn with_volunteers(cluster: &mut Cluster) {
     cluster.add_volunteers(&["ann", "bob"]);

@@ -141,7 +141,7 @@ fn a_restored_dump_of_postgres_is_a_copy_also_for_a_store_of_version_0_3() {
     copy.kill();
     cluster.reach_at(live);
     cluster.start_server();
-    assert!(download(&cluster, &blob) == (200, blob));
+    assert!(download(&cluster, &blob) == (200, blob), "the blob differs");
 }
 
 #[test]

@@ -41,7 +41,10 @@ fn a_follower_on_postgres_sends_what_the_leader_allows_and_takes_over() {
         .ended(0);
     let (job, blob) = post_one_blob(&cluster, 1_200_000);
     let download = |from, more: &[&str]| download_with(&cluster, from, &blob, more);
-    assert!(download(address, &[]) == (200, blob.clone()));
+    assert!(
+        download(address, &[]) == (200, blob.clone()),
+        "the blob differs"
+    );
     let across_pieces = download(address, &["Range: bytes=524000-524999"]);
     assert_eq!(across_pieces, (206, blob[524_000..525_000].to_vec()));
     assert_eq!(download(address, &["Range: bytes=9999999-"]).0, 416);

@@ -108,7 +108,7 @@ fn postgres_keeps_its_blobs_until_a_store_is_named() {
     cluster.start_server();
     cluster.until("the blobs have moved", |_| (rows() == 0).then_some(()));
     assert!(objects(&cluster.user.home().join("blobs/coordinator")).contains(&blob));
-    assert!(download(&cluster, &blob) == (200, blob));
+    assert!(download(&cluster, &blob) == (200, blob), "the blob differs");
     cluster.add_volunteers(&["ann", "bob"]);
     cluster.assert_wordcount(&job);
 }

@@ -157,7 +157,7 @@ fn a_value_inside_a_result_arrives_whole_or_is_an_error() {
     }
 }
 
-/// The expected values are those of node 20.
+/// The expected values are those of node 26.
 #[test]
 fn buffers_and_text_decoders_give_what_node_gives() {
     let script =

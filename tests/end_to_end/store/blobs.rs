@@ -42,7 +42,7 @@ on_both_databases! {
             assert!(pieces.iter().all(|piece| piece.len() <= PIECE_BYTES));
             assert!(pieces.concat() == body, "{} bytes", body.len());
             let whole = db.store.blob_bytes(info.sha256, body.len() as u64).await.unwrap();
-            assert!(whole.as_ref() == Some(&body));
+            assert!(whole.as_ref() == Some(&body), "the blob differs");
             assert_eq!(db.store.blob_bytes(info.sha256, body.len() as u64 - 1).await.unwrap(), None);
         }
     }

@@ -192,7 +192,7 @@ on_both_databases! {
         let mut other = sharing(2, 2, ReuseMode::Full);
         other.args = vec![b"width=10".to_vec()];
         let newer = with_results(&db, &other, &[b"y"]).await;
-        assert!(old != newer);
+        assert_ne!(old, newer);
         let inputs = [input(&other, 0), input(&other, 1)];
         let key = other.submitter_key;
         let found = db.store.jobs_with_inputs(key, &inputs).await.unwrap();

@@ -7,8 +7,8 @@ use tests::temp_dir::temp_dir;
 /// Prints the source and all files, then leaves files behind as a test run does.
 const CARGO: &str = r#"#!/bin/sh
 echo "$*:" $(cat source) $CARGO_TARGET_DIR $(find * -type f | sort)
-mkdir -p target/debug/deps/manyhands-cache target/debug/.fingerprint target/python-program
-touch stray target/debug/manyhands target/debug/deps/library target/debug/deps/manyhands-cache/code
+mkdir -p target/debug/manyhands-cache target/debug/build target/python-program
+touch stray target/debug/manyhands target/debug/build/library target/debug/manyhands-cache/code
 touch target/python-program/python.wasm
 status=$(grep -c broken source)
 echo overwritten > source
@@ -42,11 +42,11 @@ fn ci_tests_exactly_the_commit_and_keeps_only_compiled_crates() {
     );
     assert_eq!(
         run("echo broken > source; rm removed; commit; echo uncommitted > source; touch new"),
-        "xtask test --ci: broken source target/debug/deps/library (1)"
+        "xtask test --ci: broken source target/debug/build/library (1)"
     );
     // After the clock has gone back, cargo would take changed files for old ones.
     assert_eq!(
-        run("touch -d tomorrow ../cache/manyhands-ci/checkout/target/debug/deps/library"),
+        run("touch -d tomorrow ../cache/manyhands-ci/checkout/target/debug/build/library"),
         "xtask test --ci: broken source (1)"
     );
 }

@@ -104,7 +104,7 @@ impl Driver {
         path: &str,
         body: Option<&Value>,
     ) -> Result<Value, Refused> {
-        let body = body.map(Value::to_string).unwrap_or_default();
+        let body = body.map_or_default(Value::to_string);
         let answer = self.exchange(method, path, &body);
         let answer = answer.map_err(|error| Refused {
             code: "no answer".to_owned(),

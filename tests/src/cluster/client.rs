@@ -42,8 +42,7 @@ impl LedgerClient {
 impl Cluster {
     /// A client for all servers of the ledger.
     pub fn client(&self) -> LedgerClient {
-        // Another test of this process may have done it already.
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        platform::remote::tls::install_provider();
         LedgerClient {
             http: reqwest::Client::new(),
             chain: self.status().expect("the coordinator answers").chain_id,

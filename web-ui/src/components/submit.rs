@@ -78,7 +78,7 @@ pub(crate) fn input_value(event: &InputEvent) -> String {
 
 /// Files in a file input.
 pub(crate) fn chosen_files(input: &HtmlInputElement) -> Vec<File> {
-    input.files().as_ref().map(listed_files).unwrap_or_default()
+    input.files().as_ref().map_or_default(listed_files)
 }
 
 /// Files in a list of the browser.

@@ -17,7 +17,7 @@ pub(super) fn load() -> Option<PinnedLedger> {
 
 /// Texts of the policies since the pinned one. Empty before the first visit.
 pub(crate) fn policies() -> Vec<String> {
-    load().map(|kept| kept.texts()).unwrap_or_default()
+    load().map_or_default(|kept| kept.texts())
 }
 
 /// Pins a head that was checked against `base`. Pins nothing and returns `false` if something else

@@ -118,8 +118,7 @@ fn SignIn(SignInProps { on_client }: &SignInProps) -> Html {
             event.prevent_default();
             field
                 .cast::<HtmlInputElement>()
-                .map(|field| field.value())
-                .unwrap_or_default()
+                .map_or_default(|field| field.value())
         })
     };
     if !browser::window().is_secure_context() {

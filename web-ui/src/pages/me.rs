@@ -241,8 +241,7 @@ fn OwnTeam(OwnTeamProps { team }: &OwnTeamProps) -> Html {
             event.prevent_default();
             let name = field
                 .cast::<HtmlInputElement>()
-                .map(|field| field.value())
-                .unwrap_or_default();
+                .map_or_default(|field| field.value());
             let name = name.trim();
             let Some(id) = random_id()
                 .map(TeamId)

@@ -236,7 +236,7 @@ fn Shown(props: &ShownProps) -> Html {
                 <ErrorBox {error} is_final=true />
             }
             if needs_permission && is_own {
-                <AccessRequests name={name.clone()} {kept} requests={rights.map(|rights| rights.requests.clone()).unwrap_or_default()} on_decide={on_act.clone()} />
+                <AccessRequests name={name.clone()} {kept} requests={rights.map_or_default(|rights| rights.requests.clone())} on_decide={on_act.clone()} />
             }
             { behind_warning(&texts, &records.source) }
             if !is_wrong {
@@ -254,7 +254,7 @@ fn Shown(props: &ShownProps) -> Html {
                 on_turn={turn(|pages, token| pages.jobs = token)} />
             <Copies source={records.source.clone()} />
             <Readers name={name.clone()} {kept} readers={records.readers.readers.clone()} {is_own} {needs_permission}
-                granted={rights.map(|rights| rights.granted.clone()).unwrap_or_default()} on_decide={on_act.clone()} />
+                granted={rights.map_or_default(|rights| rights.granted.clone())} on_decide={on_act.clone()} />
             if is_own {
                 <section class="panel" aria-labelledby="publish-heading">
                     <h2 id="publish-heading">{ texts.say("data-publish-next") }</h2>

@@ -540,7 +540,7 @@ impl Form {
         let now = program.whole_range_end(&draft.args);
         let was_whole = before.is_some_and(|before| *end == before.to_string());
         if before != now && (was_whole || end.is_empty()) {
-            *end = now.map(|now| now.to_string()).unwrap_or_default();
+            *end = now.map_or_default(|now| now.to_string());
             if start.is_empty() {
                 "0".clone_into(start);
             }
@@ -590,8 +590,8 @@ impl Form {
             }
             self.draft.input = if program.takes_range() {
                 InputDraft::Range {
-                    start: whole.map(|_| "0".to_owned()).unwrap_or_default(),
-                    end: whole.map(|end| end.to_string()).unwrap_or_default(),
+                    start: whole.map_or_default(|_| "0".to_owned()),
+                    end: whole.map_or_default(|end| end.to_string()),
                     chunk: String::new(),
                 }
             } else {

@@ -78,8 +78,7 @@ impl Report {
             self.passed - passed,
             self.failed - failed,
             started.elapsed().as_secs(),
-            cpu.map(|cpu| format!(", CPU time {cpu:>4} s"))
-                .unwrap_or_default()
+            cpu.map_or_default(|cpu| format!(", CPU time {cpu:>4} s"))
         );
         eprintln!("{line}");
         self.parts.push(line);

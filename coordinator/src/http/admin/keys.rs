@@ -145,7 +145,7 @@ pub(in super::super) async fn list(
     }
     Ok(axum::Json(Page {
         items,
-        next_page_token: next.as_ref().map(cursor::write).unwrap_or_default(),
+        next_page_token: next.as_ref().map_or_default(cursor::write),
     }))
 }
 

@@ -68,7 +68,7 @@ pub(in super::super) async fn ban(
         ));
     }
     check_text("reason", &reason, 0)?;
-    let term = days.map(|days| format!(" days={days}")).unwrap_or_default();
+    let term = days.map_or_default(|days| format!(" days={days}"));
     let doubted = if doubt { " doubt=true" } else { "" };
     let detail = format!("{key} banned={banned}{term}{doubted}: {reason}");
     let lifted = if banned {
@@ -199,6 +199,6 @@ pub(in super::super) async fn pool_members(
     let member = |(pool, node_key)| PoolMember { pool, node_key };
     Ok(axum::Json(Page {
         items: page.items.into_iter().map(member).collect(),
-        next_page_token: next.as_ref().map(cursor::write).unwrap_or_default(),
+        next_page_token: next.as_ref().map_or_default(cursor::write),
     }))
 }

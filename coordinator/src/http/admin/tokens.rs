@@ -73,7 +73,7 @@ pub(in super::super) async fn list(
     let next = page.next.map(|(created, id)| Pair(created.0, id));
     Ok(axum::Json(Page {
         items: page.items.into_iter().map(view).collect(),
-        next_page_token: next.as_ref().map(cursor::write).unwrap_or_default(),
+        next_page_token: next.as_ref().map_or_default(cursor::write),
     }))
 }
 

@@ -179,9 +179,7 @@ impl SmallPicture {
     ) -> Result<Self, jpeg_encoder::EncodingError> {
         for output in outputs {
             let stdout = if has_files {
-                TaskOutput::decode(output)
-                    .map(|output| output.stdout)
-                    .unwrap_or_default()
+                TaskOutput::decode(output).map_or_default(|output| output.stdout)
             } else {
                 output.as_slice()
             };

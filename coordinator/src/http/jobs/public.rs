@@ -121,7 +121,7 @@ async fn read(
     }
     Ok(Page {
         items,
-        next_page_token: before.as_ref().map(cursor::write).unwrap_or_default(),
+        next_page_token: before.as_ref().map_or_default(cursor::write),
     })
 }
 

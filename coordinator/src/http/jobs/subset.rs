@@ -105,7 +105,7 @@ async fn chunks(api: &Api, parent: &JobRecord, tasks: &[u32]) -> Result<ParentIn
     let mut chunks = Vec::with_capacity(tasks.len());
     for task in tasks {
         let at = usize::try_from(*task).unwrap_or(usize::MAX);
-        let leaf = list.chunks_exact(Leaf::CHUNK_LEN).nth(at);
+        let leaf = list.as_chunks::<{ Leaf::CHUNK_LEN }>().0.get(at);
         let leaf = leaf.ok_or_else(|| ApiError::internal(LeavesGone(parent.job.id)))?;
         let leaf = Leaf::decode_chunk(&mut Reader::new(leaf)).map_err(ApiError::internal)?;
         if let Leaf::Chunk { sha256, .. } = leaf {

@@ -61,7 +61,7 @@ pub(in super::super) async fn list(
     let items = items.map(|(record, speed)| view_with(record, speed));
     Ok(Json(Page {
         items: items.collect(),
-        next_page_token: next.as_ref().map(cursor::write).unwrap_or_default(),
+        next_page_token: next.as_ref().map_or_default(cursor::write),
     }))
 }
 

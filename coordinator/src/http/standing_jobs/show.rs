@@ -57,7 +57,7 @@ pub(in super::super) async fn list(
     }
     Ok(Json(Page {
         items,
-        next_page_token: page.next.as_ref().map(cursor::write).unwrap_or_default(),
+        next_page_token: page.next.as_ref().map_or_default(cursor::write),
     }))
 }
 

@@ -74,7 +74,7 @@ impl Store {
 
     /// The first `limit` lost blobs after `after`, in byte order.
     pub async fn blobs_lost(&self, after: Option<Digest>, limit: u32) -> Result<Vec<Digest>> {
-        let query = sql!(PAGE, after.map(right_after).unwrap_or_default(), limit);
+        let query = sql!(PAGE, after.map_or_default(right_after), limit);
         let rows = query.fetch_all(&self.reader).await?;
         rows.iter().map(|row| row.digest("sha256")).collect()
     }

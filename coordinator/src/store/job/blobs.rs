@@ -106,7 +106,7 @@ impl Store {
         after: Option<Digest>,
         limit: u32,
     ) -> Result<Page<Digest, Digest>> {
-        let from = after.map(right_after).unwrap_or_default();
+        let from = after.map_or_default(right_after);
         let missing = self.missing_from(&MISSING, job.0, from, one_more(limit));
         Ok(Page::cut(missing.await?, limit, |last| *last))
     }
@@ -142,12 +142,7 @@ impl Store {
         after: Option<Digest>,
         limit: u32,
     ) -> Result<Vec<Digest>> {
-        let query = sql!(
-            INPUTS,
-            job,
-            after.map(right_after).unwrap_or_default(),
-            limit
-        );
+        let query = sql!(INPUTS, job, after.map_or_default(right_after), limit);
         let rows = query.fetch_all(&self.reader).await?;
         rows.iter().map(|row| row.digest("sha256")).collect()
     }

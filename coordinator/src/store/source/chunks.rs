@@ -118,12 +118,7 @@ impl Store {
         after: Option<Digest>,
         limit: u32,
     ) -> Result<Vec<Digest>> {
-        let query = sql!(
-            TO_COPY,
-            id,
-            after.map(right_after).unwrap_or_default(),
-            limit
-        );
+        let query = sql!(TO_COPY, id, after.map_or_default(right_after), limit);
         let rows = query.fetch_all(&self.reader).await?;
         rows.iter().map(|row| row.digest("sha256")).collect()
     }
@@ -140,7 +135,7 @@ impl Store {
         after: Option<Digest>,
         limit: u32,
     ) -> Result<Vec<Digest>> {
-        let query = sql!(GONE, after.map(right_after).unwrap_or_default(), limit);
+        let query = sql!(GONE, after.map_or_default(right_after), limit);
         let rows = query.fetch_all(&self.reader).await?;
         rows.iter().map(|row| row.digest("sha256")).collect()
     }

@@ -33,7 +33,7 @@ impl Store {
 
     /// Deletes the request of a key, or all requests. Returns how many there were.
     pub async fn source_decline(&self, name: &str, key: Option<SubmitterKey>) -> Result<u64> {
-        let key = key.map(|key| key.0.to_vec()).unwrap_or_default();
+        let key = key.map_or_default(|key| key.0.to_vec());
         let decline = sql!(DECLINE, name, key);
         let declined = decline.execute(&self.writer).await?.rows_affected();
         if declined > 0 {

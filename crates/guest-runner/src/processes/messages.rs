@@ -121,7 +121,7 @@ pub(super) enum Report {
 }
 
 pub(super) fn send(to: &mut impl Write, message: &impl Serialize) -> io::Result<()> {
-    let bytes: Vec<u8> = postcard::to_extend(message, Vec::new()).map_err(io::Error::other)?;
+    let bytes: Vec<u8> = postcard::to_vec(message).map_err(io::Error::other)?;
     let len = u32::try_from(bytes.len()).map_err(io::Error::other)?;
     to.write_all(&[&len.to_le_bytes(), bytes.as_slice()].concat())
 }

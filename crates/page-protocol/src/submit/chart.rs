@@ -109,7 +109,7 @@ impl Chart {
             let value = cell(choice.value).value()?;
             Some(Point {
                 x: cell(choice.x),
-                y: choice.y.map(cell).unwrap_or_default(),
+                y: choice.y.map_or_default(cell),
                 value,
             })
         });

@@ -93,7 +93,7 @@ mod tests {
 
     /// Nothing connects to these addresses.
     fn note(variable: &str, no_proxy: &str, url: &str) -> String {
-        let matcher = |proxy: &str| Matcher::builder().all(proxy).no(no_proxy).build();
+        let matcher = |proxy: &str| Matcher::builder().all(proxy).no(no_proxy).build_lossy();
         let address = url.parse().unwrap();
         ProxyChoice::among(&matcher(variable), &matcher("system:1"), &address).note()
     }

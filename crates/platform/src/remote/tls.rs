@@ -4,6 +4,7 @@
 use super::address::Address;
 use der::asn1::{AnyRef, GeneralizedTime, UtcTime};
 use der::{Decode as _, SliceReader, Tag, Tagged as _};
+use rustls::crypto::CryptoProvider;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 use std::path::{Path, PathBuf};
@@ -30,6 +31,20 @@ static OF_SYSTEM: LazyLock<Vec<CertificateDer<'static>>> = LazyLock::new(|| {
     }
     loaded.certs
 });
+
+/// The cryptography of all TLS connections, also of incoming ones.
+#[expect(
+    deprecated,
+    reason = "ring has no post-quantum key exchange, but object_store, rcgen and sqlx use it too"
+)]
+pub fn provider() -> CryptoProvider {
+    rustls::crypto::ring::default_provider()
+}
+
+/// Sets the provider for libraries that make their own TLS settings. A second call does nothing.
+pub fn install_provider() {
+    let _ = provider().install_default();
+}
 
 /// Trusts the web's root certificates, those of this system, and every certificate in `ca`.
 pub fn client_config(ca: Option<&Path>) -> Result<rustls::ClientConfig, TlsError> {
@@ -60,8 +75,7 @@ fn trusting(
     if let Some(path) = ca {
         add_file(&mut roots, path)?;
     }
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
-    let config = rustls::ClientConfig::builder_with_provider(provider)
+    let config = rustls::ClientConfig::builder_with_provider(Arc::new(provider()))
         .with_safe_default_protocol_versions()
         .expect("ring offers TLS 1.2 and 1.3")
         .with_root_certificates(roots)

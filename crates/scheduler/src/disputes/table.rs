@@ -147,15 +147,9 @@ impl Disputes {
     ) -> Vec<u32> {
         self.unruled -= usize::from(self.awaits_ruling(task));
         let mut dispute = self.by_task.remove(&task);
-        let before = dispute
-            .as_ref()
-            .map(Dispute::disputed_keys)
-            .unwrap_or_default();
+        let before = dispute.as_ref().map_or_default(Dispute::disputed_keys);
         change(&mut dispute);
-        let after = dispute
-            .as_ref()
-            .map(Dispute::disputed_keys)
-            .unwrap_or_default();
+        let after = dispute.as_ref().map_or_default(Dispute::disputed_keys);
         self.by_task.extend(dispute.map(|dispute| (task, dispute)));
         self.unruled += usize::from(self.awaits_ruling(task));
         if self.unruled < BACKLOG {

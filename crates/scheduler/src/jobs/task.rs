@@ -18,7 +18,7 @@ use smallvec::SmallVec;
 #[derive(Debug, Default)]
 #[repr(C)]
 pub(crate) struct Task {
-    pub(crate) seats: SmallVec<[Seat; 2]>,
+    pub(crate) seats: SmallVec<Seat, 2>,
     /// From 1.
     pub(crate) attempt: u16,
     /// Number of seats in this attempt. `seats` has at most this many, and a seat's number is its
@@ -49,7 +49,7 @@ pub(crate) struct Task {
     /// Votes that were removed because of a ban or a ruling.
     pub(crate) struck: Vec<SeatedVote>,
     /// Hashes of the outputs whose bytes are in hand.
-    outputs: SmallVec<[Digest; 1]>,
+    outputs: SmallVec<Digest, 1>,
     /// Number of different nodes that could not run it.
     unable: u8,
     /// Those of them on which it passed its wall-clock limit.

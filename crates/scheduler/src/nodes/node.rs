@@ -54,9 +54,9 @@ pub(crate) struct Node {
     pub(crate) only_project: Option<ProjectId>,
     pub(crate) siblings: Option<Siblings>,
     /// Seats that were drawn for it while it was busy, oldest first. Some may no longer be needed.
-    pub(crate) lots: SmallVec<[Lot; 2]>,
+    pub(crate) lots: SmallVec<Lot, 2>,
     /// In the order in which the node got them.
-    pub(crate) in_flight: SmallVec<[HeldSeat; 6]>,
+    pub(crate) in_flight: SmallVec<HeldSeat, 6>,
     pub(super) place: Option<FreeIndex>,
     /// Index of its network in the roster's `crowds`, where `counted_held` of its assignments
     /// count.

@@ -29,7 +29,7 @@ pub(crate) type Speed = u64;
 #[derive(Debug, Default)]
 pub(crate) struct Speeds {
     /// The first eight bytes of the program's hash, and the speed.
-    known: SmallVec<[(u64, Speed); PROGRAMS]>,
+    known: SmallVec<(u64, Speed), PROGRAMS>,
 }
 
 impl Speeds {

@@ -66,9 +66,9 @@ pub struct Reputation {
     /// Days since 1970.
     day: u32,
     /// Sources of the votes in the streak, no more than a proven node needs.
-    sources: SmallVec<[u64; PROVEN_SOURCES]>,
+    sources: SmallVec<u64, PROVEN_SOURCES>,
     /// Number of votes that each source added on `day`.
-    today: SmallVec<[(u64, u8); 4]>,
+    today: SmallVec<(u64, u8), 4>,
     /// When its first vote was accepted; 0 before that.
     known_since: UnixMs,
     valid_votes: u32,

@@ -54,7 +54,7 @@ mod tests {
             let field = Field(trust);
             assert_eq!(serde_json::to_string(&field).unwrap(), json);
             assert_eq!(serde_json::from_str::<Field>(json).unwrap(), field);
-            let bytes = postcard::to_extend(&field, Vec::<u8>::new()).unwrap();
+            let bytes = postcard::to_vec(&field).unwrap();
             assert_eq!(postcard::from_bytes::<Field>(&bytes).unwrap(), field);
         }
     }

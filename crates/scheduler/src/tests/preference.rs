@@ -86,7 +86,7 @@ fn proven_runs_on_proven_nodes_only_and_says_that_it_waits_for_them() {
     world.work(|_, _| truth());
     let decided = world.decisions().len();
     assert_eq!(decided, 3);
-    assert!(world.scheduler.waiting_reason(JOB) != Some(reason));
+    assert_ne!(world.scheduler.waiting_reason(JOB), Some(reason));
 }
 
 #[test]

@@ -158,7 +158,7 @@ fn a_node_is_proven_by_the_admins_word_and_by_nothing_while_it_is_banned() {
 fn a_reputation_is_read_back_as_it_was_written() {
     let mut reputation = proven();
     reputation.wrong(at(2));
-    let bytes = postcard::to_extend(&reputation, Vec::new()).unwrap();
+    let bytes = postcard::to_vec(&reputation).unwrap();
     assert_eq!(
         postcard::from_bytes::<Reputation>(&bytes).unwrap(),
         reputation

@@ -126,7 +126,7 @@ impl Task {
     /// Which seat rules did not hold among the counted votes. 0x01: two of them, agreeing or not,
     /// come from one network. 0x02: unproven nodes alone are a majority for `outcome`.
     pub(crate) fn relaxed(&self, outcome: &Outcome) -> Relaxed {
-        let mut networks: SmallVec<[Network; 3]> =
+        let mut networks: SmallVec<Network, 3> =
             self.counted_votes().map(|one| one.holder.network).collect();
         networks.sort_unstable();
         let counted = networks.len();

@@ -53,7 +53,7 @@ impl ReadAhead {
             body: objects.get_opts(key, options).await?.into_stream(),
         };
         let bytes = answer.next(len).await?;
-        *self.lock() = Some(answer).filter(|_| bytes.len() == len);
+        *self.lock() = (bytes.len() == len).then_some(answer);
         Ok(bytes)
     }
 

@@ -177,7 +177,7 @@ mod tests {
 
     /// Files in a new folder.
     fn files() -> (tempfile::TempDir, TlsFiles) {
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        platform::remote::tls::install_provider();
         let folder = tempfile::tempdir().unwrap();
         let [cert, key] = ["cert.pem", "key.pem"].map(|name| folder.path().join(name));
         (folder, TlsFiles { cert, key })

@@ -149,7 +149,7 @@ fn usable(files: &TlsFiles, names: &[String], now: UnixMs) -> Option<Certificate
     let (pem, certificate) = read_certificate(files)?;
     // A backup may have brought back another key.
     let key = PrivateKeyDer::from_pem_slice(&fs::read(&files.key).ok()?).ok()?;
-    let provider = rustls::crypto::ring::default_provider();
+    let provider = platform::remote::tls::provider();
     CertifiedKey::from_der(vec![certificate.clone()], key, &provider).ok()?;
     let end = CertificateEnd::default();
     end.update(&pem);

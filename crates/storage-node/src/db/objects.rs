@@ -55,7 +55,7 @@ impl Objects {
     pub fn open(named: Option<&Location>, default: &Location) -> anyhow::Result<Self> {
         Ok(Self {
             store: BlobStore::open(named.unwrap_or(default))?,
-            label: named.map(ToString::to_string).unwrap_or_default(),
+            label: named.map_or_default(ToString::to_string),
             claimant: None,
             spare: None,
             is_read_only: false,

@@ -401,10 +401,13 @@ impl Blobs {
         let mut rest: Vec<u8> = Vec::new();
         while let Some(piece) = pieces.next().await {
             rest.extend_from_slice(&piece?);
-            let leaves = rest.chunks_exact(Leaf::CHUNK_LEN);
-            let remainder = leaves.remainder().to_vec();
-            live.extend(leaves.filter_map(|leaf| Digest::from_slice(leaf.get(..32)?)));
-            rest = remainder;
+            let (leaves, remainder) = rest.as_chunks::<{ Leaf::CHUNK_LEN }>();
+            live.extend(
+                leaves
+                    .iter()
+                    .filter_map(|leaf| Digest::from_slice(leaf.get(..32)?)),
+            );
+            rest = remainder.to_vec();
         }
         Ok(())
     }

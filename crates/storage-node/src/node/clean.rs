@@ -127,7 +127,7 @@ impl Cleanup<'_> {
             let entries = self.node.db.entries(block.height).await?;
             for index in indexes {
                 let place = usize::try_from(index - block.first_index).unwrap_or(usize::MAX);
-                let entry = entries.get(place).map(Vec::as_slice).unwrap_or_default();
+                let entry = entries.get(place).map_or_default(Vec::as_slice);
                 if let Ok((_, cert)) = Cert::decode(entry)
                     && cert.outcome.output_len > 0
                 {

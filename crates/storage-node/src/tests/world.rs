@@ -279,7 +279,7 @@ impl World {
     pub(super) async fn restart(&mut self, node: usize) {
         let settings = settings(&self.folder, node + 1);
         self.nodes[node].close().await;
-        let others: Vec<_> = self.nodes.drain(..).collect();
+        let others = std::mem::take(&mut self.nodes);
         let count = others.len();
         let mut kept = others.into_iter().enumerate();
         let mut nodes: Vec<Option<Arc<StorageNode>>> = Vec::new();

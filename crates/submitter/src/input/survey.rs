@@ -23,7 +23,7 @@ pub fn first_lines(files: Vec<impl InputFile>) -> Vec<u8> {
         .expect("the size is below the limit")
         .with_options(ReadOptions::UNCHECKED);
     let first = TaskReader::new(files, cutter).next().and_then(Result::ok);
-    first.map(|task| task.bytes).unwrap_or_default()
+    first.map_or_default(|task| task.bytes)
 }
 
 /// The split and the chunk limit with which files are surveyed, given those of their job. In a small

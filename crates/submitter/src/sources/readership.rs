@@ -29,9 +29,7 @@ impl<T: Transport> Client<T> {
             Reader {
                 key,
                 until_ms,
-                note: request
-                    .map(|request| request.note.clone())
-                    .unwrap_or_default(),
+                note: request.map_or_default(|request| request.note.clone()),
             }
         };
 

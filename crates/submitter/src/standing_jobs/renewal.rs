@@ -48,7 +48,7 @@ pub enum RenewError {
         new: StandingJobId,
         old: StandingJobId,
         #[source]
-        error: SubmitError,
+        error: Box<SubmitError>,
     },
 }
 
@@ -193,7 +193,10 @@ impl Renewal {
             match client.cancel_standing(old).await {
                 Ok(_) => {}
                 Err(SubmitError::Client(error)) if error.code() == Some(ProblemCode::JobEnded) => {}
-                Err(error) => return Err(RenewError::OldGoesOn { new, old, error }),
+                Err(error) => {
+                    let error = Box::new(error);
+                    return Err(RenewError::OldGoesOn { new, old, error });
+                }
             }
         }
         Ok((posted, standing))

@@ -17,7 +17,7 @@ const ELSEWHERE: &str = "http://127.0.9.9:9";
 const GREETING: &[u8] = b"I am the coordinator";
 
 fn route(proxy: &str) -> Route {
-    let proxies = Matcher::builder().all(proxy).build();
+    let proxies = Matcher::builder().all(proxy).build_lossy();
     Route {
         address: ELSEWHERE.parse().unwrap(),
         bind: None,

@@ -261,10 +261,10 @@ async fn name(
     State(shelf): State<Shelf>,
     Path(key): Path<String>,
     Json(request): Json<NameNode>,
-) -> Result<StatusCode, (StatusCode, Json<Problem>)> {
+) -> axum::response::Result<StatusCode> {
     if request.statement.is_empty() {
         let problem = Problem::new(ProblemCode::InvalidRequest, "nobody has signed this");
-        return Err((StatusCode::BAD_REQUEST, Json(problem)));
+        return Err((StatusCode::BAD_REQUEST, Json(problem)).into());
     }
     let _ = shelf.names.send((key, request.statement)).await;
     Ok(if shelf.was_busy.swap(true, Ordering::Relaxed) {

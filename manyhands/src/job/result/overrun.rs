@@ -151,9 +151,7 @@ impl ResultCollector<'_> {
             .input
             .as_ref()
             .and_then(|own| own.place(task));
-        let place = place
-            .map(|place| place.describe(first, last) + ", ")
-            .unwrap_or_default();
+        let place = place.map_or_default(|place| place.describe(first, last) + ", ");
         let ending = if first < last { "ending with " } else { "" };
         Some(plain(&format!("{place}{ending}\"{}\"", excerpt(line))))
     }

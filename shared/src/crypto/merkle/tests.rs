@@ -21,7 +21,7 @@ impl Stored {
                 .collect::<Vec<_>>(),
         ];
         while let Some(last) = levels.last().filter(|last| last.len() > 1) {
-            let pairs = last.chunks_exact(2);
+            let pairs = last.as_chunks::<2>().0.iter();
             levels.push(pairs.map(|pair| node_hash(&pair[0], &pair[1])).collect());
         }
         Self { levels }

@@ -108,7 +108,7 @@ pub fn verify_consistency(
 /// Number of hashes in a leaf's path below the point where it reaches the tree's right edge, and
 /// number of those along the edge.
 const fn lengths(index: u64, size: u64) -> (usize, usize) {
-    let inner = u64::BITS - (index ^ (size - 1)).leading_zeros();
+    let inner = (index ^ (size - 1)).bit_width();
     let along = match index.checked_shr(inner) {
         Some(above) => above.count_ones(),
         None => 0,

@@ -208,8 +208,8 @@ mod tests {
             for job in facts.jobs.values() {
                 // Releases have saved the tasks as a vector.
                 let list: Vec<Decided> = job.iter().collect();
-                let saved = postcard::to_extend(&list, Vec::new()).unwrap();
-                prop_assert_eq!(&postcard::to_extend(job, Vec::new()).unwrap(), &saved);
+                let saved = postcard::to_vec(&list).unwrap();
+                prop_assert_eq!(&postcard::to_vec(job).unwrap(), &saved);
                 prop_assert_eq!(&postcard::from_bytes::<JobTasks>(&saved).unwrap(), job);
             }
         }

@@ -77,7 +77,7 @@ impl<S: Signatures> At<'_, S> {
         if tasks.is_none() && self.facts.knows_leaves {
             return broken("input_root", "the list of leaves is not there");
         }
-        let tasks = tasks.map(Vec::as_slice).unwrap_or_default();
+        let tasks = tasks.map_or_default(Vec::as_slice);
         subset::check(job, parent_id, &parent.job, tasks)?;
         match parent.job.input {
             // The tasks read the source again.

@@ -147,7 +147,9 @@ impl LedgerVerifier {
         };
         // The parts follow each other, as postcard writes a tuple.
         let parts = (saved, sources, reuse, &facts.sums);
-        postcard::to_extend(&parts, vec![FORMAT]).ok()
+        let mut bytes = vec![FORMAT];
+        postcard::to_extend(&parts, &mut bytes).ok()?;
+        Some(bytes)
     }
 
     fn certified_size(&self) -> Option<u64> {
@@ -253,12 +255,7 @@ fn jobs_of<'a>(facts: &'a Facts, ended: &Ended) -> Vec<SavedJob<'a>> {
         ended_ms: ended.get(id).copied(),
         accepted: fact.accepted,
         failed: fact.failed,
-        tasks: facts
-            .tasks
-            .jobs
-            .get(id)
-            .map(Cow::Borrowed)
-            .unwrap_or_default(),
+        tasks: facts.tasks.jobs.get(id).map_or_default(Cow::Borrowed),
     });
     jobs.collect()
 }

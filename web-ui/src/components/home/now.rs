@@ -33,7 +33,7 @@ pub(crate) fn Now(NowProps { jobs }: &NowProps) -> Html {
     if latest.is_empty() {
         return Html::default();
     }
-    let public = jobs.as_deref().map(Vec::as_slice).unwrap_or_default();
+    let public = jobs.as_deref().map_or_default(Vec::as_slice);
     let entry = |task: &RunningTask| {
         let job = public.iter().find(|job| job.job_id == task.job_id);
         entry(&texts, task, job)
@@ -59,7 +59,7 @@ fn one_per_job(running: &[RunningTask]) -> Vec<RunningTask> {
 fn entry(texts: &Texts, task: &RunningTask, job: Option<&PublicJob>) -> Html {
     let id = task.job_id;
     let title = title(texts, &task.title, &task.program, id);
-    let by = job.map(|job| job.by.as_str()).unwrap_or_default();
+    let by = job.map_or_default(|job| job.by.as_str());
     html! {
         <li>
             <img src={browser::art(&task.program)} alt="" loading="lazy" />

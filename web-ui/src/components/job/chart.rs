@@ -234,7 +234,7 @@ fn choices(texts: &Texts, props: &ResultChartProps, choice: ChartChoice) -> Html
             set,
             to: value.parse().ok(),
         });
-        let value = chosen.map(|number| number.to_string()).unwrap_or_default();
+        let value = chosen.map_or_default(|number| number.to_string());
         html! { <div class="field"><label for={id}>{ label }</label><Select {id} {value} {options} {on_choose} /></div> }
     };
     let columns = || props.names.iter().enumerate();

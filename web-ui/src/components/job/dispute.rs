@@ -107,7 +107,7 @@ fn difference(texts: &Texts, one: &KeptOutput, other: &KeptOutput) -> Html {
     let rows = rows.filter(|row| (*row..row + ROW).any(|at| differs(&at)));
     let cells = |bytes: &[u8], row: usize, write: fn(u8) -> String| -> Html {
         let cell = |at: usize| {
-            let written = bytes.get(at).copied().map(write).unwrap_or_default();
+            let written = bytes.get(at).copied().map_or_default(write);
             if differs(&at) {
                 html! { <mark>{ written }</mark> }
             } else {

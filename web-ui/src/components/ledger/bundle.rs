@@ -63,7 +63,7 @@ pub(crate) fn Bundle() -> Html {
     let drop = Callback::from(move |event: DragEvent| {
         leave.emit(event.clone());
         let files = event.data_transfer().and_then(|data| data.files());
-        check.emit(files.as_ref().map(listed_files).unwrap_or_default());
+        check.emit(files.as_ref().map_or_default(listed_files));
     });
     html! {
         <section class="stack" aria-labelledby="bundle" id="ledger-bundle">

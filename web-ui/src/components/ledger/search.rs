@@ -103,7 +103,7 @@ fn render(texts: &Texts, state: &SearchState, props: &SearchProps) -> Html {
                 Some("block") => texts.say("ledger-found-block"),
                 _ => return html! { <p>{ texts.say("ledger-found-nothing") }</p> },
             };
-            let hash = found.hash.map(|hash| hash.to_string()).unwrap_or_default();
+            let hash = found.hash.map_or_default(|hash| hash.to_string());
             let job = found.what.as_deref() == Some("job");
             let job: Option<JobId> = job.then(|| hash.parse().ok()).flatten();
             html! {

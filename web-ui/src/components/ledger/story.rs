@@ -138,9 +138,7 @@ pub(super) fn story(
     };
     let paragraph = |(height, event): &(u64, Event<'_>)| {
         let block = listed.iter().find(|block| block.view.height == *height);
-        let time = block
-            .map(|block| texts.time(block.view.time_ms))
-            .unwrap_or_default();
+        let time = block.map_or_default(|block| texts.time(block.view.time_ms));
         let what = match event {
             Event::Job(id, story) => {
                 let name = texts.say_with("entry-story-job", [("job", titles.name(*id).into())]);

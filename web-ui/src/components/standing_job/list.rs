@@ -55,7 +55,7 @@ pub(crate) fn StandingJobs(StandingJobsProps { own_key }: &StandingJobsProps) ->
     let on_renew = {
         let renewed = renewed.clone();
         Callback::from(move |id: StandingJobId| {
-            renewed.set(Some(id).filter(|_| *renewed != Some(id)));
+            renewed.set((*renewed != Some(id)).then_some(id));
         })
     };
     let place = use_node_ref();

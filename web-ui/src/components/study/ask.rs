@@ -31,9 +31,7 @@ impl QuestionDraft {
         let has_statistics = page.rules.programs.contains(&Statistics::program());
         let function = page.form.functions.first().filter(|_| !has_statistics);
         Self {
-            function: function
-                .map(|function| function.name.clone())
-                .unwrap_or_default(),
+            function: function.map_or_default(|function| function.name.clone()),
             days: "7".to_owned(),
             ..Self::default()
         }

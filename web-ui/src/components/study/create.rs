@@ -29,14 +29,8 @@ pub(crate) fn Create(
     }: &CreateProps,
 ) -> Html {
     let (texts, request, card) = (use_texts(), use_request(), use_key());
-    let draft = use_draft(|| {
-        RulesDraft::new(
-            helpers
-                .first()
-                .map(|helper| helper.name.clone())
-                .unwrap_or_default(),
-        )
-    });
+    let draft =
+        use_draft(|| RulesDraft::new(helpers.first().map_or_default(|helper| helper.name.clone())));
     let problem = use_state(|| None::<String>);
     let now = draft.get();
     let onsubmit = {

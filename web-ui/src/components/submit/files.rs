@@ -176,7 +176,7 @@ fn without_system_files(mut files: Vec<File>) -> Chosen {
             .as_string()
             .unwrap_or_default()
     };
-    let first = files.first().map(path).unwrap_or_default();
+    let first = files.first().map_or_default(path);
     let folder = first.split_once('/').map(|(folder, _)| folder.to_owned());
     files.retain(|file| !path(file).split('/').skip(1).any(is_system_file));
     let files = files.into_iter().map(|file| with_path(&path(&file), file));

@@ -114,7 +114,7 @@ pub(crate) fn Input(props: &PartProps) -> Html {
         draft.header_row.clear();
         draft.doubtful_rows = None;
         draft.column_types.clear();
-        draft.input = kind.map(Kind::empty).unwrap_or_default();
+        draft.input = kind.map_or_default(Kind::empty);
     });
     // The preview keeps its height while an edit is checked, or the editor below it would jump.
     let preview = use_node_ref();

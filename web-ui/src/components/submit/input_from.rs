@@ -68,7 +68,7 @@ pub(super) fn InputFrom(props: &PartProps) -> Html {
     if let Some(id) = chosen.filter(|id| jobs.iter().all(|job| job.job_id != *id)) {
         options.push(option(id.to_string(), short_id(id)));
     }
-    let value = chosen.map(|id| id.to_string()).unwrap_or_default();
+    let value = chosen.map_or_default(|id| id.to_string());
     let dispatcher = props.form.dispatcher();
     let on_choose = Callback::from(move |id: String| {
         dispatcher.dispatch(Change::InputFrom(id.parse().ok()));

@@ -172,7 +172,7 @@ fn draw(
             }
             <div>{ hidden }</div>
             <div class="stack" role="status">{ notes }</div>
-            { reading.map(|reading| words::failure(texts, reading)).unwrap_or_default() }
+            { reading.map_or_default(|reading| words::failure(texts, reading)) }
             if let Some(totals) = totals {
                 <div>{ totals }</div>
             }

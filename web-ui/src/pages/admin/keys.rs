@@ -121,10 +121,7 @@ pub(super) fn Keys() -> Html {
         texts.say("admin-actions"),
     ];
     let table = list.table("keys", &columns, texts.say("admin-no-keys"), |key| {
-        let (used, quota) = key
-            .usage
-            .map(|usage| (usage.used, usage.quota))
-            .unwrap_or_default();
+        let (used, quota) = key.usage.map_or_default(|usage| (usage.used, usage.quota));
         let cell = |used: u64, most: Option<u64>, words: fn(&Texts, u64) -> String| {
             let most = most.map_or_else(
                 || texts.say("admin-no-limit"),

@@ -134,11 +134,7 @@ fn steps(texts: &Texts, state: &EntryState) -> Vec<Step> {
             (_, None, None) => StepState::Waiting,
             _ => StepState::Skipped,
         },
-        found: state
-            .done
-            .get(at)
-            .map(|step| found(texts, step))
-            .unwrap_or_default(),
+        found: state.done.get(at).map_or_default(|step| found(texts, step)),
     });
     lines.collect()
 }

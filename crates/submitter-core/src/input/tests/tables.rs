@@ -287,7 +287,10 @@ fn a_row_is_found_in_any_piece_of_a_file_and_the_other_rows_keep_their_lines() {
     let refusal = survey("csv:4MiB", file.as_bytes(), ReadOptions::default()).unwrap_err();
     assert!(refusal.starts_with(&format!("line {line} ")), "{refusal}");
     let (text, _) = survey("csv:4MiB", file.as_bytes(), SKIP).unwrap();
-    assert!(text == format!("place,rain\n{rows}\n{rows}"));
+    assert!(
+        text == format!("place,rain\n{rows}\n{rows}"),
+        "the text differs"
+    );
 }
 
 #[test]

@@ -105,8 +105,8 @@ impl Record {
 
     /// The records of a list. A last one that was not written completely is left out.
     pub(super) fn read_all(list: &[u8]) -> impl Iterator<Item = Self> {
-        let records = list.chunks_exact(Self::LEN);
-        records.map_while(|record| Self::decode(record).ok())
+        let (records, _) = list.as_chunks::<{ Self::LEN }>();
+        records.iter().map_while(|record| Self::decode(record).ok())
     }
 }
 

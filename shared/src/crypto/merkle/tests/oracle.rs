@@ -6,7 +6,7 @@ use ct_merkle::mem_backed_tree::MemoryBackedTree;
 use sha2::Sha256;
 
 fn of_bytes(bytes: &[u8]) -> Vec<Digest> {
-    let hashes = bytes.chunks_exact(32);
+    let hashes = bytes.as_chunks::<32>().0.iter();
     hashes
         .map(|hash| Digest::from_slice(hash).unwrap())
         .collect()

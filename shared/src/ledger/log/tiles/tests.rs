@@ -227,7 +227,7 @@ fn every_full_subtree_is_found_in_its_tile() {
             index: level.len() as u64,
         };
         assert_eq!(log.node(behind), None);
-        let pairs = level.chunks_exact(2);
+        let pairs = level.as_chunks::<2>().0.iter();
         level = pairs
             .map(|pair| crate::crypto::merkle::node_hash(&pair[0], &pair[1]))
             .collect();

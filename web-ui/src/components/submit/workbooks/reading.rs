@@ -88,9 +88,7 @@ impl Reading {
     /// All sheets of the first workbook.
     pub(super) fn sheets(&self) -> Vec<String> {
         let first = self.reports().next();
-        first
-            .map(|report| report.sheets.clone())
-            .unwrap_or_default()
+        first.map_or_default(|report| report.sheets.clone())
     }
 
     fn reports(&self) -> impl Iterator<Item = &SheetReport> {
