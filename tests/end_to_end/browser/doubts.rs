@@ -240,9 +240,11 @@ fn the_next_stage_of_the_form_is_withheld_when_the_user_returns_after_its_input_
     browser.open(&format!("{url}/jobs/new?from={first}"));
     browser.until_text("#files-note", "result-");
     browser.choose("#program", "wordcount");
-    // The liars have returned bytes that are no text.
-    browser.until_text("#tasks", "is not UTF-8");
-    browser.choose("#encoding", "unchanged");
+    // The liars have returned random bytes, and this split does not ask for their encoding.
+    browser.until_has("#split");
+    browser.opens_all_details();
+    browser.fill("#split", "files");
+    browser.until_text("#task-count", "1 task");
     let second = browser.agrees_and_submits();
     browser.until_has(CHECKED);
 

@@ -7,6 +7,7 @@ use tests::browser::Browser;
 use tests::cluster::Cluster;
 
 const RECORDED: &str = include_str!("../../../released/browser-drafts-5.json");
+const WORDCOUNT: &str = include_str!("../../../../programs/wordcount/manifest.json");
 
 /// Writes records into the database of 0.5.0, and deletes the files of the last job from the
 /// present one.
@@ -23,10 +24,14 @@ const WRITE: &str = "const [records, done] = arguments;
             store.put(Array.isArray(value) ? value.map(file) : value, name);
     }).then(() => change('manyhands-drafts', store => store.delete('posted'))).then(() => done())";
 
-/// Writes the recorded storage. `job` takes the place of the job that was posted then.
+/// Writes the recorded storage. `job` and its program take the place of those that were posted
+/// then, because a new server has neither.
 fn writes_as_released(browser: &Browser, job: &str) {
     let recorded: Value = serde_json::from_str(RECORDED).unwrap();
     let replaced = RECORDED.replace(recorded["posted"].as_str().unwrap(), job);
+    let manifest: Value = serde_json::from_str(WORDCOUNT).unwrap();
+    let program = format!("wordcount@{}", manifest["version"].as_str().unwrap());
+    let replaced = replaced.replace("wordcount@1.2.0", &program);
     let records: Value = serde_json::from_str(&replaced).unwrap();
     browser.script_async(WRITE, &json!([records]));
 }
