@@ -1,7 +1,7 @@
 //! Jobs that load code: released volunteers get none of their tasks, and released clients never
 //! call their results wrong.
 
-use super::released;
+use super::{released, released_format};
 use crate::browser::side_modules::{JOB, RESULT, write_files};
 use tests::cluster::Cluster;
 use tests::command_line::words;
@@ -27,6 +27,10 @@ fn a_job_that_loads_code_waits_for_present_volunteers() {
         assert_eq!(cluster.node(name).unwrap().record.assigned, 0);
     }
 
+    // The first release cannot read jobs with shared results (docs/operations/upgrade.md).
+    if released_format() == 1 {
+        return;
+    }
     // Its sample cannot be recomputed there.
     cluster.user.use_binary(Some(released()));
     let read = cluster.run(&["job", "results", &job, "--output", "read"]);
