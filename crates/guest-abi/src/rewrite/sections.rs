@@ -309,7 +309,7 @@ impl Sections {
             let context = self.context(module, *params);
             let function = by_path::function(&context, body, plan, &small, index)?;
             if let Some(work) = &mut self.work {
-                work.add_function(function.byte_len() as u64, plan.shape.words.into())?;
+                work.add_function(&function.clone().into_raw_body(), plan.shape.words)?;
             }
             add_function(&mut self.code, &function)?;
         }

@@ -6,6 +6,11 @@
 //! Volunteers must agree on the fuel and on every refusal. So nothing here may change: other limits
 //! or another metering need a new version of the rewriter.
 
+mod work;
+
+pub use work::MAX_RUN_WORK;
+pub(super) use work::Work;
+
 use super::injected::mutable;
 use super::sections::Sections;
 use super::{RewriteError, WITH_SIDE_MODULES};
@@ -15,19 +20,6 @@ use wasm_encoder::{EntityType, ImportSection, MemoryType, RefType, TableType, Va
 /// Module and names of a metered side module's imports, in their order.
 pub const SHARED_MODULE: &str = "program";
 pub(super) const SHARED_NAMES: [&str; 6] = ["memory", "table", "fuel", "stack", "cap", "flag"];
-
-/// Most work of all side modules of one run.
-pub const MAX_RUN_WORK: u64 = 1 << 28;
-/// Most work of one function. The compiler's memory grows with it.
-const MAX_FUNCTION_WORK: u64 = 1 << 25;
-/// Longest metered function, bytes.
-const MAX_FUNCTION_BYTES: u64 = 1 << 20;
-/// An empty function takes a compiler about as long as this much code, bytes.
-const BASE_BYTES: u64 = 256;
-/// A smaller frame makes no function easier to compile, words.
-const LEAST_WORDS: u64 = 16;
-/// wasmtime fills an imported table with code that it compiles, of about this size for each item.
-const ITEM_BYTES: u64 = 16;
 
 /// A side module as engines run it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -44,33 +36,6 @@ pub struct SideNeeds {
     pub work: u64,
 }
 
-/// An estimate of the time and memory for compiling: the bytes of each function, times the values
-/// that it can hold. Size alone bounds neither, because compilers track each value in each block.
-#[derive(Debug, Default)]
-pub(super) struct Work(u64);
-
-impl Work {
-    pub(super) fn add_function(&mut self, bytes: u64, words: u64) -> Result<(), RewriteError> {
-        let work = (bytes + BASE_BYTES) * words.max(LEAST_WORDS);
-        if bytes > MAX_FUNCTION_BYTES || work > MAX_FUNCTION_WORK {
-            return Err(RewriteError::TooMuchWork(
-                "a function is too long, or has too many locals for its length",
-            ));
-        }
-
-        self.0 += work;
-        if self.0 > MAX_RUN_WORK {
-            return Err(RewriteError::TooMuchWork("it has too much code"));
-        }
-        Ok(())
-    }
-
-    /// Engines compile an adapter for each type.
-    pub(super) fn add_type(&mut self, values: usize) -> Result<(), RewriteError> {
-        self.add_function(0, values as u64)
-    }
-}
-
 /// Checks and meters a side module. The same module always gives the same bytes. The error is for
 /// the task's log.
 pub fn meter_side_module(module: &[u8]) -> Result<SideModule, String> {
@@ -80,7 +45,7 @@ pub fn meter_side_module(module: &[u8]) -> Result<SideModule, String> {
 fn meter(module: &[u8]) -> Result<SideModule, RewriteError> {
     let facts = check_side_module(module)?;
     let mut work = Work::default();
-    work.add_function(facts.segment_items * ITEM_BYTES, 0)?;
+    work.add_segment_items(facts.segment_items)?;
 
     let mut sections = Sections::new(&facts.module, WITH_SIDE_MODULES);
     sections.work = Some(work);

@@ -72,7 +72,7 @@ fn a_process_ends_when_it_has_loaded_much_code() {
     let engine = interpreter();
     let program = engine.compile(&loader()).unwrap();
     // Nearly all that a run may load, in few bytes.
-    let large = format!("(func (local {}))", "i64 ".repeat(1_000)).repeat(900);
+    let large = format!("(type (func (param {})))", "i64 ".repeat(1_000)).repeat(100);
     for (code, processes) in [(1, 2), (2, 2), (3, 1)] {
         let spec = loading(1, &format!("(i32.const {code})"), &large);
         assert_eq!(exit_code(&engine.run(&program, spec)), code);

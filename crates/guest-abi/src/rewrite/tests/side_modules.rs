@@ -56,7 +56,7 @@ fn version_4_makes_the_same_bytes_of_a_loader_and_of_a_side_module() {
     let side = meter_side_module(&side(&format!("{SHARED} {CODE}"))).unwrap();
     assert_eq!(hash(&loader.module), "34d415b87e4dc0470a971e208e8c89d3");
     assert_eq!(hash(&side.module), "74d914595584c4e64d84c7232a31a0b4");
-    assert_eq!(side.needs.work, 26_860);
+    assert_eq!(side.needs.work, 1_195);
 }
 
 #[test]
@@ -135,25 +135,74 @@ fn a_side_module_cannot_reach_the_counters_or_have_any_state() {
 
 #[test]
 fn a_side_module_that_would_take_long_to_compile_is_refused() {
-    let function = |locals: usize, instructions: usize| {
-        let code = "(drop (i64.const 0x7fffffffffffffff))".repeat(instructions);
-        format!("(func (local {}) {code})", "i64 ".repeat(locals))
+    let function = |locals: usize, code: &str| {
+        format!("(func (local i32 f64 {}) {code})", "i32 ".repeat(locals))
     };
+    let repeated = |code: &str, times: usize| function(0, &code.repeat(times));
+    let nested_loops = |depth| function(0, &("loop ".repeat(depth) + &"end ".repeat(depth)));
+    let long_constant = "(drop (i64.const 0x7fffffffffffffff))";
+    let branch = "(br_if 0 (local.get 0))";
+    let mut set_all = String::new();
+    for local in 2..152 {
+        write!(set_all, "(local.set {local} (local.get 0))").unwrap();
+    }
+    let many_moves = format!("(loop {set_all} {})", branch.repeat(10_000));
     let wide_type = format!("(type (func (param {})))", "i32 ".repeat(1_000));
     let long_segment = format!("(elem func {})", "0 ".repeat(70_000));
+
+    let complex = "too many branches, calls or locals";
     for (parts, words) in [
-        (function(1_000, 2_800), "too many locals"),
-        (function(0, 88_000), "too long"),
-        (function(1_000, 2_600).repeat(9), "too much code"),
-        ("(func)".repeat(66_000), "too much code"),
-        (wide_type.repeat(1_050) + "(func)", "too much code"),
+        (nested_loops(65), "nested too deeply"),
+        (repeated("(loop (br_if 0 (local.get 0)))", 9_000), complex),
+        (repeated("(call_indirect (local.get 0))", 9_000), complex),
+        (
+            repeated("(drop (i32.trunc_f64_s (local.get 1)))", 55_000),
+            complex,
+        ),
+        (function(4_000, &branch.repeat(5_000)), complex),
+        (function(150, &many_moves), complex),
+        (repeated(long_constant, 88_000), "too long"),
         (long_segment + "(func)", "too long"),
+        (
+            function(4_000, &branch.repeat(3_000)).repeat(10),
+            "too much code",
+        ),
+        (wide_type.repeat(120) + "(func)", "too much code"),
     ] {
         let refusal = meter_side_module(&side(&format!("{SHARED} {parts}"))).unwrap_err();
-        assert!(refusal.contains(words), "{refusal}");
+        assert!(refusal.contains(words), "{words}: {refusal}");
     }
-    let most = function(1_000, 2_600).repeat(8);
-    meter_side_module(&side(&format!("{SHARED} {most}"))).unwrap();
+    for parts in [
+        nested_loops(64),
+        function(4_000, &branch.repeat(3_000)).repeat(8),
+    ] {
+        meter_side_module(&side(&format!("{SHARED} {parts}"))).unwrap();
+    }
+}
+
+/// Its work has all terms of the estimate, which version 4 fixes for ever.
+#[test]
+fn a_large_function_of_the_javascript_compiler_is_accepted() {
+    let mut code = "block ".repeat(1_000);
+    for step in 0..4_000 {
+        let local = step % 150;
+        let value = if step % 8 < 3 {
+            "call_indirect (result i32)"
+        } else {
+            "i32.load"
+        };
+        write!(
+            code,
+            "(block (br_if 0 (local.get 0)) (local.set {local} ({value} (local.get {local}))))"
+        )
+        .unwrap();
+        if step % 4 == 0 {
+            code.push_str("(br_if 0 (local.get 1)) end ");
+        }
+    }
+    let function = format!("(func (local {}) {code})", "i32 ".repeat(150));
+    let side = meter_side_module(&side(&format!("{SHARED} {function}"))).unwrap();
+    assert_eq!(side.needs.work, 1_800_694);
 }
 
 proptest! {
