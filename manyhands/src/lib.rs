@@ -7,6 +7,7 @@
 extern crate platform;
 
 mod audit;
+mod compiling;
 mod completions;
 mod config_file;
 #[cfg(target_os = "linux")]

@@ -20,6 +20,7 @@ use platform::files::STANDARD_OUTPUT;
 use shared::job::ArgvMode;
 use shared::job::leaf::RangeInput;
 use shared::job::split::SplitSpec;
+use shared::program::compiling::Compile;
 use shared::program::function::runs_functions;
 use shared::program::manifest::{DefaultSplit, Manifest, SplitKind};
 use shared::program::notes::{Notes, check_range, whole_range_end};
@@ -31,6 +32,7 @@ use submitter::draft::InputPlan;
 use submitter::input::{ChoiceError, choose_range, choose_split};
 use submitter::input_files::{InputEncoding, InputFiles, STANDARD_INPUT, WorkbookFile};
 use submitter::submission::SubmissionInput;
+use submitter_core::compiling::requested_mode;
 use submitter_core::function::FunctionInput;
 use submitter_core::input::{ChunkPlace, InputNotes, ReadOptions, TypeChoice, note_unchanged};
 use submitter_core::job_request::{NamedArg, RangeArg};
@@ -396,6 +398,10 @@ pub(super) struct ToolArgs {
     /// public ledger permanently
     #[arg(long = "arg", value_name = "NAME=VALUE")]
     named: Vec<NamedArg>,
+    /// Interpret a JavaScript function instead of compiling it. Heavy work then takes several times
+    /// as long, but volunteers older than version 0.7.0 can run it
+    #[arg(long)]
+    no_compile: bool,
     /// Arguments for a tool (a program without a manifest); {} is the input file with out/ or
     /// --split files, or in a job with files
     #[arg(last = true, value_name = "ARGS")]
@@ -422,21 +428,25 @@ impl ToolArgs {
             ArgvMode::Staged if !self.plain.is_empty() => Err(usage(format!(
                 "{name} takes named arguments: give them as --arg NAME=VALUE"
             ))),
-            ArgvMode::Staged => {
-                let named: Vec<_> = self
-                    .named
-                    .iter()
-                    .map(|arg| (arg.name.clone(), arg.value.clone()))
-                    .collect();
-                manifest
-                    .args_from_named(&named)
-                    .map_err(|error| usage(format!("{name}: {error}{}", help(manifest))))
-            }
+            ArgvMode::Staged => manifest
+                .args_from_named(&self.named_values())
+                .map_err(|error| usage(format!("{name}: {error}{}", help(manifest)))),
         }
     }
-}
 
-impl ToolArgs {
+    /// Which functions are to be compiled. `None` if the command may choose.
+    pub(super) fn compile_mode(&self, manifest: &Manifest) -> Result<Option<Compile>> {
+        requested_mode(manifest, &self.named_values(), self.no_compile)
+            .map_err(|error| usage(error.to_string()))
+    }
+
+    fn named_values(&self) -> Vec<(String, String)> {
+        let named = self.named.iter();
+        named
+            .map(|arg| (arg.name.clone(), arg.value.clone()))
+            .collect()
+    }
+
     /// Refuses a range that does not fit the arguments, if the program's notes say how long it must
     /// be.
     pub(super) fn check_range(
@@ -448,10 +458,7 @@ impl ToolArgs {
         let ProgramInput::Range(range) = input else {
             return Ok(());
         };
-        let named = self.named.iter();
-        let given: Vec<_> = named
-            .map(|arg| (arg.name.clone(), arg.value.clone()))
-            .collect();
+        let given = self.named_values();
         let whole = whole_range_end(&notes.range_end, &given, |name| {
             let known = manifest.args.iter().find(|arg| arg.name == name);
             known?.default.clone()

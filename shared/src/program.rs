@@ -2,6 +2,7 @@
 
 pub mod built_in;
 pub mod caveat;
+pub mod compiling;
 pub mod function;
 pub mod local;
 pub mod manifest;

@@ -4,6 +4,7 @@
 mod answers;
 pub(crate) mod auto_rerun;
 pub(crate) mod campaign;
+mod compiling;
 mod compute_here;
 mod findings;
 mod guests;

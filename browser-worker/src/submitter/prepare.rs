@@ -1,5 +1,6 @@
 //! Turns a draft into tasks: checks all fields, then splits and hashes the input.
 
+mod compiling;
 mod host;
 mod input;
 mod script;
@@ -24,14 +25,17 @@ use page_protocol::submit::{
 use script::{Guest, lacks_input};
 use shared::api::jobs::EarlierResult;
 use shared::api::status::Status;
+use shared::guest::wasi::allows_loading;
 use shared::ids::{Digest, JobId, JobNonce, SubmitterKey, UnixMs};
 use shared::job::{ArgvMode, Job, ReuseMode};
+use shared::program::compiling::{Compile, can_compile};
 use shared::program::function::{TABLE_SPLIT, runs_functions};
 use shared::program::manifest::ArgError;
 use shared::vote::outcome::{self, Outcome};
 use std::rc::Rc;
-use submitter::draft::{DraftError, JobDraft};
+use submitter::draft::{CompileChoice, DraftError, JobDraft};
 use submitter::trial::TrialInput;
+use submitter_core::compiling::{NotCompiled, requested_mode};
 use submitter_core::function::{EntryPoint, FunctionError, FunctionInput};
 use submitter_core::input::{InputNotes, SHARED_FILE, TypeError, note_unchanged};
 use submitter_core::job_request::{self, JobRequest, LimitArg, Tasks};
@@ -224,10 +228,36 @@ impl Prepared {
             trial_input,
             entry_point: job.needs.entry_point,
         };
+        Box::pin(prepared.choose_compiling(api, caches)).await?;
         prepared.check(api.status())?;
         prepared.facts.notes.extend(notes.list());
         prepared.facts.notes.extend(sweep_notes);
         Ok(prepared)
+    }
+
+    /// Completes the args of a function in JavaScript.
+    async fn choose_compiling(&mut self, api: &Api, caches: &InputCaches) -> Result<(), PageError> {
+        let (draft, manifest) = (&self.draft, &self.program.manifest);
+        if !can_compile(manifest) {
+            return Ok(());
+        }
+        let requested = requested_mode(manifest, &draft.args, draft.refuses_compiling())
+            .map_err(|error| PageError::new(ErrorCode::Args, error.to_string()))?;
+
+        let choice = match requested {
+            Some(mode) => CompileChoice::Mode(mode),
+            None => caches.compiling.choose(api, draft, &self.request).await,
+        };
+        match choice {
+            CompileChoice::Mode(mode) => self.request.args = mode.apply(&self.request.args),
+            CompileChoice::Interpreted(why) => self.stop_compiling(why),
+        }
+        Ok(())
+    }
+
+    pub(super) fn stop_compiling(&mut self, why: NotCompiled) {
+        self.request.args = Compile::Never.apply(&self.request.args);
+        self.facts.not_compiled = Some(why);
     }
 
     /// Checks the job and its listing, and completes the facts.
@@ -248,6 +278,7 @@ impl Prepared {
         }
         self.facts.pace = self.pace(status, None);
         self.facts.limits = job.limits;
+        self.facts.loads_code = allows_loading(&job.args);
         Ok(())
     }
 

@@ -1,4 +1,5 @@
-//! Sizes the tasks of a draft in the background, while the user edits the form.
+//! Sizes the tasks of a draft in the background, while the user edits the form. Their size depends on
+//! whether they are compiled, so the comparison with the interpreter comes first.
 
 use super::api::Api;
 use super::prepare::Prepared;
@@ -6,15 +7,30 @@ use super::stop::Stop;
 use super::trial::trial_of;
 use futures_util::FutureExt as _;
 use futures_util::future::{LocalBoxFuture, Shared};
-use page_protocol::submit::{Cause, Draft, ErrorCode, InputDraft, PageError, TaskSizing};
+use page_protocol::submit::{
+    Cause, Draft, ErrorCode, InputDraft, NotCompiled, PageError, TaskSizing,
+};
 use shared::job::split::Counts;
 use std::cell::RefCell;
 use std::rc::Rc;
 use submitter::trial::{can_measure, is_cut_in_doubt};
 use submitter_core::job_request::JobRequest;
 
-/// The size of tasks, and the counts of smaller ones.
-type Measured = (TaskSizing, Option<Counts>);
+/// What the runs on a draft have found.
+#[derive(Debug, Clone)]
+pub(super) struct Measured {
+    pub(super) sizing: TaskSizing,
+    /// Those of smaller tasks.
+    pub(super) counts: Option<Counts>,
+    /// Whether the job must not compile. The other fields are then for the interpreted job.
+    pub(super) is_miscompiled: bool,
+}
+
+const UNKNOWN: Measured = Measured {
+    sizing: TaskSizing::UNKNOWN,
+    counts: None,
+    is_miscompiled: false,
+};
 
 /// The last sizing. It goes on while the user edits what does not matter to it, such as the title.
 #[derive(Debug, Default)]
@@ -123,14 +139,23 @@ pub(super) fn with_units(prepared: &Prepared, units: Counts) -> Draft {
 
 async fn size(api: Rc<Api>, prepared: Rc<Prepared>, stop: Stop) -> Result<Measured, PageError> {
     if !can_measure(prepared.program.rewriter) {
-        return Ok((TaskSizing::UNKNOWN, None));
+        return Ok(UNKNOWN);
     }
-    let trial = match trial_of(&api, &prepared, stop).await {
+    let mut trial = match trial_of(&api, &prepared, stop.clone()).await {
         Ok(trial) => trial,
         Err(error) if error.is_temporary() => return Err(error),
         // Volunteers may run what this browser cannot.
-        Err(_) => return Ok((TaskSizing::UNKNOWN, None)),
+        Err(_) => return Ok(UNKNOWN),
     };
+
+    let mut interpreted;
+    let is_miscompiled = trial.finds_miscompiling().await;
+    if is_miscompiled {
+        interpreted = Prepared::clone(&prepared);
+        interpreted.stop_compiling(NotCompiled::OutputDiffers);
+        trial = trial_of(&api, &interpreted, stop).await?;
+    }
+
     let max_tasks = may_cut(&prepared).then_some(api.status().limits.tasks);
     let sizing = trial.size_tasks(max_tasks, None).await;
     let interrupts = |error: &PageError| error.is_temporary() || error.code == ErrorCode::Stopped;
@@ -142,5 +167,9 @@ async fn size(api: Rc<Api>, prepared: Rc<Prepared>, stop: Stop) -> Result<Measur
         fuel: sizing.choice.fuel,
         speed: prepared.program.speed,
     };
-    Ok((measured, sizing.choice.counts))
+    Ok(Measured {
+        sizing: measured,
+        counts: sizing.choice.counts,
+        is_miscompiled,
+    })
 }

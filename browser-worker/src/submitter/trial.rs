@@ -17,7 +17,7 @@ use shared::program::manifest::Reduce;
 use shared::vote::outcome::Status;
 use std::cell::{Cell, OnceCell, RefCell};
 use submitter::input::{TaskInput, read_source};
-use submitter::trial::{Run, Sandbox, SplitCheck, Trial, with_other_seed};
+use submitter::trial::{Run, Sandbox, SplitCheck, Trial};
 use submitter_core::input::PASTED_TEXT;
 use submitter_core::lost_files::LostByStage;
 use submitter_core::sizing::TaskSize;
@@ -62,6 +62,7 @@ pub(super) async fn trial_of<'a>(
     Ok(Trial {
         sandbox,
         input: &prepared.trial_input,
+        args: &prepared.request.args,
         fuel_limit: prepared.request.limits.fuel,
         has_files: prepared.request.files,
         has_reduce: prepared.program.manifest.reduce != Reduce::None && !prepared.draft.has_sweep(),
@@ -200,14 +201,15 @@ impl Sandbox for WorkerSandbox<'_> {
         self.run_with(&self.runner, stage, task, input, fuel).await
     }
 
-    async fn run_reseeded(
+    async fn run_with_args(
         &self,
+        args: Vec<Vec<u8>>,
         stage: Stage,
         input: Vec<u8>,
         fuel: u64,
     ) -> Result<Run, PageError> {
         let runner = Runner {
-            args: with_other_seed(&self.runner.args),
+            args,
             ..self.runner.clone()
         };
         self.run_with(&runner, stage, 0, input, fuel).await

@@ -15,6 +15,7 @@ use browser::InBrowser;
 use job::Job;
 use native::{Native, Reference, Sample, version};
 use serde::Serialize;
+use shared::guest::wasi::LOAD_CODE_ARG;
 use shared::job::{BASE_MEMORY_PAGES, MAX_FUEL};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -34,6 +35,10 @@ struct Language {
     interpreter: &'static str,
     /// Added to the script there: reads lines, calls the function and prints what it returns.
     wrapper: &'static str,
+    /// Args that follow the usual ones.
+    args: &'static [&'static str],
+    /// Options with which `program run` uses these args.
+    options: &'static [&'static str],
 }
 
 const JAVASCRIPT: Language = Language {
@@ -46,6 +51,15 @@ const input = require("node:fs").readFileSync(0, "utf8");
 const output = mapLines(input.split("\n").slice(0, -1));
 process.stdout.write(output.map((line) => `${line}\n`).join(""));
 "#,
+    args: &[LOAD_CODE_ARG, "compile=hot"],
+    options: &[],
+};
+
+const INTERPRETED_JAVASCRIPT: Language = Language {
+    name: "JavaScript --no-compile",
+    args: &[],
+    options: &["--no-compile"],
+    ..JAVASCRIPT
 };
 
 const PYTHON: Language = Language {
@@ -57,6 +71,8 @@ const PYTHON: Language = Language {
 output = map_lines(sys.stdin.read().split("\n")[:-1])
 sys.stdout.write("".join(f"{line}\n" for line in output))
 "#,
+    args: &[],
+    options: &[],
 };
 
 /// What was measured.
@@ -167,13 +183,15 @@ pub(crate) fn run() -> Result<Figures> {
         Way::new("Rust", "natively", natively),
         Way::new("Rust", "in a browser", in_browser),
     ];
-    for (language, module, for_interpreter) in [
-        (&JAVASCRIPT, javascript.as_path(), many),
-        (&PYTHON, python, more),
+    for (language, module, samples, for_interpreter) in [
+        (&INTERPRETED_JAVASCRIPT, javascript.as_path(), few, None),
+        // Warming up would be a large part of a short task.
+        (&JAVASCRIPT, javascript.as_path(), more, Some(many)),
+        (&PYTHON, python, few, Some(more)),
     ] {
-        ways.push(native.script(language, data, &few));
-        ways.push(browser.script(language, module, &few));
-        ways.push(native.interpreter(language, &for_interpreter));
+        ways.push(native.script(language, data, &samples));
+        ways.push(browser.script(language, module, &samples));
+        ways.extend(for_interpreter.map(|samples| native.interpreter(language, &samples)));
     }
     let interpreters = [JAVASCRIPT, PYTHON].map(|language| language.interpreter);
     let versions = interpreters.map(|interpreter| (interpreter, version(interpreter)));
@@ -203,8 +221,9 @@ fn with_args(program: &Case, args: &[&str]) -> Case {
 
 /// The script of a language, without input. `module` is the program that runs the language.
 fn script(language: &Language, module: &Path) -> Case {
+    let args = [&["map", "code="], language.args].concat();
     Case {
         common: Some(language.script.into()),
-        ..with_args(&program(module), &["map", "code="])
+        ..with_args(&program(module), &args)
     }
 }

@@ -38,6 +38,7 @@ pub use sheet::SheetAnswer;
 pub use source::{Beginning, Consent, Permission, SourceRights, VersionDraft};
 pub use standing_job::{OutputsDraft, StandingJobBounds, StandingJobDraft};
 pub use submitter_core::cause::Cause;
+pub use submitter_core::compiling::NotCompiled;
 pub use submitter_core::page_error::{ErrorCode, PageError};
 pub use submitter_core::reports::{
     Checked, DissentLine, FileFacts, FunctionReport, InputList, LikelyFault,

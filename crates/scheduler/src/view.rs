@@ -169,9 +169,10 @@ impl Scheduler {
         let nodes = nodes
             .take(SCANNED)
             .filter(|node| node.has_reported && node.may_work() && Some(node.key) != without);
-        let able = nodes.clone().filter(|node| needs.are_met_by(node)).count();
+        let able = nodes.clone().filter(|node| needs.are_met_by(node));
         Supply {
-            able: u32::try_from(able).unwrap_or(u32::MAX),
+            able: u32::try_from(able.clone().count()).unwrap_or(u32::MAX),
+            slots: able.map(|node| u32::from(node.slots)).sum(),
             lacking: needs.lacking(nodes),
         }
     }

@@ -6,6 +6,7 @@
 #![forbid(unsafe_code)]
 
 pub mod cause;
+pub mod compiling;
 pub mod equal_runs;
 pub mod event_stream;
 pub mod failure_counts;

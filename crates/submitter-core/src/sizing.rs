@@ -12,7 +12,7 @@ mod tests;
 pub use task_units::TaskUnits;
 
 use crate::time_estimate::{USUAL_FUEL_PER_SECOND, scaled};
-use sampling::Sample;
+use sampling::{LIGHT_FUEL, Sample, WARM_FUEL};
 use serde::{Deserialize, Serialize};
 use shared::guest::argv::Stage;
 use shared::guest::files::TaskOutput;
@@ -156,6 +156,8 @@ pub struct Sizer<'a, R> {
     run: R,
     pool: Option<PoolCalls>,
     range_list: RangeList,
+    /// Work of a sample of light units.
+    light_fuel: u64,
     /// Fuel that a task needs however small it is.
     start: u64,
     is_sampling: bool,
@@ -175,6 +177,7 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
             run,
             pool: None,
             range_list: RangeList::Never,
+            light_fuel: LIGHT_FUEL,
             start: 0,
             is_sampling: false,
             kept_runs: Vec::new(),
@@ -184,6 +187,13 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
     #[must_use]
     pub const fn with_range_list(mut self, range_list: RangeList) -> Self {
         self.range_list = range_list;
+        self
+    }
+
+    /// For a program that begins each run slowly and then compiles its hot code.
+    #[must_use]
+    pub const fn with_warm_up(mut self) -> Self {
+        self.light_fuel = WARM_FUEL;
         self
     }
 

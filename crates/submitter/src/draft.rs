@@ -4,9 +4,11 @@
 //! `job submit`, `program run` and the browser make the same job from the same draft, because all of
 //! them call [`JobDraft::prepare`]. They differ only in their [`DraftHost`].
 
+mod compiling;
 mod entry_query;
 mod unsigned;
 
+pub use compiling::{Audience, CompileChoice};
 pub use entry_query::{EntryQuery, QueryEnd};
 pub use unsigned::UnsignedOptions;
 

@@ -12,6 +12,7 @@ mod computing;
 mod correcting;
 mod disproofs;
 mod findings;
+mod interpreting;
 mod opening;
 mod outage;
 mod outputs;
@@ -29,7 +30,7 @@ pub use opening::{LoadedJob, Setup};
 pub use outputs::{Outputs, Refusal};
 pub use proving::Ledger;
 pub use reviewing::Appealed;
-pub use runs::{Machine, OwnRuns, Run};
+pub use runs::{Machine, OwnRuns, Run, RunMode};
 pub use sample::{Recomputed, UnfinishedSample};
 pub use version::{AcceptedVersion, VersionError};
 
@@ -43,6 +44,7 @@ use collecting::Collecting;
 use correcting::Corrections;
 use disproofs::Disproofs;
 use futures_util::future::{Either, select};
+use interpreting::Interpreting;
 use outage::Outage;
 use proving::Proving;
 use reviewing::Reviewing;
@@ -54,6 +56,7 @@ use shared::api::verdict::{Evidence, Verdict};
 use shared::guest::exit_codes::SuccessCodes;
 use shared::job::verified_job::VerifiedJob;
 use shared::ledger::bundle::VOID_CERT_RULE;
+use shared::program::compiling::Compile;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
@@ -209,6 +212,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         options: Options,
     ) -> Result<Self, ClientError> {
         let secret = options.secret.map_or_else(|| machine.secret(), Ok)?;
+        let is_compiled = Compile::of(&collection.job().job().args) != Compile::Never;
         let mut reader = Self {
             disproofs: Disproofs::new(collection.job()),
             collection,
@@ -219,7 +223,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
             reviewing: Reviewing::default(),
             proving: Proving::default(),
             outage: Outage::default(),
-            runs: RunQueue::new(machine, runs),
+            runs: RunQueue::new(machine, runs, Interpreting::new(is_compiled)),
             sample: Sample::new(secret),
             is_computing: false,
             corrections: Corrections::default(),

@@ -4,6 +4,7 @@
 //! The command line and the browser differ only in their [`Sandbox`], and in how they show what a
 //! [`Trial`] has found.
 
+mod compiling;
 mod function;
 mod input;
 mod likely_faults;
@@ -17,7 +18,7 @@ mod tests;
 pub use input::{InputCut, TrialInput};
 pub use repeated_rows::RepeatedRows;
 pub use sizing::{Sizing, can_measure, is_cut_in_doubt};
-pub use split::{SplitCheck, with_other_seed};
+pub use split::SplitCheck;
 
 use shared::guest::argv::Stage;
 use shared::guest::files::TaskOutput;
@@ -40,9 +41,10 @@ pub trait Sandbox {
         fuel: u64,
     ) -> impl Future<Output = Result<Run, Self::Error>>;
 
-    /// Runs a stage of the first task with the args of [`with_other_seed`].
-    fn run_reseeded(
+    /// Runs a stage of the first task with other args than the job has.
+    fn run_with_args(
         &self,
+        args: Vec<Vec<u8>>,
         stage: Stage,
         input: Vec<u8>,
         fuel: u64,
@@ -74,6 +76,7 @@ impl Run {
 pub struct Trial<'a, S> {
     pub sandbox: S,
     pub input: &'a TrialInput,
+    pub args: &'a [Vec<u8>],
     /// Fuel that the job gives each task.
     pub fuel_limit: u64,
     pub has_files: bool,

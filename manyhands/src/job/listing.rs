@@ -18,6 +18,7 @@ use shared::program::notes::Notes;
 use shared::program::picture::PictureShape;
 use std::fmt::Write as _;
 use submitter::connection::ApiClient;
+use submitter::draft::Audience;
 use submitter::submission::{PreparedJob, SubmitError};
 
 pub(super) const ONLY_PUBLIC: &str = "--project needs a public job: use --show progress or result";
@@ -63,6 +64,13 @@ pub(super) struct ListingArgs {
 impl ListingArgs {
     pub(super) const fn has_project(&self) -> bool {
         self.project.is_some()
+    }
+
+    pub(super) fn audience(&self) -> Audience {
+        Audience {
+            is_public: self.shown().is_some_and(|shown| shown != ShownArg::Nothing),
+            project: self.project.clone(),
+        }
     }
 
     pub(super) fn shows_result(&self) -> bool {

@@ -35,7 +35,7 @@ pub(super) struct RerunArgs {
     #[arg(
         long,
         value_name = "JOB",
-        conflicts_with_all = ["function", "input", "header_row", "doubtful_rows", "split", "range", "chunk", "source", "common", "files", "keep_files", "sweep", "exclude", "include_secret", "hidden_cells", "named", "seed", "plain", "referee", "show", "project", "fresh"]
+        conflicts_with_all = ["function", "input", "header_row", "doubtful_rows", "split", "range", "chunk", "source", "common", "files", "keep_files", "sweep", "exclude", "include_secret", "hidden_cells", "named", "seed", "plain", "referee", "show", "project", "fresh", "no_compile"]
     )]
     rerun: Option<IdArg<JobId>>,
     /// Tasks to run again: failed, missing (all without an output, also in an expired or cancelled

@@ -18,6 +18,7 @@ use super::reuse::{ReuseArgs, tell_reuse};
 use super::standing::StandingArgs;
 use super::task_time::{advice, times};
 use super::trial::{TrialArgs, TrialReport, try_job};
+use crate::compiling::tell_not_compiled;
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
 use crate::failure::{unreadable, usage};
@@ -46,6 +47,7 @@ use shared::ids::{DAY_MS, Digest, JobId, JobSeed, UnixMs};
 use shared::job::{
     BASE_MEMORY_PAGES, Job, Limits, MAX_LASTS_MS, MIN_TRUST, Policy, latest_deadline,
 };
+use shared::program::compiling::{Compile, can_compile};
 use shared::program::local::LocalProgram;
 use shared::program::manifest::Manifest;
 use shared::program::notes::Notes;
@@ -53,7 +55,7 @@ use shared::text::plural::counted;
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use submitter::draft::{InputPlan, UnsignedOptions};
+use submitter::draft::{CompileChoice, InputPlan, UnsignedOptions};
 use submitter::kept_sample::KeptSample;
 use submitter::publication::{annotate, publish, publish_for_files};
 use submitter::reader::Wait;
@@ -559,6 +561,7 @@ impl SubmitArgs {
             check_takes_files(&name(program), program.rewriter)?;
         }
 
+        let requested_mode = self.tool.compile_mode(&manifest)?;
         let limits = job_request::limits(manifest.limits, &self.limits);
         let draft = CommandDraft {
             manifest: &manifest,
@@ -593,7 +596,7 @@ impl SubmitArgs {
         } = draft.prepare(compile, open).await?;
 
         let list = files.as_ref().map(|files| files.list.encode());
-        let request = JobRequest {
+        let mut request = JobRequest {
             module_sha256: program.module_sha256,
             manifest_sha256: Digest::of(&program.manifest),
             argv_mode: manifest.argv_mode,
@@ -611,6 +614,14 @@ impl SubmitArgs {
             seed: self.seed,
             deadline_ms: self.deadline_ms(status.server_time_ms),
         };
+        if can_compile(&manifest) {
+            let mode = match requested_mode {
+                Some(mode) => mode,
+                None => Box::pin(self.choose_compiling(session, &request)).await,
+            };
+            request.args = mode.apply(&request.args);
+        }
+
         let submission = Submission {
             request,
             common,
@@ -619,6 +630,17 @@ impl SubmitArgs {
             options: self.unsigned_options(&self.title),
         };
         Ok((submission, draft.needs.entry_point, earlier))
+    }
+
+    async fn choose_compiling(&self, session: &Session, request: &JobRequest) -> Compile {
+        let audience = self.listing.audience();
+        match session.client.choose_compiling(request, &audience).await {
+            CompileChoice::Mode(mode) => mode,
+            CompileChoice::Interpreted(why) => {
+                tell_not_compiled(why, &session.console);
+                Compile::Never
+            }
+        }
     }
 
     pub(super) fn unsigned_options(&self, title: &str) -> UnsignedOptions {

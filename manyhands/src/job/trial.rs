@@ -3,6 +3,7 @@
 mod function;
 
 use super::submit::SubmitArgs;
+use crate::compiling::interpret_if_miscompiled;
 use crate::console::Console;
 use crate::coordinator_args::Session;
 use crate::crash::Debuggee;
@@ -20,6 +21,7 @@ use shared::api::programs::ProgramView;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::Digest;
 use shared::job::split::Counts;
+use shared::program::compiling::Compile;
 use shared::program::local::LocalProgram;
 use shared::program::manifest::{Manifest, Reduce};
 use shared::program::notes::Notes;
@@ -106,8 +108,8 @@ struct TrialOptions {
     is_public: bool,
 }
 
-/// Tries the job, and may change how its input is cut. Only a function or an unchecked cut can make
-/// it fail.
+/// Tries the job. It may change how the input is cut, and switch compiling off. Only a function or an
+/// unchecked cut can make it fail.
 pub(super) async fn try_job(
     session: &Session,
     (program, local): (&ProgramView, Option<LocalProgram>),
@@ -116,7 +118,8 @@ pub(super) async fn try_job(
     args: &SubmitArgs,
 ) -> Result<TrialReport> {
     let measures = !args.is_one_task && !args.standing.is_given() && can_measure(program.rewriter);
-    if args.trial.no_trial || (function.is_none() && !measures) {
+    let is_compiled = Compile::of(&submission.request.args) != Compile::Never;
+    if args.trial.no_trial || (function.is_none() && !measures && !is_compiled) {
         return Ok(NOT_TRIED);
     }
     let trying = async {
@@ -160,7 +163,7 @@ pub(super) async fn try_job(
         let running = tokio::task::spawn_blocking(move || {
             let engine = engine.for_trial()?;
             let compiled = engine.compile(&module)?;
-            let job = LocalJob {
+            let mut job = LocalJob {
                 common: common.map(|bytes| Arc::from(&*bytes)),
                 files,
                 seed: request.seed,
@@ -168,6 +171,8 @@ pub(super) async fn try_job(
                 success,
                 ..LocalJob::new(engine, compiled, &options.manifest, request.args)
             };
+            interpret_if_miscompiled(&mut job, &input, &options.console);
+
             let original: &dyn Fn() -> _ = &original;
             let debuggee = Debuggee {
                 job: &job,
@@ -175,9 +180,11 @@ pub(super) async fn try_job(
                 original: options.function.is_none().then_some(original),
             };
             let trial = LocalTrial::of_job(&job, &input);
-            options.run(&trial, &debuggee, measures, read_tasks)
+            let choice = options.run(&trial, &debuggee, measures, read_tasks)?;
+            anyhow::Ok((choice, job.args.clone()))
         });
-        let choice = running.await.context("the trial has panicked")??;
+        let (choice, tried_args) = running.await.context("the trial has panicked")??;
+        submission.request.args = tried_args;
         if let Some(units) = choice.counts {
             cut(&mut submission.input, units)?;
         }

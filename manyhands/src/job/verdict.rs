@@ -97,6 +97,12 @@ pub(super) fn refusal(reader: &JobReader) -> BadResults {
     );
     let tasks = &findings.in_doubt;
     let mut lines = vec![format!("job {job}: {}", verdict.message)];
+    if verdict.reason == Some(Reason::Miscompiled) {
+        lines.push(remedy(job, Remedy::PostAgain, verdict, tasks));
+        lines.push("To use the result anyway, add --accept-doubt.".to_owned());
+        return BadResults::of(verdict, Vec::new(), lines.join("\n"));
+    }
+
     let just_found = &findings.differing - &findings.recalled;
     if !just_found.is_empty() {
         lines.push(format!("Tasks that differ: {}", listed(&just_found)));
@@ -250,6 +256,9 @@ fn remedy(job: JobId, remedy: Remedy, verdict: &Verdict, tasks: &BTreeSet<u32>) 
         Remedy::Wait => wait(job),
         Remedy::Rerun if !tasks.is_empty() => rerun(job, tasks),
         Remedy::Rerun | Remedy::Other => compute_here(job),
+        Remedy::PostAgain if verdict.evidence.is_miscompiled => {
+            "Post the job again, with --no-compile.".to_owned()
+        }
         Remedy::PostAgain => "Post the job again, with --fresh.".to_owned(),
         Remedy::RenewInput => renewal(verdict, "post this job again"),
     }

@@ -3,6 +3,7 @@
 mod compare;
 mod task_outputs;
 
+use crate::compiling::interpret_if_miscompiled;
 use crate::console::Console;
 use crate::crash::Debuggee;
 use crate::data_args::DataArgs;
@@ -39,6 +40,7 @@ use shared::guest::files::TaskLabel;
 use shared::ids::JobSeed;
 use shared::job::split::MAX_CHUNK_LIMIT;
 use shared::job::{Limits, MAX_FUEL, MAX_MEMORY_PAGES, MAX_TASKS};
+use shared::program::compiling::{Compile, can_compile};
 use shared::program::local::LocalProgram;
 use shared::program::manifest::Reduce;
 use shared::program::manifest::{Manifest, MediaType};
@@ -192,7 +194,7 @@ impl RunArgs {
         if !self.whole && !self.no_trial {
             let checked = function.as_ref().filter(|_| !is_sweep);
             self.try_job(
-                &job,
+                &mut job,
                 (&program.manifest, entry_point),
                 &mut input,
                 checked,
@@ -283,13 +285,14 @@ impl RunArgs {
     /// Cuts heavy work and checks a function, as `job submit` does.
     fn try_job(
         &self,
-        job: &LocalJob,
+        job: &mut LocalJob,
         (manifest, entry_point): (&Manifest, EntryPoint),
         input: &mut ProgramInput,
         function: Option<&OwnFunction>,
         console: &Console,
     ) -> Result<()> {
-        if self.input.names_size() && function.is_none() {
+        let is_compiled = Compile::of(&job.args) != Compile::Never;
+        if self.input.names_size() && function.is_none() && !is_compiled {
             return Ok(());
         }
         let first = match &*input {
@@ -300,6 +303,7 @@ impl RunArgs {
             return Ok(());
         };
         first.range_list = RangeList::of(manifest, false);
+        interpret_if_miscompiled(job, &first, console);
         let trial = LocalTrial::of_job(job, &first);
 
         // A function that fails does so again in its task, with a better message.
@@ -348,6 +352,7 @@ impl RunArgs {
         let engine = self.engine.for_local_run()?;
         let compiled = engine.compile(&program.module)?;
         let notes = notes(name)?;
+        let mode = self.tool.compile_mode(manifest)?.unwrap_or(Compile::Hot);
 
         let draft = CommandDraft {
             manifest,
@@ -377,6 +382,11 @@ impl RunArgs {
         } else {
             prepared.draft.input.split()
         };
+        let mut args = prepared.draft.args;
+        if can_compile(manifest) {
+            args = mode.apply(&args);
+        }
+
         let listed = SuccessCodes::Listed(notes.success_exit_codes);
         let job = LocalJob {
             seed: self.seed,
@@ -385,7 +395,7 @@ impl RunArgs {
             files: prepared.files,
             success: self.success_exit_codes.clone().unwrap_or(listed),
             joining: Joining::new(split.as_ref(), program.stated_output),
-            ..LocalJob::new(engine, compiled, manifest, prepared.draft.args)
+            ..LocalJob::new(engine, compiled, manifest, args)
         };
         let input = match prepared.draft.input {
             SubmissionInput::Files(files) => ProgramInput::Files(Arc::unwrap_or_clone(files)),

@@ -266,6 +266,7 @@ mod tests {
             };
             let tool = ToolArgs {
                 named: Vec::new(),
+                no_compile: false,
                 plain: line.split(' ').map(str::to_owned).collect(),
             };
             assert_eq!(input.braces_mean_input(&tool), expected, "{line}");

@@ -309,6 +309,8 @@ pub struct SupplyQuery {
     pub files_bytes: Option<u64>,
     /// Wall-clock limit, ms.
     pub wall_ms: Option<u32>,
+    /// Whether the job loads code, as compiled JavaScript does.
+    pub loads_code: Option<bool>,
     /// Whether the job will be in the public list.
     pub public: Option<bool>,
     /// Name of the project that it will be in.
@@ -323,6 +325,9 @@ pub struct SupplyQuery {
 pub struct Supply {
     /// Number of those that could take it now.
     pub able: u32,
+    /// Tasks that these run at once.
+    #[serde(default)]
+    pub slots: u32,
     /// What keeps the others from it.
     pub lacking: Option<Lacking>,
 }

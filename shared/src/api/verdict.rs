@@ -56,6 +56,8 @@ pub enum Level {
 pub enum Reason {
     /// The reader has computed another outcome.
     Differs,
+    /// The reader has interpreted a task of a compiled function, and got another output.
+    Miscompiled,
     /// Only volunteers whose votes do not count have signed a result.
     OnlyLiars,
     /// The job's owner or the referee has computed another outcome.
@@ -114,6 +116,9 @@ pub struct Evidence {
     pub repeated: u32,
     /// Results for which the reader has computed another outcome.
     pub differing: u32,
+    /// Whether the reader got another output for a task when it did not compile the function.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_miscompiled: bool,
     /// Tasks whose result was declared void, and that have no new one yet.
     pub void: u32,
     /// Tasks whose wrong result was replaced.
@@ -252,6 +257,7 @@ impl Reason {
     const fn level(self) -> Level {
         match self {
             Self::Differs
+            | Self::Miscompiled
             | Self::OnlyLiars
             | Self::Disproved
             | Self::Void
@@ -285,6 +291,7 @@ impl Evidence {
         ] {
             *own = own.saturating_add(other);
         }
+        self.is_miscompiled |= correction.is_miscompiled;
         self.check = self.check.or(correction.check);
     }
 
@@ -346,6 +353,7 @@ fn gravest_reason(evidence: &Evidence) -> Option<Reason> {
     let has_void = evidence.void > 0;
     let reasons = [
         (Reason::Differs, evidence.differing > 0),
+        (Reason::Miscompiled, evidence.is_miscompiled),
         (Reason::OnlyLiars, evidence.only_liars > 0),
         (Reason::Disproved, evidence.disproved > 0),
         (Reason::Void, has_void && !evidence.is_partial),
@@ -366,6 +374,9 @@ fn gravest_reason(evidence: &Evidence) -> Option<Reason> {
 fn remedy(reason: Reason, obstacle: Option<Obstacle>) -> Remedy {
     if let Reason::InputCorrected | Reason::InputWrong | Reason::InputInDoubt = reason {
         return Remedy::RenewInput;
+    }
+    if reason == Reason::Miscompiled {
+        return Remedy::PostAgain;
     }
     match obstacle.filter(|obstacle| !obstacle.is_temporary()) {
         None => Remedy::Wait,

@@ -61,7 +61,7 @@ pub fn gets_numbers(manifest: &Manifest, job: &Job) -> bool {
 /// Whether a job with these args runs a function on values. Its outputs and its result are then
 /// values too.
 pub fn has_values(args: &[impl AsRef<[u8]>]) -> bool {
-    let [code, _, _, _, values] = args else {
+    let [code, _, _, _, values, ..] = args else {
         return false;
     };
     let form = values.as_ref().strip_prefix(b"values=");

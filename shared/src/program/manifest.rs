@@ -16,6 +16,7 @@ pub(crate) use check::check_heading;
 pub use json::{MediaType, Reduce};
 pub use splits::{AcceptedSplits, DefaultSplit, SplitKind};
 
+use super::compiling::optional_args;
 use crate::guest::module_check::ModuleFacts;
 use crate::job::leaf::RangeInput;
 use crate::job::{ArgvMode, Limits};
@@ -131,7 +132,14 @@ impl Manifest {
     }
 
     /// Builds the args of a job from named values, in the order of the schema and with defaults.
+    /// The [optional args](super::compiling) of `javascript` follow, unless they have their defaults.
     pub fn args_from_named(&self, named: &[(String, String)]) -> Result<Vec<Vec<u8>>, ArgError> {
-        args::from_named(&self.args, named)
+        let optional = optional_args(self);
+        let schema = [self.args.as_slice(), &optional].concat();
+        let mut args = args::from_named(&schema, named)?;
+
+        let defaults = args::from_named(&optional, &[])?;
+        args.retain(|arg| !defaults.contains(arg));
+        Ok(args)
     }
 }

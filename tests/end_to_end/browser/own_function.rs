@@ -2,12 +2,25 @@
 
 use crate::cli::wrong_values::{AGE, COLD};
 use serde_json::json;
+use shared::program::compiling::Compile;
 use tests::browser::Browser;
 use tests::cluster::Cluster;
 use tests::spreadsheet;
 
 const FAILS: &str = "function map(line) {\n  return JSON.parse(line).home.city;\n}";
 const WORKS: &str = "function map(line) {\n  return JSON.parse(line).home?.city ?? 'nowhere';\n}";
+
+/// Finds the number below that of the line whose Collatz sequence is longest.
+const LONGEST_COLLATZ: &str = "function map(line) {
+  const end = Number(line);
+  let best = 1, most = 0;
+  for (let start = 1; start < end; start++) {
+    let steps = 0;
+    for (let n = start; n !== 1; steps++) n = n % 2 === 0 ? n / 2 : 3 * n + 1;
+    if (steps > most) { best = start; most = steps; }
+  }
+  return best;
+}";
 
 /// A `map` that changes nothing, in a line of its own.
 const SAME: &str = "const map = line => line;\n";
@@ -49,6 +62,37 @@ fn a_typed_function_is_tried_kept_over_a_reload_and_computed_by_volunteers() {
     let job = browser.agrees_and_submits();
     assert_eq!(browser.result_as(&job, "txt"), b"Ulm\nnowhere\n");
     browser.until_text("#signatures", "1 of 1 task");
+}
+
+#[test]
+fn a_typed_function_is_compiled_alike_by_a_browser_and_a_native_volunteer() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann"]);
+    let _volunteer = Browser::start_volunteering(&cluster.url());
+    let browser = Browser::start();
+
+    let [compiled, interpreted] = [Compile::Hot, Compile::Never].map(|mode| {
+        writes_function(&browser, &cluster);
+        browser.fill("#input-text", "10000\n30000");
+        browser.fill("#function", LONGEST_COLLATZ);
+        browser.opens_all_details();
+        if mode == Compile::Never {
+            browser.click("#no-compile");
+            browser.until_text("#submit-line", "--no-compile");
+        }
+        browser.until_text("#tried", "It works");
+        assert!(!browser.has("#not-compiled"));
+
+        let job = browser.agrees_and_submits();
+        assert_eq!(browser.result_as(&job, "txt"), b"6171\n26623\n");
+
+        // Two volunteers decide a task only if they agree, on the fuel too.
+        let cert = cluster.certs().pop().expect("the result is on the ledger");
+        assert_eq!(cert.job_id.to_string(), job);
+        assert_eq!((cert.agree.len(), cert.dissent.len()), (2, 0));
+        cert.outcome.fuel
+    });
+    assert!(2 * compiled < interpreted, "{compiled} and {interpreted}");
 }
 
 #[test]

@@ -15,7 +15,7 @@ mod sums;
 
 use std::path::PathBuf;
 use tests::cluster::Cluster;
-use tests::command_line::CommandLine;
+use tests::command_line::{CommandLine, words};
 use tests::storage_nodes::StorageNodes;
 
 fn released() -> PathBuf {
@@ -82,6 +82,30 @@ fn released_volunteers_and_clients_work_with_this_coordinator() {
     cluster.user.use_binary(Some(released()));
     join(&mut cluster);
     count_with_both(&mut cluster);
+}
+
+#[test]
+#[ignore = "needs the released binary: cargo xtask compat"]
+fn a_released_client_gets_the_table_of_its_function_on_values() {
+    // Earlier releases have no functions on values.
+    if released_format() < 6 {
+        return;
+    }
+    let mut cluster = Cluster::start(&[]);
+    cluster.user.use_binary(Some(released()));
+    cluster.add_volunteers(&["ann", "bob"]);
+    cluster.user.file(
+        "square.js",
+        "const mapValue = (n) => ({ n, square: n * n });",
+    );
+
+    let submit = "job submit --function square.js --range 2..4 --wait --output squares.csv";
+    let _ = cluster.run(&words(submit)).ended(0);
+    let table = String::from_utf8(cluster.user.read("squares.csv")).unwrap();
+    assert_eq!(
+        table.lines().collect::<Vec<_>>(),
+        ["n,square", "2,4", "3,9"]
+    );
 }
 
 /// The released volunteer interprets every program, the other one compiles them. Two volunteers

@@ -517,6 +517,7 @@ job-verdict-computed =
     }
 job-verdict-input-corrected = It comes from a result that has since been corrected.
 job-verdict-input-wrong = It comes from an earlier result that is wrong.
+job-verdict-miscompiled = A task gave another output here when its function was not compiled. That is a bug in Manyhands.
 job-verdict-input-in-doubt = It comes from an earlier result that may be wrong.
 job-verdict-searching = A volunteer was just caught cheating, and the server is looking for their votes.
 job-verdict-round = The results are being checked again, because several volunteers were caught cheating.
@@ -534,6 +535,7 @@ job-doubt-repairing = The affected tasks are being checked again. This page upda
 job-doubt-no-volunteers = Waiting for other volunteers to check the affected tasks. This page updates automatically.
 job-doubt-held = The repair is held up by a pause, a quota or a full disk. It continues automatically afterwards.
 job-doubt-tell-owner = Tell the person who posted the job. Only they can ask the server to decide.
+job-doubt-no-compile = Post the job again, and choose “Do not compile the function” under Advanced.
 job-doubt-upheld = The server was asked to decide, and kept the volunteers’ result. Either the server or this browser is wrong. Check on another device, and tell the operator{ $who }.
 job-doubt-appeal-failed = The server did not accept the request to decide. This page tries again while it is open, and on your next visit.
 job-doubt-not-saved = This browser could not save the difference, and may not notice it on your next visit. Note down the tasks.

@@ -51,6 +51,9 @@ pub(crate) fn lacking_sentence(texts: &Texts, lacking: &Lacking) -> String {
             )
         }),
         lacking
+            .loads_code
+            .then(|| texts.say("waiting-lacking-compile")),
+        lacking
             .memory_mib
             .map(|amount| texts.say_with("waiting-lacking-memory", [("amount", amount.into())])),
         lacking

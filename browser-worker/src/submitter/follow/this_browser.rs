@@ -21,7 +21,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 use submitter::error::ClientError;
-use submitter::reader::{Disproof, DisproofChanges, Machine, Run};
+use submitter::reader::{Disproof, DisproofChanges, Machine, Run, RunMode};
 use submitter::transport::Transport as _;
 use submitter_core::time_taken::TimedRun;
 use web_sys::Blob;
@@ -67,6 +67,7 @@ impl ThisBrowser {
         &self,
         task: u32,
         limits: Limits,
+        mode: RunMode,
         may_fetch: bool,
     ) -> Result<Option<Run>, PageError> {
         let Some(input) = self.input(task, may_fetch).await? else {
@@ -74,7 +75,10 @@ impl ThisBrowser {
         };
         // The reader stops a run by dropping it, which ends its sandbox.
         let never = Stop::default();
-        let runner = self.runner(&never).await?;
+        let mut runner = self.runner(&never).await?;
+        if mode != RunMode::AsSigned {
+            Rc::make_mut(&mut runner).args = mode.args(&self.job.job().args);
+        }
         let running = runner.run_task(self.job.job(), task, &input, &limits, &never);
         let run = running.await?;
         Ok(Some(Run {
@@ -123,10 +127,11 @@ impl Machine for ThisBrowser {
         &self,
         task: u32,
         limits: Limits,
+        mode: RunMode,
         may_fetch: bool,
     ) -> Result<Option<Run>, PageError> {
         loop {
-            match Box::pin(self.try_run(task, limits, may_fetch)).await {
+            match Box::pin(self.try_run(task, limits, mode, may_fetch)).await {
                 Err(error) if error.is_temporary() => TimeoutFuture::new(RETRY_MS).await,
                 ended => return ended,
             }

@@ -1,5 +1,6 @@
 //! Cuts the input of a draft into tasks.
 
+use super::compiling::CompilingCache;
 use super::script::ScriptCache;
 use super::values::SurveyCache;
 use crate::submitter::api::Api;
@@ -59,6 +60,7 @@ pub(in crate::submitter) struct InputCaches {
     versions: VersionCache,
     pub(super) survey: SurveyCache,
     pub(super) script: ScriptCache,
+    pub(super) compiling: CompilingCache,
 }
 
 #[derive(Debug)]
@@ -252,6 +254,8 @@ pub(in crate::submitter) fn empty_facts(split: String) -> SplitFacts {
         values: None,
         pace: TaskEstimate::default(),
         limits: Limits::default(),
+        loads_code: false,
+        not_compiled: None,
     }
 }
 

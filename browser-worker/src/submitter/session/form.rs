@@ -23,7 +23,9 @@ use page_protocol::requests::form::{
     UseInputFiles, UseModule, UseResult, UseSweepFile, UseTaskFiles,
 };
 use page_protocol::requests::secrets::DecideSecrets;
-use page_protocol::submit::{Draft, ErrorCode, PageError, ProgramChoice, ProgramLine, TaskSizing};
+use page_protocol::submit::{
+    Draft, ErrorCode, NotCompiled, PageError, ProgramChoice, ProgramLine, TaskSizing,
+};
 use shared::api::programs::ProgramView;
 use shared::guest::custom_sections::MAX_FILE_BYTES;
 use shared::program::is_ad_hoc_name;
@@ -332,8 +334,9 @@ impl JobForm {
         prepared: &Rc<Prepared>,
     ) -> Result<Rc<Prepared>, PageError> {
         let api = self.account.api().await?;
-        let (sizing, counts) = self.sizing.size(&api, prepared).await?;
-        let made = match counts {
+        let measured = self.sizing.size(&api, prepared).await?;
+        let sizing = measured.sizing;
+        let made = match measured.counts {
             Some(units) if self.is_newest(version) => {
                 let draft = with_units(prepared, units);
                 self.make_tasks(version, &draft, &prepared.material, |_, _| {
@@ -347,6 +350,9 @@ impl JobForm {
         let made = check_cut(prepared, sizing).and(made).map(|mut sized| {
             // A copy of the job is sized anew.
             sized.draft.clone_from(&prepared.draft);
+            if measured.is_miscompiled {
+                sized.stop_compiling(NotCompiled::OutputDiffers);
+            }
             sized.facts.pace.sizing = Some(sizing);
             sized.facts.pace = sized.pace(api.status(), None);
             Rc::new(sized)

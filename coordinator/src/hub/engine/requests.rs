@@ -226,7 +226,7 @@ impl Hub {
                 bytes,
             }),
             wall_ms: query.wall_ms.unwrap_or_default(),
-            loads_code: false,
+            loads_code: query.loads_code == Some(true),
             is_private: query.public != Some(true),
             project: query.project.as_deref().map(ProjectId::of),
         };

@@ -2,7 +2,9 @@
 //! of other languages should use about the same.
 
 use super::job::Job;
-use super::{JAVASCRIPT, PYTHON, javascript, program, programs, python, script, with_args};
+use super::{
+    INTERPRETED_JAVASCRIPT, PYTHON, javascript, program, programs, python, script, with_args,
+};
 use crate::guests::KERNELS;
 use crate::table::row;
 use ::tests::guest_case::Case;
@@ -43,7 +45,10 @@ pub(crate) fn run() -> Result<Figures> {
     for name in KERNELS {
         million_a_second.insert(name.to_owned(), rate(&kernel(name)));
     }
-    for (language, module) in [(&JAVASCRIPT, javascript().as_path()), (&PYTHON, python()?)] {
+    for (language, module) in [
+        (&INTERPRETED_JAVASCRIPT, javascript().as_path()),
+        (&PYTHON, python()?),
+    ] {
         let program = script(language, module);
         for job in Job::ALL {
             let [few, ..] = job.units();

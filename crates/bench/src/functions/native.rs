@@ -30,7 +30,7 @@ pub(super) struct Sample {
 pub(super) struct Reference {
     /// For scripts in WebAssembly.
     pub(super) few: Sample,
-    /// For python3.
+    /// For python3, and for compiled JavaScript.
     pub(super) more: Sample,
     /// For node, and for the program itself in browsers.
     pub(super) many: Sample,
@@ -157,7 +157,7 @@ impl Native {
         command.arg("--data").arg(data).arg("--output").arg(&result);
         let function = self.file(language.file, language.script);
         command.arg("--function").arg(function);
-        command.args(["--split", "files"]);
+        command.args(["--split", "files"]).args(language.options);
         // The first task ends late, because the interpreter is compiled before it.
         command.arg("--input").arg(&nothing);
         command.arg("--input").arg(&nothing);

@@ -19,7 +19,7 @@ impl Display for Figures {
             f,
             "times as long as Rust natively, and s to start a task and to compile the interpreter"
         )?;
-        write!(f, "  {:<26}", "")?;
+        write!(f, "  {:<38}", "")?;
         for name in Job::ALL.map(Job::name) {
             write!(f, "{name:>10}")?;
         }
@@ -33,7 +33,7 @@ impl Display for Figures {
 
 fn write_way(f: &mut Formatter<'_>, way: &Way, rust: &Way) -> Result {
     let name = format!("{} {}", way.language, way.place);
-    write!(f, "  {name:<26}")?;
+    write!(f, "  {name:<38}")?;
     for (ms, of_rust) in way.unit_ms.iter().zip(&rust.unit_ms) {
         write!(f, "{:>10.1}", ms / of_rust)?;
     }

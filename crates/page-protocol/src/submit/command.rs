@@ -85,6 +85,7 @@ pub fn command_line(draft: &Draft, url: &str, files: &[String], common: Option<&
     words.extend(hours.map(|hours| format!("--deadline {hours}h")));
     words.extend(draft.referee.then(|| "--referee".to_owned()));
     words.extend(draft.fresh.then(|| "--fresh".to_owned()));
+    words.extend(draft.refuses_compiling().then(|| "--no-compile".to_owned()));
     let limits = draft.limits.named();
     words.extend(limits.map(|(name, value)| option("limit", &format!("{name}={value}"))));
     words.extend(given("seed", &draft.seed));

@@ -13,6 +13,7 @@ use shared::program::{JAVASCRIPT, is_python};
 use shared::text::shell::quoted;
 use shared::text::size_words;
 use std::collections::BTreeMap;
+use submitter_core::compiling::NotCompiled;
 use submitter_core::input::{DoubtfulRows, HiddenCells, InputNote, ValueReport};
 use submitter_core::job_request::{self, LimitArg};
 use submitter_core::sample::Recompute;
@@ -34,6 +35,10 @@ pub enum DraftNotice {
 
 /// A draft of a job. All fields are as the user typed them.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "they are independent choices"
+)]
 pub struct Draft {
     pub program: ProgramChoice,
     /// The user's own function in JavaScript or Python. It is kept while another program is chosen.
@@ -107,6 +112,9 @@ pub struct Draft {
     /// Whether all tasks are computed, also those whose results earlier jobs have.
     #[serde(default)]
     pub fresh: bool,
+    /// Whether a function in JavaScript is interpreted. It is kept while another program is chosen.
+    #[serde(default)]
+    pub no_compile: bool,
     /// Number of tasks that this browser recomputes, or `all`. Empty means the default sample.
     #[serde(default)]
     pub recompute: String,
@@ -127,6 +135,16 @@ impl Draft {
         };
         let is_javascript = name.split('@').next() == Some(JAVASCRIPT);
         (is_javascript || is_python(name)).then_some(self.function.as_str())
+    }
+
+    /// Whether the chosen program runs a function in JavaScript.
+    pub fn has_javascript(&self) -> bool {
+        self.own_function().is_some() && !self.has_python()
+    }
+
+    /// Whether the user has switched compiling off, and that applies to the chosen program.
+    pub fn refuses_compiling(&self) -> bool {
+        self.no_compile && self.has_javascript()
     }
 
     /// Whether the chosen program runs a function in Python.
@@ -525,6 +543,9 @@ pub struct SplitFacts {
     pub values: Option<ValueReport>,
     /// Limits of each task.
     pub limits: Limits,
+    /// Whether only volunteers that can load code may take the job.
+    pub loads_code: bool,
+    pub not_compiled: Option<NotCompiled>,
     /// Estimated time for a task.
     pub pace: TaskEstimate,
 }

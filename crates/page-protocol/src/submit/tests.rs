@@ -224,3 +224,20 @@ fn the_copy_of_a_job_names_only_fuel_that_was_chosen() {
         assert_eq!(LimitsDraft::for_copy(&limits, Some(defaults)).fuel, fuel);
     }
 }
+
+#[test]
+fn only_the_command_for_javascript_switches_compiling_off() {
+    for (program, has_option) in [
+        ("javascript@1.6.0", true),
+        ("python", false),
+        ("grep", false),
+    ] {
+        let draft = Draft {
+            program: ProgramChoice::Published(program.to_owned()),
+            no_compile: true,
+            ..Draft::default()
+        };
+        let line = command_line(&draft, "http://localhost", &[], None);
+        assert_eq!(line.contains("--no-compile"), has_option, "{line}");
+    }
+}

@@ -277,6 +277,8 @@ fn the_tasks_of_a_draft_are_read_back_with_notes_and_advice() {
         task_count: 1,
         total_bytes: u64::MAX,
         limits: shared::job::Limits::default(),
+        loads_code: true,
+        not_compiled: Some(crate::submit::NotCompiled::OutputDiffers),
         longest_bytes: 7,
         first: Vec::new(),
         split: "lines:64KiB".into(),

@@ -6,7 +6,10 @@ use super::{QUICK_FUEL, SAMPLE_FUEL, Sizer, TaskUnits, TrialEnd, UNIT_FUEL};
 use shared::guest::argv::Stage;
 
 /// A sample of light units has about this work.
-const LIGHT_FUEL: u64 = QUICK_FUEL / 16;
+pub(super) const LIGHT_FUEL: u64 = QUICK_FUEL / 16;
+/// The same for a program that warms up, which takes up to a tenth of this. A shorter sample would
+/// charge its few units for all of that.
+pub(super) const WARM_FUEL: u64 = QUICK_FUEL / 2;
 /// A sample has so many units if it can afford them, because neighbours often differ.
 const FEW_UNITS: u64 = 8;
 /// A later sample decides about more units, so it may use this much fuel times its position.
@@ -124,7 +127,7 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
     async fn sample(&mut self, task: &TaskUnits<'_>, position: u64, last: Sample) -> Sample {
         let end = position - task.offset;
         let units_for = |work: u64| work.checked_div(last.assumed).unwrap_or(1);
-        let wanted = units_for(LIGHT_FUEL).max(units_for(QUICK_FUEL).min(FEW_UNITS));
+        let wanted = units_for(self.light_fuel).max(units_for(QUICK_FUEL).min(FEW_UNITS));
         // Positions are even, so a single unit would never show that every other one is slow.
         let wanted = if last.is_lower_bound { 2 } else { wanted };
         let mut units = wanted.min(position / 2).clamp(1, end.min(task.units()));

@@ -410,3 +410,38 @@ fn slow_lines_that_depend_on_each_other_stay_together() {
         assert_eq!(size(CALLS), TaskSize::Smaller { is_checked: true });
     }
 }
+
+#[test]
+fn warming_up_hardly_changes_the_size_and_the_estimate_of_long_tasks() {
+    const UNIT: u64 = 100_000;
+    const COMPILING: u64 = 50_000_000;
+    let (start, end, chunk) = (0, 1 << 24, 1 << 22);
+    let tasks = [TaskUnits::of_range(RangeInput { start, end, chunk })];
+    let run = async |_: Stage, input: Vec<u8>, given: u64| {
+        let ends = numbers(&input);
+        let units = ends[1] - ends[0];
+        let fuel = match units.checked_sub(4) {
+            Some(compiled) => 4 * 10 * UNIT + COMPILING + compiled * UNIT,
+            None => units * 10 * UNIT,
+        };
+        if fuel > given {
+            return TrialEnd::OutOfFuel;
+        }
+        TrialEnd::done(fuel, b"", false)
+    };
+    let sizer = || Sizer::new(&tasks, end.unsigned_abs(), Limits::default().fuel, run);
+    let work_and_estimate = |choice: Choice| {
+        let work = choice.counts.unwrap().first() * UNIT;
+        (work, choice.fuel.unwrap().fuel)
+    };
+
+    let (work, estimate) = work_and_estimate(ready(sizer().with_warm_up().choose(Some(MAX_TASKS))));
+    assert!((TASK_FUEL / 2..=TASK_FUEL).contains(&work), "{work}");
+    assert!((work..work + work / 7).contains(&estimate), "{estimate}");
+
+    let (work, estimate) = work_and_estimate(ready(sizer().choose(Some(MAX_TASKS))));
+    assert!(
+        estimate > 3 * work,
+        "short samples overestimate: {estimate}"
+    );
+}

@@ -3,7 +3,7 @@
 use crate::connection::ApiClient;
 use crate::error::ClientError;
 use crate::submission::SubmissionInput;
-use crate::trial::{Run, Sandbox, Trial, TrialInput, with_other_seed};
+use crate::trial::{Run, Sandbox, Trial, TrialInput};
 use futures_util::FutureExt as _;
 use guest_runner::RunEnd;
 use guest_runner::local_run::{GuestFailed, LocalJob};
@@ -30,6 +30,7 @@ impl<'a> LocalTrial<'a> {
         Self {
             sandbox: job,
             input,
+            args: &job.args,
             fuel_limit: job.limits.fuel,
             has_files: job.files.is_some(),
             has_reduce: job.reduce != Reduce::None,
@@ -50,13 +51,13 @@ impl Sandbox for &LocalJob {
         run_of(self, self.try_stage(stage, input, fuel))
     }
 
-    async fn run_reseeded(
+    async fn run_with_args(
         &self,
+        args: Vec<Vec<u8>>,
         stage: Stage,
         input: Vec<u8>,
         fuel: u64,
     ) -> Result<Run, GuestFailed> {
-        let args = with_other_seed(&self.args);
         run_of(self, self.try_with_args(&args, stage, input, fuel))
     }
 }

@@ -8,7 +8,7 @@ use crate::exported::Exported;
 use crate::job_files::FilesSource;
 use crate::kept_sample::KeptSample;
 use crate::program_of::JobProgram;
-use crate::reader::{Disproof, DisproofChanges, Machine, Run};
+use crate::reader::{Disproof, DisproofChanges, Machine, Run, RunMode};
 use crate::spool::Spool;
 use bytes::Bytes;
 use guest_runner::local_run::GuestFailed;
@@ -134,13 +134,14 @@ impl Machine for ThisMachine {
         &self,
         task: u32,
         limits: Limits,
+        mode: RunMode,
         may_fetch: bool,
     ) -> Result<Option<Run>, RunError> {
         let input = match self.input(task, may_fetch).await {
             Err(RunError::NoInput) if !may_fetch => return Ok(None),
             input => input?,
         };
-        let ended = Box::pin(self.run_input(task, limits, input)).await?;
+        let ended = Box::pin(self.run_input(task, limits, mode, input)).await?;
         let run = ended.map_err(|reason| GuestFailed::unable(format!("task {task}"), reason))?;
         Ok(Some(run))
     }
@@ -185,7 +186,7 @@ impl ThisMachine {
 
     /// Runs a part of a task's input. `None` if the run has no outcome.
     pub async fn run_part(&self, task: u32, limits: Limits, input: Vec<u8>) -> Option<Outcome> {
-        let ended = Box::pin(self.run_input(task, limits, input)).await;
+        let ended = Box::pin(self.run_input(task, limits, RunMode::AsSigned, input)).await;
         Some(ended.ok()?.ok()?.outcome)
     }
 
@@ -193,6 +194,7 @@ impl ThisMachine {
         &self,
         task: u32,
         limits: Limits,
+        mode: RunMode,
         input: Vec<u8>,
     ) -> Result<RunResult, RunError> {
         // A rerun differs from its job only in the limits.
@@ -204,7 +206,7 @@ impl ThisMachine {
                 .await?,
         );
         let (seed, number) = job.randomness(task, Digest::of(&input));
-        let argv = argv(job.argv_mode, Stage::Map, &job.args);
+        let argv = argv(job.argv_mode, Stage::Map, &mode.args(&job.args));
         let mut spec = RunSpec::task(argv, input, seed, number, &limits);
         spec.common.clone_from(&sandbox.common);
         spec.files.clone_from(&sandbox.files);

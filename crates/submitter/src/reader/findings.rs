@@ -97,6 +97,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
                 Accept::Nothing => number(differing.difference(&only_liars).count()),
                 Accept::Doubt | Accept::Anything => number(differing.len()),
             },
+            is_miscompiled: reported.is_miscompiled || self.runs.records().is_miscompiled,
             void: number(void.len()) + reported.void.min(collection.open()),
             check: review.check.filter(|_| needs_check),
             obstacle: self.obstacle(&reported, !in_doubt.is_empty()),

@@ -93,6 +93,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
             Accept::Nothing if self.verdict.evidence.input_state() >= InputState::Wrong => {
                 return None;
             }
+            Accept::Nothing if self.verdict.evidence.is_miscompiled => return None,
             Accept::Nothing => withheld.extend(&self.findings.wrong),
             Accept::Doubt => withheld.extend(&self.findings.differing - &self.findings.recalled),
             Accept::Anything => {}

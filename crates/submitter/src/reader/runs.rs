@@ -2,6 +2,7 @@
 //!
 //! The queue has no thread or task of its own. Its runs go on while the reader waits for anything.
 
+use super::interpreting::Interpreting;
 use super::{Disproof, DisproofChanges};
 use crate::collection::OwnResult;
 use crate::error::ClientError;
@@ -9,6 +10,7 @@ use futures_util::FutureExt as _;
 use futures_util::future::LocalBoxFuture;
 use shared::ids::Digest;
 use shared::job::Limits;
+use shared::program::compiling::Compile;
 use shared::vote::outcome::Outcome;
 use std::cell::{Ref, RefCell};
 use std::collections::{BTreeMap, VecDeque};
@@ -16,7 +18,7 @@ use std::fmt::{self, Debug};
 use std::future::poll_fn;
 use std::pin::pin;
 use std::rc::Rc;
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 use std::time::Duration;
 use submitter_core::time_taken::TimedRun;
 
@@ -34,6 +36,7 @@ pub trait Machine: Debug + 'static {
         &self,
         task: u32,
         limits: Limits,
+        mode: RunMode,
         may_fetch: bool,
     ) -> impl Future<Output = Result<Option<Run>, Self::Error>>;
 
@@ -62,6 +65,23 @@ pub trait Machine: Debug + 'static {
     ) -> impl Future<Output = Result<(), ClientError>>;
 }
 
+/// Which args a run has.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RunMode {
+    AsSigned,
+    /// Those of the job, without compiling its JavaScript.
+    Interpreted,
+}
+
+impl RunMode {
+    pub fn args(self, signed: &[Vec<u8>]) -> Vec<Vec<u8>> {
+        match self {
+            Self::AsSigned => signed.to_vec(),
+            Self::Interpreted => Compile::Never.apply(signed),
+        }
+    }
+}
+
 /// A run that has ended.
 #[derive(Debug)]
 pub struct Run {
@@ -85,6 +105,8 @@ pub(super) struct Records<P> {
     pub(super) kept: BTreeMap<u32, OwnResult<P>>,
     /// The first task of those whose guest has failed, and what it wrote to stderr.
     pub(super) first_failure: Option<(u32, String)>,
+    /// Whether a task has given another output when it was interpreted.
+    pub(super) is_miscompiled: bool,
 }
 
 impl<P> Default for OwnRuns<P> {
@@ -94,6 +116,7 @@ impl<P> Default for OwnRuns<P> {
             timed: Vec::new(),
             kept: BTreeMap::new(),
             first_failure: None,
+            is_miscompiled: false,
         })))
     }
 }
@@ -142,6 +165,7 @@ pub(super) struct RunQueue<M: Machine, P> {
     pub(super) unstored: Vec<(u32, Run)>,
     /// The task that could not be run. No further run starts until the next plan.
     failure: Option<(u32, M::Error)>,
+    pub(super) interpreting: Interpreting,
 }
 
 impl<M: Machine, P> Debug for RunQueue<M, P> {
@@ -154,7 +178,7 @@ impl<M: Machine, P> Debug for RunQueue<M, P> {
 }
 
 impl<M: Machine, P> RunQueue<M, P> {
-    pub(super) fn new(machine: M, own: OwnRuns<P>) -> Self {
+    pub(super) fn new(machine: M, own: OwnRuns<P>, interpreting: Interpreting) -> Self {
         Self {
             machine: Rc::new(machine),
             own,
@@ -163,6 +187,7 @@ impl<M: Machine, P> RunQueue<M, P> {
             running: Vec::new(),
             unstored: Vec::new(),
             failure: None,
+            interpreting,
         }
     }
 
@@ -189,6 +214,9 @@ impl<M: Machine, P> RunQueue<M, P> {
         self.purpose = purpose;
         self.planned = tasks.collect();
         self.failure = None;
+        if purpose == Purpose::Result {
+            self.interpreting.stop();
+        }
         let planned = &self.planned;
         self.running
             .retain(|(task, limits, _)| planned.contains(&(*task, *limits)));
@@ -196,6 +224,7 @@ impl<M: Machine, P> RunQueue<M, P> {
 
     pub(super) fn stop(&mut self) {
         self.plan(Purpose::Sample, std::iter::empty());
+        self.interpreting.stop();
     }
 
     /// Stops the runs for the result, for example because volunteers were faster.
@@ -226,6 +255,23 @@ impl<M: Machine, P> RunQueue<M, P> {
     }
 
     fn poll(&mut self, cx: &mut Context<'_>) -> Poll<()> {
+        let planned = self.poll_planned(cx);
+        if self.failure.is_some() {
+            return Poll::Ready(());
+        }
+
+        if planned.is_ready() {
+            let may_fetch = self.purpose != Purpose::EarlySample;
+            self.interpreting.start(self.shared_machine(), may_fetch);
+        }
+        let differs = ready!(self.interpreting.poll(cx));
+        if differs {
+            self.own.0.borrow_mut().is_miscompiled = true;
+        }
+        planned
+    }
+
+    fn poll_planned(&mut self, cx: &mut Context<'_>) -> Poll<()> {
         loop {
             self.start_runs();
             if self.running.is_empty() || self.failure.is_some() {
@@ -266,7 +312,11 @@ impl<M: Machine, P> RunQueue<M, P> {
             }
             let machine = self.shared_machine();
             let may_fetch = self.purpose != Purpose::EarlySample;
-            let run = async move { machine.run(task, limits, may_fetch).await };
+            let run = async move {
+                machine
+                    .run(task, limits, RunMode::AsSigned, may_fetch)
+                    .await
+            };
             self.running.push((task, limits, Box::pin(run)));
         }
     }
@@ -278,6 +328,8 @@ impl<M: Machine, P> RunQueue<M, P> {
                 self.own.0.borrow_mut().timed.push(run.timed);
                 if self.purpose == Purpose::Result {
                     self.unstored.push((task, run));
+                } else {
+                    self.interpreting.offer(task, limits, run.outcome);
                 }
             }
             Ok(None) if self.purpose == Purpose::EarlySample => {}

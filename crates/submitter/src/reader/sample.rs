@@ -174,7 +174,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         let waited = self.machine().elapsed().saturating_sub(drawn.at);
         self.sample.time_left = if named.len() < drawn.named.len() {
             Duration::MAX
-        } else if done < count {
+        } else if done < count || self.runs.interpreting.is_pending() {
             self.budget().time(done).saturating_sub(waited)
         } else {
             Duration::ZERO

@@ -150,6 +150,15 @@ impl TrialInput {
         }
     }
 
+    /// The first task, with at most so many lines, rows or numbers if it can be cut.
+    pub(super) fn first_units(&self, most: u64) -> Vec<u8> {
+        let task = match &self.cut {
+            InputCut::Range(range) => TaskUnits::of_range(*range),
+            InputCut::Split(split) => TaskUnits::of_chunk(self.data(), split, 0),
+        };
+        task.input(0..task.units().min(most))
+    }
+
     /// Cuts some lines in two.
     pub(super) fn halves(&self, lines: &[u8]) -> Option<[Vec<u8>; 2]> {
         match &self.cut {

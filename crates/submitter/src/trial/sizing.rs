@@ -4,6 +4,7 @@ use super::{InputCut, Run, Sandbox, Trial};
 use shared::guest::argv::Stage;
 use shared::guest::rewrite::FIRST_REWRITER;
 use shared::job::ArgvMode;
+use shared::program::compiling::Compile;
 use shared::program::manifest::Manifest;
 use submitter_core::function::EntryPoint;
 use submitter_core::sizing::{Choice, PoolCalls, Sizer, TaskSize, TrialEnd};
@@ -73,8 +74,11 @@ impl<S: Sandbox> Trial<'_, S> {
             }
             TrialEnd::Failed
         };
-        let sizer = Sizer::new(&tasks, self.input.unit_count, self.fuel_limit, run)
+        let mut sizer = Sizer::new(&tasks, self.input.unit_count, self.fuel_limit, run)
             .with_range_list(self.input.range_list);
+        if Compile::of(self.args) != Compile::Never {
+            sizer = sizer.with_warm_up();
+        }
         let choice = match pool.zip(max_tasks) {
             Some((pool, max_tasks)) => sizer.spread(pool, max_tasks).await,
             None => sizer.choose(max_tasks).await,

@@ -51,8 +51,7 @@ enum Finding {
     RandomByTask,
 }
 
-/// The args of a job for [`Sandbox::run_reseeded`].
-pub fn with_other_seed(args: &[Vec<u8>]) -> Vec<Vec<u8>> {
+fn with_other_seed(args: &[Vec<u8>]) -> Vec<Vec<u8>> {
     let mut args = args.to_vec();
     for arg in args.iter_mut().filter(|arg| arg.starts_with(b"seed=")) {
         // The job's seed is empty or has 64 digits.
@@ -151,7 +150,11 @@ impl<S: Sandbox> Trial<'_, S> {
 
     /// Whether the stage that made this `run` gives another output with another seed.
     async fn is_random(&self, stage: Stage, input: Vec<u8>, run: &Run) -> Result<bool, S::Error> {
-        let again = self.sandbox.run_reseeded(stage, input, QUICK_FUEL).await?;
+        let args = with_other_seed(self.args);
+        let again = self
+            .sandbox
+            .run_with_args(args, stage, input, QUICK_FUEL)
+            .await?;
         Ok(again.outcome.output_sha256 != run.outcome.output_sha256)
     }
 }
@@ -168,7 +171,7 @@ impl TrialInput {
         matches!(&self.cut, InputCut::Split(split) if split.count().is_some())
     }
 
-    fn has_several_tasks(&self) -> bool {
+    pub(super) fn has_several_tasks(&self) -> bool {
         match &self.cut {
             InputCut::Range(range) => self.unit_count > range.chunk,
             InputCut::Split(_) => self.second.is_some() || self.has_unread_tasks,

@@ -7,6 +7,7 @@ use shared::ids::Digest;
 use shared::job::MAX_FUEL;
 use shared::job::leaf::RangeInput;
 use shared::program::JAVASCRIPT;
+use shared::program::compiling::Compile;
 use std::convert::Infallible;
 use submitter_core::function::EntryPoint;
 use submitter_core::reports::LikelyFault;
@@ -59,8 +60,9 @@ impl Sandbox for Stages {
         })
     }
 
-    async fn run_reseeded(
+    async fn run_with_args(
         &self,
+        _: Vec<Vec<u8>>,
         stage: Stage,
         input: Vec<u8>,
         fuel: u64,
@@ -69,10 +71,11 @@ impl Sandbox for Stages {
     }
 }
 
-fn trial(sandbox: Stages, input: &TrialInput) -> Trial<'_, Stages> {
+fn trial<S>(sandbox: S, input: &TrialInput) -> Trial<'_, S> {
     Trial {
         sandbox,
         input,
+        args: &[],
         fuel_limit: MAX_FUEL,
         has_files: false,
         has_reduce: true,
@@ -247,4 +250,99 @@ fn slow_lines_are_found_in_a_later_file() {
     let input = TrialInput::of_tasks("lines:99".parse().unwrap(), tasks).unwrap();
     let trial = trial(Stages { map, ..COPY }, &input);
     assert_eq!(counts(&trial, Some(64)).unwrap(), "4,1@4");
+}
+
+/// Has other stages for each mode of compiling.
+struct ByMode(fn(Compile) -> Stages);
+
+impl Sandbox for ByMode {
+    type Error = Infallible;
+
+    async fn run(&self, _: Stage, _: u32, _: Vec<u8>, _: u64) -> Result<Run, Infallible> {
+        panic!("a comparison names its args");
+    }
+
+    async fn run_with_args(
+        &self,
+        args: Vec<Vec<u8>>,
+        stage: Stage,
+        input: Vec<u8>,
+        fuel: u64,
+    ) -> Result<Run, Infallible> {
+        let stages = self.0(Compile::of(&args));
+        stages.run(stage, 0, input, fuel).await
+    }
+}
+
+fn finds_miscompiling(input: &TrialInput, mode: Compile, stages: fn(Compile) -> Stages) -> bool {
+    let args = mode.apply(&["code=", "seed=", "table=", "input=", "values="].map(Vec::from));
+    let trial = Trial {
+        args: &args,
+        ..trial(ByMode(stages), input)
+    };
+    trial.finds_miscompiling().now_or_never().unwrap()
+}
+
+const WRONG_MAP: Stages = Stages {
+    map: |_| Some(("wrong".to_owned(), 1)),
+    ..COPY
+};
+
+#[test]
+fn both_stages_are_compared_with_compiling_forced() {
+    let input = two_tasks();
+    let wrong_map = |mode| {
+        if mode == Compile::Always {
+            WRONG_MAP
+        } else {
+            COPY
+        }
+    };
+    let failing_reduce = |mode| match mode {
+        Compile::Always => Stages {
+            reduce: |_| None,
+            ..COPY
+        },
+        _ => COPY,
+    };
+    assert!(!finds_miscompiling(&input, Compile::Hot, |_| COPY));
+    assert!(finds_miscompiling(&input, Compile::Hot, wrong_map));
+    assert!(finds_miscompiling(&input, Compile::Hot, failing_reduce));
+    assert!(!finds_miscompiling(&input, Compile::Never, |_| panic!(
+        "nothing runs"
+    )));
+}
+
+#[test]
+fn a_job_that_the_trial_runs_whole_is_compared_in_its_own_mode() {
+    let input = input_of("1\n2\n", "lines:99");
+    let wrong = |mode| {
+        if mode == Compile::Hot {
+            WRONG_MAP
+        } else {
+            COPY
+        }
+    };
+    assert!(finds_miscompiling(&input, Compile::Hot, wrong));
+}
+
+#[test]
+fn a_slow_function_is_compared_on_fewer_lines_and_running_out_of_fuel_is_no_difference() {
+    let input = input_of("1\n".repeat(40).leak(), "lines:99");
+    let slow = |mode| match mode {
+        Compile::Never => Stages {
+            map: |lines| Some((lines.to_owned(), QUICK_FUEL * lines.lines().count() as u64)),
+            ..COPY
+        },
+        _ => WRONG_MAP,
+    };
+    let too_slow = |mode| match mode {
+        Compile::Never => Stages {
+            map: |lines| Some((lines.to_owned(), MAX_FUEL)),
+            ..COPY
+        },
+        _ => WRONG_MAP,
+    };
+    assert!(finds_miscompiling(&input, Compile::Hot, slow));
+    assert!(!finds_miscompiling(&input, Compile::Hot, too_slow));
 }

@@ -109,10 +109,13 @@ impl std::fmt::Display for Lacking {
             f.write_str("; ")?;
         }
         write!(f, "others lack what it needs: {}", needs.join(", "))?;
-        match self.command() {
-            Some(command) => write!(f, " (`{command}`)"),
-            None => Ok(()),
+        if let Some(command) = self.command() {
+            write!(f, " (`{command}`)")?;
         }
+        if self.loads_code {
+            f.write_str("; older volunteers can run JavaScript that is posted with --no-compile")?;
+        }
+        Ok(())
     }
 }
 
@@ -147,6 +150,16 @@ mod tests {
              what it needs: Manyhands 0.3.0 or newer, space for 48 MiB of files, 3600 s for a task \
              (`manyhands volunteer --max-files 48 --max-wall 3600`)"
         );
+    }
+
+    #[test]
+    fn a_job_that_loads_code_names_the_option_for_older_volunteers() {
+        let lacking = Lacking {
+            loads_code: true,
+            ..Lacking::default()
+        };
+        let words = reason(Some(lacking)).to_string();
+        assert!(words.contains("Manyhands 0.7.0 or newer") && words.ends_with("--no-compile"));
     }
 
     #[test]

@@ -16,8 +16,11 @@ fn input(state: InputState) -> InputEvidence {
 type Finding = (Reason, Level, fn(&mut Evidence));
 
 /// Each reason with evidence for it alone, gravest first.
-const FINDINGS: [Finding; 10] = [
+const FINDINGS: [Finding; 11] = [
     (Reason::Differs, Level::Wrong, |it| it.differing = 1),
+    (Reason::Miscompiled, Level::Wrong, |it| {
+        it.is_miscompiled = true;
+    }),
     (Reason::OnlyLiars, Level::Wrong, |it| it.only_liars = 1),
     (Reason::Disproved, Level::Wrong, |it| it.disproved = 1),
     (Reason::Void, Level::Wrong, |it| it.void = 1),

@@ -84,6 +84,10 @@ fn sentence(reason: Reason, evidence: &Evidence) -> String {
             "{} from what was computed here.",
             counted_as(evidence.differing, "result differs", "results differ")
         ),
+        Reason::Miscompiled => {
+            "A task gave another output here when its function was not compiled. That is a bug in Manyhands."
+                .to_owned()
+        }
         Reason::OnlyLiars => format!(
             "{} signed only by volunteers who were caught cheating or contradicted by the server's own run.",
             counted_as(evidence.only_liars, "result was", "results were")

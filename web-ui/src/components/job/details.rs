@@ -80,13 +80,17 @@ fn source_link(source: &str) -> Html {
 }
 
 /// The arguments that the submitter chose. For a function, `table`, `input` and `values` follow from
-/// its data, and `code` and `seed` are empty unless they were given.
+/// its data, `code` and `seed` are empty unless they were given, and compiling is the default.
 fn chosen_args(program: &str, args: &[String]) -> Vec<String> {
     let runs_function = program.split('@').next() == Some(JAVASCRIPT) || is_python(program);
     let is_filled_in = |arg: &str| {
         matches!(
             arg.split_once('='),
-            Some(("table" | "input" | "values", _) | ("code" | "seed", ""))
+            Some(
+                ("table" | "input" | "values" | "load-code", _)
+                    | ("code" | "seed", "")
+                    | ("compile", "hot")
+            )
         )
     };
     let mut chosen = args.to_vec();

@@ -69,6 +69,7 @@ pub(crate) fn DoubtNotice(JobUpdateProps { update }: &JobUpdateProps) -> Html {
 fn repair_words(texts: &Texts, update: &JobUpdate) -> String {
     let (evidence, repair) = (&update.verdict.evidence, &update.repair);
     let why = match evidence.obstacle {
+        _ if evidence.is_miscompiled => return texts.say("job-doubt-no-compile"),
         None if repair.may_change || evidence.void > 0 => return texts.say("job-doubt-repairing"),
         None if repair.differing.is_empty() => return String::new(),
         None if update.reader != JobReader::Owner => return texts.say("job-doubt-tell-owner"),

@@ -63,6 +63,7 @@ fn reason_sentence(texts: &Texts, reason: Reason, evidence: &Evidence) -> String
     } = *evidence;
     match reason {
         Reason::Differs => texts.say_with("job-verdict-differs", [("count", differing.into())]),
+        Reason::Miscompiled => texts.say("job-verdict-miscompiled"),
         Reason::OnlyLiars => texts.say_with("job-verdict-liars", [("count", only_liars.into())]),
         Reason::Disproved => texts.say_with("job-verdict-disproved", [("count", disproved.into())]),
         Reason::Void => texts.say_with("job-verdict-void", [("count", void.into())]),
@@ -122,13 +123,14 @@ mod tests {
     #[test]
     fn pages_use_the_words_of_the_command_line() {
         let texts = Texts::whole(Language::English);
-        let changes: [fn(&mut Evidence, u32); 16] = [
+        let changes: [fn(&mut Evidence, u32); 17] = [
             |_, _| {},
             |evidence, count| evidence.recomputed = count,
             |evidence, count| evidence.computed_here = count,
             |evidence, _| evidence.computed_here = evidence.results,
             |evidence, count| evidence.replaced = count,
             |evidence, count| evidence.differing = count,
+            |evidence, _| evidence.is_miscompiled = true,
             |evidence, count| evidence.only_liars = count,
             |evidence, count| evidence.disproved = count,
             |evidence, count| evidence.void = count,

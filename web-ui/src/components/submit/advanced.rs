@@ -42,6 +42,7 @@ pub(crate) fn Advanced(props: &PartProps) -> Html {
                 </section>
                 <SampleSize form={form.clone()} />
                 <Fresh form={form.clone()} />
+                { compiling(&texts, props) }
                 <Limits form={form.clone()} />
                 <section aria-labelledby="key-heading" class="stack">
                     <h3 id="key-heading">{ texts.say("submit-key") }</h3>
@@ -69,6 +70,9 @@ fn chosen(texts: &Texts, form: &Form) -> String {
     let changes = [
         has_policy.then(|| texts.say("submit-advanced-policy")),
         has_limits.then(|| texts.say("submit-advanced-limits")),
+        form.draft
+            .refuses_compiling()
+            .then(|| texts.say("submit-advanced-no-compile")),
         form.common
             .as_ref()
             .map(|_| texts.say("submit-advanced-file")),
@@ -135,6 +139,25 @@ fn Fresh(props: &PartProps) -> Html {
             <label class="choice">
                 <input id="fresh" type="checkbox" checked={form.draft.fresh} onchange={toggle} />
                 <span>{ texts.say("submit-fresh-choose") }</span>
+            </label>
+        </section>
+    }
+}
+
+/// Option to interpret a function in JavaScript. Shows nothing for other programs.
+fn compiling(texts: &Texts, props: &PartProps) -> Html {
+    let draft = &props.form.draft;
+    if !draft.has_javascript() {
+        return Html::default();
+    }
+    let toggle = props.edit(|draft, _: Event| draft.no_compile = !draft.no_compile);
+    html! {
+        <section aria-labelledby="compile-heading" class="stack">
+            <h3 id="compile-heading">{ texts.say("submit-compile") }</h3>
+            <p class="note">{ texts.say("submit-compile-what") }</p>
+            <label class="choice">
+                <input id="no-compile" type="checkbox" checked={draft.no_compile} onchange={toggle} />
+                <span>{ texts.say("submit-compile-choose") }</span>
             </label>
         </section>
     }

@@ -17,7 +17,7 @@ use crate::components::shared_outputs::shared_outputs;
 use crate::components::time_range::time_range;
 use crate::submitter::form::{Change, Form, PolicyCheck, Trial};
 use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{InputDraft, ListingDraft};
+use page_protocol::submit::{InputDraft, ListingDraft, NotCompiled};
 use shared::api::jobs::MAX_TITLE_CHARS;
 use shared::job::Shown;
 use yew::prelude::*;
@@ -109,6 +109,7 @@ pub(crate) fn Post(props: &PartProps) -> Html {
                     }
                     { verdict(&texts, form, "post-policy") }
                     { trial_beside_post(&texts, form) }
+                    { not_compiled(&texts, form) }
                     if form.is_being_checked() {
                         <div class="tight">
                             if let Some(time) = seconds(form).filter(|_| !form.trial.has_failed()) {
@@ -122,6 +123,17 @@ pub(crate) fn Post(props: &PartProps) -> Html {
             </div>
         </>
     }
+}
+
+/// Why the function will be interpreted, unless the user has chosen that.
+fn not_compiled(texts: &Texts, form: &Form) -> Html {
+    let words = match form.split.as_ref().and_then(|split| split.not_compiled) {
+        None => return Html::default(),
+        Some(NotCompiled::TooFewVolunteers) => texts.say("submit-not-compiled-volunteers"),
+        Some(NotCompiled::AsBefore) => texts.say("submit-not-compiled-reuse"),
+        Some(NotCompiled::OutputDiffers) => texts.say("submit-not-compiled-differs"),
+    };
+    html! { <p id="not-compiled" class="note">{ words }</p> }
 }
 
 /// The beginning of what readers of the result will get. Empty until the trial has shown it.

@@ -29,7 +29,7 @@ pub(super) fn Volunteers(PartProps { form }: &PartProps) -> Html {
             dispatcher.dispatch(Change::AbleVolunteers(able));
         }
     });
-    let Some(Supply { able, lacking }) = supply else {
+    let Some(Supply { able, lacking, .. }) = supply else {
         return Html::default();
     };
     // The server has counted all volunteers, and such a job takes only some.
@@ -73,8 +73,8 @@ fn path(form: &Form, own: Option<NodeKey>) -> String {
     );
     if let Some(split) = &form.split {
         query.push(format!(
-            "memory_pages={}&wall_ms={}",
-            split.limits.memory_pages, split.limits.wall_ms
+            "memory_pages={}&wall_ms={}&loads_code={}",
+            split.limits.memory_pages, split.limits.wall_ms, split.loads_code
         ));
     }
     if form.draft.has_files() {

@@ -154,6 +154,8 @@ fn without_a_program_no_answer_of_the_worker_says_that_the_job_can_be_posted() {
             task_count: 1,
             total_bytes: 1,
             limits: shared::job::Limits::default(),
+            loads_code: false,
+            not_compiled: None,
             longest_bytes: 1,
             first: Vec::new(),
             split: "lines:1MiB".to_owned(),

@@ -4,7 +4,7 @@
 use super::*;
 use crate::client::Client;
 use crate::doubts::Review;
-use crate::reader::{Accept, Options, OwnRuns, Run, Wait};
+use crate::reader::{Accept, Options, OwnRuns, Run, RunMode, Wait};
 use crate::scripted::results::{Memory, collection, take};
 use crate::scripted::{Scripted, ScriptedAnswer, at_once};
 use shared::api::doubts::Doubts;
@@ -25,7 +25,7 @@ struct TestMachine {
 impl Machine for TestMachine {
     type Error = ();
 
-    async fn run(&self, _: u32, _: Limits, _: bool) -> Result<Option<Run>, ()> {
+    async fn run(&self, _: u32, _: Limits, _: RunMode, _: bool) -> Result<Option<Run>, ()> {
         Err(())
     }
 

@@ -1,0 +1,105 @@
+//! Chooses whether a job in JavaScript is compiled, if its user has not said so.
+
+use crate::call::{Call, Caller};
+use crate::client::Client;
+use crate::error::ClientError;
+use crate::transport::Transport;
+use shared::api::Page;
+use shared::api::jobs::JobView;
+use shared::api::nodes::Supply;
+use shared::api::routes::percent_encoded;
+use shared::job::{Input, Job, ReuseMode, read_job};
+use shared::program::compiling::Compile;
+use submitter_core::compiling::{NotCompiled, are_too_few};
+use submitter_core::job_request::JobRequest;
+
+/// A job keeps the choice of one that it repeats, if that is among so many of the newest jobs.
+const SEARCHED_JOBS: u32 = 50;
+
+/// Where a job will be listed. Some volunteers take only public jobs, or those of one project.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Audience {
+    pub is_public: bool,
+    pub project: Option<String>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CompileChoice {
+    Mode(Compile),
+    Interpreted(NotCompiled),
+}
+
+impl<T: Transport> Client<T> {
+    /// Chooses for a `request` whose args are complete, and do not compile yet.
+    ///
+    /// A request to the server that fails leaves the default. The choice changes no output, and a job
+    /// that has to wait says why.
+    pub async fn choose_compiling(
+        &self,
+        request: &JobRequest,
+        audience: &Audience,
+    ) -> CompileChoice {
+        match self.earlier_mode(request).await {
+            Ok(Some(Compile::Never)) => return CompileChoice::Interpreted(NotCompiled::AsBefore),
+            Ok(Some(mode)) => return CompileChoice::Mode(mode),
+            Ok(None) | Err(_) => {}
+        }
+        match self.lacks_volunteers(request, audience).await {
+            Ok(true) => CompileChoice::Interpreted(NotCompiled::TooFewVolunteers),
+            Ok(false) | Err(_) => CompileChoice::Mode(Compile::Hot),
+        }
+    }
+
+    /// The mode of the newest job whose results this one could reuse.
+    async fn earlier_mode(&self, request: &JobRequest) -> Result<Option<Compile>, ClientError> {
+        let key = self.submitter_key();
+        if key.is_none() || request.reuse != ReuseMode::Full {
+            return Ok(None);
+        }
+        let path = format!("jobs?page_size={SEARCHED_JOBS}");
+        let newest: Page<JobView> = self.json(&Call::get(Caller::Submitter, &path)).await?;
+
+        let views = newest.items.iter();
+        let own = views.filter(|view| Some(view.submitter_key) == key && has_results(view));
+        let mut jobs = own.filter_map(|view| read_job(&view.job).ok());
+        let repeated = jobs.find(|job| repeats(request, job));
+        Ok(repeated.map(|job| Compile::of(&job.args)))
+    }
+
+    async fn lacks_volunteers(
+        &self,
+        request: &JobRequest,
+        audience: &Audience,
+    ) -> Result<bool, ClientError> {
+        let limits = request.limits;
+        let project = audience.project.as_ref();
+        let project = project.map_or_default(|name| format!("&project={}", percent_encoded(name)));
+        let path = format!(
+            "supply?memory_pages={}&wall_ms={}&public={}{project}",
+            limits.memory_pages, limits.wall_ms, audience.is_public
+        );
+
+        let with_loading = format!("{path}&loads_code=true");
+        let loading: Supply = self.json(&Call::get(Caller::Anyone, &with_loading)).await?;
+        if !loading.lacking.is_some_and(|lacking| lacking.loads_code) {
+            return Ok(false);
+        }
+        let all: Supply = self.json(&Call::get(Caller::Anyone, &path)).await?;
+        Ok(are_too_few(loading, all, request.trust))
+    }
+}
+
+const fn has_results(view: &JobView) -> bool {
+    view.tasks.stored > 0 && !view.outputs_expired && view.deleted_at_ms.is_none()
+}
+
+/// Whether the tasks of both compute the same, and the `earlier` job shares its results. The input
+/// may differ, as when data has grown.
+fn repeats(request: &JobRequest, earlier: &Job) -> bool {
+    earlier.reuse != ReuseMode::Never
+        && !matches!(earlier.input, Input::Subset { .. })
+        && earlier.module_sha256 == request.module_sha256
+        && earlier.common_sha256 == request.common_sha256
+        && earlier.seed == request.seed
+        && earlier.args == Compile::of(&earlier.args).apply(&request.args)
+}
