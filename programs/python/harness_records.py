@@ -67,13 +67,13 @@ def enclosed(
             return "".join(parts), at, rest
 
 
-def quoted_cells(text: str, separator: str) -> list[str | None]:
-    """For each cell of one record, what its quotes enclose, or None if it has none."""
-    cells: list[str | None] = []
+def written_cells(text: str, separator: str) -> list[tuple[str, bool]]:
+    """The text of each cell of one record, and whether it has quotes."""
+    cells = []
     has_more = separator
     while has_more:
         text = text.lstrip(" ")
         found = text.startswith('"') and enclosed([text], 0, text, separator)
-        cells.append(found[0] if found else None)
-        _, has_more, text = (found[2] if found else text).partition(separator)
+        bare, has_more, text = (found[2] if found else text).partition(separator)
+        cells.append((found[0], True) if found else (bare.strip(" \t\r"), False))
     return cells

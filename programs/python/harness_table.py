@@ -83,6 +83,8 @@ class Table:
         # Whether a row of empty quoted cells counts.
         self.keeps_empty = self.is_exact
         self.keeps_gaps = False
+        # Whether it is read as a result file whose cells state their types.
+        self.is_typed = False
         self.marks: dict[str | None, set[str]] = {}
         self.beside_lists: set[str] | None = None
 
@@ -135,14 +137,15 @@ class Table:
         for end, written in reader:
             cells = written if self.is_exact else list(map(str.strip, written))
             text = "\n".join(self.lines[line - 1 : end])
-            if end > line and self.separator == "\t":
+            if end > line and self.separator == "\t" and not self.is_typed:
                 ends = self.lines[line - 1], self.lines[end - 1]
                 if all(one.count("\t") + 1 >= width for one in ends):
                     fail_in_line(line, text, CLOSED_LATER)
             if any(cells[width:]):
                 problem = f"has {len(cells)} cells, and the header only {width}"
                 fail_in_line(line, text, f"this row {problem}: {NAME_ALL}")
-            if any(cells) or (self.keeps_empty and '"' in text):
+            is_typed_row = self.is_typed and len(cells) > 1
+            if any(cells) or is_typed_row or (self.keeps_empty and '"' in text):
                 yield line, text, cells + [""] * (width - len(cells))
             elif self.keeps_gaps and is_row_of_gaps(text):
                 yield line, text[2:], [""] * width  # Its quotes make no empty string.

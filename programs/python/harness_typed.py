@@ -1,7 +1,7 @@
 """Calls functions on values: `map_value` or `map_batch`, and `reduce_values`.
 
-The rules for cells and schemas are those of `column_type.rs` and `schema.rs` in the crate
-`tables`.
+The rules for cells and schemas are those of `column_type.rs`, `schema.rs` and
+`typed.rs` in the crate `tables`.
 """
 
 import harness
@@ -11,7 +11,7 @@ from harness_codec import decode
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
-    from typing import Any, NoReturn
+    from typing import Any
 
     from harness_table import Table
 
@@ -24,14 +24,18 @@ OTHER_HEADER = (
     "posted: post the job again"
 )
 TYPE_NAMES = {"i": "integer", "n": "number", "c": "decimal-comma", "b": "boolean"}
-TYPE_NAMES |= {"D": "date", "d": "day-first", "m": "month-first"}
+TYPE_NAMES |= {"D": "date", "d": "day-first", "m": "month-first", "v": "any"}
 EXACT_TEXT = "s"
+ANY = "v"
 AMBIGUOUS = "a"
 # Marks for a missing number or boolean, in upper case.
 GAPS = {"", "NA", "N/A", "#N/A", "NULL", "NAN", "NONE", "<NA>", "\\N", "?", ".", ".."}
 GAPS |= {"-NAN", "-", "--", "\u2013", "\u2014"}
 BOOLEANS = dict.fromkeys(("true", "t", "yes", "y", "1"), True)
 BOOLEANS |= dict.fromkeys(("false", "f", "no", "n", "0"), False)
+# The cells of a typed table that are neither digits nor strings.
+WORDS: "dict[str, object]" = {"": None, "true": True, "false": False}
+WORDS |= {word: float(word) for word in ("NaN", "Infinity", "-Infinity")}
 
 
 class ColumnError(KeyError):
@@ -40,13 +44,23 @@ class ColumnError(KeyError):
 
 
 class Row(dict[str, object]):
-    def __missing__(self, name: str) -> "NoReturn":
+    def __missing__(self, name: str) -> object:
+        if (column := self.in_other_case(name)) is not None:
+            return self[column]
         known = ", ".join(self)[:300]
         raise ColumnError(f'the table has no column "{name}"; it has: {known}')
 
     def get(self, name: str, *default: "Any") -> "Any":
         """Only a default of the caller's own shows that the column may be missing."""
-        return default[0] if default and name not in self else self[name]
+        if default and name not in self and self.in_other_case(name) is None:
+            return default[0]
+        return self[name]
+
+    def in_other_case(self, name: object) -> str | None:
+        """The only column whose name differs just in its letter case."""
+        wanted = str(name).lower()
+        found = [key for key in self if isinstance(key, str) and key.lower() == wanted]
+        return found[0] if len(found) == 1 else None
 
 
 class Unreadable:
@@ -90,6 +104,9 @@ class GuardedObject(GuardedRow):
 
     def get(self, name: str, *default: "Any") -> "Any":
         return super().get(name, *(default or (None,)))
+
+    def in_other_case(self, name: object) -> None:
+        """The keys of JSON are exact."""
 
 
 def gap(cell: str) -> object:
@@ -153,6 +170,36 @@ def read_exact_text(cell: str) -> str:
     return cell.removeprefix("'") if start.startswith(("=", "+", "-", "@")) else cell
 
 
+def is_json_cell(text: str) -> bool:
+    return len(text) > 2 and text[0] + text[-2:] in ("[] ", "{} ", '"" ')
+
+
+def unescaped(text: str) -> str:
+    """The string in a cell of a typed table."""
+    if is_json_cell(text.lstrip("'")):
+        return text.removeprefix("'")
+    return read_exact_text(text)
+
+
+def read_typed(text: str, is_quoted: bool) -> object:
+    """A cell of a typed table. Raises ValueError if no result has such a cell."""
+    if is_quoted:
+        return decode(text) if is_json_cell(text) else unescaped(text)
+    if text in WORDS:
+        return WORDS[text]
+
+    from harness_table import marks_of
+
+    if not marks_of(text):
+        if text.upper() in GAPS or text.lower() in ("true", "false"):
+            raise ValueError(text)
+        return unescaped(text)
+    digits = text.removeprefix("-")
+    if not "0" <= digits[:1] <= "9" or (digits[0] == "0" and digits[1:2].isdigit()):
+        raise ValueError(text)
+    return int(text) if digits.isdigit() else float(text)
+
+
 def misfit(cell: str, letter: str) -> str:
     return (
         f'"{shortened(cell)}" does not fit the type {TYPE_NAMES[letter]}: {CHOOSE_TYPE}'
@@ -171,6 +218,8 @@ READERS: "dict[str, Callable[[str], object]]" = {
     # Dates with the day first matter only to JavaScript.
     "f": read_text,
     EXACT_TEXT: lambda cell: read_exact_text(cell) or None,
+    # `rows` reads such a cell again, because its quotes matter.
+    ANY: lambda _: None,
     AMBIGUOUS: lambda _: UNREADABLE,
 }
 
@@ -187,6 +236,29 @@ def expanded(runs: str) -> str:
     return "".join(letters)
 
 
+def find_typed_table(text: str, schemas: dict[str, str]) -> "tuple[Table, str] | None":
+    """The schema of a typed table has the checksum of its header as it is written."""
+    from zlib import crc32
+
+    from harness_records import read_records, written_cells
+    from harness_table import Table
+
+    # Its strings keep their CR LF.
+    lines = text.removesuffix("\n").split("\n")
+    for letter, separator in (("c", ","), ("t", "\t")):
+        end, cells = next(read_records(lines, separator), (0, []))
+        header = "\n".join(lines[:end]).rstrip("\r")
+        runs = schemas.get(f"{crc32(header.encode()):08x}:{letter}")
+        if runs and len(cells) > 1:
+            table = Table(lines, separator, may_be_exact=False)
+            types = expanded(runs)
+            names = written_cells(header, separator)[: len(types)]
+            table.names = [unescaped(name) for name, _ in names]
+            table.is_typed = True
+            return table, types
+    return None
+
+
 def find_table(text: str) -> "tuple[Table, str]":
     """Reads the header of a task's input. Also returns a letter for each column's type."""
     from zlib import crc32
@@ -194,6 +266,9 @@ def find_table(text: str) -> "tuple[Table, str]":
     from harness_table import NO_SEPARATOR, Table
 
     schemas = dict(schema.rsplit(":", 1) for schema in harness.args["values"].split())
+    if '"' in text and (typed := find_typed_table(text, schemas)):
+        return typed
+
     separators = {"c": ",", "s": ";", "t": "\t", "n": NO_SEPARATOR}
     lines = lines_of(text)
     for letter, separator in separators.items():
@@ -209,7 +284,7 @@ def find_table(text: str) -> "tuple[Table, str]":
 
 def rows(text: str) -> "Iterator[Item]":
     import harness_table
-    from harness_records import quoted_cells
+    from harness_records import written_cells
 
     table, types = find_table(text)
     harness_table.table = table
@@ -227,11 +302,17 @@ def rows(text: str) -> "Iterator[Item]":
             except ValueError:
                 problem = misfit(cell, types[len(row)])
                 fail_in_line(line, row_text, f"column {name}: {problem}")
-        if has_exact_text and '"' in row_text:
-            quoted = quoted_cells(row_text, table.separator)
-            for name, letter, inside in zip(table.names, types, quoted):
-                if letter == EXACT_TEXT and inside is not None:
-                    row[name] = read_exact_text(inside)
+        if table.is_typed or (has_exact_text and '"' in row_text):
+            written = written_cells(row_text, table.separator)
+            for name, letter, (cell, is_quoted) in zip(table.names, types, written):
+                if letter == EXACT_TEXT and is_quoted:
+                    row[name] = read_exact_text(cell)
+                elif letter == ANY:
+                    try:
+                        row[name] = read_typed(cell, is_quoted)
+                    except ValueError:
+                        problem = misfit(cell, ANY)
+                        fail_in_line(line, row_text, f"column {name}: {problem}")
         yield line, row_text, row
 
 

@@ -39,11 +39,11 @@ pub use sheet::{
     CellDoubt, HiddenCells, HiddenParts, MAX_SHEET_CSV_MIB, MAX_UNPACKED_WORKBOOK_MIB,
     MAX_WORKBOOK_MIB, SheetOptions, SheetProblem, SheetReport,
 };
-pub(crate) use survey::TableSurvey;
 pub use survey::{
     Ambiguity, ColumnReport, Example, InputSurvey, TypeChoice, TypeError, ValueInput, ValueReport,
     is_table, may_be_table,
 };
+pub(crate) use survey::{TableSurvey, may_be_serial_date};
 pub use system_files::is_system_file;
 pub use tables::{ColumnType, is_gap, needs_quotes};
 

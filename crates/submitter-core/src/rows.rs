@@ -220,15 +220,24 @@ impl Rows {
         self.starts.is_empty()
     }
 
+    fn line(&self, row: usize) -> &str {
+        let start = self.starts.get(row);
+        let rest = start.and_then(|start| self.text.get(*start..));
+        rest.and_then(|rest| rest.lines().next())
+            .unwrap_or_default()
+    }
+
+    /// The cells of a row as JSON. `None` unless they are a function's values below a header.
+    pub fn values(&self, row: usize) -> Option<Vec<&str>> {
+        match &self.format {
+            Format::FunctionValues(columns) => Some(columns.cells(self.line(row))),
+            _ => None,
+        }
+    }
+
     /// The cells of a row, from 0. Rows can have different lengths.
     pub fn cells(&self, row: usize) -> Vec<Cell<'_>> {
-        let rest = self
-            .starts
-            .get(row)
-            .and_then(|start| self.text.get(*start..));
-        let line = rest
-            .and_then(|rest| rest.lines().next())
-            .unwrap_or_default();
+        let line = self.line(row);
         match &self.format {
             Format::Tabs => line.split('\t').map(Cell::plain).collect(),
             Format::Sweep => line

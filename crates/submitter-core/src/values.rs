@@ -4,15 +4,17 @@
 //! one line is in memory at a time, so a table is read twice: first for the names of its columns.
 
 mod columns;
+mod table;
 #[cfg(test)]
 mod tests;
+mod typing;
 
 pub use columns::ValueColumns;
+pub use typing::is_written_as_json;
 
-use crate::sweep::is_formula;
 use shared::text::json;
 use std::io::{self, BufRead, Write};
-use tables::{is_marked_formula, may_label_other_row, needs_quotes};
+use table::{Formulas, write_table};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ValueFormat {
@@ -49,8 +51,8 @@ impl ValueFormat {
         let mut changes = Changes::default();
         match self {
             Self::Text => each_value(open()?, |value, _| write_text(value, out))?,
-            Self::Csv => changes.marked_formulas = write_table(open, ',', out)?,
-            Self::Tsv => changes.marked_formulas = write_table(open, '\t', out)?,
+            Self::Csv => changes.marked_formulas = write_table(open, ',', Formulas::Mark, out)?,
+            Self::Tsv => changes.marked_formulas = write_table(open, '\t', Formulas::Mark, out)?,
             Self::Json => changes.non_finite = write_json(open()?, out)?,
             Self::JsonLines => each_value(open()?, |value, _| {
                 changes.non_finite += u64::from(json::has_non_finite(value));
@@ -126,91 +128,10 @@ fn write_json(exact: impl BufRead, out: &mut dyn Write) -> io::Result<u64> {
     Ok(non_finite)
 }
 
-/// Returns the number of strings that got an apostrophe.
-fn write_table<R: BufRead>(
-    mut open: impl FnMut() -> io::Result<R>,
-    separator: char,
-    out: &mut dyn Write,
-) -> io::Result<u64> {
-    let mut columns = ValueColumns::default();
-    each_value(open()?, |value, _| {
-        columns.add(value);
-        Ok(())
-    })?;
-    if columns.is_mostly_empty() {
-        let words = "its objects share too few keys for a table: write it as .jsonl";
-        return Err(io::Error::other(words));
-    }
-    let mut table = TableWriter {
-        separator,
-        out,
-        marked_formulas: 0,
-        is_below_header: false,
-    };
-    let names: Vec<String> = columns
-        .header()
-        .iter()
-        .map(|name| json::string(name))
-        .collect();
-    if !names.is_empty() {
-        table.write_row(names.iter().map(String::as_str))?;
-    }
-    each_value(open()?, |value, _| table.write_row(columns.cells(value)))?;
-    Ok(table.marked_formulas)
-}
-
-/// Writes rows with the quotes of RFC 4180. pandas, R and DuckDB read these in TSV too.
-struct TableWriter<'a> {
-    separator: char,
-    out: &'a mut dyn Write,
-    marked_formulas: u64,
-    is_below_header: bool,
-}
-
-impl TableWriter<'_> {
-    /// Each of the cells is a JSON value.
-    fn write_row<'a>(&mut self, cells: impl IntoIterator<Item = &'a str>) -> io::Result<()> {
-        let is_data = std::mem::replace(&mut self.is_below_header, true);
-        let mut line = String::new();
-        for (at, value) in cells.into_iter().enumerate() {
-            if at > 0 {
-                line.push(self.separator);
-            }
-            match value.bytes().next() {
-                Some(b'"') => {
-                    let is_label = line.trim_matches(self.separator).is_empty();
-                    self.push_string(json::text_of(value), is_label && is_data, &mut line);
-                }
-                Some(b'[' | b'{') => push_quoted(value, &mut line),
-                Some(b'n') => {}
-                _ => line.push_str(value),
-            }
-        }
-        if line.chars().all(|char| char == self.separator) {
-            // Readers skip an empty row.
-            line.insert_str(0, "\"\"");
-        }
-        writeln!(self.out, "{line}")
-    }
-
-    /// `is_label` says that no cell before it in its row is filled.
-    fn push_string(&mut self, mut text: String, is_label: bool, line: &mut String) {
-        // A reader removes one apostrophe, so a text that has its own gets another.
-        if is_formula(&text) || is_marked_formula(&text) {
-            self.marked_formulas += 1;
-            text.insert(0, '\'');
-        }
-        // Quotes also show that `007`, `true` and the empty string are text, and that `total` is data.
-        if needs_quotes(&text) || (is_label && may_label_other_row(&text)) {
-            push_quoted(&text, line);
-        } else {
-            line.push_str(&text);
-        }
-    }
-}
-
-fn push_quoted(text: &str, line: &mut String) {
-    line.push('"');
-    line.push_str(&text.replace('"', "\"\""));
-    line.push('"');
+/// The exact result of a function as CSV for another function. No spreadsheet opens it, so strings
+/// such as `=1+1` stay as they are.
+pub fn table_for_input(exact: &str) -> io::Result<Vec<u8>> {
+    let mut csv = Vec::new();
+    write_table(|| Ok(exact.as_bytes()), ',', Formulas::Keep, &mut csv)?;
+    Ok(csv)
 }

@@ -7,6 +7,8 @@
 mod choice;
 mod labels;
 mod reader;
+#[cfg(test)]
+mod round_trip;
 pub mod secrets;
 mod survey;
 #[cfg(test)]

@@ -1,9 +1,11 @@
 //! A result as a workbook (`.xlsx`). Its cells are numbers, dates, booleans or texts, never formulas.
 
+use rust_xlsxwriter::utility::column_number_to_name;
 use rust_xlsxwriter::{ExcelDateTime, Format, Workbook, Worksheet, XlsxError};
 use shared::text::cell::{Cell, SheetValue};
 use submitter_core::input::is_gap;
 use submitter_core::rows::{Layout, Rows};
+use submitter_core::values::is_written_as_json;
 
 /// Most cells that are kept in memory, where each takes about 150 bytes. Native programs write a
 /// larger sheet through a temporary file. Browsers have none, and refuse it.
@@ -13,13 +15,21 @@ const MAX_CELLS_IN_MEMORY: usize = if cfg!(target_family = "wasm") {
     500_000
 };
 // From Microsoft's "Excel specifications and limits".
-const MAX_ROWS: usize = 1_048_576;
+pub(crate) const MAX_ROWS: usize = 1_048_576;
 const MAX_COLUMNS: usize = 16_384;
 const MAX_CELL_CHARS: usize = 32_767;
 /// Widest column, pixels.
 const MAX_WIDTH: u32 = 400;
 /// Width of a column of dates, characters. Excel shows `###` for a date that does not fit.
 const DATE_WIDTH: u8 = 19;
+
+/// Names the range that has a function's values, so that they are read back without guessing.
+pub(crate) const VALUES_NAME: &str = "ManyhandsValues";
+/// Format of a text that is a value as JSON, such as a list or `NaN`. It looks like any text. An
+/// empty cell with this format is the empty string.
+pub(crate) const JSON_FORMAT: &str = "@_)";
+/// Format of a long number that is an exact integer.
+pub(crate) const INTEGER_FORMAT: &str = "0";
 
 /// Why a result cannot be a workbook.
 #[derive(Debug, thiserror::Error)]
@@ -114,8 +124,21 @@ pub fn workbook_with_warnings(
     let as_lines = as_text.clone().set_text_wrap();
     let [as_day, as_time] =
         ["yyyy-mm-dd", "yyyy-mm-dd hh:mm:ss"].map(|code| Format::new().set_num_format(code));
+    let value_formats =
+        [JSON_FORMAT, INTEGER_FORMAT].map(|code| Format::new().set_num_format(code));
     for (line, row) in (above..).zip(0..rows.len()) {
-        for ((at, cell), column) in (0..).zip(rows.cells(row)).zip(&columns) {
+        let values = rows.values(row);
+        let cells = match &values {
+            Some(values) => values.iter().copied().map(Cell::json).collect(),
+            None => rows.cells(row),
+        };
+        for ((at, cell), column) in (0..).zip(cells).zip(&columns) {
+            let value = values.as_ref().and_then(|all| all.get(usize::from(at)));
+            if let Some(value) = value
+                && write_special_value(sheet, (line, at), value, *column, &value_formats)?
+            {
+                continue;
+            }
             if column.look == Some(Look::Date)
                 && let Some(date) = date(&cell.text)
             {
@@ -150,12 +173,50 @@ pub fn workbook_with_warnings(
             sheet.set_column_width(at, DATE_WIDTH)?;
         }
     }
+    if let Ok(width @ 1..) = u16::try_from(rows.header().len())
+        && rows.values(0).is_some()
+    {
+        let last_column = column_number_to_name(width - 1);
+        let range = format!("=Sheet1!$A$1:${last_column}${}", rows.len() + 1);
+        workbook.define_name(VALUES_NAME, &range)?;
+    }
     let warnings = match layout {
         // Its strings are meant to be text.
         Layout::FunctionValues { .. } => Vec::new(),
         _ => warnings(&columns, rows.header()),
     };
     Ok((workbook.save_to_buffer()?, warnings))
+}
+
+/// Writes a function's value if it needs one of the formats to be read back. Returns whether it did.
+fn write_special_value(
+    sheet: &mut Worksheet,
+    (line, at): (u32, u16),
+    value: &str,
+    column: Column,
+    [as_json, as_integer]: &[Format; 2],
+) -> Result<bool, XlsxError> {
+    if value == "\"\"" {
+        sheet.write_blank(line, at, as_json)?;
+        return Ok(true);
+    }
+    if value == "null" || (value.starts_with('"') && !is_written_as_json(value)) {
+        return Ok(false);
+    }
+
+    match Cell::json(value).sheet_value() {
+        SheetValue::Boolean(_) | SheetValue::Number(_) => return Ok(false),
+        SheetValue::LongNumber(_) if !column.has_long_digits && value.contains('.') => {
+            return Ok(false);
+        }
+        SheetValue::LongNumber(number)
+            if !column.has_long_digits && format!("{number:.0}") == value =>
+        {
+            sheet.write_number_with_format(line, at, number, as_integer)?
+        }
+        _ => sheet.write_string_with_format(line, at, value, as_json)?,
+    };
+    Ok(true)
 }
 
 /// Reads `2025-03-01` or `2025-03-01T14:30:00`. A spreadsheet would lose a time zone.

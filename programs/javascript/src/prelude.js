@@ -187,7 +187,7 @@
     // Text of what a function of the script returns.
     call(run, input, isList, isFinal) {
       sample.beforeCall(input, isList, !isFinal && typeof (isList ? input[0] : input) === "object");
-      const text = lines(run(input));
+      const text = (sample.output = lines(run(input)));
       if (clock.readings > 0) sample.afterReading(input, isList);
       finishJobs();
       return text.toWellFormed();
@@ -195,8 +195,9 @@
 
     // The same for a function on values.
     callWithValue(run, input, isList, isFinal, mayHaveGaps) {
-      sample.beforeCall(input, isList, mayHaveGaps);
-      const text = valueText(run(input), isList, isFinal ? "" : "\n");
+      if (isFinal) sample.beforeReduce(input, mayHaveGaps);
+      else sample.beforeCall(input, isList, mayHaveGaps);
+      const text = (sample.output = valueText(run(input), isList, isFinal ? "" : "\n"));
       if (clock.readings > 0) sample.afterReading(input, isList);
       finishJobs();
       return text;
@@ -206,7 +207,7 @@
 
     // `readings` and `replays` are the functions in `readings.js` and `replay.js`.
     checkReadings(stage, script, checkHost, readings, replays) {
-      const withKind = { ...script, getsValues: Boolean(values) };
+      const withKind = { ...script, getsValues: Boolean(values), spellings: values?.spellings() };
       const check = readings(checkHost, sample, replays(host, sample), withKind);
       check(stage, hasLogged);
     },

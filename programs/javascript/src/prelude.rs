@@ -217,7 +217,10 @@ impl<'js> Prelude<'js> {
             input,
             role != Role::MapOne,
             role == Role::Reduce,
-            role != Role::Reduce && (self.is_table || may_have_gap_or_code(text)),
+            match role {
+                Role::MapOne | Role::MapAll => self.is_table || may_have_gap_or_code(text),
+                Role::Reduce => text.contains("null"),
+            },
         ))?;
         lines.to_string_lossy()
     }

@@ -33,17 +33,16 @@
 
   // The values that the script gives in the end. `undefined` if it fails.
   const resultOf = (entries, plan, code = source, now = 0) => {
-    const result = replay(code, now, codeOf({ entries, ...plan }));
+    const result = replay(code, now, codeOf({ entries, spellings: script.spellings, ...plan }));
     if (result === undefined) return undefined;
     return script.getsValues ? valueOf(result) : valueOf(result).map(wordsOf);
   };
   const BOTH_STAGES = { maps: true, reduces: true };
 
-  const wordsOfResult = (entries, plan = BOTH_STAGES, code = source) => {
-    const isSentence = (part) => typeof part === "string" && part.includes(" ");
-    const result = resultOf(entries, plan, code);
-    return result && changed(result, (part) => (isSentence(part) ? wordsOf(part) : part));
-  };
+  const isSentence = (part) => typeof part === "string" && part.includes(" ");
+  const inWords = (result) => changed(result, (part) => (isSentence(part) ? wordsOf(part) : part));
+  const wordsOfResult = (entries, plan = BOTH_STAGES, code = source) =>
+    inWords(resultOf(entries, plan, code));
 
   const withValues = (entries, change) =>
     entries.map((entry) => ({ ...entry, value: changed(entry.value, change) }));
@@ -98,6 +97,13 @@
   const cellOf = (number) => (script.getsValues ? number : `${number}`);
   const isNumeric = (cell) => (script.getsValues ? typeof cell === "number" : isCode(cell));
 
+  const withGapsAs = (entries, fields, gap) =>
+    withValues(entries, (cell, at) => (cell === sample.gap && fields.includes(at) ? gap : cell));
+  const strictResult = (entries, fields, plan) => {
+    const strict = withGapsAs(entries, fields, script.getsValues ? undefined : NaN);
+    return wordsOfResult(strict, { ...plan, hasUndefinedGaps: script.getsValues }, LOOSE_SOURCE);
+  };
+
   // Whether a result takes the gaps of a field for 0, where 0 is not the same as no value. With
   // several fields, this is only a suspicion.
   const countsGaps = (entries, fields) => {
@@ -121,18 +127,20 @@
 
     const given = wordsOfResult(all);
     if (given === undefined) return false;
-    const plan = { ...BOTH_STAGES, hasUndefinedGaps: script.getsValues };
-    const strict = wordsOfResult(readAs(script.getsValues ? undefined : NaN), plan, LOOSE_SOURCE);
+    const strict = strictResult(all, fields, BOTH_STAGES);
     const withZeros = once(() => wordsOfResult(readAs(cellOf(0))));
     const withoutGaps = once(() => wordsOfResult(complete));
     const allZero = once(() => wordsOfResult(withNumbers(0, 0)));
     const othersOne = once(() => wordsOfResult(withNumbers(0, 1)));
     const allOne = once(() => wordsOfResult(withNumbers(1, 1)));
 
-    const actsAsZero = (find) =>
-      isObject(find(given))
-        ? haveSameShape(find(given), find(withZeros()))
-        : isSame(find(given), find(withZeros()));
+    const actsAsZero = (find) => {
+      if (isObject(find(given))) return haveSameShape(find(given), find(withZeros()));
+      // A search for the smallest value with `<` returns the gap itself.
+      const hasWon = find(given) === null && find(withZeros()) === 0;
+      if (hasWon) return isSame(find(strict), find(withoutGaps()));
+      return isSame(find(given), find(withZeros()));
+    };
     // If all numbers are 1, a sum counts its terms. Its row may have other terms beside the gap.
     const isSum = (find) => {
       const terms = find(othersOne());
@@ -147,22 +155,130 @@
     return strict !== undefined && differsWhere(given, strict, isWrong);
   };
 
-  const checkGaps = () => {
+  // The simple values of a result, by their column. The items of a list of rows share their columns,
+  // so sorting the rows changes none.
+  const columnsOf = (result) => {
+    const columns = new Map();
+    const add = (part, column) => {
+      if (!isObject(part)) {
+        if (!columns.has(column)) columns.set(column, []);
+        columns.get(column).push(part);
+        return;
+      }
+      for (const key of Object.keys(part)) {
+        const isRow = Array.isArray(part) && (part === result || isObject(part[key]));
+        add(part[key], isRow ? `${column}/` : `${column}/${key}`);
+      }
+    };
+    add(result, "");
+    return columns;
+  };
+
+  // JSON in a line has null for NaN.
+  const isNotNumber = (cell) => `${cell}` === "NaN" || (!script.getsValues && cell === "null");
+  const haveSameCells = (one = [], other = []) => isSame(one, other) || areReordered(one, other);
+
+  // The cells that remain of `cells` after one has been removed for each of `others`.
+  const without = (cells, others) => {
+    const counts = new Map();
+    for (const cell of others) counts.set(cell, (counts.get(cell) ?? 0) + 1);
+    return cells.filter((cell) => {
+      const count = counts.get(cell) ?? 0;
+      counts.set(cell, count - 1);
+      return count <= 0;
+    });
+  };
+
+  // Finds a maximum that comes from a gap, because its group has no numbers or only negative ones.
+  // The twins of `countsGaps` hide that. Such a maximum changes if the gaps are read as a low number,
+  // and unlike a sum it ignores further rows that are still lower. Returns each column in which that
+  // happens, with its wrong cells.
+  const maximaOfGaps = (entries, fields, plan) => {
+    const given = columnsOf(wordsOfResult(entries, plan));
+    const strict = columnsOf(strictResult(entries, fields, plan));
+    const hasChanged = (column) => !haveSameCells(given.get(column), strict.get(column));
+    const suspects = [...given.keys()].filter((column) => strict.has(column) && hasChanged(column));
+    if (suspects.length === 0) return [];
+
+    const readAs = (number) => withGapsAs(entries, fields, cellOf(number));
+    const numbers = fields.flatMap((field) => cellsOf(entries, field)).filter(isNumeric);
+    // Odd numbers, so that no sums agree by chance.
+    const low = 2 * numbers.reduce((least, cell) => Math.min(least, cell), 0) - 7.31;
+    const lowered = readAs(low);
+    const withLower = readAs(3.17 * low).flatMap((twin, at) =>
+      isSame(twin.value, lowered[at].value) ? [twin] : [twin, lowered[at], twin],
+    );
+    const onLow = columnsOf(wordsOfResult(lowered, plan));
+    const onLower = columnsOf(wordsOfResult(withLower, plan));
+    const onZeros = once(() => columnsOf(wordsOfResult(readAs(0), plan)));
+
+    // `Math.max` gives NaN for undefined, while a search with `>` passes over it.
+    const takesGapForZero = (column) =>
+      strict.get(column).some(isNotNumber)
+        ? haveSameCells(given.get(column), onZeros().get(column))
+        : haveSameCells(strict.get(column), onLow.get(column));
+    const isMaximum = (column) =>
+      onLow.has(column) && haveSameCells(onLow.get(column), onLower.get(column));
+    return suspects
+      .filter((column) => isMaximum(column) && takesGapForZero(column))
+      .map((column) => ({ column, wrong: without(given.get(column), onLow.get(column)) }))
+      .filter(({ wrong }) => wrong.length > 0);
+  };
+
+  // Whether such a maximum is in the result, and not only in that of the sample.
+  const hasMaximumOfGaps = (entries, fields, stage) => {
+    const isOneCall = stage === "reduce" || script.getsAll;
+    const plan = isOneCall ? { maps: stage === "map", reduces: stage === "reduce" } : BOTH_STAGES;
+    // Gaps that the map function only passes on are checked when all its results are reduced.
+    const calculatesInMap = () => {
+      const columns = columnsOf(strictResult(entries, fields, { maps: true }));
+      return [...columns.values()].some((cells) => cells.some(isNotNumber));
+    };
+    if (!sample.mayCompare || !(isOneCall || (script.reduce && calculatesInMap()))) return false;
+
+    const found = maximaOfGaps(entries, fields, plan);
+    if (found.length === 0 || entries.length === sample.count) return found.length > 0;
+
+    if (sample.all.length === sample.count && sample.count <= affordable) {
+      const all = sample.all.map((value, id) => ({ id, value }));
+      // The function may have changed its arguments, and the sample has copies.
+      for (const entry of entries) all[entry.id] = entry;
+      return maximaOfGaps(all, fields, plan).length > 0;
+    }
+    if (!isOneCall) return false;
+
+    // There are too many values to run the function on them again.
+    const lines = sample.output.split("\n").filter((line) => line !== "");
+    const real = columnsOf(script.getsValues ? inWords(lines.map(valueOf)) : lines.map(wordsOf));
+    return found.some(({ column, wrong }) => real.get(column)?.some((cell) => wrong.includes(cell)));
+  };
+
+  const checkGaps = (stage) => {
     if (!script.getsValues && TESTS_FOR_EMPTY.test(source)) return;
     const fields = [...sample.gapFields].filter((field) => !sample.textFields.has(field));
+    if (fields.length === 0) return;
     const entries = withFirst(sample.withGaps.entries);
-    if (fields.length === 0 || !countsGaps(entries, fields)) return;
 
-    const isCause = (field) => fields.length === 1 || countsGaps(entries, [field]);
-    const field = fields.slice(0, MAX_FIELDS).find(isCause);
+    const causeOf = (isWrong) => {
+      if (!isWrong(fields)) return undefined;
+      return fields.slice(0, MAX_FIELDS).find((field) => fields.length === 1 || isWrong([field]));
+    };
+    // The map stage has run both functions on its own sample.
+    const counted = stage === "map" ? causeOf((some) => countsGaps(entries, some)) : undefined;
+    const field = counted ?? causeOf((some) => hasMaximumOfGaps(entries, some, stage));
     if (field === undefined) return;
     const entry = entries.find((one) => cellsOf([one], field).includes(sample.gap));
+    // The trial recognises the words about a maximum (`trial/function.rs` in the crate `submitter`).
+    const mistake =
+      counted === undefined
+        ? "and a maximum takes it for 0"
+        : "and the function calculates with it as if it were 0";
     fail(
       entry,
       field,
       (name) =>
-        `${name} is missing${entry?.line ? "" : " in some rows"}, and the function calculates ` +
-        `with it as if it were 0: skip missing values with a test for === ${codeOf(sample.gap)}, ` +
+        `${name} is missing${entry?.line ? "" : " in some rows"}, ${mistake}: ` +
+        `skip missing values with a test for === ${codeOf(sample.gap)}, ` +
         `or write ${script.getsValues ? "??" : "||"} 0 if they mean 0`,
     );
   };
@@ -260,7 +376,7 @@
   return (stage, hasLogged) => {
     try {
       checkClock({ maps: stage === "map", reduces: stage === "reduce" }, hasLogged);
-      checkGaps();
+      checkGaps(stage);
       checkCodes();
       checkCells();
     } catch (error) {

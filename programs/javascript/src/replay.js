@@ -39,10 +39,24 @@
     }
   };
 
+  // Lets a script read a column in another letter case, as it could in the rows of the table.
+  const addSpelling = ([spelling, name]) =>
+    Object.defineProperty(Object.prototype, spelling, {
+      __proto__: null,
+      get() {
+        return this[name];
+      },
+      set(value) {
+        const field = { __proto__: null, value, writable: true, enumerable: true, configurable: true };
+        Object.defineProperty(this, spelling, field);
+      },
+    });
+
   // `itemsOf(function, input, isList)` gives the values or lines that a function returns.
   const run = (script, itemsOf, plan) => {
     const { entries, maps, reduces, goesOn, hasUndefinedGaps, hasValuesAsText } = plan;
     if (hasValuesAsText) measureLikeText();
+    plan.spellings?.forEach(addSpelling);
 
     // `mapValue` gives no value if it returns undefined. If that is only the copy of a gap, it must
     // count as a value, as the copy of null does.

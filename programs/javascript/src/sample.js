@@ -10,6 +10,8 @@
   const FIRST_VALUES = 16;
   // Most values of each other kind.
   const MAX_VALUES = 128;
+  // All values are kept if there are at most so many.
+  const MAX_ALL_VALUES = 2048;
   // Deeper parts of a value are not looked at.
   const MAX_DEPTH = 8;
   const ISO_DATE = /^\d{4}-\d\d-\d\d/;
@@ -57,6 +59,10 @@
     // Number of values so far.
     count: 0,
     first: [],
+    // The values themselves, and not copies. Empty if there are too many.
+    all: [],
+    // What the last call has returned, as text.
+    output: "",
     withGaps: spread(),
     withClock: spread(),
     // Calls that have read the clock.
@@ -69,6 +75,7 @@
     textFields: new Set(),
     // What a missing number is: null, or an empty cell for a function on text.
     gap: null,
+    mayCompare: /\bmax\b|\bsort\b|toSorted|<|[^=]>/.test(source),
     isCode: (value) => typeof value === "string" && DIGITS.test(value),
   };
 
@@ -76,9 +83,11 @@
   const ANY_FIELD = /Object\.(values|entries|keys)|for\s*\([\w\s$]+\sin\s|\[(`|["']\w*["']\s*\+)/;
   const readsAnyField = ANY_FIELD.test(source);
   const mayJoin = source.includes("+");
+  // A script may spell a column in another letter case.
+  const words = source.toLowerCase();
   const named = new Map();
   const mayBeRead = (field) => {
-    if (!named.has(field)) named.set(field, readsAnyField || source.includes(field));
+    if (!named.has(field)) named.set(field, readsAnyField || words.includes(field.toLowerCase()));
     return named.get(field);
   };
 
@@ -89,6 +98,8 @@
   const ENOUGH_TEXTS = 32;
   let hasGap = false;
   let hasCode = false;
+  // Whether the values are the results of map. They need not be rows, and only their gaps matter.
+  let areResults = false;
 
   const scanText = (text, field) => {
     const count = textCounts.get(field) ?? 0;
@@ -115,7 +126,7 @@
       hasGap ||= !sample.textFields.has(field);
       sample.gapFields.add(field);
     } else if (typeof value === "string") {
-      scanText(value, field);
+      if (!areResults) scanText(value, field);
     } else if (isObject(value) && depth <= MAX_DEPTH) {
       const isList = Array.isArray(value);
       for (const key in value) {
@@ -128,9 +139,11 @@
     const id = sample.count++;
     if (id < FIRST_VALUES) sample.first.push(entryOf(value, id));
     if (!looksAtFields) return;
+    if (id < MAX_ALL_VALUES) sample.all.push(value);
+    else if (id === MAX_ALL_VALUES) sample.all = [];
 
     try {
-      if (isTable) {
+      if (isTable && !areResults) {
         const names = (columns ??= keysOf(value).filter(mayBeRead));
         for (let at = 0; at < names.length; at++) {
           const cell = value[names[at]];
@@ -157,8 +170,19 @@
     if (!isList) return add(input, looksAtFields);
 
     const count = looksAtFields ? input.length : Math.min(input.length, FIRST_VALUES);
-    for (let at = 0; at < count; at++) add(input[at], looksAtFields);
+    for (let at = 0; at < count; at++) {
+      // Most values of a long list are numbers, in which there is nothing to find.
+      if (at > MAX_ALL_VALUES && typeof input[at] === "number") continue;
+      sample.count = at;
+      add(input[at], looksAtFields);
+    }
     sample.count = input.length;
+  };
+
+  // Only here are all values of a group together, which the check of a maximum needs.
+  sample.beforeReduce = (values, mayHaveGaps) => {
+    areResults = true;
+    sample.beforeCall(values, true, mayHaveGaps && sample.mayCompare);
   };
 
   // Follows a call, once the script has read the clock.

@@ -4,7 +4,7 @@
 "use strict";
 (function () {
   // A script may declare these names for itself.
-  const { Set, BigInt, Proxy } = globalThis;
+  const { Map, Set, BigInt, Proxy } = globalThis;
 
   // Deeper values would overflow the engine's stack.
   const MAX_DEPTH = 50;
@@ -82,7 +82,18 @@
     return /^-?\d+$/.test(token) && !Number.isSafeInteger(number) ? BigInt(token) : number;
   };
 
+  // The columns that the script has read in another letter case, by its spelling.
+  const spellings = new Map();
+  const findColumn = (names, spelling) => {
+    if (spellings.has(spelling) || PROBED.includes(spelling)) return spellings.get(spelling);
+    const found = names.filter((name) => name.toLowerCase() === spelling.toLowerCase());
+    if (found.length === 1) spellings.set(spelling, found[0]);
+    return spellings.get(spelling);
+  };
+
   return {
+    spellings: () => [...spellings],
+
     lineOf: (value) => (isJson(value, 0) ? JSON.stringify(value) : encode(value, "result", 0)),
 
     // For lines that are more than JSON. Each number is replaced by its place in a list, so that
@@ -95,12 +106,15 @@
       return JSON.parse(line.replace(TOKEN, placeOf), restore);
     },
 
-    // Rows inherit from this. So it is asked only for columns that the table does not have.
-    strictRowPrototype(names) {
+    // Rows inherit from this. So it is asked only for columns that the table does not have. Those of
+    // `inAnyCase` are also found in another letter case.
+    strictRowPrototype(names, inAnyCase = []) {
       const known = names.join(", ").slice(0, 300);
       const probed = PROBED.filter((word) => names.every((name) => name.toLowerCase() !== word));
       const get = (object, name, row) => {
         if (typeof name === "string" && !(name in object) && !probed.includes(name)) {
+          const column = findColumn(inAnyCase, name);
+          if (column !== undefined && Object.hasOwn(row, column)) return row[column];
           throw new Error(`the table has no column "${name}"; it has: ${known}`);
         }
         return Reflect.get(object, name, row);

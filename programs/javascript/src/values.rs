@@ -38,9 +38,8 @@ pub(crate) fn map_rows<'js>(
     table: &Table<'_>,
     types: &[Option<ColumnType>],
 ) -> Result<String, String> {
-    let prototype = run
-        .prelude
-        .invoke("strictRowPrototype", (table.names.clone(),));
+    let names = (table.names.clone(), table.names.clone());
+    let prototype = run.prelude.invoke("strictRowPrototype", names);
     let columns = Columns {
         prototype: run.explained(prototype)?,
         atoms: run.column_names(table)?,
@@ -53,7 +52,26 @@ pub(crate) fn map_rows<'js>(
         let row = row.map_err(|problem| in_line(record.line, record.text, &problem))?;
         Ok((record.line, record.text, row))
     });
-    map_each(run, map, rows, table.body.rest)
+    let output = map_each(run, map, rows, table.body.rest)?;
+    check_spellings(run, &output)?;
+    Ok(output)
+}
+
+/// Only the rows of a table have their columns in any letter case. In a copy that reaches a later
+/// function, the script's spelling would give `undefined`.
+fn check_spellings(run: &Run<'_>, output: &str) -> Result<(), String> {
+    let spellings: Vec<Vec<String>> = run.explained(run.prelude.invoke("spellings", ()))?;
+    for pair in spellings {
+        if let [spelling, name] = pair.as_slice()
+            && output.contains(&format!("\"{name}\":"))
+        {
+            return Err(format!(
+                "the function reads the column \"{name}\" as \"{spelling}\", and also returns it \
+                under its own name: spell the columns as the table does"
+            ));
+        }
+    }
+    Ok(())
 }
 
 /// Calls the map function with each line, read as the arg `values` says in `form`.
@@ -225,6 +243,7 @@ fn js_value<'js>(run: &Run<'js>, value: tables::Value<'_>) -> Result<Value<'js>,
         tables::Value::Text(text) => run.explained((&*text).into_js(&ctx)),
         tables::Value::Boolean(value) => Ok(Value::new_bool(ctx, value)),
         tables::Value::Number(number) => Ok(Value::new_float(ctx, number)),
+        tables::Value::Json(text) => decode(run, &text),
         tables::Value::Integer(digits) => {
             if let Ok(small) = digits.parse::<i32>() {
                 return Ok(Value::new_int(ctx, small));

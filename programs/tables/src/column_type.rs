@@ -5,6 +5,7 @@ use crate::date::{DateOrder, iso_date};
 use crate::number::Mark;
 use crate::record::Record;
 use crate::row_kind::is_missing;
+use crate::typed;
 use std::borrow::Cow;
 
 /// Marks for a missing number or boolean, besides the words of [`is_missing`].
@@ -35,6 +36,8 @@ pub enum ColumnType {
     /// Text such as `31/01/2024`, which JavaScript's `Date` would read with the month first. The
     /// submitter chooses this too.
     DayFirstText,
+    /// A column of a typed table, in which each cell states its own type.
+    Any,
 }
 
 /// The value of a cell.
@@ -46,6 +49,8 @@ pub enum Value<'a> {
     Integer(Cow<'a, str>),
     Number(f64),
     Boolean(bool),
+    /// Any value as JSON, usually a list or an object.
+    Json(Cow<'a, str>),
 }
 
 impl ColumnType {
@@ -73,6 +78,7 @@ impl ColumnType {
             Self::Date => "date",
             Self::DayFirst => "day-first",
             Self::MonthFirst => "month-first",
+            Self::Any => "any",
         }
     }
 
@@ -90,6 +96,7 @@ impl ColumnType {
         let value = match self {
             Self::Text | Self::ExactText | Self::DayFirstText if cell.is_empty() => None,
             Self::Text | Self::ExactText | Self::DayFirstText => Some(Value::Text(cell.into())),
+            Self::Any => return typed::read_bare(trimmed),
             Self::Date => date(DateOrder::Unknown),
             Self::DayFirst => date(DateOrder::DayFirst),
             Self::MonthFirst => date(DateOrder::MonthFirst),
@@ -106,6 +113,9 @@ impl ColumnType {
     #[must_use]
     pub fn read_in<'a>(self, record: &'a Record<'_>, column: usize) -> Option<Value<'a>> {
         let cell = record.cells.get(column);
+        if self == Self::Any {
+            return cell.map_or(Some(Value::Null), typed::read);
+        }
         let Some(cell) = cell.filter(|_| self == Self::ExactText) else {
             return self.read(record.cell(column));
         };

@@ -7,6 +7,7 @@ use crate::number::Reading;
 use crate::record::{Cell, Record};
 use crate::row_kind::{Summary, is_comment, is_missing};
 use crate::table::Table;
+use crate::typed::is_typed_row;
 
 /// A first cell with so many words and nothing beside it is a note.
 const NOTE_WORDS: usize = 6;
@@ -46,6 +47,7 @@ pub struct RowCheck {
     pub separator: u8,
     has_hash_values: bool,
     quotes_sparingly: bool,
+    is_typed: bool,
     /// Line of the first row, if it looks like units.
     units_line: Option<usize>,
 }
@@ -58,6 +60,7 @@ impl RowCheck {
             separator: table.body.separator,
             has_hash_values: table.has_hash_values,
             quotes_sparingly: table.quotes_sparingly(),
+            is_typed: table.typed_header.is_some(),
             units_line: find_units(table),
         }
     }
@@ -88,6 +91,12 @@ impl RowCheck {
     pub fn doubt(&self, record: &Record<'_>) -> Option<RowDoubt> {
         let label = record.cells.iter().find(|cell| !cell.text.is_empty())?;
         let columns = self.header.len();
+        // A result would have quotes around such a label, so somebody has added this row.
+        let is_added = !label.is_quoted && may_label_other_row(&label.text);
+        if self.is_typed && !is_added && is_typed_row(record, columns) {
+            return None;
+        }
+
         let is_short = record.cells.len() < columns;
         if record.text == "```" || (columns > 1 && record.texts().eq(&self.header)) {
             return Some(RowDoubt::NoData);
@@ -160,7 +169,9 @@ fn is_total(label: &Cell<'_>, record: &Record<'_>) -> bool {
     }
 }
 
-fn is_note(cell: &str) -> bool {
+/// Whether a first cell with nothing beside it looks like a remark.
+#[must_use]
+pub fn is_note(cell: &str) -> bool {
     cell.starts_with(['(', '*'])
         || cell.ends_with(':')
         || cell.contains(": ")
@@ -188,7 +199,7 @@ impl HeaderDoubt {
     #[must_use]
     pub fn of(table: &Table<'_>) -> Option<Self> {
         let rows: Vec<_> = table.records().take(SAMPLE_ROWS).collect();
-        if is_data(table, &rows) {
+        if is_data(table, &rows) || is_data_between_spaces(table, &rows) {
             Some(Self::Data)
         } else if is_title(table, &rows) {
             Some(Self::Title)
@@ -202,7 +213,6 @@ impl HeaderDoubt {
 /// above numbered rows.
 fn is_data(table: &Table<'_>, rows: &[Record<'_>]) -> bool {
     let is_value = |cell: &str| is_number(cell) || is_date(cell);
-    let is_year = |cell: &str| matches!(cell.parse::<u16>(), Ok(1800..=2200));
     let is_like_column = |(at, name): (usize, &Cell<'_>)| {
         let is_kind: &dyn Fn(&str) -> bool = match &*name.text {
             // A year above other numbers names them.
@@ -224,6 +234,32 @@ fn is_data(table: &Table<'_>, rows: &[Record<'_>]) -> bool {
 
     let names = || table.header_cells.iter().enumerate();
     names().any(is_like_column) && !names().any(is_word_above_values) && !has_years(table)
+}
+
+/// Whether a single column has rows such as `Ulm 3.5 12`, and its header is one of them: it has
+/// numbers in the same places as most rows. `Rain 2024` is a name.
+fn is_data_between_spaces(table: &Table<'_>, rows: &[Record<'_>]) -> bool {
+    let [name] = table.header.as_slice() else {
+        return false;
+    };
+    let is_value = |word: &str| is_number(word) || is_date(word);
+    let places = || name.split_whitespace().enumerate();
+    let is_like_header = |row: &&Record<'_>| {
+        let words: Vec<&str> = row.cell(0).split_whitespace().collect();
+        let mut values = places().filter(|(_, word)| is_value(word));
+        words.len() > 1
+            && values.all(|(at, _)| {
+                words
+                    .get(at)
+                    .is_some_and(|word| is_value(word) || is_gap(word))
+            })
+    };
+    places().any(|(_, word)| is_value(word) && !is_year(word))
+        && 2 * rows.iter().filter(is_like_header).count() > rows.len()
+}
+
+fn is_year(cell: &str) -> bool {
+    matches!(cell.parse::<u16>(), Ok(1800..=2200))
 }
 
 /// Whether the numbers of a header are years in order, as in `place,2022,2023,2024`.

@@ -17,9 +17,10 @@ mod row_kind;
 mod schema;
 mod separator;
 mod table;
+mod typed;
 
 pub use column_type::{ColumnType, Value, is_gap, is_marked_formula};
-pub use doubts::{HeaderDoubt, RowCheck, RowDoubt, may_label_other_row, needs_quotes};
+pub use doubts::{HeaderDoubt, RowCheck, RowDoubt, is_note, may_label_other_row, needs_quotes};
 pub use header::{begins_with_header, lines_above_header, separator_before_header};
 pub use marks::{Choice, Commas, Marks};
 pub use number::{Mark, Reading, is_amount};
@@ -29,6 +30,7 @@ pub use record::{Cell, NO_SEPARATOR, Record, Records, is_exact};
 pub use row_kind::{Summary, is_missing};
 pub use schema::{HeaderKey, Schema};
 pub use table::Table;
+pub use typed::{begins_typed_table, is_json_cell, typed_separator};
 
 /// Rows below the header from which the separator and the kinds of columns are decided.
 pub const SAMPLE_ROWS: usize = 100;

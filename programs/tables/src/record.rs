@@ -27,6 +27,17 @@ impl<'a> Cell<'a> {
         let text = self.inside.replace("\"\"", "\"");
         text.replace("\r\n", "\n").into()
     }
+
+    /// Like [`exact_text`](Self::exact_text), but line ends also stay as they are.
+    pub(crate) fn verbatim(&self) -> Cow<'a, str> {
+        if !self.is_quoted {
+            self.text.clone()
+        } else if self.inside.contains('"') {
+            self.inside.replace("\"\"", "\"").into()
+        } else {
+            self.inside.into()
+        }
+    }
 }
 
 #[derive(Debug, Clone)]

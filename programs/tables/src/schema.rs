@@ -9,7 +9,7 @@ use crate::table::Table;
 use std::fmt;
 
 const SEPARATORS: [(char, u8); 4] = [('c', b','), ('s', b';'), ('t', b'\t'), ('n', NO_SEPARATOR)];
-const TYPES: [(char, Option<ColumnType>); 11] = [
+const TYPES: [(char, Option<ColumnType>); 12] = [
     ('t', Some(ColumnType::Text)),
     ('i', Some(ColumnType::Integer)),
     ('n', Some(ColumnType::Number)),
@@ -20,6 +20,7 @@ const TYPES: [(char, Option<ColumnType>); 11] = [
     ('m', Some(ColumnType::MonthFirst)),
     ('s', Some(ColumnType::ExactText)),
     ('f', Some(ColumnType::DayFirstText)),
+    ('v', Some(ColumnType::Any)),
     ('a', None),
 ];
 
@@ -41,8 +42,13 @@ pub struct HeaderKey {
 impl HeaderKey {
     #[must_use]
     pub fn of(table: &Table<'_>) -> Self {
+        // The quotes tell a typed table from another with the same names.
+        let checksum = match table.typed_header {
+            Some(header) => crc32(header.as_bytes()),
+            None => crc32(table.names.join("\n").as_bytes()),
+        };
         Self {
-            checksum: crc32(table.names.join("\n").as_bytes()),
+            checksum,
             separator: table.body.separator,
         }
     }

@@ -6,6 +6,7 @@ use crate::number::Reading;
 use crate::record::{Cell, Record, Records, is_exact};
 use crate::row_kind::is_comment;
 use crate::separator::separator_of;
+use crate::typed::{self, is_typed_header, typed_separator};
 use std::collections::BTreeMap;
 
 const CLOSED_LATER: &str = "a quote in this row is closed in a later row: remove that quote, or \
@@ -24,6 +25,8 @@ pub struct Table<'a> {
     pub(crate) header_cells: Vec<Cell<'a>>,
     /// Whether a row of missing values counts, if its quotes show that it is one.
     keeps_gaps: bool,
+    /// The text of the header, if it is that of a typed table.
+    pub(crate) typed_header: Option<&'a str>,
 }
 
 impl<'a> Table<'a> {
@@ -34,7 +37,8 @@ impl<'a> Table<'a> {
             records.is_exact = true;
             return Self::of_records(records);
         }
-        Self::with_separator(text, separator_of(text))
+        let separator = typed_separator(text).unwrap_or_else(|| separator_of(text));
+        Self::with_separator(text, separator)
     }
 
     #[must_use]
@@ -46,6 +50,11 @@ impl<'a> Table<'a> {
         let first = body.next();
         let header = first.iter().flat_map(Record::texts);
         let header: Vec<String> = header.map(str::to_owned).collect();
+        let may_be_typed = matches!(body.separator, b',' | b'\t') && !body.is_exact;
+        let typed_header = first
+            .as_ref()
+            .filter(|first| may_be_typed && is_typed_header(first))
+            .map(|first| first.text);
         let mut table = Self {
             names: names(&header),
             header,
@@ -53,6 +62,7 @@ impl<'a> Table<'a> {
             has_hash_values: false,
             header_cells: first.map_or_default(|first| first.cells),
             keeps_gaps: false,
+            typed_header,
         };
         let has_hash = |row: Record<'_>| row.cell(0).chars().next().is_none_or(|char| char == '#');
         table.has_hash_values = table.records().take(SAMPLE_ROWS).all(has_hash);
@@ -60,18 +70,30 @@ impl<'a> Table<'a> {
     }
 
     /// The table as functions on values read it: `""` in a single column is a row too, and so is `"",,`.
+    /// Only they read a typed table as such.
     #[must_use]
-    pub const fn for_values(mut self) -> Self {
+    pub fn for_values(mut self) -> Self {
         self.keeps_gaps = true;
+        if self.is_typed() {
+            self.names = typed::names(&self.header_cells);
+        }
         self
+    }
+
+    /// Whether it is read as a result file whose cells state their types.
+    #[must_use]
+    pub const fn is_typed(&self) -> bool {
+        self.keeps_gaps && self.typed_header.is_some()
     }
 
     /// The records that are not empty. In an exact table, empty cells make a row too.
     pub fn records(&self) -> impl Iterator<Item = Record<'a>> + use<'a> {
         let keeps_gaps = self.keeps_gaps;
+        let is_typed = self.is_typed();
         let keeps_quoted = self.body.is_exact || (keeps_gaps && self.names.len() == 1);
         self.body.clone().filter(move |record| {
             record.width() > 0
+                || (is_typed && record.cells.len() > 1)
                 || (keeps_quoted && record.text.contains('"'))
                 || (keeps_gaps && record.is_row_of_gaps())
         })
@@ -86,7 +108,7 @@ impl<'a> Table<'a> {
         let is_needless_name = |name: &Cell<'_>| name.is_quoted && !needs_quotes(&name.text);
         let mut rows = self.records().take(SAMPLE_ROWS);
         !self.is_exact()
-            && !self.header_cells.iter().any(is_needless_name)
+            && (self.typed_header.is_some() || !self.header_cells.iter().any(is_needless_name))
             && !rows.any(|row| row.cells.iter().any(is_needless))
     }
 
@@ -115,7 +137,7 @@ impl<'a> Table<'a> {
             .split_once('\n')
             .zip(record.text.rsplit_once('\n'));
         let has_rows = lines.is_some_and(|((first, _), (_, last))| is_row(first) && is_row(last));
-        if self.body.separator == b'\t' && has_rows {
+        if self.body.separator == b'\t' && has_rows && !self.is_typed() {
             return Err(CLOSED_LATER.to_owned());
         }
         Ok(())

@@ -61,6 +61,19 @@ fn gaps_codes_and_dates_of_a_table_are_not_calculated_with_by_accident() {
 }
 
 #[test]
+fn a_column_in_another_letter_case_is_checked_too_and_its_rows_are_not_passed_on() {
+    let user = CommandLine::default();
+    user.file("gap.csv", GAPS.replace("place,temp", "PLACE,TEMP"));
+    let total = format!("const mapValue = (row) => row.temp; {SUM}");
+    assert_eq!(run(&user, &total, "gap.csv").ended(0).text(), "30\n");
+    assert_says(&run(&user, MEAN, "gap.csv").ended(1), "\"TEMP\" is missing");
+
+    let warm = "const mapValue = (row) => (row.temp > 15 ? row : undefined);";
+    let ran = run(&user, warm, "gap.csv").ended(1);
+    assert_says(&ran, "spell the columns as the table does");
+}
+
+#[test]
 fn equal_rows_get_independent_random_numbers_unless_they_are_in_different_tasks() {
     let user = CommandLine::default();
     user.file("same.csv", "group\n".to_owned() + &"a\n".repeat(1_000));
@@ -122,6 +135,26 @@ fn heavy_work_that_may_need_its_lines_together_is_cut_only_as_the_user_says() {
 
     let job = cluster.submit(&words(&format!("{own} --chunk 2 --no-trial")));
     assert_eq!(cluster.job(&job).task_count, 2);
+}
+
+#[test]
+fn a_maximum_of_only_gaps_is_not_posted_unless_later_tasks_may_have_numbers() {
+    let cluster = Cluster::start(&[]);
+    let script = "const mapValue = (row) => row;
+const reduceValues = (rows) =>
+  Object.values(Object.groupBy(rows, (r) => r.k)).map((g) => Math.max(...g.map((r) => r.v)));";
+    cluster.user.file("own.js", script);
+    cluster
+        .user
+        .file("only.csv", "k,v\na,12\na,9\na,05\nb,\nb,\n");
+    cluster.user.file("later.csv", "k,v\na,12\nb,\nb,3\n");
+    let submit = |flags: &str| {
+        let line = format!("job submit --function own.js --engine wasmi --input {flags}");
+        cluster.run(&words(&line))
+    };
+
+    assert_says(&submit("only.csv").ended(2), "a maximum takes it for 0");
+    let _ = submit("later.csv --split csv:count=2").ended(0);
 }
 
 #[test]

@@ -29,6 +29,7 @@ types-too-many = The tables have too many different headers or column types for 
 types-date = Date
 types-day-first = Date (31/01/2025)
 types-month-first = Date (01/31/2025)
+types-any = Values of any type
 types-may-be-text = { $cell } may be meant as a number or as text. Choose a type if your function reads this column.
 types-may-be-date = { $cell } may be a number or a spreadsheet’s date. Choose a type if your function reads this column.
 types-may-be-missing = { $cell } may be text or a missing value. Choose a type if your function reads this column.

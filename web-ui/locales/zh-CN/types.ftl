@@ -29,6 +29,7 @@ types-too-many = 这些表格的表头或列类型过多，无法放在一个作
 types-date = 日期
 types-day-first = 日期（31/01/2025）
 types-month-first = 日期（01/31/2025）
+types-any = 任意类型的值
 types-may-be-text = { $cell }可能是数字，也可能是文本。如果你的函数读取此列，请选择类型。
 types-may-be-date = { $cell }可能是数字，也可能是电子表格的日期。如果你的函数读取此列，请选择类型。
 types-may-be-missing = { $cell }可能是文本，也可能是缺失值。如果你的函数读取此列，请选择类型。

@@ -17,7 +17,8 @@ pub(super) fn move_to_start(
     mut note: impl FnMut(Remark),
 ) -> Result<(), InputProblem> {
     let row = options.header_row;
-    if head.is_empty() || (row.is_none() && tables::is_exact(&String::from_utf8_lossy(head))) {
+    let is_our_own = |text: &str| tables::is_exact(text) || tables::begins_typed_table(text);
+    if head.is_empty() || (row.is_none() && is_our_own(&String::from_utf8_lossy(head))) {
         return Ok(());
     }
     let above = match row {

@@ -29,8 +29,17 @@ pub(super) fn is_array(head: &[u8]) -> bool {
     let head = head.trim_ascii();
     head.strip_prefix(b"[").is_some_and(|items| {
         (items.trim_ascii_start().starts_with(b"{") || items.contains(&b'\n'))
-            && after_first_value(head).is_some_and(<[u8]>::is_empty)
+            && after_first_value(&with_finite_numbers(head)).is_some_and(<[u8]>::is_empty)
     })
+}
+
+/// Replaces the `NaN` and the infinities that our results and Python write. Within a string, that
+/// changes nothing about the syntax.
+fn with_finite_numbers(head: &[u8]) -> Vec<u8> {
+    let text = String::from_utf8_lossy(head);
+    // The head may end within such a word.
+    let text = text.trim_end_matches(|char: char| char.is_ascii_alphabetic());
+    text.replace("NaN", "0").replace("Infinity", "0").into()
 }
 
 /// Like [`is_array`], but false for an array in one line, unless the file is named `.json`. That

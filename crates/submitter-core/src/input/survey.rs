@@ -8,10 +8,12 @@ mod fields;
 mod kind;
 mod lines;
 mod report;
+mod stated;
 mod table;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use column::may_be_serial_date;
 pub use kind::{is_table, may_be_table};
 pub use report::{Ambiguity, ColumnReport, Example, TypeError, ValueReport};
 pub(crate) use table::TableSurvey;
@@ -181,6 +183,7 @@ impl InputSurvey {
             let common = (*common_types.get(name)?)?;
             Some(match (common, own, chosen.for_column(name)) {
                 (ColumnType::Text, _, None) => survey.text_type(),
+                (_, _, None) if survey.stated.is_some() => ColumnType::Any,
                 (ColumnType::Text, _, Some(_)) if survey.has_exact_text => ColumnType::ExactText,
                 // Each table keeps its own decimal mark.
                 (

@@ -30,13 +30,31 @@ impl ValueColumns {
     }
 
     pub fn add(&mut self, value: &str) {
+        self.add_and_visit(value, |_, _, _| ());
+    }
+
+    /// Also gives `visit` the place, the name and the JSON of each cell. The column `value` has no
+    /// place until all keys are known.
+    pub(super) fn add_and_visit(
+        &mut self,
+        value: &str,
+        mut visit: impl FnMut(Option<usize>, &str, &str),
+    ) {
         self.rows += 1;
         self.bytes = self.bytes.saturating_add(value.len());
         self.objects += usize::from(value.starts_with('{'));
         self.lists += usize::from(value.starts_with('['));
-        for (key, _) in json::object_fields(value).unwrap_or_default() {
-            let next = self.places.len();
-            self.places.entry(key).or_insert(next);
+        if !value.starts_with('{') {
+            return visit(None, VALUE, value);
+        }
+
+        for (key, field) in json::object_fields(value).unwrap_or_default() {
+            let known = self.places.get(&key).copied();
+            let place = known.unwrap_or(self.places.len());
+            visit(Some(place), &key, field);
+            if known.is_none() {
+                self.places.insert(key, place);
+            }
         }
     }
 

@@ -10,13 +10,13 @@ fn objects_are_rows_whose_numbers_stay_numbers_and_whose_text_stays_text() {
 {"id":"=1+1","ok":false,"n":NaN,"list":[1,{"a":Infinity}]}
 {"id":"-3,5","n":null,"ok":""}
 "#;
-    let expected = r#"n,id,big,ok,list
+    let expected = r#"n,id,big,ok,"list"
 -3.5,"007",5,,
-NaN,'=1+1,,false,"[1,{""a"":Infinity}]"
+NaN,'=1+1,,false,"[1,{""a"":Infinity}] "
 ,"-3,5",,"",
 "#;
     assert_eq!(written(Csv, exact), expected);
-    assert!(written(Tsv, exact).starts_with("n\tid\tbig\tok\tlist\n-3.5\t\"007\"\t5\t\t\n"));
+    assert!(written(Tsv, exact).starts_with("n\tid\tbig\tok\t\"list\"\n-3.5\t\"007\"\t5\t\t\n"));
     assert_eq!(written(JsonLines, exact), exact.replace("5n", "5"));
     let changes = |format: ValueFormat| {
         format
@@ -38,8 +38,11 @@ fn other_values_have_a_form_in_each_format() {
         (
             "{\"value\":1}\n[2]\n",
             Csv,
-            "value,value (2)\n1,\n,\"[2]\"\n",
+            "\"value\",value (2)\n1,\n,\"[2] \"\n",
         ),
+        ("\"007\"\n\"a, b\"\n", Csv, "value\n\"007\"\n\"a, b\"\n"),
+        ("1\nNaN\nnull\n", Csv, "value,\"\"\n1,\nNaN,\n,\n"),
+        ("{\"a\":\"x, y\",\"b\":1.5}\n", Csv, "a,b\n\"x, y\",1.5\n"),
         ("", Csv, ""),
         ("", Json, "[]\n"),
         ("55\n", Json, "[\n  55\n]\n"),

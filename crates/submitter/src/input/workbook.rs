@@ -7,6 +7,7 @@ mod formula;
 mod grid;
 mod hidden;
 mod merged;
+mod own_result;
 mod parts;
 mod sheet_cells;
 #[cfg(test)]
@@ -125,6 +126,14 @@ pub fn read_sheet(
         return Err(SheetProblem::NotComputed(cell::address(position)));
     }
     report.skipped_totals = settle_totals(&mut cells, options.doubtful_rows)?;
+    if hidden.is_empty()
+        && report.skipped_totals == 0
+        && let Some(csv) = own_result::read(&mut workbook, &report.sheet)?
+    {
+        report.doubts.clear();
+        return Ok(csv);
+    }
+
     let csv = cells.grid.into_csv();
     if csv.is_empty() {
         return Err(SheetProblem::Empty(report.sheet.clone()));

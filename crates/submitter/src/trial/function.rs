@@ -13,6 +13,9 @@ use submitter_core::sizing::QUICK_FUEL;
 /// Characters of what `map` returned that are kept for the user.
 const SHOWN_CHARS: usize = 2_000;
 
+/// Words of the error with which `programs/javascript/src/readings.js` refuses such a maximum.
+const MAXIMUM_OF_GAPS: &str = "and a maximum takes it for 0";
+
 impl<S: Sandbox> Trial<'_, S> {
     /// Checks the function on whole tasks and with the job's limits, for a user
     /// who has asked for it and can stop it. `program` is the name of the program that runs it.
@@ -82,6 +85,12 @@ impl<S: Sandbox> Trial<'_, S> {
             return Ok(found);
         }
         let reduced = self.reduce(mapped.clone(), fuel).await?;
+        let is_whole_job = found.is_whole_task && !self.input.has_several_tasks();
+        if !is_whole_job && reduced.has_failed() && reduced.stderr.contains(MAXIMUM_OF_GAPS) {
+            // Later rows may have the numbers that this group lacks.
+            return Ok(found);
+        }
+
         if !reduced.is_success || reduced.output != mapped {
             report.mapped = Some(texts.mapped.chars().take(SHOWN_CHARS).collect());
         }

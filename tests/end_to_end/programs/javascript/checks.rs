@@ -5,10 +5,13 @@ use std::collections::BTreeSet;
 
 const SUM: &str = "const reduceValues = (v) => v.reduce((a, b) => a + b, 0)";
 const MEAN: &str = "const reduceValues = (v) => v.reduce((a, b) => a + b, 0) / v.length";
+const GROUPS: &str = "const reduceValues = ((f) => (rows) =>
+    Object.entries(Object.groupBy(rows, (row) => row.place)).map(([place, g]) => [place, f(g)]))";
 
 /// The result of a script, or its error.
 fn outcome(script: &str, args: &str, input: &str) -> Result<String, String> {
     let script = script.replace("SUM", SUM).replace("MEAN", MEAN);
+    let script = script.replace("GROUPS", GROUPS);
     let mut job = jobs(&script).pop().expect("a module");
     job.local.args = args.split(' ').map(Into::into).collect();
     let (_, result) = job.run(input.as_bytes(), "files");
@@ -49,6 +52,21 @@ fn a_gap_is_found_far_into_a_task() {
     let input = "7\n".repeat(3_000) + "null\n7\n";
     let error = outcome("const mapValue = (n) => n; MEAN", "values=json", &input).unwrap_err();
     assert!(error.contains("line 3001 of"), "{error}");
+}
+
+#[test]
+fn a_maximum_is_refused_only_if_its_whole_group_has_no_number() {
+    let script = "const mapValue = (r) => r; GROUPS((g) => Math.max(...g.map((r) => r.temp)))";
+    let row = |place: &str, temp: &str| format!("{{\"place\":\"{place}\",\"temp\":{temp}}}\n");
+    // The function runs again on all of the smaller input, and only on a sample of the larger.
+    for count in [20, 2_100] {
+        let input = row("Ulm", "7").repeat(count) + &row("Rome", "null");
+        let error = outcome(script, "values=json", &input).unwrap_err();
+        assert!(error.contains("\"temp\" is missing"), "{error}");
+
+        let complete = outcome(script, "values=json", &(input + &row("Rome", "2")));
+        assert_eq!(complete.unwrap(), "[\"Ulm\",7]\n[\"Rome\",2]\n");
+    }
 }
 
 #[test]

@@ -7,6 +7,7 @@ use crate::programs::javascript;
 use crate::programs::job::{Job, assert_refused};
 use shared::program::function::TABLE_SPLIT;
 use submitter_core::input::InputSurvey;
+use submitter_core::values::ValueFormat;
 
 /// Gives a job the args of a function on values.
 fn with_args(mut job: Job, args: &[&str]) -> Job {
@@ -97,6 +98,46 @@ fn both_languages_read_dates_and_exact_text_alike() {
 }
 
 #[test]
+fn both_languages_read_a_result_file_with_the_values_that_were_written() {
+    let several = r#"{"s":"3,5","n":[1,{"a":NaN}]," x":NaN,"any":"a\tb\r\nc\td"}
+{"s":"","n":"[1] "," x":-Infinity,"any":18446744073709551616}
+{"s":null,"n":null," x":null,"any":null}
+{"s":"=1+1","n":{}," x":1.5,"any":true}
+{"s":"NA","n":"[1]"," x":-7,"any":"Ulm"}
+"#;
+    let single = "{\"s\":\"\"}\n{\"s\":null}\n{\"s\":\"3,5\"}\n";
+    for values in [several, single] {
+        for format in [ValueFormat::Csv, ValueFormat::Tsv] {
+            let file = format.convert(values.as_bytes()).expect("a file");
+            let file = String::from_utf8(file).expect("UTF-8");
+            let copy = "def map_value(row): return row";
+            for job in table_jobs("const mapValue = (row) => row", copy, &file, &[]) {
+                assert_eq!(run(&job, &[&file]).0, values);
+            }
+        }
+    }
+}
+
+#[test]
+fn both_languages_find_a_column_in_another_letter_case_if_only_one_fits() {
+    let table = "PLACE,Rain,dry,DRY\nUlm,3,1,2\n";
+    let in_python = "def map_value(row): return [row['place'], row.get('rain', 0)]";
+    for job in table_jobs(
+        "const mapValue = (r) => [r.place, r.rain]",
+        in_python,
+        table,
+        &[],
+    ) {
+        assert_eq!(run(&job, &[table]).0, "[\"Ulm\",3]\n");
+    }
+
+    let in_python = "def map_value(row): return row['Dry']";
+    for job in table_jobs("const mapValue = (r) => r.Dry", in_python, table, &[]) {
+        assert_refused(job.run(table.as_bytes(), "files").1, "no column \"Dry\"");
+    }
+}
+
+#[test]
 fn both_languages_read_typed_lines_and_fields_alike() {
     let jobs_for = |lines: &str, choices: &[&str]| {
         let mut survey = InputSurvey::new(&"lines:1MiB".parse().unwrap(), "lines");
@@ -145,10 +186,10 @@ fn a_column_that_is_missing_ambiguous_or_changed_is_an_error() {
         }
     };
     refused(
-        "row.Kg",
-        "row.get('Kg')",
+        "row.mass",
+        "row.get('mass')",
         table,
-        "no column \"Kg\"; it has: item, kg, n",
+        "no column \"mass\"; it has: item, kg, n",
     );
     refused(
         "{ ...row }",

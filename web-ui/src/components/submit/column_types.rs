@@ -167,7 +167,8 @@ fn set_type(draft: &mut Draft, column: &str, chosen: &str) {
 }
 
 fn type_name(texts: &Texts, name: &str) -> String {
-    match ColumnType::named(name) {
+    let any = (name == ColumnType::Any.name()).then_some(ColumnType::Any);
+    match ColumnType::named(name).or(any) {
         Some(ColumnType::Text | ColumnType::ExactText | ColumnType::DayFirstText) | None => {
             texts.say("types-text")
         }
@@ -178,6 +179,7 @@ fn type_name(texts: &Texts, name: &str) -> String {
         Some(ColumnType::Date) => texts.say("types-date"),
         Some(ColumnType::DayFirst) => texts.say("types-day-first"),
         Some(ColumnType::MonthFirst) => texts.say("types-month-first"),
+        Some(ColumnType::Any) => texts.say("types-any"),
     }
 }
 

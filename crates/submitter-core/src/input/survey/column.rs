@@ -1,6 +1,7 @@
 //! What the cells of one column show about its type.
 
 use super::digits::{Digits, DigitsAre};
+use super::stated::StatedTypes;
 use super::{Ambiguity, Example};
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -53,6 +54,8 @@ pub(super) struct ColumnSurvey {
     pub(super) digits: Digits,
     /// Whether a cell needs [`ColumnType::ExactText`].
     pub(super) has_exact_text: bool,
+    /// `None` unless the table is typed, and all its cells are written so.
+    pub(super) stated: Option<StatedTypes>,
     pub(super) first: FirstCells,
     /// For each of [`ColumnType::ALL`], the first cell that does not fit it.
     misfits: [Option<Example>; ColumnType::ALL.len()],
@@ -176,9 +179,7 @@ impl ColumnSurvey {
         if self.digits.add(cell) {
             self.first.padded.get_or_insert_with(&example);
         }
-        let is_serial =
-            cell.len() == 5 && cell.parse().is_ok_and(|day| SERIAL_DATES.contains(&day));
-        self.serial_dates += u64::from(is_serial);
+        self.serial_dates += u64::from(is_serial_date(cell));
         self.short_exponents +=
             u64::from(cell.contains('E') && !cell.contains(['.', ',', '+', '-']));
 
@@ -206,10 +207,13 @@ impl ColumnSurvey {
     /// The form of text that programs need for this column.
     pub(super) fn text_type(&self) -> ColumnType {
         let fits = |wanted| self.misfit(wanted).is_none();
-        if self.has_exact_text {
-            ColumnType::ExactText
-        } else if fits(ColumnType::DayFirst) && self.misfit_without_order().is_some() {
+        let has_dates = fits(ColumnType::DayFirst) && self.misfit_without_order().is_some();
+        if has_dates && !self.has_exact_text {
             ColumnType::DayFirstText
+        } else if self.stated.is_some() {
+            ColumnType::Any
+        } else if self.has_exact_text {
+            ColumnType::ExactText
         } else {
             ColumnType::Text
         }
@@ -229,6 +233,10 @@ impl ColumnSurvey {
         if let Some(cell) = &self.first.not_utf8 {
             return Decision::Ambiguous(Ambiguity::NotUtf8(cell.clone()));
         }
+        if let Some(stated) = &self.stated {
+            return stated.decide();
+        }
+
         let numbers = self.numbers.count + self.infinities;
         let like_numbers = numbers + self.amounts;
         let values = like_numbers + self.booleans + self.texts;
@@ -339,6 +347,15 @@ fn add_different(known: &mut BTreeSet<String>, cell: &str) {
     } else {
         known.insert(cell.to_owned());
     }
+}
+
+/// Whether a column with this name is ambiguous if all its cells are like this one.
+pub(crate) fn may_be_serial_date(name: &str, cell: &str) -> bool {
+    is_serial_date(cell) && names_date(name)
+}
+
+fn is_serial_date(cell: &str) -> bool {
+    cell.len() == 5 && cell.parse().is_ok_and(|day| SERIAL_DATES.contains(&day))
 }
 
 fn names_date(name: &str) -> bool {

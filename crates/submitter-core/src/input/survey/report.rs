@@ -157,9 +157,11 @@ impl ColumnReport {
             None => common_type(parts),
         };
         let has_gaps = decided != Ok(ColumnType::Text);
-        let missing = parts
-            .iter()
-            .map(|(survey, _)| survey.empty + if has_gaps { survey.gaps } else { 0 });
+        let missing = parts.iter().map(|(survey, _)| match &survey.stated {
+            Some(stated) if choice.is_none() => stated.nulls,
+            _ if has_gaps => survey.empty + survey.gaps,
+            _ => survey.empty,
+        });
 
         let needs_order = misfit(ColumnType::Date).is_some();
         let is_offered = |one: &ColumnType| {
@@ -197,7 +199,9 @@ impl ColumnReport {
 
     /// `None` if it is ambiguous.
     pub fn column_type(&self) -> Option<ColumnType> {
-        ColumnType::named(self.decided.as_ref().ok()?)
+        // Users cannot choose the type `any`, so `named` does not know it.
+        let name = self.decided.as_ref().ok()?;
+        Some(ColumnType::named(name).unwrap_or(ColumnType::Any))
     }
 
     fn words(&self) -> String {

@@ -1,10 +1,12 @@
 //! What the rows below one header show about their columns.
 
 use super::column::{ColumnSurvey, Decision, Quotes, TableStyle};
+use super::stated::StatedTypes;
 use super::{ColumnReport, Example, TypeChoice, TypeError};
 use crate::input::ChunkPlace;
 use tables::{
-    Cell, NO_SEPARATOR, Reading, Record, Table, is_amount, is_gap, is_marked_formula, is_missing,
+    Cell, ColumnType, NO_SEPARATOR, Reading, Record, Table, is_amount, is_gap, is_json_cell,
+    is_marked_formula, is_missing,
 };
 
 #[derive(Debug, Clone)]
@@ -17,11 +19,13 @@ pub(crate) struct TableSurvey {
 
 impl TableSurvey {
     pub(super) fn new(table: &Table<'_>) -> Self {
+        let mut column = ColumnSurvey::default();
+        column.stated = table.is_typed().then(StatedTypes::default);
         Self {
             separator: table.body.separator,
             is_exact: table.is_exact(),
             names: table.names.clone(),
-            columns: vec![ColumnSurvey::default(); table.names.len()],
+            columns: vec![column; table.names.len()],
         }
     }
 
@@ -30,6 +34,7 @@ impl TableSurvey {
         let is_sparing = table.quotes_sparingly();
         let has_one_column = self.names.len() == 1;
         for record in table.records() {
+            self.add_stated_types(&record);
             let row_quotes = quotes_in_row(&record, is_sparing, has_one_column);
             for (at, column) in self.columns.iter_mut().enumerate() {
                 let text = record.cell(at);
@@ -43,6 +48,24 @@ impl TableSurvey {
                 if is_damaged && text.contains(char::REPLACEMENT_CHARACTER) {
                     column.first.not_utf8.get_or_insert_with(example);
                 }
+            }
+        }
+    }
+
+    /// A cell that no result has shows that somebody else has written the table, or has edited it.
+    /// Its columns then get their types like those of any table.
+    fn add_stated_types(&mut self, record: &Record<'_>) {
+        let mut columns = self.columns.iter_mut().enumerate();
+        let is_as_written = columns.all(|(at, column)| {
+            let Some(stated) = &mut column.stated else {
+                return false;
+            };
+            let value = ColumnType::Any.read_in(record, at);
+            value.inspect(|value| stated.add(value)).is_some()
+        });
+        if !is_as_written {
+            for column in &mut self.columns {
+                column.stated = None;
             }
         }
     }
@@ -126,9 +149,12 @@ fn quotes_of(cell: Option<&Cell<'_>>, in_row: Quotes, is_sparing: bool) -> Quote
     }
 }
 
-/// Whether a cell has a form that only [`tables::ColumnType::ExactText`] reads back.
+/// Whether a cell has a form that only [`ColumnType::ExactText`] reads back.
 fn is_exact_text(cell: &Cell<'_>) -> bool {
-    if !cell.is_quoted || cell.text.contains([',', ';', '\t', '"', '\n']) {
+    if !cell.is_quoted
+        || is_json_cell(&cell.exact_text())
+        || cell.text.contains([',', ';', '\t', '"', '\n'])
+    {
         return is_marked_formula(&cell.text);
     }
     cell.text.is_empty() || cell.exact_text() != cell.text || is_marked_formula(&cell.text)

@@ -55,6 +55,7 @@ fn rows(file: &[u8], options: ReadOptions, choices: &[&str]) -> Result<Vec<Vec<S
         Value::Integer(digits) => digits.parse::<i128>().unwrap().to_string(),
         Value::Number(number) => number.to_string(),
         Value::Boolean(value) => value.to_string(),
+        Value::Json(text) => text.trim().to_owned(),
     };
     let row = |record: Record<'_>| {
         let cells = schema.types.iter().enumerate();
@@ -277,6 +278,12 @@ fn a_doubtful_header_is_refused_until_the_user_names_its_row() {
     assert!(with_header("Ulm,3\nTotal,3\n", Some(0)).starts_with("line 2 "));
     assert!(with_header(",Sales,\nplace,kind,n\nUlm,a,b\n", None).contains("may be a title"));
     assert!(with_header("place|rain\nUlm|3\n", None).contains("--header-row N"));
+
+    for spaced in ["1.5 20 7\n2.5 30 8\n", "Ulm  3\nRome 4\nOslo NA\n"] {
+        assert!(with_header(spaced, None).contains("looks like data"));
+    }
+    assert_eq!(with_header("Rain 2024\nUlm 3\n", None), "\"Ulm 3\"");
+    assert_eq!(with_header("Track 1\nIntro\n", None), "\"Intro\"");
 }
 
 #[test]
@@ -320,6 +327,17 @@ fn our_own_tables_read_back_with_the_same_values() {
 }
 
 #[test]
+fn a_typed_table_that_somebody_has_edited_is_read_like_any_other() {
+    let read = |file| last_column(file, ReadOptions::default(), &[]);
+    assert_eq!(read("a,\"b\"\nx,NaN\ny,\"[1] \"\n,\n"), "NaN [1] null");
+    assert_eq!(read("a,\"b\"\nx,9\ny,NA\nz,05\n"), "9 null 5");
+    assert!(read("a,\"b\"\nx,1\nTotal,1\n").contains("may be a total"));
+
+    let chosen = last_column("a,\"b\"\nx,\"[1] \"\n", ReadOptions::default(), &["text"]);
+    assert_eq!(chosen, "\"[1]\"");
+}
+
+#[test]
 fn a_file_that_is_not_utf8_is_refused_and_its_unchanged_bytes_make_a_column_ambiguous() {
     let file = b"place,rain\nM\xfcnchen,3\nM\xf6nchen,4\n";
     let refusal = rows(file, ReadOptions::default(), &[]).unwrap_err();
@@ -343,6 +361,7 @@ fn the_items_of_a_json_array_become_lines() {
     let lines = |file: &str| survey("lines:1MiB", file.as_bytes(), unpacking).unwrap();
     let array = "[\n  {\"a\": [1, 2], \"b\": \"x, ]\\\" y\"},\n  3\n]\n";
     assert_eq!(lines(array).0, "{\"a\":[1,2],\"b\":\"x, ]\\\" y\"}\n3\n");
+    assert_eq!(lines("[\n  NaN,\n  -Infinity\n]\n").0, "NaN\n-Infinity\n");
     assert_eq!(lines("[{\"a\":1}]\n").0, "[{\"a\":1}]\n");
     assert!(lines("[\n{\"a\":1},\n").1.decide(&[]).is_err());
 }
