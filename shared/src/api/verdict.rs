@@ -117,7 +117,6 @@ pub struct Evidence {
     /// Results for which the reader has computed another outcome.
     pub differing: u32,
     /// Whether the reader got another output for a task when it did not compile the function.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_miscompiled: bool,
     /// Tasks whose result was declared void, and that have no new one yet.
     pub void: u32,
