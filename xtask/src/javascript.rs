@@ -7,6 +7,7 @@ use crate::programs::{self, MODULE, TARGET};
 use crate::step::step;
 use crate::tools;
 use anyhow::{Result, ensure};
+use std::collections::BTreeSet;
 use std::fs;
 use std::hash::{DefaultHasher, Hasher as _};
 use std::path::{Path, PathBuf};
@@ -67,8 +68,14 @@ fn run(subcommand: &str, flags: &[&str]) -> Result<()> {
 /// Cargo does not know our changes to the engine, but compiles it again if a flag differs.
 fn hash_changes(engine: &Path) -> Result<u64> {
     let mut hasher = DefaultHasher::new();
-    for name in ["cc.sh", "quickjs.patch", "calls.h"] {
-        hasher.write(&fs::read(engine.join(name))?);
+    let mut files = BTreeSet::new();
+    for folder in [engine.to_owned(), engine.join("jit")] {
+        for entry in fs::read_dir(folder)? {
+            files.insert(entry?.path());
+        }
+    }
+    for file in files.iter().filter(|path| path.is_file()) {
+        hasher.write(&fs::read(file)?);
     }
     Ok(hasher.finish())
 }

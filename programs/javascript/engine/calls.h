@@ -121,17 +121,24 @@ static ALWAYS_INLINE bool is_script_function(JSValueConst value)
 /* QuickJS limits its stack in bytes of memory, but a guest's stack ends after a number of words
  * (GUEST.md section 3, item 4). The interpreter and `flatMap` need many words for their bytes, so
  * they have limits of their own. */
-#define MAX_INTERPRETERS 215
+#define MAX_INTERPRETERS 208
 #define FLATTEN_MARGIN 10000
 
-static ALWAYS_INLINE void end_nesting(JSRuntime **rt)
+typedef struct Nesting {
+    JSRuntime *rt;
+    int interpreters;
+} Nesting;
+
+static ALWAYS_INLINE void end_nesting(Nesting *outer)
 {
-    (*rt)->interpreters--;
+    outer->rt->interpreters = outer->interpreters;
 }
 
+/* A generator counts twice, because more functions in C lie between it and its caller. */
 #define LIMIT_NESTING()                                                                            \
-    JSRuntime *nested __attribute__((cleanup(end_nesting))) = rt;                                  \
-    if (unlikely(++nested->interpreters > MAX_INTERPRETERS))                                       \
+    Nesting outer_nesting __attribute__((cleanup(end_nesting))) = {rt, rt->interpreters};          \
+    rt->interpreters += flags & JS_CALL_FLAG_GENERATOR ? 2 : 1;                                    \
+    if (unlikely(rt->interpreters > MAX_INTERPRETERS))                                             \
     return JS_ThrowStackOverflow(caller_ctx)
 
 /* Calls any other function. Going through the interpreter would put its large frame on the stack

@@ -6,7 +6,11 @@ set -eu
 engine=$(dirname "$0")
 for word; do
     case $word in
-    */quickjs.c) patch --quiet --forward --fuzz=0 "$word" "$engine/quickjs.patch" ;;
+    */quickjs.c)
+        patch --quiet --forward --fuzz=0 "$word" "$engine/quickjs.patch"
+        set -- -I"$(dirname "$word")" "$@"
+        ;;
     esac
 done
-exec clang -I"$engine" "$@"
+# Rust uses these features of WebAssembly by default, but clang 14 does not.
+exec clang -mbulk-memory -mnontrapping-fptoint -msign-ext -I"$engine" "$@"

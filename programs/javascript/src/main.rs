@@ -5,6 +5,7 @@
 mod bytes;
 mod files;
 mod input;
+mod jit;
 mod messages;
 mod number;
 mod prelude;
@@ -32,7 +33,7 @@ const FAILED: u8 = 2;
 /// Memory for calls that nest in C, such as callbacks (`engine/calls.h`). A script that needs more
 /// gets a RangeError. The sandbox would end the program a little later, at 32,768 words of
 /// WebAssembly locals (GUEST.md, section 3, item 4).
-const STACK_BYTES: usize = 65_000;
+const STACK_BYTES: usize = 62_000;
 
 fn main() -> ExitCode {
     match run() {
@@ -61,6 +62,8 @@ fn run() -> Result<(), String> {
     let steps = Box::leak(Box::default());
     let (runtime, context) =
         engine(steps).map_err(|error| format!("cannot start QuickJS: {error}"))?;
+    let compile = compile_mode(args);
+    let compiler = jit::start(&context, compile);
     let job = stages::Job {
         source,
         seed: arg(args, "seed=").unwrap_or_default(),
@@ -76,11 +79,12 @@ fn run() -> Result<(), String> {
         is_summed: arg(args, "summed=") == Some("true"),
         now: 0.0,
         is_replay: false,
+        compile,
     };
     let output = context.with(|ctx| stage(&ctx, &job));
     job.warnings.write(output.is_err());
     // The program ends here. Freeing every object of the script would only cost time.
-    mem::forget((context, runtime));
+    mem::forget((compiler, context, runtime));
     let mut stdout = io::stdout().lock();
     let written = stdout.write_all(output?.as_bytes());
     let written = written.and_then(|()| stdout.flush());
@@ -98,6 +102,15 @@ fn engine(steps: &'static Steps) -> rquickjs::Result<(Runtime, Context)> {
     )));
     let context = Context::full(&runtime)?;
     Ok((runtime, context))
+}
+
+/// Compiling needs the job's permission to load code (GUEST.md section 3, item 10).
+fn compile_mode(args: &[String]) -> jit::Mode {
+    match (arg(args, "load-code="), arg(args, "compile=")) {
+        (Some("true"), Some("hot")) => jit::Mode::Hot,
+        (Some("true"), Some("always")) => jit::Mode::Always,
+        _ => jit::Mode::Never,
+    }
 }
 
 /// The value of the arg that begins with `prefix`.

@@ -3,7 +3,7 @@
 use crate::number::NumberReader;
 use crate::random::Random;
 use crate::stages::Job;
-use crate::{bytes, files, input, script};
+use crate::{bytes, files, input, jit, script};
 use rquickjs::function::IntoArgs;
 use rquickjs::{
     Ctx, Error, Exception, FromJs, Function, IntoJs, Object, String as JsString, Value,
@@ -119,6 +119,8 @@ impl<'js> Prelude<'js> {
         } = *job;
         let random = Random::new(job.seed);
         let sequence = Rc::clone(&random);
+        let draw = Function::new(ctx.clone(), move || sequence.number())?;
+        jit::introduce_random(&draw, Rc::clone(&random));
         let restarted = Rc::clone(&random);
         let begin_random = move |text: String| restarted.begin(&text);
         let note = |text: JsString<'js>| text.to_string_lossy().map(|text| warnings.note(&text));
@@ -147,10 +149,7 @@ impl<'js> Prelude<'js> {
                 Function::new(ctx.clone(), || warnings.line.get()),
             ),
             ("readNumber", Function::new(ctx.clone(), number)),
-            (
-                "random",
-                Function::new(ctx.clone(), move || sequence.number()),
-            ),
+            ("random", Ok(draw)),
             (
                 "runJobs",
                 Function::new(ctx.clone(), |ctx: Ctx<'js>| run_jobs(&ctx)),

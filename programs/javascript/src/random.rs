@@ -41,6 +41,8 @@ impl Random {
         self.is_uncounted.set(true);
     }
 
+    #[cold]
+    #[inline(never)]
     fn count_use(&self) {
         let mut uses = self.uses.borrow_mut();
         let earlier = uses.entry(self.state.get()).or_default();

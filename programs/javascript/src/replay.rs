@@ -54,6 +54,7 @@ fn replay(job: &Job<'_>, plan: &str) -> Option<String> {
     let (runtime, context) = crate::engine(job.steps).ok()?;
     runtime.set_max_stack_size(STACK_BYTES);
     runtime.set_memory_limit(MEMORY_BYTES);
+    let _compiler = crate::jit::start(&context, job.compile.for_replays());
     context.with(|ctx| run_plan(&ctx, job, plan))
 }
 

@@ -57,6 +57,7 @@ pub(crate) struct Job<'a> {
     pub(crate) now: f64,
     /// Whether the script runs again for a check, and so must not write files.
     pub(crate) is_replay: bool,
+    pub(crate) compile: crate::jit::Mode,
 }
 
 /// A script whose top level has run.

@@ -3,6 +3,7 @@
 
 mod calls;
 mod checks;
+mod compiler;
 
 use crate::programs::job::{Job, assert_refused};
 use bundle::builtin::{MISSING, built_in};
@@ -41,15 +42,35 @@ fn builds() -> Vec<Build> {
     modules.into_iter().map(build).collect()
 }
 
-/// A job with this script for each module.
-pub(crate) fn jobs(script: &str) -> Vec<Job> {
-    let job = |build: &Build| {
-        let args = build.manifest.args_from_named(&[]).expect("defaults");
-        let (engine, program) = (build.engine.clone(), build.program.clone());
-        let local = LocalJob::new(engine, program, &build.manifest, args);
+impl Build {
+    /// `compile` is the value of that arg.
+    fn job(&self, script: &str, compile: &str) -> Job {
+        let may_load = (compile != "never").to_string();
+        let named = [
+            ("load-code".to_owned(), may_load),
+            ("compile".to_owned(), compile.to_owned()),
+        ];
+        let args = self.manifest.args_from_named(&named).expect("valid args");
+        let local = LocalJob::new(
+            self.engine.clone(),
+            self.program.clone(),
+            &self.manifest,
+            args,
+        );
         Job { local }.with_common(script.as_bytes())
-    };
-    BUILDS.get_or_init(builds).iter().map(job).collect()
+    }
+}
+
+/// A job with this script for each module, and one that compiles it from the first call.
+pub(crate) fn jobs(script: &str) -> Vec<Job> {
+    let builds = BUILDS.get_or_init(builds).iter();
+    let interpreted = builds.map(|build| build.job(script, "never"));
+    interpreted.chain([job_with(script, "always")]).collect()
+}
+
+/// A job of the module that the binary carries.
+fn job_with(script: &str, compile: &str) -> Job {
+    BUILDS.get_or_init(builds)[0].job(script, compile)
 }
 
 fn assert_gives(script: &str, input: &str, expected: &str) {

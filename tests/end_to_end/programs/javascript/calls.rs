@@ -1,14 +1,16 @@
 //! Calls and recursion, which `programs/javascript/engine/calls.h` changes in the engine.
 
-use super::{assert_fails, assert_gives, jobs};
+use super::{assert_fails, assert_gives, job_with, jobs};
 
-/// Each line names a kind of endless recursion. The result is the depth of its `RangeError`.
+/// Each line names a kind of endless recursion. The result is the depth of its `RangeError`. It begins
+/// below as many calls as compiled code can have on the guest's stack.
 const ENDLESS: &str = "
     const kinds = {
         call: (next) => next() + 1,
         method: (next) => ({ next }).next() + 1,
         construction: (next) => new (class { constructor() { next() } })(),
         map: (next) => [1].map(next),
+        reduce: (next) => [1].reduce(next, 0),
         forEach: (next) => [1].forEach(next),
         getter: (next) => ({ get deeper() { return next() } }).deeper,
         bound: (next) => next.bind(null)(),
@@ -19,20 +21,23 @@ const ENDLESS: &str = "
         text: (next) => `${{ toString: next }}`,
         generator: (next) => [...(function* () { yield next() })()],
     };
+    const below = (levels, work) => levels > 0 ? `${below(levels - 1, work)}` : work();
     const map = (kind) => {
+        for (let i = 0; i < 100; i++) below(3, String);
         let depth = 0;
         const next = () => (depth++, kinds[kind](next));
-        try { next() } catch (error) { return error instanceof RangeError ? depth : error }
+        try { below(36, next) } catch (error) { return error instanceof RangeError ? depth : error }
     };";
 
 #[test]
-fn an_endless_recursion_is_a_range_error_at_a_depth_that_the_split_does_not_change() {
+fn an_endless_recursion_is_a_range_error_at_a_depth_that_neither_the_split_nor_compiling_changes() {
     // A level has two calls, or three with a constructor.
     let least = [
-        ("call", 9_990),
-        ("method", 9_990),
-        ("construction", 6_660),
+        ("call", 9_970),
+        ("method", 9_970),
+        ("construction", 6_640),
         ("map", 200),
+        ("reduce", 190),
         ("forEach", 200),
         ("getter", 200),
         ("bound", 200),
@@ -44,6 +49,15 @@ fn an_endless_recursion_is_a_range_error_at_a_depth_that_the_split_does_not_chan
         ("generator", 60),
     ];
     let input = least.map(|(kind, _)| kind).join("\n");
+
+    let interpreted = job_with(ENDLESS, "never").text(input.as_bytes(), "files");
+    for mode in ["hot", "always"] {
+        assert_eq!(
+            job_with(ENDLESS, mode).text(input.as_bytes(), "files"),
+            interpreted,
+            "{mode}"
+        );
+    }
 
     for job in jobs(ENDLESS) {
         let depths = job.text(input.as_bytes(), "files");

@@ -1,0 +1,81 @@
+//! The compiler gives what the interpreter gives. All volunteers would sign a mistake of it.
+
+use super::job_with;
+use crate::programs::job::Job;
+
+const RANDOM_FUNCTIONS: &str = concat!(
+    include_str!("compiler/grammar.js"),
+    include_str!("compiler/source.js"),
+    include_str!("compiler/values.js"),
+    include_str!("compiler/world.js"),
+    include_str!("compiler/describe.js"),
+    include_str!("compiler/random_functions.js"),
+);
+const CHANGES: &str = concat!(
+    include_str!("compiler/describe.js"),
+    include_str!("compiler/changes.js"),
+);
+
+/// Tasks of ten lines stay below the 256 modules that a run may load.
+fn assert_compiles_alike(script: &str, lines: &str) {
+    let [interpreted, compiled] = ["never", "always"]
+        .map(|mode| job_with(script, mode).text(lines.as_bytes(), "lines:count=10"));
+
+    assert_eq!(interpreted.lines().count(), lines.lines().count());
+    for (interpreted, compiled) in interpreted.lines().zip(compiled.lines()) {
+        assert_eq!(compiled, interpreted);
+    }
+    assert_eq!(compiled.len(), interpreted.len());
+}
+
+#[test]
+fn random_functions_give_the_same_results_compiled() {
+    let count = if tests::is_full() { 400 } else { 60 };
+    let first = tests::seed() % 1_000_000 * count;
+    let seeds: Vec<String> = (first..first + count)
+        .map(|seed| format!("seed {seed}"))
+        .collect();
+    assert_compiles_alike(RANDOM_FUNCTIONS, &seeds.join("\n"));
+}
+
+#[test]
+fn compiled_code_notices_what_changes_after_warming_up() {
+    let names = job_with(CHANGES, "never").text(b"names", "files");
+    assert!(names.lines().count() > 50, "{names}");
+    assert_compiles_alike(CHANGES, &names);
+}
+
+fn with_fuel(script: &str, mode: &str, fuel: i64) -> Job {
+    let mut job = job_with(script, mode);
+    job.local.limits.fuel = fuel;
+    job
+}
+
+#[test]
+fn one_long_call_is_compiled_while_it_runs_and_again_after_a_wrong_guess() {
+    // The sum passes 2^53 after 300,000 steps. Interpreting would take about eight times this fuel.
+    let script = "function map() {
+        let sum = 0;
+        for (let i = 0; i < 5e6; i++) sum += i * i;
+        return sum;
+    }";
+    let fuel = 500_000_000;
+
+    let compiled = with_fuel(script, "hot", fuel).text(b"a line", "files");
+    assert_eq!(compiled, "41666654166732900000\n");
+    let (_, interpreted) = with_fuel(script, "never", fuel).run(b"a line", "files");
+    assert!(interpreted.unwrap_err().contains("fuel"));
+}
+
+#[test]
+fn a_check_ends_a_compiled_loop_that_its_other_values_make_endless() {
+    let script = "function map(line) {
+        const stop = Date.now();
+        for (let i = 0; i < 2e6 || stop > 0; i++);
+        return line;
+    }";
+    assert_eq!(
+        with_fuel(script, "hot", 10_000_000_000).text(b"a line", "files"),
+        "a line\n"
+    );
+}
