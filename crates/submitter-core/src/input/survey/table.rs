@@ -5,7 +5,7 @@ use super::stated::StatedTypes;
 use super::{ColumnReport, Example, TypeChoice, TypeError};
 use crate::input::ChunkPlace;
 use tables::{
-    Cell, ColumnType, NO_SEPARATOR, Reading, Record, Table, is_amount, is_gap, is_json_cell,
+    Cell, ColumnType, NO_SEPARATOR, Reading, Record, Table, Value, is_amount, is_gap, is_json_cell,
     is_marked_formula, is_missing,
 };
 
@@ -60,8 +60,14 @@ impl TableSurvey {
             let Some(stated) = &mut column.stated else {
                 return false;
             };
-            let value = ColumnType::Any.read_in(record, at);
-            value.inspect(|value| stated.add(value)).is_some()
+            let Some(value) = ColumnType::Any.read_in(record, at) else {
+                return false;
+            };
+            stated.add(&value);
+            if let Value::Text(text) = &value {
+                column.has_exact_text |= text.is_empty() || text != record.cell(at);
+            }
+            true
         });
         if !is_as_written {
             for column in &mut self.columns {

@@ -327,6 +327,13 @@ fn our_own_tables_read_back_with_the_same_values() {
 }
 
 #[test]
+fn a_blank_string_among_dates_stays_in_a_typed_table() {
+    let file = "day,\"\"\n\" \",\n31/01/2024,\n";
+    let found = last_column(file, ReadOptions::default(), &[]);
+    assert_eq!(found, r#"" " "31/01/2024""#);
+}
+
+#[test]
 fn a_typed_table_that_somebody_has_edited_is_read_like_any_other() {
     let read = |file| last_column(file, ReadOptions::default(), &[]);
     assert_eq!(read("a,\"b\"\nx,NaN\ny,\"[1] \"\n,\n"), "NaN [1] null");
