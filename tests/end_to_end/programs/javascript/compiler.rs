@@ -45,7 +45,7 @@ fn compiled_code_notices_what_changes_after_warming_up() {
     assert_compiles_alike(CHANGES, &names);
 }
 
-fn with_fuel(script: &str, mode: &str, fuel: i64) -> Job {
+fn with_fuel(script: &str, mode: &str, fuel: u64) -> Job {
     let mut job = job_with(script, mode);
     job.local.limits.fuel = fuel;
     job
