@@ -10,7 +10,8 @@
 /* Only note where the interpreter's frame ends: */
 #define JS_CALL_FLAG_MEASURE (1 << 7)
 
-/* While a function is watched, this replaces each of its opcodes. So other functions pay nothing. */
+/* While a function is watched, this replaces each of its opcodes. So other functions pay
+ * nothing. */
 #define OP_watch OP_invalid
 
 #define MAX_TARGETS 4
@@ -103,6 +104,7 @@ static struct Jit {
     uintptr_t interpreter_bytes;
     /* Calls and jumps that compiled code may make before it pauses. */
     int32_t budget;
+    uint32_t pauses;
     Profile *profiles;
     Held *held;
     Outcome outcome;
@@ -118,18 +120,27 @@ static struct Jit {
     JSValue letters[256];
 } jit;
 
-/* What `watch_instruction` and `run_compiled` return instead of an opcode. */
-enum { WATCH_ENTER = -1, WATCH_RETURNED = -2, WATCH_THROWN = -3, WATCH_PAUSED = -4 };
+/* How compiled code has come back to the interpreter. */
+typedef enum Handover {
+    HANDOVER_RETURNED,
+    HANDOVER_THROWN,
+    /* It can go on at once. */
+    HANDOVER_PAUSED,
+    /* The interpreter must run at least one instruction, so that a guess cannot fail for ever. */
+    HANDOVER_EXITED,
+} Handover;
 
-static int watch_instruction(JSStackFrame *sf, Profile *profile, const uint8_t *pc, JSValue *sp);
-static int run_compiled(JSStackFrame *sf);
+static bool watch_instruction(JSStackFrame *sf, Profile *profile, const uint8_t *pc, JSValue *sp);
+static Handover run_compiled(JSStackFrame *sf);
 static void watch_if_in_script(JSFunctionBytecode *function);
 static bool can_call_back(JSRuntime *rt, JSValue function);
 static JSValue call_back(JSValue function, JSValue self, int argc, JSValue *argv);
 
-static ALWAYS_INLINE int original_opcode(const JSFunctionBytecode *function, const uint8_t *pc)
+/* The interpreter adds `to_opcode` to the address of its next opcode, and then sets it to 0. A jump
+ * into its `switch` would be simpler, but makes clang's code for the whole loop slower. */
+static ALWAYS_INLINE ptrdiff_t distance_to_original(const JSFunctionBytecode *function)
 {
-    return function->profile->bytecode[pc - function->byte_code_buf];
+    return function->profile->bytecode - function->byte_code_buf;
 }
 
 static ALWAYS_INLINE void watch_if_eager(JSContext *ctx, JSFunctionBytecode *function)
@@ -139,6 +150,7 @@ static ALWAYS_INLINE void watch_if_eager(JSContext *ctx, JSFunctionBytecode *fun
 }
 
 #define BEGIN_IF_FOR_COMPILED_CODE()                                                               \
+    ptrdiff_t to_opcode = 0;                                                                       \
     if (unlikely(flags >= JS_CALL_FLAG_STEP)) {                                                    \
         if (flags & JS_CALL_FLAG_MEASURE) {                                                        \
             jit.interpreter_bytes -= js_get_stack_pointer();                                       \
@@ -147,11 +159,9 @@ static ALWAYS_INLINE void watch_if_eager(JSContext *ctx, JSFunctionBytecode *fun
         Registers *registers = argv ? &((Activation *)argv)->registers : &jit.registers;           \
         sf = rt->current_stack_frame;                                                              \
         LOAD_REGISTERS(*registers);                                                                \
-        if (flags & JS_CALL_FLAG_STEP) {                                                           \
-            opcode = original_opcode(b, pc++);                                                     \
-            goto dispatch;                                                                         \
-        }                                                                                          \
-        if (JS_IsException(jit.result))                                                            \
+        if (flags & JS_CALL_FLAG_STEP)                                                             \
+            to_opcode = distance_to_original(b);                                                   \
+        else if (JS_IsException(jit.result))                                                       \
             goto exception;                                                                        \
         goto restart;                                                                              \
     }
@@ -163,26 +173,32 @@ static ALWAYS_INLINE void watch_if_eager(JSContext *ctx, JSFunctionBytecode *fun
         return JS_EXCEPTION;                                                                       \
     }
 
-/* The instruction `OP_watch`. Compiled code may come back in the frame of a function that it called. */
+/* Pretends to change these variables. Otherwise clang computes a dozen values from them before the
+ * loop, and each takes a word of the guest's stack at every level of a recursion through `map`. */
+#define KEEP_IN_LOOP() __asm__("" : "+r"(this_obj), "+r"(new_target), "+r"(argc), "+r"(ctx))
+
+/* The instruction `OP_watch`, which also ends a step. Compiled code may come back in the frame of a
+ * function that it has called. */
 #define WATCH()                                                                                    \
     if (flags & JS_CALL_FLAG_STEP)                                                                 \
         return JS_UNDEFINED;                                                                       \
-    opcode = watch_instruction(sf, b->profile, pc - 1, sp);                                        \
-    if (opcode != WATCH_ENTER)                                                                     \
-        goto dispatch;                                                                             \
-    sf->cur_pc = pc - 1;                                                                           \
+    pc--;                                                                                          \
+    if (!watch_instruction(sf, b->profile, pc, sp)) {                                              \
+        to_opcode = distance_to_original(b);                                                       \
+        KEEP_IN_LOOP();                                                                            \
+        BREAK;                                                                                     \
+    }                                                                                              \
+    sf->cur_pc = pc;                                                                               \
     SAVE_REGISTERS(jit.registers);                                                                 \
-    opcode = run_compiled(sf);                                                                     \
-    if (opcode == WATCH_RETURNED) {                                                                \
+    i = run_compiled(sf);                                                                          \
+    if (i == HANDOVER_RETURNED) {                                                                  \
         ret_val = jit.result;                                                                      \
         sp = stack_buf;                                                                            \
         goto done;                                                                                 \
     }                                                                                              \
     sf = rt->current_stack_frame;                                                                  \
     LOAD_REGISTERS(jit.registers);                                                                 \
-    if (opcode == WATCH_THROWN)                                                                    \
+    if (i == HANDOVER_THROWN)                                                                      \
         goto exception;                                                                            \
-    if (opcode == WATCH_PAUSED)                                                                    \
-        goto restart;                                                                              \
-    pc++;                                                                                          \
-    goto dispatch
+    to_opcode = i == HANDOVER_PAUSED ? 0 : distance_to_original(b);                                \
+    goto restart

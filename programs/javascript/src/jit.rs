@@ -1,8 +1,9 @@
 //! Compiles a script's hot functions to WebAssembly while it runs (ADR 33).
 //!
-//! The engine watches such a function (`engine/jit/watching.h`), and [`translate`] turns its bytecode
-//! and that [`feedback`] into code that guesses the same kinds of values. If a guess fails, the code
-//! exits to the interpreter ([`transfer`]). [`compiler`] decides when to compile again.
+//! The engine watches such a function (`engine/jit/watching.h`), and [`translate`] turns its
+//! bytecode and that [`feedback`] into code that guesses the same kinds of values. If a guess
+//! fails, the code exits to the interpreter ([`transfer`]). [`compiler`] decides when to compile
+//! again.
 #![expect(
     clippy::indexing_slicing,
     reason = "indexes come from bytecode that the engine has made and checked"

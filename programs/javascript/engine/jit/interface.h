@@ -51,12 +51,12 @@ const uintptr_t jit_layout[] = {
 
 /* In the order of `Helper`. */
 void *const jit_helpers[] = {
-    call_function, call_constructor, step, update, make_closure, free_value, new_object,
+    call_function, call_constructor, interpret, operate, make_closure, free_value, new_object,
     new_array, grow_object, append_element, peek_field, peek_element, string_length,
     character_code, is_truthy, is_strictly_equal, type_name, remainder_of, js_math_pow,
 };
 
-/* What `src/jit/engine/layout.rs` takes for granted. */
+/* What `src/jit/layout.rs` takes for granted. */
 _Static_assert(JS_CLASS_OBJECT == 1 && JS_CLASS_ARRAY == 2 && JS_CLASS_BYTECODE_FUNCTION == 13, "");
 _Static_assert(JS_CLASS_UINT8C_ARRAY == 22 && JS_CLASS_FLOAT64_ARRAY == 33, "");
 _Static_assert(offsetof(JSMallocBlockHeader, ref_count) + 4 == sizeof(JSMallocBlockHeader), "");
@@ -111,7 +111,7 @@ void jit_start(JSContext *ctx, const char *script, bool is_eager)
         .script = JS_NewAtom(ctx, script),
         .is_eager = is_eager,
         .first_lookup = lookup_count,
-        .budget = TICKS_PER_PAUSE * JS_INTERRUPT_COUNTER_INIT,
+        .budget = BUDGET,
         .array_iterators = JS_VALUE_GET_OBJ(ctx->class_proto[JS_CLASS_ARRAY_ITERATOR]),
     };
     jit.array_next =
@@ -121,6 +121,24 @@ void jit_start(JSContext *ctx, const char *script, bool is_eager)
     volatile int flags = JS_CALL_FLAG_MEASURE;
     jit.interpreter_bytes = js_get_stack_pointer();
     JS_CallInternal(ctx, JS_UNDEFINED, JS_UNDEFINED, JS_UNDEFINED, 0, NULL, flags);
+}
+
+/* Leaves a function to the interpreter, unless compiled code of it is running: its steps end at the
+ * next `OP_watch`. */
+bool jit_stop_watching(Profile *profile)
+{
+    for (Activation *activation = activations; activation < next_activation; activation++) {
+        if (activation->profile == profile)
+            return false;
+    }
+
+    profile->code = NULL;
+    memcpy(profile->function->byte_code_buf, profile->bytecode, profile->length);
+    for (uint32_t at = 0; at < profile->length; at++)
+        free(profile->sites[at].slots);
+    free(profile->sites);
+    profile->sites = NULL;
+    return true;
 }
 
 /* Lets go of everything in this engine, which can then be freed, and returns to the earlier one. */
@@ -145,6 +163,12 @@ void jit_stop(void)
     struct Jit *outer = jit.outer;
     jit = *outer;
     free(outer);
+}
+
+/* The calls and jumps that all compiled code has counted. */
+uint64_t jit_progress(void)
+{
+    return (jit.pauses + 1) * (uint64_t)BUDGET - jit.budget;
 }
 
 void jit_hold(JSValue value)
@@ -272,8 +296,8 @@ Profile *jit_constructor_profile(JSObject *object)
     return is_in_script ? object->u.func.function_bytecode->profile : NULL;
 }
 
-/* Returns the name of a built-in function that the compiler knows, or NULL. `unary` and `binary` are
- * functions on floats, which compiled code calls at `*code`. */
+/* Returns the name of a built-in function that the compiler knows, or NULL. `unary` and `binary`
+ * are functions on floats, which compiled code calls at `*code`. */
 const char *jit_built_in_name(JSObject *object, void **code)
 {
     if (object->class_id != JS_CLASS_C_FUNCTION)

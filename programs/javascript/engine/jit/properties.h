@@ -18,7 +18,8 @@ typedef enum Access {
 } Access;
 
 /* The search for a property from a known object, such as a prototype. Compiled code reads the value
- * through `place`, which leads to MISS from the moment that an object on the way changes its shape. */
+ * through `place`, which leads to MISS from the moment that an object on the way changes its
+ * shape. */
 typedef struct Lookup {
     const JSValue *place;
     JSObject *start;
@@ -93,8 +94,8 @@ static const JSValue *find_place(const Lookup *lookup)
     return lookup->access == ACCESS_READ || lookup->access == ACCESS_ADD ? &absent : &missed;
 }
 
-/* The engine calls this before a watched object gets, loses or redefines a property, or gets another
- * prototype. These are the only events that move its properties. */
+/* The engine calls this before a watched object gets, loses or redefines a property, or gets
+ * another prototype. These are the only events that move its properties. */
 static no_inline void break_lookups(JSObject *object)
 {
     object->is_watched = false;

@@ -3,9 +3,9 @@
  * Compiled functions call each other on the guest's stack. An exit returns through all of them,
  * after which their frames look as if the interpreter had made the calls. */
 
-/* What compiled code may take of the guest's stack, beside the deepest nesting that `calls.h` allows
- * (GUEST.md section 3, item 4). Beyond that, the interpreter makes the call. */
-#define STACK_WORDS 2800
+/* What compiled code may take of the guest's stack, beside the deepest nesting that `calls.h`
+ * allows (GUEST.md section 3, item 4). Beyond that, the interpreter makes the call. */
+#define STACK_WORDS 3200
 /* A recursion may take so many further words while nothing nests in C. There is little of that
  * below it, and it calls neither built-in functions nor the interpreter. */
 #define RECURSION_WORDS 20000
@@ -22,6 +22,7 @@
 #define INLINED_CALLS 8
 /* Compiled code pauses after as many calls and jumps as the interpreter makes in so many ticks. */
 #define TICKS_PER_PAUSE 50
+#define BUDGET (TICKS_PER_PAUSE * JS_INTERRUPT_COUNTER_INIT)
 /* An exit takes about as long as so many watched instructions. */
 #define EXIT_COST 20
 
@@ -60,8 +61,8 @@ static ALWAYS_INLINE int operands_before_args(int kind)
     return kind & (CALL_METHOD | CALL_CONSTRUCTOR) ? 2 : 1;
 }
 
-/* Pushes a frame for a call with the `argc` values at `argv`. It is enough for a backtrace and for a
- * step, but has no arguments and variables yet. Returns false after throwing an exception. */
+/* Pushes a frame for a call with the `argc` values at `argv`. It is enough for a backtrace and for
+ * a step, but has no arguments and variables yet. Returns false after throwing an exception. */
 static ALWAYS_INLINE bool push_frame(Activation *callee, JSValue function, JSValue self,
                                      JSValue *argv, int argc, int kind)
 {
@@ -91,7 +92,8 @@ static ALWAYS_INLINE bool push_frame(Activation *callee, JSValue function, JSVal
     return true;
 }
 
-/* The rest of what the interpreter does for a call. The frame gets its own copy of the arguments. */
+/* The rest of what the interpreter does for a call. The frame gets its own copy of the
+ * arguments. */
 static no_inline void complete_frame(Activation *activation)
 {
     JSFunctionBytecode *code = activation->profile->function;
@@ -165,8 +167,7 @@ static no_inline void leave(Activation *activation, JSValue exit)
 {
     if (!activation->is_complete)
         complete_frame(activation);
-    if (jit.outcome == OUTCOME_NONE && jit.budget >= 0)
-        activation->profile->patience -= activation->profile->patience >= 0 ? EXIT_COST : 0;
+    spend_patience(activation->profile, EXIT_COST);
 
     Activation innermost = *activation;
     jit_leave(&innermost, JS_VALUE_GET_INT(exit), jit.outcome != OUTCOME_NONE);
@@ -195,7 +196,8 @@ static ALWAYS_INLINE JSValue run_code(CompiledCode *code, Activation *activation
 static ALWAYS_INLINE JSValue run_call(Activation *callee, int words)
 {
     Profile *profile = callee->profile;
-    if (unlikely(profile->has_captured_variables || callee->registers.argc < (int)profile->arg_count))
+    bool lacks_args = callee->registers.argc < (int)profile->arg_count;
+    if (unlikely(profile->has_captured_variables || lacks_args))
         complete_frame(callee);
 
     JSValue result = run_code(profile->code, callee, 0, words);
@@ -221,8 +223,8 @@ static ALWAYS_INLINE bool is_script_constructor(JSValue value)
     return is_script_function(value) && JS_VALUE_GET_OBJ(value)->is_constructor;
 }
 
-/* Calls a function for compiled code, which still owns the operands. `after` is the next instruction.
- * Without a result, the code must exit. */
+/* Calls a function for compiled code, which still owns the operands. `after` is the next
+ * instruction. Without a result, the code must exit. */
 static ALWAYS_INLINE JSValue call_any(Activation *caller, JSValue *argv, int argc, int kind,
                                       uint32_t after)
 {
@@ -323,7 +325,8 @@ static no_inline JSValue call_back(JSValue function, JSValue self, int argc, JSV
 /* Makes up for the ticks that compiled code has left out. Returns whether a check has ended it. */
 static bool tick_after_pause(void)
 {
-    jit.budget = TICKS_PER_PAUSE * JS_INTERRUPT_COUNTER_INIT;
+    jit.budget = BUDGET;
+    jit.pauses++;
     JSRuntime *rt = jit.ctx->rt;
     for (int i = 0; i < TICKS_PER_PAUSE; i++) {
         if (rt->interrupt_handler(jit.ctx, rt->interrupt_opaque)) {
@@ -334,21 +337,16 @@ static bool tick_after_pause(void)
     return false;
 }
 
-/* Has the interpreter run at least one instruction, so that a guess cannot fail for ever. */
-static no_inline int resume_interpreter(void)
+static no_inline Handover resume_interpreter(void)
 {
     JSStackFrame *frame = jit.ctx->rt->current_stack_frame;
     Profile *profile = JS_VALUE_GET_OBJ(frame->cur_func)->u.func.function_bytecode->profile;
-    uint32_t at = frame->cur_pc - profile->function->byte_code_buf;
-    if (profile->sites) {
-        profile->patience -= profile->patience > INT32_MIN;
-        learn_instruction(profile, at, frame, jit.registers.sp);
-    }
-    return profile->bytecode[at];
+    observe(profile, frame->cur_pc - profile->function->byte_code_buf, frame, jit.registers.sp);
+    return HANDOVER_EXITED;
 }
 
 /* Goes on with compiled code from the interpreter's state in `jit.registers`. */
-static no_inline int run_compiled(JSStackFrame *frame)
+static no_inline Handover run_compiled(JSStackFrame *frame)
 {
     JSObject *function = JS_VALUE_GET_OBJ(frame->cur_func);
     Profile *profile = function->u.func.function_bytecode->profile;
@@ -371,13 +369,13 @@ static no_inline int run_compiled(JSStackFrame *frame)
     JSValue result = run_code(code, activation, entry, profile->words + ENTRY_WORDS);
     if (likely(!JS_IsException(result))) {
         jit.result = result;
-        return WATCH_RETURNED;
+        return HANDOVER_RETURNED;
     }
 
     jit.outcome = OUTCOME_NONE;
     if (JS_IsException(jit.result))
-        return WATCH_THROWN;
+        return HANDOVER_THROWN;
     if (jit.budget >= 0)
         return resume_interpreter();
-    return tick_after_pause() ? WATCH_THROWN : WATCH_PAUSED;
+    return tick_after_pause() ? HANDOVER_THROWN : HANDOVER_PAUSED;
 }

@@ -1,4 +1,5 @@
-/* Finds the functions in which a script spends its time, and records what their instructions see. */
+/* Finds the functions in which a script spends its time, and records what their instructions
+ * see. */
 
 /* Ticks in the script before any function is watched. Interpreting them takes about as long as
  * compiling, so a short task never pays for that. */
@@ -110,22 +111,12 @@ static void learn_shape(Profile *profile, Site *site, JSValue value)
         hold(JS_UNDEFINED, object->shape);
 }
 
-/* Puts the original opcodes back. The function must have no compiled code, because its steps end at
- * the next `OP_watch`. */
-void jit_stop_watching(Profile *profile)
-{
-    memcpy(profile->function->byte_code_buf, profile->bytecode, profile->length);
-    for (uint32_t at = 0; at < profile->length; at++)
-        free(profile->sites[at].slots);
-    free(profile->sites);
-    profile->sites = NULL;
-}
-
 /* The compiler's own calls take far less than half of the guest's stack. */
 static bool has_room_to_compile(void)
 {
     JSRuntime *rt = jit.ctx->rt;
-    return rt->interpreters <= MAX_INTERPRETERS / 2 && !js_check_stack_overflow(rt, rt->stack_size / 2);
+    return rt->interpreters <= MAX_INTERPRETERS / 2 &&
+           !js_check_stack_overflow(rt, rt->stack_size / 2);
 }
 
 static no_inline void begin_watching(JSFunctionBytecode *function)
@@ -194,6 +185,9 @@ static no_inline void sample_running_function(JSContext *ctx)
     JSStackFrame *frame = ctx->rt->current_stack_frame;
     if (ctx != jit.ctx || !frame || !JS_IsObject(frame->cur_func))
         return;
+
+    /* With a fixed period, every sample of a loop could find the same function. */
+    ctx->interrupt_counter -= jit.samples % 7;
 
     bool is_built_in = JS_VALUE_GET_OBJ(frame->cur_func)->class_id == JS_CLASS_C_FUNCTION;
     sample_function(is_built_in && frame->arg_count > 0 ? frame->arg_buf[0] : frame->cur_func);
@@ -390,22 +384,31 @@ static void learn_instruction(Profile *profile, uint32_t at, JSStackFrame *frame
     }
 }
 
-static no_inline int watch_instruction(JSStackFrame *frame, Profile *profile, const uint8_t *pc,
-                                       JSValue *sp)
+static ALWAYS_INLINE void spend_patience(Profile *profile, int cost)
+{
+    if (profile->patience > INT32_MIN + cost)
+        profile->patience -= cost;
+}
+
+static ALWAYS_INLINE void observe(Profile *profile, uint32_t at, JSStackFrame *frame, JSValue *sp)
+{
+    if (profile->sites) {
+        spend_patience(profile, 1);
+        learn_instruction(profile, at, frame, sp);
+    }
+}
+
+/* Returns whether compiled code should take over. */
+static no_inline bool watch_instruction(JSStackFrame *frame, Profile *profile, const uint8_t *pc,
+                                        JSValue *sp)
 {
     uint32_t at = pc - profile->function->byte_code_buf;
     bool can_enter = profile->sites[at].flags & (SITE_START | SITE_RESUMABLE);
-    if (can_enter && profile->patience < 0) {
-        profile->patience = 0;
-        if (has_room_to_compile())
-            jit_compile(profile);
-    }
+    if (can_enter && profile->patience < 0 && has_room_to_compile())
+        jit_compile(profile);
     if (can_enter && profile->code)
-        return WATCH_ENTER;
+        return true;
 
-    if (profile->sites) {
-        profile->patience -= profile->patience > INT32_MIN;
-        learn_instruction(profile, at, frame, sp);
-    }
-    return profile->bytecode[at];
+    observe(profile, at, frame, sp);
+    return false;
 }

@@ -25,8 +25,8 @@ static CELLS: [AtomicU64; 8192] = [const { AtomicU64::new(0) }; 8192];
 pub(super) enum Helper {
     CallFunction,
     CallConstructor,
-    Step,
-    Update,
+    Interpret,
+    Operate,
     MakeClosure,
     FreeValue,
     NewObject,
@@ -53,7 +53,7 @@ impl Helper {
     const fn signature(self) -> Signature {
         match self {
             Self::CallFunction | Self::CallConstructor => (&[I32; 5], &[I64]),
-            Self::Step | Self::Update | Self::MakeClosure => (&[I32; 3], &[I32]),
+            Self::Interpret | Self::Operate | Self::MakeClosure => (&[I32; 3], &[I32]),
             Self::FreeValue => (&[I64], &[]),
             Self::NewObject | Self::NewArray => (&[I32], &[I32]),
             Self::GrowObject => (&[I32, I32], &[I32]),

@@ -1,4 +1,5 @@
-//! Reads QuickJS's bytecode (quickjs-opcode.h), and sorts its instructions by how they are compiled.
+//! Reads QuickJS's bytecode (quickjs-opcode.h), and sorts its instructions by how they are
+//! compiled.
 
 use super::engine::{self, Atom, Opcode, Profile};
 use super::value::Value;

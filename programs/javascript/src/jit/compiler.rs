@@ -1,7 +1,8 @@
 //! Decides which functions are compiled and when, and keeps what their code needs.
 //!
-//! The engine asks whenever a function has used up its patience with watched instructions and exits.
-//! Everything here is decided by counts, so all volunteers compile the same code at the same moment.
+//! The engine asks whenever a function has used up its patience with watched instructions and
+//! exits. Everything here is decided by counts, so all volunteers compile the same code at the same
+//! moment.
 
 use super::Mode;
 use super::assembler::{Cells, Module};
@@ -29,6 +30,9 @@ const MODULE_INSTRUCTIONS: i32 = 30;
 const JOINING_PART: i32 = 8;
 /// An exit that is taken so often without new feedback belongs to a wrong guess.
 const FAILURES: u32 = 8;
+/// What a call or a jump in compiled code saves with the instructions before it, in units of
+/// patience.
+const SAVED_PER_JUMP: u64 = 2;
 /// The host's answer once a run has loaded all that it may.
 const LOADS_EXHAUSTED: u32 = 22;
 
@@ -56,7 +60,10 @@ struct Version {
     /// The functions whose feedback it was made from, and the sum of their changes by then.
     sources: Vec<&'static Profile>,
     changes: u32,
+    /// No further version can be loaded.
     is_last: bool,
+    /// [`engine::progress`] when the function last got its patience.
+    progress: u64,
 }
 
 #[derive(Debug)]
@@ -131,8 +138,27 @@ impl Compiler {
             let joins = |&number: &usize| number == due || self.is_nearly_due(number);
             let batch: Vec<usize> = (0..self.functions.len()).filter(joins).collect();
             self.compile(&batch);
+        } else if self.is_loss(due) {
+            profile.stop_watching();
         }
-        profile.patience.set(self.patience(due));
+        self.renew_patience(due);
+    }
+
+    /// Whether exits and watched instructions have cost more than all compiled code has saved
+    /// meanwhile, as in a loop that is mostly `yield` or `finally`.
+    fn is_loss(&self, number: usize) -> bool {
+        let progress = engine::progress() - self.versions[number].progress;
+        let left = self.functions[number].profile.patience.get();
+        let spent = self.patience(number).abs_diff(left);
+        self.mode == Mode::Hot && progress * SAVED_PER_JUMP < spent.into()
+    }
+
+    fn renew_patience(&mut self, number: usize) {
+        self.versions[number].progress = engine::progress();
+        self.functions[number]
+            .profile
+            .patience
+            .set(self.patience(number));
     }
 
     pub(super) fn enter(&self, activation: Activation, profile: &Profile, at: u32) -> Option<u32> {
@@ -162,9 +188,6 @@ impl Compiler {
     /// It doubles with each version, which bounds the time that is spent on compiling.
     fn patience(&self, number: usize) -> i32 {
         let version = &self.versions[number];
-        if version.is_last {
-            return i32::MAX;
-        }
         let each = if self.mode == Mode::Always {
             EAGER_PATIENCE
         } else {
@@ -179,7 +202,7 @@ impl Compiler {
         let version = &self.versions[number];
         let has_changed =
             version.sources.is_empty() || changes(&version.sources) != version.changes;
-        has_changed && !version.is_last
+        has_changed && !version.is_last && self.functions[number].profile.is_watched()
     }
 
     fn is_nearly_due(&self, number: usize) -> bool {
@@ -278,16 +301,15 @@ impl Compiler {
             exits: first_exit..self.exits.len(),
             changes: changes(&sources),
             sources,
-            is_last: false,
+            ..Version::default()
         };
-        profile.patience.set(self.patience(number));
+        self.renew_patience(number);
     }
 
     /// The function keeps the code that it has.
     fn give_up(&mut self, number: usize) {
         let profile = self.functions[number].profile;
         self.versions[number].is_last = true;
-        profile.patience.set(i32::MAX);
         if self.versions[number].number == 0 {
             profile.stop_watching();
         }

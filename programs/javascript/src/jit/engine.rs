@@ -1,4 +1,5 @@
-//! Calls between the compiler and the engine's files in `engine/jit/`, and the call that loads code.
+//! Calls between the compiler and the engine's files in `engine/jit/`, and the call that loads
+//! code.
 //!
 //! The program has one thread. The engine holds every profile, shape and object that the compiler
 //! learns of, until [`stop`]. By then the compiler has been dropped.
@@ -28,8 +29,8 @@ pub(super) struct Object(NonZeroU32);
 #[repr(transparent)]
 pub(super) struct Shape(NonZeroU32);
 
-/// The address of the address of a property's value. That value is [`Boxed::MISS`] while the property
-/// may have moved.
+/// The address of the address of a property's value. That value is [`Boxed::MISS`] while the
+/// property may have moved.
 #[derive(Debug, Clone, Copy)]
 #[repr(transparent)]
 pub(super) struct Lookup(NonZeroU32);
@@ -126,7 +127,8 @@ unsafe extern "C" {
     fn jit_hold(value: Boxed);
     fn jit_originals(originals: *mut Originals);
     safe fn jit_make_sites(profile: &Profile) -> bool;
-    fn jit_stop_watching(profile: &Profile);
+    fn jit_stop_watching(profile: &Profile) -> bool;
+    safe fn jit_progress() -> u64;
     fn jit_is_captured(profile: &Profile, variable: usize) -> bool;
     fn jit_text(atom: Atom) -> Boxed;
     fn jit_letter(code: u32) -> Boxed;
@@ -223,6 +225,11 @@ pub(super) fn load(module: &[u8]) -> Result<(), u32> {
         0 => Ok(()),
         errno => Err(errno),
     }
+}
+
+/// The calls and jumps that all compiled code has counted.
+pub(super) fn progress() -> u64 {
+    jit_progress()
 }
 
 pub(super) fn layout() -> &'static Layout {
@@ -421,8 +428,8 @@ impl Profile {
         !self.sites.get().is_null()
     }
 
-    /// The function must never have had compiled code.
-    pub(super) fn stop_watching(&self) {
+    /// Leaves the function to the interpreter. Returns false while compiled code of it is running.
+    pub(super) fn stop_watching(&self) -> bool {
         assert!(self.is_watched(), "it is not watched");
         // SAFETY: No reference to a site outlives a method of the profile.
         unsafe { jit_stop_watching(self) }

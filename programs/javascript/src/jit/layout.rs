@@ -45,8 +45,8 @@ pub(super) const IS_PROTOTYPE: u32 = 1 << 0;
 pub(super) const IS_EXTENSIBLE: u32 = 1 << 1;
 pub(super) const IS_WATCHED: u32 = 1 << 9;
 
-/// A string begins with its length, whose highest bit says that it has 16-bit characters. These bits
-/// of the next word are 0 if the characters follow the string.
+/// A string begins with its length, whose highest bit says that it has 16-bit characters. These
+/// bits of the next word are 0 if the characters follow the string.
 pub(super) const STRING_KIND: u32 = 3 << 28;
 
 /// Flags of a property in a shape.

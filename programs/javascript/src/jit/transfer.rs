@@ -1,7 +1,7 @@
 //! Moves a running call between the interpreter's frame and the locals of compiled code.
 //!
-//! The code only copies its locals to or from a buffer. What they mean is described here, which keeps
-//! the many exits of a function short.
+//! The code only copies its locals to or from a buffer. What they mean is described here, which
+//! keeps the many exits of a function short.
 
 use super::bytecode::{CallKind, Instruction, Op};
 use super::engine::{self, Activation, Profile};

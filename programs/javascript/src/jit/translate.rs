@@ -3,8 +3,8 @@
 //! The translator runs the bytecode on what it knows of each value, and writes the code as it goes.
 //! If it learns something about a place where paths meet, it starts again, until nothing changes.
 //!
-//! Every instruction keeps one rule: its guards come before its effects. A guard that fails exits to
-//! a checkpoint, from which the interpreter repeats what had no effect.
+//! Every instruction keeps one rule: its guards come before its effects. A guard that fails exits
+//! to a checkpoint, from which the interpreter repeats what had no effect.
 
 mod arithmetic;
 mod built_ins;
@@ -37,8 +37,8 @@ use wasm_encoder::{BlockType, InstructionSink, ValType};
 
 /// Types only widen, so the passes end by themselves. This bounds their time.
 const MAX_PASSES: usize = 24;
-/// What a call takes of the guest's stack beside its locals and operands: 8 words of its own, and the
-/// frame of the helper that makes the call (GUEST.md section 3, item 4).
+/// What a call takes of the guest's stack beside its locals and operands: 8 words of its own, and
+/// the frame of the helper that makes the call (GUEST.md section 3, item 4).
 const FURTHER_WORDS: u32 = 8 + 36;
 /// Most operands of the code for one instruction, or for one of the moves before a jump.
 const OPERANDS: usize = 6;

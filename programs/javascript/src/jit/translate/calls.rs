@@ -3,7 +3,7 @@
 
 use super::{Setback, Translator};
 use crate::jit::assembler::{ACTIVATION, Helper, at, narrow};
-use crate::jit::bytecode::{Arithmetic, CallKind, Op};
+use crate::jit::bytecode::{CallKind, Op};
 use crate::jit::engine::layout;
 use crate::jit::layout::VALUE_BYTES;
 use crate::jit::value::{Boxed, Hold, Place, Type, Value, tag};
@@ -58,9 +58,14 @@ impl Translator<'_> {
     /// Has the interpreter run the present instruction.
     pub(super) fn step(&mut self) {
         let helper = match self.instruction.op {
-            Op::Arithmetic(Arithmetic::Add) => Helper::Update,
+            Op::Arithmetic(_)
+            | Op::Bitwise(_)
+            | Op::Increment(_)
+            | Op::Compare(_)
+            | Op::Equal(_)
+            | Op::NextItem => Helper::Operate,
             Op::Closure => Helper::MakeClosure,
-            _ => Helper::Step,
+            _ => Helper::Interpret,
         };
         self.run_in_engine(helper, self.instruction.pops, self.instruction.pushes);
     }

@@ -4,7 +4,7 @@ use super::Translator;
 use crate::jit::assembler::Helper;
 use crate::jit::bytecode::{Comparison, Equality};
 use crate::jit::feedback::Kinds;
-use crate::jit::value::{Boxed, Place, Type, Value, tag};
+use crate::jit::value::{Boxed, Type, Value, tag};
 use wasm_encoder::{BlockType, ValType};
 
 impl Translator<'_> {
@@ -223,6 +223,5 @@ impl Translator<'_> {
 }
 
 fn is_nullish(value: Value) -> bool {
-    value.ty == Type::Boxed
-        && matches!(value.place, Place::Constant(bits) if [Boxed::NULL.0, Boxed::UNDEFINED.0].contains(&bits))
+    value == Value::NULL || value == Value::UNDEFINED
 }

@@ -263,7 +263,8 @@ impl Translator<'_> {
         }
     }
 
-    /// Leads a call that is being taken over to its entry, through the heads of the loops around it.
+    /// Leads a call that is being taken over to its entry, through the heads of the loops around
+    /// it.
     fn dispatch_entries(&mut self, members: &[usize]) {
         let graph = &self.function().graph;
         let within = members.iter().flat_map(|&member| {

@@ -1,4 +1,5 @@
-//! Boxes values, and unboxes them behind guards. What a guard shows holds for all copies of a value.
+//! Boxes values, and unboxes them behind guards. What a guard shows holds for all copies of a
+//! value.
 
 use super::{Setback, Translator};
 use crate::jit::assembler::at;
@@ -238,7 +239,8 @@ impl Translator<'_> {
             .f64_reinterpret_i64();
     }
 
-    /// Moves what the code has just computed into the local of a result that has several ways to it.
+    /// Moves what the code has just computed into the local of a result that has several ways to
+    /// it.
     pub(super) fn set(&mut self, result: Value) {
         if let Place::Local(local) = result.place {
             self.code().local_set(local);

@@ -187,7 +187,7 @@ impl Translator<'_> {
         if self.arithmetic(Arithmetic::Add).is_none() {
             let operands = if addend.is_some() { 1 } else { 2 };
             self.pop(2 - operands);
-            self.run_in_engine(Helper::Update, operands, 1);
+            self.run_in_engine(Helper::Operate, operands, 1);
         }
         self.write(Storage::Slot(slot));
     }

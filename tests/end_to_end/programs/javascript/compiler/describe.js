@@ -1,14 +1,16 @@
 // Describes a value exactly, without running any of its getters or traps. `targets` has the target
 // of each proxy.
-function describe(value, targets, seen = []) {
+function describe(value, targets, seen = [], depth = 0) {
   if (typeof value === "bigint") return `${value}n`;
   if (typeof value === "string") return JSON.stringify(value.replace(/(..)\1{9,}/gs, shorten));
   if (typeof value === "function") return "function";
   if (Object(value) !== value) return Object.is(value, -0) ? "-0" : String(value);
 
+  // A program can make a list that is too long for this recursion.
+  if (depth > 12) return "...";
   if (seen.includes(value)) return `@${seen.indexOf(value)}`;
   seen.push(value);
-  const inner = (part) => describe(part, targets, seen);
+  const inner = (part) => describe(part, targets, seen, depth + 1);
   if (targets.has(value)) return `proxy ${inner(targets.get(value))}`;
   if (Error.isError(value)) return `${value} ${places(value.stack)}`;
 
