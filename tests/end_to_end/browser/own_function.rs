@@ -3,7 +3,7 @@
 use crate::cli::wrong_values::{AGE, COLD};
 use serde_json::json;
 use shared::program::compiling::Compile;
-use tests::browser::Browser;
+use tests::browser::{Browser, Engine, Settings};
 use tests::cluster::Cluster;
 use tests::spreadsheet;
 
@@ -66,9 +66,19 @@ fn a_typed_function_is_tried_kept_over_a_reload_and_computed_by_volunteers() {
 
 #[test]
 fn a_typed_function_is_compiled_alike_by_a_browser_and_a_native_volunteer() {
+    for engine in Engine::wanted() {
+        compiles_like_a_native_volunteer(engine.lightest());
+    }
+}
+
+fn compiles_like_a_native_volunteer(engine: Engine) {
     let mut cluster = Cluster::start(&[]);
     cluster.add_volunteers(&["ann"]);
-    let _volunteer = Browser::start_volunteering(&cluster.url());
+    let volunteer = Browser::with(Settings {
+        engine,
+        ..Settings::default()
+    });
+    volunteer.volunteers(&cluster.url());
     let browser = Browser::start();
 
     let [compiled, interpreted] = [Compile::Hot, Compile::Never].map(|mode| {
