@@ -59,7 +59,7 @@ fn with_fuel(script: &str, mode: &str, fuel: u64) -> Job {
 
 #[test]
 fn one_long_call_is_compiled_while_it_runs_and_again_after_a_wrong_guess() {
-    // The sum passes 2^53 after 300,000 steps. Interpreting would take about ten times this fuel.
+    // The sum passes 2^53 after 300,000 steps. Interpreting would take eight times this fuel.
     let script = "function map() {
         let sum = 0;
         for (let i = 0; i < 5e6; i++) sum += i * i;
@@ -88,7 +88,7 @@ fn a_check_ends_a_compiled_loop_that_its_other_values_make_endless() {
 
 #[test]
 fn a_function_that_keeps_leaving_its_code_is_interpreted_again() {
-    // Interpreting takes 3.3 billion. With an exit for each `finally`, it would be twice as much.
+    // Interpreting takes 2.5 billion. An exit for each `finally` would take several times as much.
     let script = "function map() {
         let sum = 0;
         for (let i = 0; i < 1e6; i++) try { sum += i % 7 } finally { sum++ }
