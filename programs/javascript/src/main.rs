@@ -12,10 +12,12 @@ mod prelude;
 mod random;
 mod replay;
 mod script;
+mod side_module;
 mod stages;
 mod steps;
 mod text_check;
 mod values;
+mod webassembly;
 
 use rquickjs::{Context, Runtime};
 use std::ffi::OsString;
@@ -80,6 +82,7 @@ fn run() -> Result<(), String> {
         now: 0.0,
         is_replay: false,
         compile,
+        may_load: may_load(args),
     };
     let output = context.with(|ctx| stage(&ctx, &job));
     job.warnings.write(output.is_err());
@@ -104,11 +107,15 @@ fn engine(steps: &'static Steps) -> rquickjs::Result<(Runtime, Context)> {
     Ok((runtime, context))
 }
 
-/// Compiling needs the job's permission to load code (GUEST.md section 3, item 10).
+/// Whether the job allows loading code (GUEST.md section 3, item 10).
+fn may_load(args: &[String]) -> bool {
+    arg(args, "load-code=") == Some("true")
+}
+
 fn compile_mode(args: &[String]) -> jit::Mode {
-    match (arg(args, "load-code="), arg(args, "compile=")) {
-        (Some("true"), Some("hot")) => jit::Mode::Hot,
-        (Some("true"), Some("always")) => jit::Mode::Always,
+    match arg(args, "compile=") {
+        Some("hot") if may_load(args) => jit::Mode::Hot,
+        Some("always") if may_load(args) => jit::Mode::Always,
         _ => jit::Mode::Never,
     }
 }

@@ -162,6 +162,7 @@ impl<'js> Prelude<'js> {
         } else if bytes::is_named_in(source) {
             bytes::define_classes(ctx)?;
         }
+        crate::webassembly::define(ctx, job.may_load)?;
         host.set("makeJson", ctx.eval::<Function<'js>, _>(JSON)?)?;
         let hints: Object<'js> = ctx.eval::<Function<'js>, _>(HINTS)?.call((host.clone(),))?;
         let sample = define_dates_and_locale(&host, &hints, source)?;

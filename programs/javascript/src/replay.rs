@@ -30,6 +30,8 @@ pub(crate) fn check_readings<'js>(
             source: &source,
             now,
             is_replay: true,
+            // Ticks would not end a loop in WebAssembly, and its memory has no place in a replay.
+            may_load: false,
             warnings: Box::leak(Box::new(Warnings::muted())),
             steps: Box::leak(Box::<Steps>::default()),
             ..job

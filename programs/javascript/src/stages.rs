@@ -40,6 +40,7 @@ pub(crate) enum Input {
 
 /// What a job says about its function.
 #[derive(Clone, Copy)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(crate) struct Job<'a> {
     pub(crate) source: &'a str,
     /// Empty for the job's seed 0.
@@ -58,6 +59,8 @@ pub(crate) struct Job<'a> {
     /// Whether the script runs again for a check, and so must not write files.
     pub(crate) is_replay: bool,
     pub(crate) compile: crate::jit::Mode,
+    /// Whether the job allows loading code, which `WebAssembly` needs.
+    pub(crate) may_load: bool,
 }
 
 /// A script whose top level has run.
@@ -69,10 +72,13 @@ pub(crate) struct Run<'js> {
     gets_values: bool,
 }
 
-/// The name of the function that [`map`] would call, on a line of its own.
+/// The name of the function that [`map`] would call, on a line of its own. A second word says if
+/// the script may use `WebAssembly`.
 pub(crate) fn entry(ctx: &Ctx<'_>, job: &Job<'static>) -> Result<String, String> {
     let run = Run::begin(ctx, job, None)?;
-    Ok(format!("\n{}\n", run.script.name))
+    let is_needed = crate::webassembly::is_needed(job.source);
+    let needs = if is_needed { " WebAssembly" } else { "" };
+    Ok(format!("\n{}{needs}\n", run.script.name))
 }
 
 /// The lines that the script makes of a task's input.

@@ -1,15 +1,12 @@
-//! Writes a side module (GUEST.md section 3, item 10): its types, its functions and their locals.
+//! Writes the compiler's side modules: their functions, their locals and their calls of the engine.
 
 use super::engine;
 use super::value::{Place, Type, Value};
-use std::borrow::Cow;
+use crate::side_module::{Builder, address_of, narrow};
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use wasm_encoder::ValType::{F64, I32, I64};
-use wasm_encoder::{
-    CodeSection, ConstExpr, ElementSection, Elements, Function, FunctionSection, ImportSection,
-    InstructionSink, MemArg, MemArgTarget, MemoryType, RefType, TableType, TypeSection, ValType,
-};
+use wasm_encoder::{InstructionSink, ValType};
 
 /// The parameters of every compiled function.
 pub(super) const ACTIVATION: u32 = 0;
@@ -90,35 +87,22 @@ impl Cells {
         let cell = CELLS.get(number)?;
         self.numbers.insert(bits, number);
         cell.store(bits, Ordering::Relaxed);
-        Some(engine::address_of(cell))
+        Some(address_of(cell))
     }
 }
 
 #[derive(Debug)]
-pub(super) struct Module {
-    signatures: Vec<Signature>,
-    code: CodeSection,
-}
+pub(super) struct Module(Builder);
 
 impl Module {
     pub(super) fn new() -> Self {
-        Self {
-            signatures: vec![(&[I32, I32], &[I64])],
-            code: CodeSection::new(),
-        }
+        Self(Builder::default())
     }
 
     /// Calls the function at this place of the table.
     pub(super) fn call(&mut self, sink: &mut InstructionSink<'_>, code: u32, signature: Signature) {
-        if !self.signatures.contains(&signature) {
-            self.signatures.push(signature);
-        }
-        let ty = self
-            .signatures
-            .iter()
-            .take_while(|other| **other != signature);
-        sink.i32_const(code.cast_signed())
-            .call_indirect(0, narrow(ty.count()));
+        let (parameters, results) = signature;
+        self.0.call_slot(sink, code, parameters, results);
     }
 
     pub(super) fn call_helper(&mut self, sink: &mut InstructionSink<'_>, helper: Helper) {
@@ -130,65 +114,15 @@ impl Module {
     }
 
     pub(super) fn add(&mut self, locals: &Locals, body: &[u8]) {
-        let mut function = Function::new_with_locals_types(locals.types.iter().copied());
-        function.raw(body.iter().copied());
-        self.code.function(&function);
+        self.0.add(&[I32, I32], &[I64], &locals.types, body);
     }
 
     /// Its functions go into the table, from the place `first` on.
-    pub(super) fn finish(self, first: u32) -> Vec<u8> {
-        let mut types = TypeSection::new();
-        for (parameters, results) in self.signatures {
-            types
-                .ty()
-                .function(parameters.iter().copied(), results.iter().copied());
-        }
-
-        let count = self.code.len();
-        let mut functions = FunctionSection::new();
-        for _ in 0..count {
-            functions.function(0);
-        }
-
-        let mut elements = ElementSection::new();
-        let offset = ConstExpr::i32_const(first.cast_signed());
-        elements.active(
-            None,
-            &offset,
-            Elements::Functions(Cow::Owned((0..count).collect())),
-        );
-
-        let mut module = wasm_encoder::Module::new();
-        module
-            .section(&types)
-            .section(&imports(first + count))
-            .section(&functions)
-            .section(&elements)
-            .section(&self.code);
-        module.finish()
+    pub(super) fn finish(mut self, first: u32) -> Vec<u8> {
+        let functions: Vec<u32> = (0..self.0.count()).collect();
+        self.0.place(&functions, first);
+        self.0.finish()
     }
-}
-
-fn imports(table_size: u32) -> ImportSection {
-    let memory = MemoryType {
-        minimum: 0,
-        maximum: None,
-        memory64: false,
-        shared: false,
-        page_size_log2: None,
-    };
-    let table = TableType {
-        element_type: RefType::FUNCREF,
-        table64: false,
-        minimum: table_size.into(),
-        maximum: None,
-        shared: false,
-    };
-    let mut imports = ImportSection::new();
-    imports
-        .import("program", "memory", memory)
-        .import("program", "table", table);
-    imports
 }
 
 /// The locals of one function. A slot has a home for where paths meet. Otherwise it shares the
@@ -257,19 +191,4 @@ impl Locals {
         self.is_busy.resize(self.count() as usize, false);
         self.count() - 1
     }
-}
-
-/// An access at this distance from an address.
-pub(super) fn at(offset: u32) -> MemArg {
-    MemArg {
-        offset: offset.into(),
-        align: 0,
-        target: MemArgTarget::Memory(0),
-        ordering: None,
-    }
-}
-
-#[expect(clippy::cast_possible_truncation, reason = "sizes have 32 bits")]
-pub(super) const fn narrow(size: usize) -> u32 {
-    size as u32
 }

@@ -14,6 +14,7 @@ use super::liveness::{self, Live};
 use super::transfer::{Entry, Exit, MAX_SLOTS};
 use super::translate::{Basis, Surroundings, Translation, translate};
 use crate::random::Random;
+use crate::side_module::{self, COMPILER_SLOTS, Refusal, narrow};
 use std::cell::Cell;
 use std::ops::Range;
 use std::rc::Rc;
@@ -33,12 +34,13 @@ const FAILURES: u32 = 8;
 /// What a call or a jump in compiled code saves with the instructions before it, in units of
 /// patience.
 const SAVED_PER_JUMP: u64 = 2;
-/// The host's answer once a run has loaded all that it may.
-const LOADS_EXHAUSTED: u32 = 22;
+/// The compiler stops after so many of the 256 loads of a run. The others are for `WebAssembly`,
+/// which cannot do without them.
+const MAX_LOADS: u32 = 224;
 
 thread_local! {
-    /// The free places in the table, which `build.rs` reserves. The first is that of NULL.
-    static NEXT_CODE: Cell<u32> = const { Cell::new(1) };
+    /// The first free place in the table.
+    static NEXT_CODE: Cell<u32> = const { Cell::new(COMPILER_SLOTS.start) };
 }
 
 /// A function that is watched, and what is known of it before it runs.
@@ -249,8 +251,8 @@ impl Compiler {
 
     fn try_compile(&mut self, batch: &[usize]) -> Option<()> {
         let first_code = NEXT_CODE.get();
-        let table_base: usize = env!("TABLE_BASE").parse().ok()?;
-        if self.is_exhausted || first_code as usize + batch.len() > table_base {
+        self.is_exhausted |= side_module::loads() >= MAX_LOADS;
+        if self.is_exhausted || first_code + narrow(batch.len()) > COMPILER_SLOTS.end {
             return None;
         }
 
@@ -271,8 +273,8 @@ impl Compiler {
             translations.push(translation);
         }
 
-        if let Err(errno) = engine::load(&module.finish(first_code)) {
-            self.is_exhausted = errno == LOADS_EXHAUSTED;
+        if let Err(refusal) = side_module::load(&module.finish(first_code)) {
+            self.is_exhausted = refusal == Refusal::Exhausted;
             return None;
         }
         for (&number, translation) in batch.iter().zip(translations) {

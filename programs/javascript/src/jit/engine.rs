@@ -1,5 +1,4 @@
-//! Calls between the compiler and the engine's files in `engine/jit/`, and the call that loads
-//! code.
+//! Calls between the compiler and the engine's files in `engine/jit/`.
 //!
 //! The program has one thread. The engine holds every profile, shape and object that the compiler
 //! learns of, until [`stop`]. By then the compiler has been dropped.
@@ -10,6 +9,7 @@ use super::feedback::{Kinds, Site};
 use super::layout::Layout;
 use super::value::Boxed;
 use super::with_compiler;
+use crate::side_module::address_of;
 use rquickjs::{Context, Function};
 use std::cell::Cell;
 use std::ffi::{CStr, CString, c_char, c_void};
@@ -154,12 +154,6 @@ unsafe extern "C" {
     fn jit_new_array_iterator(array: Boxed, index: u32) -> Boxed;
 }
 
-#[link(wasm_import_module = "manyhands")]
-unsafe extern "C" {
-    #[link_name = "load"]
-    fn load_side_module(address: *const u8, length: usize) -> u32;
-}
-
 #[unsafe(no_mangle)]
 extern "C" fn jit_prepare(profile: &'static Profile) -> bool {
     with_compiler(|compiler| compiler.prepare(profile))
@@ -195,11 +189,6 @@ pub(super) fn random_code() -> u32 {
     address_of(draw_random as *const ())
 }
 
-#[expect(clippy::cast_possible_truncation, reason = "addresses have 32 bits")]
-pub(super) fn address_of<T>(pointer: *const T) -> u32 {
-    pointer.expose_provenance() as u32
-}
-
 pub(super) fn start(context: &Context, is_eager: bool) {
     let script = CString::new(crate::script::NAME).expect("it has no NUL");
     // SAFETY: `Compiling` calls `stop` before the context is freed.
@@ -216,15 +205,6 @@ pub(super) fn hold(function: &Function<'_>) -> Object {
     // SAFETY: The function is alive.
     unsafe { jit_hold(value) };
     Object::held(value).expect("a function is an object")
-}
-
-/// Returns the error number of the host's refusal (GUEST.md section 3, item 10).
-pub(super) fn load(module: &[u8]) -> Result<(), u32> {
-    // SAFETY: The host only reads the bytes. The module fills table slots that nothing uses yet.
-    match unsafe { load_side_module(module.as_ptr(), module.len()) } {
-        0 => Ok(()),
-        errno => Err(errno),
-    }
 }
 
 /// The calls and jumps that all compiled code has counted.

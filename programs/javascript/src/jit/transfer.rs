@@ -6,6 +6,7 @@
 use super::bytecode::{CallKind, Instruction, Op};
 use super::engine::{self, Activation, Profile};
 use super::value::{Boxed, Hold, Place, Type, Value, float_of, tag};
+use crate::side_module::address_of;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// Most slots of a function, together with those that are inlined in it.
@@ -14,7 +15,7 @@ pub(super) const MAX_SLOTS: usize = 512;
 static BUFFER: [AtomicU64; MAX_SLOTS] = [const { AtomicU64::new(0) }; MAX_SLOTS];
 
 pub(super) fn buffer_address(index: usize) -> u32 {
-    engine::address_of(&raw const BUFFER[index])
+    address_of(&raw const BUFFER[index])
 }
 
 /// A place where compiled code takes over a running call.

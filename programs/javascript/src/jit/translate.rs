@@ -21,13 +21,14 @@ mod merges;
 mod references;
 mod variables;
 
-use super::assembler::{Cells, Helper, Locals, Module, Signature, at};
+use super::assembler::{Cells, Helper, Locals, Module, Signature};
 use super::bytecode::{Instruction, Op};
 use super::compiler::Function;
 use super::engine::{Object, Profile};
 use super::feedback::{Flag, Kinds, Site};
 use super::transfer::{Entry, Exit, Frame, MAX_SLOTS};
 use super::value::{Hold, Place, Type, Value};
+use crate::side_module::{at, narrow};
 use control::{Label, Target, Ticks};
 use exits::{Checkpoint, Stub};
 use inlining::Scope;
@@ -189,7 +190,7 @@ impl<'a> Translator<'a> {
         InstructionSink::new(&mut body).end();
         self.around.module.add(&self.locals, &body);
 
-        let moves = super::assembler::narrow(self.pass.most_moves + OPERANDS);
+        let moves = narrow(self.pass.most_moves + OPERANDS);
         Translation {
             entries: self.pass.entries,
             exits: self.pass.stubs.into_iter().map(|stub| stub.exit).collect(),

@@ -2,12 +2,12 @@
 
 use super::Translator;
 use super::conversions::reveal_float;
-use crate::jit::assembler::at;
 use crate::jit::bytecode::CallKind;
 use crate::jit::engine::{self, layout, originals};
 use crate::jit::feedback::{Callee, Flag, Kinds};
 use crate::jit::layout::{Element, class};
 use crate::jit::value::{Hold, Range, Type, Value};
+use crate::side_module::at;
 use wasm_encoder::ValType::F64;
 
 impl Translator<'_> {

@@ -2,11 +2,12 @@
 //! frame's stack, and any script may run meanwhile.
 
 use super::{Setback, Translator};
-use crate::jit::assembler::{ACTIVATION, Helper, at, narrow};
+use crate::jit::assembler::{ACTIVATION, Helper};
 use crate::jit::bytecode::{CallKind, Op};
 use crate::jit::engine::layout;
 use crate::jit::layout::VALUE_BYTES;
 use crate::jit::value::{Boxed, Hold, Place, Type, Value, tag};
+use crate::side_module::{at, narrow};
 use wasm_encoder::ValType;
 
 impl Translator<'_> {

@@ -1,10 +1,11 @@
 //! Lays out a function's blocks as nested WebAssembly, and translates its jumps and returns.
 
 use super::{Basis, State, Translator};
-use crate::jit::assembler::{ACTIVATION, ENTRY, at, narrow};
+use crate::jit::assembler::{ACTIVATION, ENTRY};
 use crate::jit::engine::layout;
 use crate::jit::feedback::{Flag, Kinds};
 use crate::jit::value::{Hold, Type, Value};
+use crate::side_module::{at, narrow};
 use wasm_encoder::{BlockType, ValType};
 
 /// A place that code can jump to.

@@ -2,10 +2,10 @@
 //! value.
 
 use super::{Setback, Translator};
-use crate::jit::assembler::at;
 use crate::jit::engine::{self, Shape, layout};
 use crate::jit::feedback::Kinds;
 use crate::jit::value::{Boxed, Facts, Hold, Place, Range, Type, Value, float_of, tag};
+use crate::side_module::at;
 use wasm_encoder::{BlockType, InstructionSink, ValType};
 
 /// Comes before the bits of a float are used. The rewriter makes the NaN of this product canonical,

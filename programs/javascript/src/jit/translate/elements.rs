@@ -3,11 +3,12 @@
 use super::Translator;
 use super::conversions::reveal_float;
 use super::references::Overwritten;
-use crate::jit::assembler::{Helper, at, narrow};
+use crate::jit::assembler::Helper;
 use crate::jit::engine::{layout, originals};
 use crate::jit::feedback::{Flag, Kinds};
 use crate::jit::layout::{Element, STRING_KIND, VALUE_BYTES, class};
 use crate::jit::value::{Facts, Hold, Range, Type, Value, tag};
+use crate::side_module::{at, narrow};
 use wasm_encoder::ValType;
 
 impl Translator<'_> {

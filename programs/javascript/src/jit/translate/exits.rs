@@ -1,9 +1,9 @@
 //! Guards, and the code with which a function hands its call to the interpreter.
 
 use super::{Setback, State, Translator};
-use crate::jit::assembler::{at, narrow};
 use crate::jit::transfer::{Exit, Frame, buffer_address};
 use crate::jit::value::{Boxed, Place, Type, Value, tag};
+use crate::side_module::{at, narrow};
 use std::cell::OnceCell;
 use std::rc::Rc;
 use wasm_encoder::{InstructionSink, ValType};

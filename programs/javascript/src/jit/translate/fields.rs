@@ -3,7 +3,7 @@
 
 use super::Translator;
 use super::references::Overwritten;
-use crate::jit::assembler::{Helper, at};
+use crate::jit::assembler::Helper;
 use crate::jit::bytecode::Op;
 use crate::jit::engine::{self, Access, Atom, Lookup, Object, Shape, layout, originals};
 use crate::jit::feedback::{Flag, Kinds, Receiver};
@@ -11,6 +11,7 @@ use crate::jit::layout::{
     IS_EXTENSIBLE, IS_PROTOTYPE, IS_WATCHED, OBJECT_FLAGS, VALUE_BYTES, class, property,
 };
 use crate::jit::value::{Boxed, Facts, Hold, Range, Type, Value, tag};
+use crate::side_module::at;
 use wasm_encoder::ValType;
 
 /// How a property is read from one kind of object.

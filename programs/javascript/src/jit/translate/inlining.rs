@@ -3,7 +3,6 @@
 
 use super::control::Target;
 use super::{Setback, Translator};
-use crate::jit::assembler::at;
 use crate::jit::bytecode::{CallKind, Op};
 use crate::jit::compiler::Function;
 use crate::jit::engine::{Access, Lookup, Object, Profile, layout};
@@ -11,6 +10,7 @@ use crate::jit::feedback::{Callee, Flag};
 use crate::jit::layout::class;
 use crate::jit::transfer::{Frame, MAX_SLOTS};
 use crate::jit::value::{Hold, Value};
+use crate::side_module::at;
 
 /// Bytes of bytecode: of one function, and of all that are inlined into another.
 const MAX_BYTES: usize = 500;

@@ -2,11 +2,12 @@
 
 use super::control::Target;
 use super::{Basis, Setback, State, Translator};
-use crate::jit::assembler::{ENTRY, at};
+use crate::jit::assembler::ENTRY;
 use crate::jit::feedback::Kinds;
 use crate::jit::liveness::Live;
 use crate::jit::transfer::{Entry, buffer_address};
 use crate::jit::value::{Hold, Place, Type, Value};
+use crate::side_module::at;
 use wasm_encoder::ValType;
 
 impl Translator<'_> {

@@ -4,10 +4,11 @@
 //! own only before something could free it. So a loop that computes with numbers counts none.
 
 use super::Translator;
-use crate::jit::assembler::{Helper, at};
+use crate::jit::assembler::Helper;
 use crate::jit::feedback::Kinds;
 use crate::jit::layout::COUNT_BYTES;
 use crate::jit::value::{Boxed, Hold, Type, Value, tag};
+use crate::side_module::at;
 use wasm_encoder::ValType;
 
 /// What a store expects to overwrite.

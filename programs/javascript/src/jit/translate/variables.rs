@@ -2,12 +2,13 @@
 //! reading or writing it needs no code.
 
 use super::{Setback, Translator};
-use crate::jit::assembler::{ACTIVATION, Helper, at, narrow};
+use crate::jit::assembler::{ACTIVATION, Helper};
 use crate::jit::bytecode::{Arithmetic, CallKind, Check, Op, Variable};
 use crate::jit::engine::{self, Access, Atom, Lookup, Object, layout};
 use crate::jit::feedback::{Flag, Kinds};
 use crate::jit::layout::VALUE_BYTES;
 use crate::jit::value::{Boxed, Facts, Hold, Place, Type, Value};
+use crate::side_module::{at, narrow};
 use wasm_encoder::ValType;
 
 /// Where a variable is.
