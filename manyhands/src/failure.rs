@@ -59,7 +59,7 @@ fn tell_json(exit: Exit, words: &str, problem: Option<&Problem>, bad: Option<&Ba
 #[derive(Debug, thiserror::Error)]
 #[error("{message}")]
 pub(super) struct BadResults {
-    /// `difference`, `caught_liars`, `revoked` or `input`.
+    /// `difference`, `caught_liars`, `revoked`, `input` or `doubt`.
     pub(super) cause: &'static str,
     /// All affected tasks, in ascending order.
     pub(super) tasks: Vec<u32>,
@@ -71,6 +71,7 @@ impl BadResults {
     pub(super) fn of(verdict: &Verdict, tasks: Vec<u32>, message: String) -> Self {
         Self {
             cause: match verdict.reason {
+                _ if !verdict.is_wrong() => "doubt",
                 Some(Reason::OnlyLiars) => "caught_liars",
                 Some(Reason::Void) => "revoked",
                 Some(Reason::InputCorrected | Reason::InputWrong) => "input",

@@ -106,7 +106,9 @@ def test_sample_and_doubt(capsys):
         node["node_key"] for node in Command(["node", "list", "--json"]).answer()
     ]
     ban(first, "results")
-    doubted = reader(recompute=0)
+    with pytest.raises(manyhands.VerificationFailed, match="In doubt. 2 results"):
+        reader(recompute=0).values(partial=True)
+    doubted = reader(recompute=0, accept_doubt=True)
     with pytest.warns(UserWarning, match="^In doubt. 2 results") as caught:
         assert doubted.values(partial=True) == [1, 2]
     verdict, shown = doubted.summary["verdict"], capsys.readouterr().err

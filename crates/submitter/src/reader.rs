@@ -103,7 +103,7 @@ pub enum Wait {
     ForRepair,
 }
 
-/// Which results the user takes although they are known to be wrong.
+/// Which results the user takes although they are in doubt, or known to be wrong.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Accept {
     Nothing,

@@ -27,7 +27,7 @@ impl OpenJob {
         self.reader.is_worth_reading(view)
     }
 
-    /// Merges a correction that was read to the end. Fails if its result is known to be wrong.
+    /// Merges a correction that was read to the end. Fails if its result may be wrong.
     pub(super) async fn merge(&mut self, correction: &mut Self, program: String) -> Result<()> {
         correction.outputs()?;
         let merging = self

@@ -33,7 +33,7 @@ async fn read(session: &Session, id: JobId, checks: &CheckArgs) -> Result<JobOut
         let words = format!("job {id} still runs; wait for it with: manyhands job watch {id}");
         with_exit(Exit::Failed, words)
     };
-    if is_running && !view.verdict().is_wrong() {
+    if is_running && !view.verdict().is_doubted() {
         return Err(still_runs());
     }
     let instead = format!("publish its result instead: manyhands job results {id} --output FILE");

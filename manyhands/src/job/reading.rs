@@ -212,8 +212,8 @@ impl OpenJob {
         Ok(())
     }
 
-    /// Fails if the result is known to be wrong, or if the sample that the user has asked for could
-    /// not be taken.
+    /// Fails if the result may be wrong, or if the sample that the user has asked for could not be
+    /// taken.
     pub(crate) fn check(&mut self) -> Result<SampleReport> {
         if self.reader.outputs().err() == Some(Refusal::Wrong) {
             return Err(verdict::refusal(&self.reader).into());

@@ -154,7 +154,7 @@ pub(super) fn refusal(reader: &JobReader) -> BadResults {
             "To finish the job on this machine, add --compute-here.".to_owned()
         });
     }
-    lines.push(if next == Remedy::RenewInput {
+    lines.push(if next == Remedy::RenewInput || !verdict.is_wrong() {
         "To use the result anyway, add --accept-doubt.".to_owned()
     } else {
         "To use the result anyway, add --accept-doubt --recompute 0.".to_owned()

@@ -199,6 +199,11 @@ impl Follower<'_> {
         if !batch.has_ended() || self.given_up.get(&id) == Some(&batch.versions()) {
             return Ok(());
         }
+        // A result that is only in doubt stays in the folder, because it may yet be confirmed.
+        if !self.args.checks.accept().takes(&verdict) {
+            return Err(refusal(worst, &verdict));
+        }
+
         let record = self.folder.record(id)?;
         let is_current = record.as_ref().is_some_and(|record| batch.matches(record));
         if is_current && verdict.is_doubted() {

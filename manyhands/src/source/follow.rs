@@ -69,7 +69,7 @@ pub(crate) struct FollowArgs {
     /// Exit after fetching the newest version instead of waiting for the next one
     #[arg(long)]
     once: bool,
-    /// Also take versions that are known to be wrong. Otherwise they are not fetched, and --run does
+    /// Also take versions that are in doubt or wrong. Otherwise they are not fetched, and --run does
     /// not run for them
     #[arg(long)]
     accept_doubt: bool,
@@ -202,7 +202,7 @@ impl SourceMirror<'_> {
 
     /// Prints an error that passes by itself, and returns any other.
     fn go_on_after(&self, error: anyhow::Error) -> Result<()> {
-        // The newest version is known to be wrong, and the user was warned. A correction may follow.
+        // The newest version may be wrong, and the user was warned. A correction may follow.
         if error.is::<BadResults>() {
             return Ok(());
         }
@@ -295,7 +295,7 @@ impl SourceMirror<'_> {
         Ok(newest)
     }
 
-    /// A version that is known to be wrong is skipped. If it `is_newest`, this fails instead, so that
+    /// A version that may be wrong is skipped. If it `is_newest`, this fails instead, so that
     /// the next look asks about it again.
     async fn take(&mut self, view: &VersionView, is_newest: bool) -> Result<()> {
         let client = &self.session.client;
@@ -318,9 +318,7 @@ impl SourceMirror<'_> {
                 Err(error) if is_gone(&error) => {}
                 Err(error) if error.is::<BadResults>() && !is_newest => {
                     let name = version.source.label();
-                    self.say(&format!(
-                        "{name} is skipped, because it is known to be wrong"
-                    ));
+                    self.say(&format!("{name} is skipped, because it may be wrong"));
                     return Ok(self.folder.skip(&version)?);
                 }
                 fetched => return fetched,
@@ -371,7 +369,7 @@ impl SourceMirror<'_> {
             if self.args.run.is_some() && self.is_refused(&version).await? {
                 let label = format!("{}@{}", self.args.name, version.version);
                 self.say(&format!(
-                    "The command is not run for {label}, because it is known to be wrong"
+                    "The command is not run for {label}, because it may be wrong"
                 ));
                 self.told = version.version;
                 continue;
@@ -400,7 +398,7 @@ impl SourceMirror<'_> {
         Ok(())
     }
 
-    /// Whether a version has turned out to be wrong while it was fetched, or since an earlier start.
+    /// Whether a version has come into doubt while it was fetched, or since an earlier start.
     async fn is_refused(&self, kept: &KeptVersion) -> Result<bool> {
         let session = self.session;
         let (view, version) = match session

@@ -230,6 +230,15 @@ impl Verdict {
         matches!(self.level, Level::Wrong)
     }
 
+    /// Whether a value of the result may be wrong, or is known to be. Readers refuse such a result.
+    /// A partial result has no such value if its only fault are the void results that it leaves out.
+    pub fn may_be_wrong(&self) -> bool {
+        let lacks_only_void = self.reason == Some(Reason::Void)
+            && self.evidence.check.is_none()
+            && self.evidence.input_state() == InputState::Sound;
+        self.is_wrong() || (self.is_doubted() && !lacks_only_void)
+    }
+
     /// The verdict for callers who may not learn which jobs the input comes from.
     #[must_use]
     pub fn without_step(mut self) -> Self {
@@ -317,7 +326,7 @@ impl Evidence {
         }
     }
 
-    /// The evidence for the jobs of other owners. To them, the owner's word is only a warning.
+    /// The evidence for the jobs of other owners. To them, the owner's word only casts doubt.
     #[must_use]
     pub fn for_other_owners(self) -> Self {
         Self {

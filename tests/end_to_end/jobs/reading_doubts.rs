@@ -30,7 +30,7 @@ pub(super) fn finished(cluster: &Cluster) -> String {
 }
 
 #[test]
-fn commands_report_doubt_and_refuse_what_only_caught_liars_signed_until_others_confirm_it() {
+fn commands_refuse_what_caught_liars_have_signed_until_others_confirm_it() {
     let mut cluster = start("", "");
     cluster.until_results_are_shared();
     let first = finished(&cluster);
@@ -44,7 +44,9 @@ fn commands_report_doubt_and_refuse_what_only_caught_liars_signed_until_others_c
     let job = finished(&cluster);
     let results = format!("job results {job} --recompute 0");
     catch(&cluster, "eve");
-    let warned = run(&cluster, &format!("{results} --proof bundle --verbose")).ended(0);
+    assert_refused(run(&cluster, &results), "doubt", &[0, 1, 2, 3]);
+    let anyway = format!("{results} --proof bundle --verbose --accept-doubt");
+    let warned = run(&cluster, &anyway).ended(0);
     assert_eq!(warned.json()["verified"], false);
     assert!(
         warned.stderr.contains("Warning: In doubt. 4 results are"),
@@ -175,7 +177,7 @@ fn a_stream_prints_results_in_doubt_only_after_their_repair() {
 }
 
 #[test]
-fn a_round_of_checks_that_begins_during_the_sample_keeps_the_result_from_being_verified() {
+fn a_round_of_checks_that_begins_during_the_sample_keeps_the_result_back() {
     let cluster = start("", "");
     let job = finished(&cluster);
     let is_reviewed = AtomicBool::new(false);
@@ -189,11 +191,8 @@ fn a_round_of_checks_that_begins_during_the_sample_keeps_the_result_from_being_v
         }
     });
     let line = format!("job results {job} --recompute-budget 1,600,0 --json --url {url}");
-    let ran = cluster.user.run(&words(&line)).ended(0);
-    assert_eq!(ran.json()["verified"], false);
-    for words in ["being checked again", "0 of 4 tasks (time ran out"] {
-        assert!(ran.stderr.contains(words), "{ran:?}");
-    }
+    let said = assert_refused(cluster.user.run(&words(&line)), "doubt", &[]);
+    assert!(said.contains("being checked again"), "{said}");
 }
 
 #[test]

@@ -98,7 +98,9 @@ pub(super) fn has_doubts(cluster: &Cluster) {
     let wrong = format!("{} --output no", results("a known-wrong job"));
     let _ = run(cluster, &wrong).ended(7);
     let doubted = format!("{} --output written", results("a job in doubt"));
-    let doubted = run(cluster, &doubted).ended(0).json();
+    let _ = run(cluster, &doubted).ended(7);
+    let anyway = format!("{doubted} --accept-doubt");
+    let doubted = run(cluster, &anyway).ended(0).json();
     assert_eq!(
         (&doubted["verified"], &doubted["in_doubt"]),
         (&false.into(), &4.into())

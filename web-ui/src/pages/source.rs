@@ -128,7 +128,7 @@ fn verdict_notice(texts: &Texts, verdict: &Verdict) -> Html {
             if let Some(input) = input.filter(|_| verdict.remedy == Some(Remedy::RenewInput)) {
                 { renewal(texts, input) }
             }
-            if verdict.is_wrong() {
+            if verdict.may_be_wrong() {
                 <p>{ texts.say("data-withheld") }</p>
             }
         </section>
@@ -195,10 +195,10 @@ fn Shown(props: &ShownProps) -> Html {
         .is_some_and(|access| access.may_read);
     let may_read =
         version.kept && !records.is_taken_down() && (is_own || is_let_in || !needs_permission);
-    let is_wrong = records
+    let may_be_wrong = records
         .source
         .verdict()
-        .is_some_and(|verdict| verdict.is_wrong());
+        .is_some_and(|verdict| verdict.may_be_wrong());
     let navigator = use_navigator().expect("every page is drawn inside the router");
     let on_published = {
         let name = name.clone();
@@ -239,7 +239,7 @@ fn Shown(props: &ShownProps) -> Html {
                 <AccessRequests name={name.clone()} {kept} requests={rights.map_or_default(|rights| rights.requests.clone())} on_decide={on_act.clone()} />
             }
             { behind_warning(&texts, &records.source) }
-            if !is_wrong {
+            if !may_be_wrong {
                 if may_read {
                     <Content version={format!("{name}@{}", version.version)} size={version.bytes} />
                 }

@@ -84,7 +84,7 @@ impl ResultBuilder<'_> {
         Ok(())
     }
 
-    /// Takes back a result that has turned out to be wrong. This needs no answer from the server.
+    /// Takes back a result that has come into doubt. This needs no answer from the server.
     pub(super) fn withhold_if_wrong(&self, known: &mut FollowedJob) {
         let reader = &known.reader;
         if known.basis.is_some() && !reader.options().accept.takes(reader.verdict()) {

@@ -15,7 +15,7 @@ class ServerUnavailable(Error):
 
 
 class VerificationFailed(Error):
-    """A result is known to be wrong, was revoked, or is forged."""
+    """A result is in doubt or wrong, was revoked, or is forged."""
 
     #: The job whose results were being read, if any.
     job_id: str | None = None

@@ -161,7 +161,7 @@ class Executor(concurrent.futures.Executor):
             sandbox, or `"all"`. A difference raises `VerificationFailed`. By default
             up to 5 % of the tasks of all maps, from 1 to 300, while the jobs run.
         accept_doubt: Whether to use results and inputs without waiting for their repair,
-            even if they are known to be wrong. A difference that is found here still raises.
+            even if they are in doubt or wrong. A difference that is found here still raises.
         compute_here: Whether this machine's sandbox computes the tasks that are missing,
             in doubt or wrong, once a job that you wait for stands still or has ended.
             Nobody votes on these results, and the server does not get them.

@@ -14,7 +14,7 @@ use submitter_core::output_tree::StoredOutput;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Refusal {
     /// The reader's verdict says why.
-    #[error("the result is known to be wrong")]
+    #[error("the result is in doubt, or known to be wrong")]
     Wrong,
     #[error("the result is not checked yet")]
     Unchecked,
@@ -40,9 +40,9 @@ impl Accept {
     }
 
     /// Whether a user with this choice gets a result with this verdict.
-    pub const fn takes(self, verdict: &Verdict) -> bool {
+    pub fn takes(self, verdict: &Verdict) -> bool {
         match self {
-            Self::Nothing => !verdict.is_wrong(),
+            Self::Nothing => !verdict.may_be_wrong(),
             Self::Doubt => verdict.evidence.differing == 0,
             Self::Anything => true,
         }
@@ -90,17 +90,17 @@ impl<H: Host, M: Machine> Reader<H, M> {
     pub fn withheld(&self) -> Option<BTreeSet<u32>> {
         let mut withheld = self.collection.used().open_tasks();
         match self.options.accept {
-            Accept::Nothing if self.verdict.evidence.input_state() >= InputState::Wrong => {
+            Accept::Nothing if self.verdict.evidence.input_state() != InputState::Sound => {
                 return None;
             }
             Accept::Nothing if self.verdict.evidence.is_miscompiled => return None,
-            Accept::Nothing => withheld.extend(&self.findings.wrong),
+            Accept::Nothing => withheld.extend(&self.findings.in_doubt),
             Accept::Doubt => withheld.extend(&self.findings.differing - &self.findings.recalled),
             Accept::Anything => {}
         }
         // After a difference, the same volunteers' other results are no better.
         let has_lie = self.verdict.evidence.differing > 0 && !self.is_accepted();
-        if has_lie || self.options.computes_here || self.holds_back_doubt() {
+        if has_lie || self.options.computes_here {
             withheld.extend(&self.findings.in_doubt);
         }
         withheld.retain(|task| !self.collection.is_computed_here(*task));

@@ -14,7 +14,7 @@ use submitter_core::page_error::{ErrorCode, PageError};
 /// Time between two questions while the server searches for a liar's votes.
 const SEARCH_PAUSE: Duration = Duration::from_millis(300);
 
-/// A version that is not known to be wrong, or whose reader accepts that.
+/// A version against which nothing speaks, or whose reader accepts the doubt.
 #[derive(Debug, Clone)]
 pub struct AcceptedVersion {
     version: VerifiedSource,

@@ -11,7 +11,7 @@ pub(crate) struct CheckArgs {
     /// or 0 for none [default: 5% of the tasks, from 1 to 300, as far as time allows]
     #[arg(long, value_name = "N")]
     pub(crate) recompute: Option<Recompute>,
-    /// Use a result or an input even if it is known to be wrong, and do not wait for its repair. A
+    /// Use a result or an input even if it is in doubt or wrong, and do not wait for its repair. A
     /// difference that this command finds still fails it
     #[arg(long)]
     pub(crate) accept_doubt: bool,

@@ -87,7 +87,18 @@ fn a_partial_result_is_only_in_doubt_while_a_void_result_is_missing() {
 }
 
 #[test]
-fn an_owners_word_is_only_a_warning_to_other_owners() {
+fn any_doubt_keeps_a_result_back_except_that_a_partial_one_lacks_void_results() {
+    let partial = |check| verdict(|it| (it.void, it.is_partial, it.check) = (1, true, check));
+
+    assert!(!verdict(|_| ()).may_be_wrong());
+    assert!(!partial(None).may_be_wrong());
+    assert!(partial(Some(Check::Round)).may_be_wrong());
+    assert!(verdict(|it| it.void = 1).may_be_wrong());
+    assert!(verdict(|it| it.in_doubt = 1).may_be_wrong());
+}
+
+#[test]
+fn an_owners_word_only_casts_doubt_for_other_owners() {
     let own = verdict(|it| (it.in_doubt, it.disproved) = (3, 1));
     assert_eq!(own.level, Level::Wrong);
     let others = Verdict::of(own.evidence.for_other_owners());

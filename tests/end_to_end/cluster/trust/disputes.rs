@@ -137,10 +137,8 @@ async fn without_a_referee_a_contradicted_result_stays_in_doubt_until_a_rerun_re
     cluster.restart_server();
     cluster.add_volunteers(&HONEST);
 
-    let read = results(&cluster, job, &["--wait"]).ended(0);
-    assert_eq!(read.json()["verified"], false);
-    assert_eq!(read.json()["in_doubt"], 1);
-    for part in [Obstacle::RefereeOff.words(), "--rerun"] {
+    let read = results(&cluster, job, &["--wait"]).ended(7);
+    for part in [Obstacle::RefereeOff.words(), "--rerun", "--accept-doubt"] {
         assert!(read.stderr.contains(part), "{}", read.stderr);
     }
     cluster.assert_unpunished(&LIARS);

@@ -97,7 +97,7 @@ fn a_stage_stays_sound_when_an_earlier_job_with_a_rerun_is_deleted() {
 }
 
 #[test]
-fn the_word_of_one_owner_is_only_a_warning_for_the_jobs_of_another() {
+fn the_word_of_one_owner_only_casts_doubt_on_the_jobs_of_another() {
     let cluster = start("--referee off", LIE);
     let first = finished(&cluster);
     let publish = format!("source publish lies --outputs-of {first} --everybody --recompute 0");
@@ -107,7 +107,9 @@ fn the_word_of_one_owner_is_only_a_warning_for_the_jobs_of_another() {
     let _ = run(&cluster, post).ended(7);
 
     let waiting = format!("{post} --wait --recompute 0 --key other.key");
-    let summary = run(&cluster, &waiting).ended(0).json();
+    let _ = run(&cluster, &waiting).ended(7);
+    let anyway = format!("{waiting} --accept-doubt");
+    let summary = run(&cluster, &anyway).ended(0).json();
     assert_eq!(summary["verdict"]["level"], Level::InDoubt.as_str());
     assert_eq!(summary["verdict"]["reason"], "input_in_doubt");
 }

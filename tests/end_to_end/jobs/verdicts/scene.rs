@@ -193,7 +193,12 @@ impl Scene {
         };
         let delivers = way.reads() || way.kind == Kind::Forwards;
         let waits = way.kind == Kind::ReadsRepaired && expected.is_being_repaired;
-        let refuses = delivers && !waits && expected.level == Level::Wrong;
+        // A job over a version in doubt is posted. Its own result is refused while the doubt lasts.
+        let is_usable = match expected.level {
+            Level::InDoubt => way.line.contains("--source"),
+            level => level != Level::Wrong,
+        };
+        let refuses = delivers && !waits && !is_usable;
         let code = (!waits).then_some(if refuses { 7 } else { 0 });
         let is_silent = matches!(way.kind, Kind::Warns | Kind::Forwards) && !verdict.is_doubted();
         for flags in ["", " --json"] {
