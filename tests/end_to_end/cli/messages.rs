@@ -22,7 +22,12 @@ fn an_ordinary_job_prints_its_id_and_verdict_and_the_rest_on_request() {
     let [ordinary, quiet, verbose] = ["", "--quiet", "--verbose"].map(submit);
 
     let said = &ordinary.stderr;
-    assert!(said.split_whitespace().count() <= 50, "{said}");
+    // A slow machine gets more lines of progress.
+    let lasting = said.lines().filter(|line| !line.contains(" answering"));
+    assert!(
+        lasting.flat_map(str::split_whitespace).count() <= 50,
+        "{said}"
+    );
     assert!(said.contains("Job "), "{said}");
     let closing = said.lines().last().unwrap();
     assert!(closing.contains("Agreed by volunteers"), "{said}");
