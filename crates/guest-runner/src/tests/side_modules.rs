@@ -72,7 +72,7 @@ fn a_process_ends_when_it_has_loaded_much_code() {
     let engine = interpreter();
     let program = engine.compile(&loader()).unwrap();
     // Nearly all that a run may load, in few bytes.
-    let large = format!("(type (func (param {})))", "i64 ".repeat(1_000)).repeat(100);
+    let large = format!("(type (func (param {})))", "i64 ".repeat(1_000)).repeat(150);
     for (code, processes) in [(1, 2), (2, 2), (3, 1)] {
         let spec = loading(1, &format!("(i32.const {code})"), &large);
         assert_eq!(exit_code(&engine.run(&program, spec)), code);
@@ -89,6 +89,22 @@ fn a_host_that_cannot_load_code_has_no_outcome_instead_of_another_one() {
         let end = engine.run(&program, loading(1, "(i32.const 7)", ""));
         assert!(matches!(end, RunEnd::Unable(_)), "{end:?}");
     }
+}
+
+/// The rules accept this module, although it is written to keep wasmtime busy.
+#[test]
+fn compiling_counts_for_the_wall_clock_limit() {
+    let engine = Engine::in_processes(settings(EngineChoice::Jit)).unwrap();
+    let branches = "(br_if 0 (local.get 0))".repeat(3_000);
+    let slow = format!("(func (local {}) {branches})", "i32 ".repeat(4_000));
+    let spec = RunSpec {
+        fuel: shared::job::MAX_FUEL,
+        wall: Some(Duration::from_millis(100)),
+        ..loading(1, "(i32.const 7)", &slow.repeat(8))
+    };
+
+    let end = engine.run(&engine.compile(&loader()).unwrap(), spec);
+    assert_eq!(end, RunEnd::Unable(UnableReason::WallClock));
 }
 
 #[test]

@@ -11,8 +11,9 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use wasmparser::{BinaryReader, FunctionBody, Operator};
 
-/// Most work of all side modules of one run. 3.5 MB of a C++ compiler's output have over half of it.
-pub const MAX_RUN_WORK: u64 = 20_000_000;
+/// Most work of all side modules of one run. 3.5 MB of a C++ compiler's output have two thirds of it
+/// once their addresses are checked.
+pub const MAX_RUN_WORK: u64 = 30_000_000;
 /// Most work of one function. The compiler's memory grows with it.
 const MAX_FUNCTION_WORK: u64 = 3_000_000;
 /// Longest metered function, bytes.

@@ -164,10 +164,10 @@ fn a_side_module_that_would_take_long_to_compile_is_refused() {
         (repeated(long_constant, 88_000), "too long"),
         (long_segment + "(func)", "too long"),
         (
-            function(4_000, &branch.repeat(3_000)).repeat(10),
+            function(4_000, &branch.repeat(3_000)).repeat(15),
             "too much code",
         ),
-        (wide_type.repeat(120) + "(func)", "too much code"),
+        (wide_type.repeat(180) + "(func)", "too much code"),
     ] {
         let refusal = meter_side_module(&side(&format!("{SHARED} {parts}"))).unwrap_err();
         assert!(refusal.contains(words), "{words}: {refusal}");
