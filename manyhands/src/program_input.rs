@@ -252,13 +252,14 @@ impl InputArgs {
     }
 
     /// Applies `--encoding`, `--sheet` and the options for tables.
-    fn converted(&self, mut files: InputFiles, plan: &InputPlan) -> Result<ProgramInput> {
+    fn converted(&self, files: InputFiles, plan: &InputPlan) -> Result<ProgramInput> {
+        let is_for_input = files.has_workbook() || !self.sweeps_workbook();
+        let sheet = self.sheet.as_deref().filter(|_| is_for_input);
+        let mut files = files.in_encoding(self.encoding)?.with_sheet(sheet)?;
         if self.split.is_none() && files.are_tables(plan) {
             files.split_as_tables();
         }
-        let is_for_input = files.has_workbook() || !self.sweeps_workbook();
-        let sheet = self.sheet.as_deref().filter(|_| is_for_input);
-        let files = files.in_encoding(self.encoding)?.with_sheet(sheet)?;
+
         let is_table = matches!(files.split(), SplitSpec::Csv { .. });
         let options = if is_table || !self.sweeps_file() {
             plan.reading

@@ -34,12 +34,13 @@ enum ResultFormat {
     Json,
     Jsonl,
     Text,
+    Bytes,
 }
 
 #[derive(Debug, Clone, Copy, Default, Args)]
 pub(crate) struct FormatArgs {
-    /// Format of the result. json, jsonl and text are for the values of mapValue or map_value
-    /// [default: for these, the ending of the --output file, or else text; for other results, xlsx
+    /// Format of the result. json, jsonl, text and bytes are for the values of mapValue or
+    /// map_value [default: for these, the ending of the --output file, or else text; for other results, xlsx
     /// if the file ends in .xlsx, or else exact]
     #[arg(long, value_name = "FORMAT")]
     format: Option<ResultFormat>,
@@ -69,6 +70,9 @@ impl FormatArgs {
             Some(ResultFormat::Xlsx) if is_terminal || !wants_result => Err(usage(
                 "--format xlsx needs a file for the result: add --output FILE.xlsx",
             )),
+            Some(ResultFormat::Bytes) if is_terminal || !wants_result => Err(usage(
+                "--format bytes needs a file for the result: add --output FILE",
+            )),
             Some(ResultFormat::Exact) | None => Ok(()),
             Some(format) if !wants_result => Err(usage(format!(
                 "--format {format} is for the result: add --output FILE.{format}"
@@ -82,16 +86,12 @@ impl FormatArgs {
         match (self.format, unwritable_ending(output)) {
             (None, Some(ending)) if has_values => Err(usage(format!(
                 "cannot write {output} in the format .{ending}: use .csv, .tsv, .xlsx, .json or .jsonl. \
-                 If the function returns this format as strings, add --format text"
+                 If the function returns this format as strings, add --format text, or --format bytes for bytes"
             ))),
-            (Some(format @ (ResultFormat::Json | ResultFormat::Jsonl | ResultFormat::Text)), _)
-                if !has_values =>
-            {
-                Err(usage(format!(
-                    "--format {format} is for a function named mapValue or map_value; other results \
+            (Some(format), _) if format.needs_values() && !has_values => Err(usage(format!(
+                "--format {format} is for a function named mapValue or map_value; other results \
                      can be exact, csv, tsv or xlsx"
-                )))
-            }
+            ))),
             _ => Ok(()),
         }
     }
@@ -150,6 +150,12 @@ impl FormatArgs {
             }
         }
         Ok(written)
+    }
+}
+
+impl ResultFormat {
+    const fn needs_values(self) -> bool {
+        matches!(self, Self::Json | Self::Jsonl | Self::Text | Self::Bytes)
     }
 }
 

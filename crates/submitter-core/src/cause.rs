@@ -129,7 +129,7 @@ impl Cause {
             InputProblem::Damaged { .. } => Some(Self::NotUnpacked),
             InputProblem::NotText { .. } => Some(Self::NotText),
             InputProblem::Json => Some(Self::JsonAsTable),
-            InputProblem::NoHeader(_) => Some(Self::HeaderRow),
+            InputProblem::NoHeader(_) | InputProblem::Lists => Some(Self::HeaderRow),
             InputProblem::Split(error) => Some(Self::of_split(error)),
         }
     }

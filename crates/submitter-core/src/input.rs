@@ -11,6 +11,7 @@ mod json;
 mod json_array;
 mod legacy;
 mod line_ends;
+mod lists;
 mod non_text;
 mod notes;
 mod open_file;
@@ -29,6 +30,7 @@ mod utf8;
 pub use doubt::{Doubt, DoubtfulLine};
 pub use encoding::Encoding;
 pub use legacy::{LegacyDecoder, LegacyEncoding, NewDecoder};
+pub use lists::has_lists;
 pub use notes::{InputNote, InputNotes, PASTED_TEXT, Remark, RemarkedFiles, SHARED_FILE};
 pub use open_file::note_unchanged;
 pub use options::{DoubtfulRows, ReadOptions, UNCHANGED_ENCODING};
@@ -45,7 +47,7 @@ pub use survey::{
 };
 pub(crate) use survey::{TableSurvey, may_be_serial_date};
 pub use system_files::is_system_file;
-pub use tables::{ColumnType, is_gap, needs_quotes};
+pub use tables::{ColumnType, bytes_in_cell, is_gap, needs_quotes};
 
 use open_file::OpenFile;
 use shared::job::split::{SplitError, SplitSpec, Splitter};
@@ -77,6 +79,10 @@ pub enum InputProblem {
         "it is JSON or JSON Lines, and a table is needed: convert it to CSV, or read JSON Lines with a function mapValue and without options for tables"
     )]
     Json,
+    #[error(
+        "it is a result of lists, and cannot be read as a table: pass it on its own, without --split csv and options for tables, or add --header-row 0 to get rows with the columns \"column 1\", \"column 2\" and so on"
+    )]
+    Lists,
     #[error(
         "row {0} cannot be the header: it is empty, or not within the first 256 KiB of the file"
     )]
@@ -133,6 +139,8 @@ impl Rules {
 ///   Except for `csv`, a file with NUL bytes is not text, and nothing in it is changed. Archives,
 ///   office documents and images are refused, and so is JSON for `csv`. So is each [`Doubt`] that
 ///   the [`ReadOptions`] do not settle.
+/// - A result file of lists becomes JSON Lines for a function on values, and otherwise gets a
+///   header for `csv`.
 /// - All other splits: the bytes stay as they are.
 /// - An empty file makes no chunk.
 pub struct InputCutter<'a> {
@@ -204,7 +212,15 @@ impl<'a> InputCutter<'a> {
     /// Starts the next file. `name` is used in notes.
     pub fn open(&mut self, name: &str, source: impl Read + 'a) -> Result<(), InputProblem> {
         let legacy = self.legacy.as_ref();
-        let file = OpenFile::new(name, Box::new(source), self.rules, legacy, &mut self.notes)?;
+        let source = Box::new(source);
+        let file = OpenFile::new(
+            name,
+            source,
+            self.rules,
+            self.options,
+            legacy,
+            &mut self.notes,
+        )?;
         self.file = Some(file);
         Ok(())
     }

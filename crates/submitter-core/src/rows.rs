@@ -227,10 +227,11 @@ impl Rows {
             .unwrap_or_default()
     }
 
-    /// The cells of a row as JSON. `None` unless they are a function's values below a header.
+    /// The cells of a row as JSON. `None` unless they are a function's values or JSON arrays.
     pub fn values(&self, row: usize) -> Option<Vec<&str>> {
         match &self.format {
             Format::FunctionValues(columns) => Some(columns.cells(self.line(row))),
+            Format::Arrays => Some(json::array_items(self.line(row)).unwrap_or_default()),
             _ => None,
         }
     }

@@ -1,9 +1,10 @@
-//! Writes the result of a function on values as text, CSV, TSV, JSON or JSON Lines.
+//! Writes the result of a function on values as text, CSV, TSV, JSON, JSON Lines or bytes.
 //!
 //! The exact result has one value in each line (GUEST.md section 1, "Functions on values"). Only
 //! one line is in memory at a time, so a table is read twice: first for the names of its columns.
 
 mod columns;
+pub(crate) mod list_file;
 mod table;
 #[cfg(test)]
 mod tests;
@@ -25,6 +26,8 @@ pub enum ValueFormat {
     /// An array, or the single value that `reduceValues` has returned.
     Json,
     JsonLines,
+    /// Values that are all bytes, with nothing between them.
+    Bytes,
 }
 
 /// What a format could not keep as it was.
@@ -34,6 +37,8 @@ pub struct Changes {
     pub marked_formulas: u64,
     /// Values with `NaN` or an infinity, which are not standard JSON.
     pub non_finite: u64,
+    /// Values that are bytes, and have become lines of text.
+    pub encoded_bytes: u64,
 }
 
 impl ValueFormat {
@@ -50,7 +55,11 @@ impl ValueFormat {
     ) -> io::Result<Changes> {
         let mut changes = Changes::default();
         match self {
-            Self::Text => each_value(open()?, |value, _| write_text(value, out))?,
+            Self::Text => each_value(open()?, |value, _| {
+                changes.encoded_bytes += u64::from(json::is_bytes(value));
+                write_text(value, out)
+            })?,
+            Self::Bytes => each_value(open()?, |value, _| write_bytes(value, out))?,
             Self::Csv => changes.marked_formulas = write_table(open, ',', Formulas::Mark, out)?,
             Self::Tsv => changes.marked_formulas = write_table(open, '\t', Formulas::Mark, out)?,
             Self::Json => changes.non_finite = write_json(open()?, out)?,
@@ -76,6 +85,7 @@ impl Changes {
         let Self {
             marked_formulas,
             non_finite,
+            encoded_bytes,
         } = self;
         let formulas = (marked_formulas > 0).then(|| {
             format!(
@@ -85,7 +95,10 @@ impl Changes {
         let numbers = (non_finite > 0).then(|| {
             "Warning: the result has NaN or Infinity. Python and DuckDB read these, but strict JSON readers do not.".to_owned()
         });
-        formulas.into_iter().chain(numbers).collect()
+        let bytes = (encoded_bytes > 0).then(|| {
+            "Bytes are written in base64. For the bytes themselves, add --format bytes.".to_owned()
+        });
+        formulas.into_iter().chain(numbers).chain(bytes).collect()
     }
 }
 
@@ -104,11 +117,19 @@ fn each_value(
 }
 
 fn write_text(value: &str, out: &mut dyn Write) -> io::Result<()> {
-    if !value.starts_with('"') {
+    if !value.starts_with('"') || json::is_bytes(value) {
         return writeln!(out, "{value}");
     }
     let text = json::text_of(value);
     writeln!(out, "{}", text.strip_suffix('\n').unwrap_or(&text))
+}
+
+fn write_bytes(value: &str, out: &mut dyn Write) -> io::Result<()> {
+    let Some(bytes) = json::bytes_of(value) else {
+        let words = "the format bytes needs a Uint8Array or bytes as each value: use .jsonl";
+        return Err(io::Error::other(words));
+    };
+    out.write_all(&bytes)
 }
 
 /// Returns the number of values with numbers that are not finite.

@@ -12,7 +12,7 @@ pub use compiling::{Audience, CompileChoice};
 pub use entry_query::{EntryQuery, QueryEnd};
 pub use unsigned::UnsignedOptions;
 
-use crate::input::default_split;
+use crate::input::{Beginning, default_split};
 use shared::ids::JobSeed;
 use shared::job::split::SplitSpec;
 use shared::job::{ArgvMode, BASE_MEMORY_PAGES, Limits};
@@ -95,16 +95,19 @@ pub struct InputPlan {
 
 impl InputPlan {
     /// Whether the input is split as a table instead of by lines, unless the user names a split.
-    /// `names` and `head` are as for [`is_table`].
-    pub fn prefers_table(&self, names: &[String], head: impl FnOnce() -> Vec<u8>) -> bool {
+    /// `names` are those of its files.
+    pub fn prefers_table(&self, names: &[String], beginning: impl FnOnce() -> Beginning) -> bool {
         if !self.needs.needs_survey() {
-            false
-        } else if self.reading.table_option().is_some() {
-            true
-        } else if self.names_column {
-            may_be_table(names, head)
-        } else {
-            is_table(names, head)
+            return false;
+        }
+        if self.reading.table_option().is_some() {
+            return true;
+        }
+        match beginning() {
+            // The user may have asked for cells as text.
+            Beginning::Lists => !self.reading.unpacks_arrays || self.names_column,
+            Beginning::Lines(head) if self.names_column => may_be_table(names, || head),
+            Beginning::Lines(head) => is_table(names, || head),
         }
     }
 }

@@ -18,7 +18,7 @@ pub mod workbook;
 pub use choice::{ChoiceError, choose_range, choose_split, default_split};
 pub use labels::Labels;
 pub use reader::TaskReader;
-pub use survey::{first_lines, read_source, survey_source, survey_source_ends, survey_split};
+pub use survey::{Beginning, read_source, survey_source, survey_source_ends, survey_split};
 
 use shared::guest::files::TaskLabel;
 use shared::ids::Digest;

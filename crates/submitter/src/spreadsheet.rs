@@ -3,6 +3,7 @@
 use rust_xlsxwriter::utility::column_number_to_name;
 use rust_xlsxwriter::{ExcelDateTime, Format, Workbook, Worksheet, XlsxError};
 use shared::text::cell::{Cell, SheetValue};
+use shared::text::json;
 use submitter_core::input::is_gap;
 use submitter_core::rows::{Layout, Rows};
 use submitter_core::values::is_written_as_json;
@@ -25,10 +26,13 @@ const DATE_WIDTH: u8 = 19;
 
 /// Names the range that has a function's values, so that they are read back without guessing.
 pub(crate) const VALUES_NAME: &str = "ManyhandsValues";
-/// Format of a text that is a value as JSON, such as a list or `NaN`. It looks like any text. An
-/// empty cell with this format is the empty string.
+/// The same for a result of only lists, which has no header.
+pub(crate) const LISTS_NAME: &str = "ManyhandsLists";
+/// Format of a text that is bytes, or a value as JSON, such as a list or `NaN`. It looks like any
+/// text. An empty cell with this format is the empty string.
 pub(crate) const JSON_FORMAT: &str = "@_)";
-/// Format of a long number that is an exact integer.
+/// Format of a long number that is an exact integer. An empty cell with this format is a `null` at
+/// the end of a list.
 pub(crate) const INTEGER_FORMAT: &str = "0";
 
 /// Why a result cannot be a workbook.
@@ -126,8 +130,9 @@ pub fn workbook_with_warnings(
         ["yyyy-mm-dd", "yyyy-mm-dd hh:mm:ss"].map(|code| Format::new().set_num_format(code));
     let value_formats =
         [JSON_FORMAT, INTEGER_FORMAT].map(|code| Format::new().set_num_format(code));
+    let has_values = matches!(layout, Layout::FunctionValues { .. });
     for (line, row) in (above..).zip(0..rows.len()) {
-        let values = rows.values(row);
+        let values = rows.values(row).filter(|_| has_values);
         let cells = match &values {
             Some(values) => values.iter().copied().map(Cell::json).collect(),
             None => rows.cells(row),
@@ -164,6 +169,12 @@ pub fn workbook_with_warnings(
                 _ => sheet.write_string_with_format(line, at, cell.text, &as_text)?,
             };
         }
+        if above == 0
+            && let Some([others @ .., "null"]) = values.as_deref()
+            && let Ok(last) = u16::try_from(others.len())
+        {
+            sheet.write_blank(line, last, &value_formats[1])?;
+        }
     }
     if fits_in_memory {
         sheet.set_autofit_max_width(MAX_WIDTH).autofit();
@@ -173,12 +184,8 @@ pub fn workbook_with_warnings(
             sheet.set_column_width(at, DATE_WIDTH)?;
         }
     }
-    if let Ok(width @ 1..) = u16::try_from(rows.header().len())
-        && rows.values(0).is_some()
-    {
-        let last_column = column_number_to_name(width - 1);
-        let range = format!("=Sheet1!$A$1:${last_column}${}", rows.len() + 1);
-        workbook.define_name(VALUES_NAME, &range)?;
+    if has_values {
+        name_values(&mut workbook, &rows, columns.len())?;
     }
     let warnings = match layout {
         // Its strings are meant to be text.
@@ -186,6 +193,21 @@ pub fn workbook_with_warnings(
         _ => warnings(&columns, rows.header()),
     };
     Ok((workbook.save_to_buffer()?, warnings))
+}
+
+/// Names the range that has a function's values in so many columns.
+fn name_values(workbook: &mut Workbook, rows: &Rows, width: usize) -> Result<(), XlsxError> {
+    if rows.is_empty() || rows.values(0).is_none() {
+        return Ok(());
+    }
+    let (name, height) = match rows.header() {
+        [] => (LISTS_NAME, rows.len()),
+        _ => (VALUES_NAME, rows.len() + 1),
+    };
+    let last =
+        u16::try_from(width.saturating_sub(1)).map_err(|_| XlsxError::RowColumnLimitError)?;
+    let range = format!("=Sheet1!$A$1:${}${height}", column_number_to_name(last));
+    workbook.define_name(name, &range).map(drop)
 }
 
 /// Writes a function's value if it needs one of the formats to be read back. Returns whether it did.
@@ -198,6 +220,10 @@ fn write_special_value(
 ) -> Result<bool, XlsxError> {
     if value == "\"\"" {
         sheet.write_blank(line, at, as_json)?;
+        return Ok(true);
+    }
+    if json::is_bytes(value) {
+        sheet.write_string_with_format(line, at, json::text_of(value), as_json)?;
         return Ok(true);
     }
     if value == "null" || (value.starts_with('"') && !is_written_as_json(value)) {

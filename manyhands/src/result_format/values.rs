@@ -29,6 +29,7 @@ pub(super) fn format_for(
         Some("json") => ValueFormat::Json,
         Some("jsonl" | "ndjson") => ValueFormat::JsonLines,
         Some("text") if chosen.is_some() => ValueFormat::Text,
+        Some("bytes") if chosen.is_some() => ValueFormat::Bytes,
         _ => ValueFormat::usual(is_sweep),
     })
 }

@@ -49,7 +49,7 @@ pub enum Value<'a> {
     Integer(Cow<'a, str>),
     Number(f64),
     Boolean(bool),
-    /// Any value as JSON, usually a list or an object.
+    /// Any value as JSON, usually a list, an object or bytes.
     Json(Cow<'a, str>),
 }
 

@@ -30,7 +30,9 @@ pub use record::{Cell, NO_SEPARATOR, Record, Records, is_exact};
 pub use row_kind::{Summary, is_missing};
 pub use schema::{HeaderKey, Schema};
 pub use table::Table;
-pub use typed::{begins_typed_table, is_json_cell, typed_separator};
+pub use typed::{
+    BYTES_START, begins_typed_table, bytes_in_cell, is_bytes_cell, is_json_cell, typed_separator,
+};
 
 /// Rows below the header from which the separator and the kinds of columns are decided.
 pub const SAMPLE_ROWS: usize = 100;

@@ -12,7 +12,7 @@ pub struct Cell<'a> {
     pub text: Cow<'a, str>,
     pub is_quoted: bool,
     /// Whether a space stands before it.
-    pub(crate) is_padded: bool,
+    pub is_padded: bool,
     /// What stands between its quotes.
     inside: &'a str,
 }

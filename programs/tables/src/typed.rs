@@ -9,6 +9,12 @@ use crate::doubts::needs_quotes;
 use crate::record::{Cell, Record, Records};
 use std::borrow::Cow;
 
+/// How bytes begin in JSON (GUEST.md section 1, "Functions on values"). Writers of JSON never
+/// escape a colon, so no string is written like this.
+pub const BYTES_START: &str = r#""base64\u003a"#;
+/// How bytes begin in a cell. A string with the same characters has quotes.
+const BYTES_CELL_START: &str = "base64:";
+
 /// The separator of a text that begins with the header of a typed table.
 #[must_use]
 pub fn typed_separator(text: &str) -> Option<u8> {
@@ -85,6 +91,9 @@ pub(crate) fn read<'a>(cell: &'a Cell<'_>) -> Option<Value<'a>> {
 }
 
 pub(crate) fn read_bare(cell: &str) -> Option<Value<'_>> {
+    if let Some(json) = bytes_in_cell(cell) {
+        return Some(Value::Json(json.into()));
+    }
     let digits = cell.strip_prefix('-').unwrap_or(cell);
     let is_number = match digits.as_bytes() {
         [b'0', b'0'..=b'9', ..] => false,
@@ -111,6 +120,25 @@ pub fn is_json_cell(text: &str) -> bool {
         text.as_bytes(),
         [b'[', .., b']', b' '] | [b'{', .., b'}', b' '] | [b'"', .., b'"', b' ']
     )
+}
+
+/// Whether a cell has bytes, in base64 with padding (RFC 4648, section 4).
+#[must_use]
+pub fn is_bytes_cell(text: &str) -> bool {
+    let is_digit = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'+' | b'/');
+    text.strip_prefix(BYTES_CELL_START).is_some_and(|padded| {
+        let digits = padded.trim_end_matches('=');
+        padded.len() == digits.len().next_multiple_of(4)
+            && digits.len() % 4 != 1
+            && digits.bytes().all(is_digit)
+    })
+}
+
+/// The bytes of such a cell as JSON.
+#[must_use]
+pub fn bytes_in_cell(text: &str) -> Option<String> {
+    let digits = text.strip_prefix(BYTES_CELL_START)?;
+    is_bytes_cell(text).then(|| format!("{BYTES_START}{digits}\""))
 }
 
 /// Whether a text begins with an apostrophe that is not part of its value.

@@ -2,10 +2,14 @@
 //! would not as a `serde_json::Value`.
 //!
 //! A line may also have `NaN` and the infinities, as Python's `json.dumps` writes them, and `5n` for
-//! a BigInt of JavaScript (GUEST.md section 1, "Functions on values").
+//! a BigInt of JavaScript (GUEST.md section 1, "Functions on values"). Bytes are a string with a
+//! mark in its spelling, so the parts of a line keep them.
 
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use serde::de::IgnoredAny;
 use std::borrow::Cow;
+use tables::BYTES_START;
 
 const NOT_FINITE: [&str; 3] = ["NaN", "Infinity", "-Infinity"];
 
@@ -41,6 +45,17 @@ pub fn without_bigint_marks(text: &str) -> Cow<'_, str> {
 /// Whether a value has `NaN` or an infinity, which strict readers of JSON refuse.
 pub fn has_non_finite(value: &str) -> bool {
     outside_strings(value).any(|(_, byte)| matches!(byte, b'N' | b'I'))
+}
+
+/// Whether a value is bytes. Its [text](text_of) is `base64:` and their digits.
+pub fn is_bytes(value: &str) -> bool {
+    value.starts_with(BYTES_START)
+}
+
+/// `None` for any other value.
+pub fn bytes_of(value: &str) -> Option<Vec<u8>> {
+    let digits = value.strip_prefix(BYTES_START)?.strip_suffix('"')?;
+    STANDARD.decode(digits).ok()
 }
 
 /// A text as a JSON string.

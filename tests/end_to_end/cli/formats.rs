@@ -276,3 +276,29 @@ fn dates_between_tabs_become_dates_and_unexpected_text_gets_a_warning() {
         assert!(said.contains(warning), "{said}");
     }
 }
+
+#[test]
+fn a_result_of_lists_reads_back_as_lists_or_as_a_table_without_a_header() {
+    let user = CommandLine::default();
+    let lists = r#"const mapValue = (n) => ["w" + "abc"[n], "x" + "abc"[n]]"#;
+    let copy = "const mapValue = (value) => value";
+    for name in ["l.csv", "l.xlsx"] {
+        written(&user, lists, "--range 0..3", name);
+        let (file, _) = written(&user, copy, &format!("--input {name}"), "r.jsonl");
+        assert_eq!(file, b"[\"wa\",\"xa\"]\n[\"wb\",\"xb\"]\n[\"wc\",\"xc\"]\n");
+    }
+
+    let first = "const mapRow = (row) => row['column 1']";
+    let (file, _) = written(&user, first, "--input l.csv", "r.txt");
+    assert_eq!(file, b"wa\nwb\nwc\n");
+}
+
+#[test]
+fn bytes_read_back_from_a_table_and_are_written_as_they_are_on_request() {
+    let user = CommandLine::default();
+    let rows = "const mapValue = (n) => ({ n, data: Uint8Array.of(n, 255) })";
+    written(&user, rows, "--range 0..2", "b.csv");
+    let data = "const mapValue = (row) => row.data";
+    let (file, _) = written(&user, data, "--input b.csv --format bytes", "r.png");
+    assert_eq!(file, [0, 255, 1, 255]);
+}

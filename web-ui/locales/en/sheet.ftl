@@ -79,6 +79,8 @@ sheet-encoding-unchanged = Pass the bytes on unchanged
 sheet-not-computed = The formula in its cell { $cell } was never computed. Recalculate and save the file in a spreadsheet program.
 sheet-total = The formula in its cell { $cell } may be a total. Choose what to do under “Doubtful rows”.
 sheet-no-data-left-out = comments and repeated headers left out: { $files }
+sheet-lists-read = each row of this result read as a list: { $files }
+sheet-lists-named = a result of lists, read as a table without a header: { $files }
 sheet-array-unpacked = each item of the JSON array read as a line: { $files }
 sheet-rows-left-out = { $count ->
     [one] { $count } doubtful row left out: { $files }

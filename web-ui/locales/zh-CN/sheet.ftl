@@ -70,5 +70,7 @@ sheet-encoding-unchanged = 按原样传递字节
 sheet-not-computed = 单元格 { $cell } 中的公式从未计算过。请用电子表格程序重新计算并保存该文件。
 sheet-total = 单元格 { $cell } 中的公式可能是合计。请在“可疑的行”中选择处理方式。
 sheet-no-data-left-out = 已略去注释和重复的表头：{ $files }
+sheet-lists-read = 此结果的每一行已读作一个列表：{ $files }
+sheet-lists-named = 由列表组成的结果，已读作没有表头的表格：{ $files }
 sheet-array-unpacked = JSON 数组的每一项已读作一行：{ $files }
 sheet-rows-left-out = 已略去 { $count } 个可疑的行：{ $files }

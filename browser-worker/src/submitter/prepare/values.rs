@@ -12,7 +12,7 @@ use shared::ids::SourceId;
 use std::cell::RefCell;
 use std::sync::Arc;
 use submitter::draft::{InputOptions, InputPlan};
-use submitter::input::{first_lines, survey_source, survey_split};
+use submitter::input::{Beginning, survey_source, survey_split};
 use submitter_core::input::{InputSurvey, PASTED_TEXT, ReadOptions, TypeError};
 use web_sys::Blob;
 
@@ -46,10 +46,10 @@ pub(super) fn input_options(draft: &Draft) -> Result<InputOptions, PageError> {
 /// `files` are the draft's.
 pub(super) fn prefers_table(plan: &InputPlan, draft: &Draft, files: &[Blob]) -> bool {
     match &draft.input {
-        InputDraft::Text { text, .. } => plan.prefers_table(&[], || text.clone().into_bytes()),
+        InputDraft::Text { text, .. } => plan.prefers_table(&[], || Beginning::of_text(text)),
         InputDraft::Files { .. } => {
             let names: Vec<String> = files.iter().map(chunks::name).collect();
-            let head = || first_lines(files.iter().cloned().map(InputBlob).collect());
+            let head = || Beginning::of_files(files.iter().cloned().map(InputBlob).collect());
             plan.prefers_table(&names, head)
         }
         _ => false,

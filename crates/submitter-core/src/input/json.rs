@@ -27,10 +27,13 @@ pub(super) fn is_named_json_lines(name: &str, head: &[u8]) -> bool {
 /// Whether a file is one JSON array, of objects or on several lines. `[1,2]` may be JSON Lines.
 pub(super) fn is_array(head: &[u8]) -> bool {
     let head = head.trim_ascii();
-    head.strip_prefix(b"[").is_some_and(|items| {
-        (items.trim_ascii_start().starts_with(b"{") || items.contains(&b'\n'))
-            && after_first_value(&with_finite_numbers(head)).is_some_and(<[u8]>::is_empty)
-    })
+    let has_objects = |items: &[u8]| items.trim_ascii_start().starts_with(b"{");
+    (head.get(1..).is_some_and(has_objects) || head.contains(&b'\n')) && is_one_array(head)
+}
+
+fn is_one_array(head: &[u8]) -> bool {
+    head.starts_with(b"[")
+        && after_first_value(&with_finite_numbers(head)).is_some_and(<[u8]>::is_empty)
 }
 
 /// Replaces the `NaN` and the infinities that our results and Python write. Within a string, that
@@ -42,12 +45,13 @@ fn with_finite_numbers(head: &[u8]) -> Vec<u8> {
     text.replace("NaN", "0").replace("Infinity", "0").into()
 }
 
-/// Like [`is_array`], but false for an array in one line, unless the file is named `.json`. That
-/// may be JSON Lines with one value.
+/// Whether a file is one JSON array, on several lines or in a file named `.json`. Otherwise it may
+/// be JSON Lines with one value.
 pub(super) fn is_whole_array(name: &str, head: &[u8]) -> bool {
     let mut endings = name.split('.').skip(1);
     let is_named_json = endings.any(|ending| ending.eq_ignore_ascii_case("json"));
-    is_array(head) && (is_named_json || head.trim_ascii().contains(&b'\n'))
+    let head = head.trim_ascii();
+    (is_named_json || head.contains(&b'\n')) && is_one_array(head)
 }
 
 /// Empty if the value continues beyond `head`, and `None` if it is not JSON.

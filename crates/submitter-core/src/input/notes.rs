@@ -59,6 +59,10 @@ pub enum Remark {
     ArrayUnpacked,
     /// It is one JSON array, and is split into lines.
     JsonArray,
+    /// It is a result file of lists, and each row became a list again.
+    ListsRead,
+    /// It is a result file of lists, and got a header.
+    ListsNamed,
 }
 
 impl Remark {
@@ -84,6 +88,8 @@ impl Remark {
             Self::RowsWithoutData => "comments and repeated headers left out".into(),
             Self::RowsSkipped(count) => format!("{} left out", counted(count, "doubtful row")),
             Self::ArrayUnpacked => "each item of the JSON array read as a line".into(),
+            Self::ListsRead => "each row of this result read as a list".into(),
+            Self::ListsNamed => "a result of lists, read as a table without a header".into(),
             Self::CommentsLeftOut => "comment lines (;) left out".into(),
             Self::SystemFile => "system files left out".into(),
             Self::NoFile => "links left out".into(),

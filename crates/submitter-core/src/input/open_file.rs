@@ -6,6 +6,7 @@ use super::encoding::{Encoding, WideDecoder};
 use super::json_array::ArrayItems;
 use super::legacy::{LegacyDecoder, NewDecoder};
 use super::line_ends::LineEnds;
+use super::lists::{self, ListLines};
 use super::notes::{InputNotes, Remark};
 use super::options::ReadOptions;
 use super::packing::Packing;
@@ -15,6 +16,7 @@ use super::survey::Example;
 use super::utf8::Utf8Check;
 use super::{InputProblem, PIECE_BYTES, Rules, TextKind};
 use super::{header, json, non_text};
+use crate::values::list_file::ListFile;
 use std::io::{self, Cursor, Read};
 
 pub(super) struct OpenFile<'a> {
@@ -27,6 +29,8 @@ pub(super) struct OpenFile<'a> {
     text: Option<Text>,
     /// Beginning of the file, until it is returned as the first piece.
     head: Option<Vec<u8>>,
+    /// Set for a result file of lists that is read as a table.
+    lists: Option<ListFile>,
     /// Set by the first piece of a table.
     rows: Option<RowFilter>,
     /// Set by the first piece of a JSON array whose items become lines.
@@ -55,6 +59,7 @@ impl<'a> OpenFile<'a> {
         name: &str,
         mut source: Box<dyn Read + 'a>,
         rules: Rules,
+        options: ReadOptions,
         legacy: Option<&NewDecoder<'_>>,
         notes: &mut InputNotes,
     ) -> Result<Self, InputProblem> {
@@ -67,6 +72,7 @@ impl<'a> OpenFile<'a> {
             packing: None,
             text: None,
             head: None,
+            lists: None,
             rows: None,
             items: None,
             piece: Vec::new(),
@@ -83,6 +89,7 @@ impl<'a> OpenFile<'a> {
             fill(&mut file.source, &mut head).map_err(|error| packing.damaged(&error))?;
             notes.add(Remark::Unpacked(packing), name);
         }
+        file.look_for_lists(&mut head, kind, options, notes)?;
         if let Some((what, way_out)) = non_text::what(&head) {
             return Err(InputProblem::NotText { what, way_out });
         }
@@ -113,6 +120,53 @@ impl<'a> OpenFile<'a> {
         Ok(file)
     }
 
+    /// Decides how a result file of lists is read. `head` is what has been read of the file.
+    fn look_for_lists(
+        &mut self,
+        head: &mut Vec<u8>,
+        kind: TextKind,
+        options: ReadOptions,
+        notes: &mut InputNotes,
+    ) -> Result<(), InputProblem> {
+        let may_have_lists = match kind {
+            TextKind::Lines => options.unpacks_arrays,
+            TextKind::Csv => matches!(options.header_row, None | Some(0)),
+            TextKind::Fasta => false,
+        };
+        if !may_have_lists {
+            return Ok(());
+        }
+
+        let rest = std::mem::replace(&mut self.source, Box::new(io::empty()));
+        let whole = Cursor::new(std::mem::take(head)).chain(rest);
+        let (found, whole) = lists::find(whole).map_err(|error| self.unreadable(error))?;
+        self.source = match found {
+            None => Box::new(whole),
+            Some(lists) if kind == TextKind::Lines => {
+                notes.add(Remark::ListsRead, &self.name);
+                self.place.has_lists = true;
+                Box::new(ListLines::new(whole, lists))
+            }
+            // A function on values would get other values than with the default split.
+            Some(_) if options.unpacks_arrays && options.header_row.is_none() => {
+                return Err(InputProblem::Lists);
+            }
+            Some(lists) => {
+                notes.add(Remark::ListsNamed, &self.name);
+                self.lists = Some(lists);
+                Box::new(whole)
+            }
+        };
+        fill(&mut self.source, head).map_err(|error| self.unreadable(error))
+    }
+
+    fn unreadable(&self, error: io::Error) -> InputProblem {
+        match self.packing {
+            Some(packing) => packing.damaged(&error),
+            None => InputProblem::Unreadable(error),
+        }
+    }
+
     /// Reads the next piece, which may be empty. Returns whether more may follow.
     pub(super) fn read_piece(
         &mut self,
@@ -124,11 +178,7 @@ impl<'a> OpenFile<'a> {
         if let Some(head) = self.head.take() {
             self.piece = head;
         } else {
-            let read = fill(&mut self.source, &mut self.piece);
-            read.map_err(|error| match self.packing {
-                Some(packing) => packing.damaged(&error),
-                None => InputProblem::Unreadable(error),
-            })?;
+            fill(&mut self.source, &mut self.piece).map_err(|error| self.unreadable(error))?;
         }
         // Only an empty piece means the end. The first piece may be short, because a byte-order
         // mark was removed.
@@ -162,6 +212,15 @@ impl<'a> OpenFile<'a> {
         chunk_limit: usize,
         notes: &mut InputNotes,
     ) -> Result<(), InputProblem> {
+        if let Some(lists) = self.lists {
+            self.piece.splice(..0, lists.header().into_bytes());
+            self.place.lines_added = 1;
+            return Ok(());
+        }
+        if self.place.has_lists {
+            return Ok(());
+        }
+
         let mut note = |remark| notes.add(remark, &self.name);
         match kind {
             TextKind::Csv if json::is_named_json_lines(&self.name, &self.piece) => {

@@ -16,7 +16,8 @@ pub struct ReadOptions {
     pub doubtful_rows: Option<DoubtfulRows>,
     /// Whether text that is not UTF-8 is passed on.
     pub keeps_bytes: bool,
-    /// Whether each item of a file that is one JSON array becomes a line.
+    /// Whether each item of a file that is one JSON array becomes a line, and so does each row of a
+    /// result file of lists.
     pub unpacks_arrays: bool,
     /// Whether nothing is refused for a doubt, because no job computes with these chunks.
     pub accepts_doubts: bool,

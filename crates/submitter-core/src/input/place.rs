@@ -19,6 +19,8 @@ pub struct ChunkPlace {
     pub lines_above: u64,
     /// Lines of a CSV header that the file does not have.
     pub(super) lines_added: u64,
+    /// Whether the file has lists, which have become lines of JSON.
+    pub(super) has_lists: bool,
     /// Lines of the CSV header, which every chunk has.
     header_lines: u64,
     /// Other lines of the earlier chunks.
@@ -32,6 +34,7 @@ impl ChunkPlace {
             file: file.into(),
             lines_above: 0,
             lines_added: 0,
+            has_lists: false,
             header_lines: 0,
             lines_before: 0,
         }

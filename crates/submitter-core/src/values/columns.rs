@@ -73,8 +73,9 @@ impl ValueColumns {
         self.rows.saturating_mul(self.places.len()) > most.max(FREE_CELLS)
     }
 
-    const fn has_value_column(&self) -> bool {
-        !self.are_lists() && self.objects < self.rows
+    /// Objects without any key get it too, because a table without a header would lose a row.
+    fn has_value_column(&self) -> bool {
+        !self.are_lists() && (self.objects < self.rows || self.places.is_empty())
     }
 
     pub fn header(&self) -> Vec<String> {

@@ -1,12 +1,16 @@
 //! Writes values as CSV or TSV, with the quotes of RFC 4180. pandas, R and DuckDB read these in TSV
 //! too.
 
+use super::list_file::{self, EMPTY_LIST, EXTRA_CELL};
 use super::typing::{Typing, is_written_as_json};
 use super::{ValueColumns, each_value};
 use crate::sweep::is_formula;
 use shared::text::json;
 use std::io::{self, BufRead, Write};
-use tables::{is_json_cell, is_marked_formula, may_label_other_row, needs_quotes, typed_separator};
+use tables::{
+    is_bytes_cell, is_json_cell, is_marked_formula, may_label_other_row, needs_quotes,
+    typed_separator,
+};
 
 /// So many names are tried for the quotes that show a typed table. Each try reads the whole header.
 const TRIED_NAMES: usize = 16;
@@ -28,9 +32,12 @@ pub(super) fn write_table<R: BufRead>(
 ) -> io::Result<u64> {
     let mut columns = ValueColumns::default();
     let mut typing = Typing::default();
+    // Without an extra cell, the row of these lists would be that of an empty list.
+    let mut has_blank_list = false;
     each_value(open()?, |value, _| {
         columns.add_and_visit(value, |place, name, cell| typing.add(place, name, cell));
         typing.end_row();
+        has_blank_list |= matches!(value, "[null]" | "[\"\"]");
         Ok(())
     })?;
     if columns.is_mostly_empty() {
@@ -42,16 +49,20 @@ pub(super) fn write_table<R: BufRead>(
     let mut table = TableWriter {
         separator,
         formulas,
-        is_typed: typing.is_needed(&names),
+        is_typed: columns.are_lists() || typing.is_needed(&names),
         has_extra_column: false,
         marked_formulas: 0,
     };
-    if !names.is_empty() {
+    if columns.are_lists() {
+        table.has_extra_column = has_blank_list;
+        table.write_lists(open()?, out)?;
+    } else {
         writeln!(out, "{}", table.header(names))?;
+        each_value(open()?, |value, _| {
+            let cells = table.cells(&columns.cells(value));
+            writeln!(out, "{}", table.row(cells))
+        })?;
     }
-    each_value(open()?, |value, _| {
-        writeln!(out, "{}", table.row(&columns.cells(value)))
-    })?;
     Ok(table.marked_formulas)
 }
 
@@ -80,8 +91,9 @@ impl TableWriter {
             return cells.join(&separator);
         }
 
-        // A reader would take an empty name at the end for the extra column.
-        let ends_with_name = cells.last().is_some_and(|name| name != "\"\"");
+        // A reader would take a blank name at the end for the extra column.
+        let is_extra = |name: &String| name == "\"\"" || name == EXTRA_CELL;
+        let ends_with_name = !cells.last().is_some_and(is_extra);
         let with_quotes = |(at, name): (usize, &String)| {
             let mut cells = cells.clone();
             *cells.get_mut(at)? = quoted(name);
@@ -97,43 +109,90 @@ impl TableWriter {
             })
     }
 
-    /// Each of the cells is a JSON value.
-    fn row(&mut self, cells: &[&str]) -> String {
-        let mut line = String::new();
-        for (at, value) in cells.iter().enumerate() {
-            if at > 0 {
-                line.push(self.separator);
+    /// The first rows wait until it is known which sign they can have.
+    fn write_lists(&mut self, exact: impl BufRead, out: &mut dyn Write) -> io::Result<()> {
+        let mut first_rows = Some(Vec::new());
+        let mut first_bytes = 0;
+        each_value(exact, |value, _| {
+            let cells = self.cells(&json::array_items(value).unwrap_or_default());
+            let Some(rows) = &mut first_rows else {
+                return writeln!(out, "{}", self.row(cells));
+            };
+            first_bytes += cells.iter().map(|cell| cell.len() + 1).sum::<usize>();
+            rows.push(cells);
+            match first_rows.take_if(|rows| list_file::is_past_sign(rows.len(), first_bytes)) {
+                Some(rows) => self.write_with_sign(rows, out),
+                None => Ok(()),
             }
-            match value.bytes().next() {
-                _ if is_written_as_json(value) => {
-                    let end = if self.is_typed { " " } else { "" };
-                    line += &quoted(&format!("{value}{end}"));
-                }
-                Some(b'"') => self.push_string(json::text_of(value), &mut line),
-                Some(b'n') => {}
-                _ => line.push_str(value),
-            }
+        })?;
+        self.write_with_sign(first_rows.unwrap_or_default(), out)
+    }
+
+    fn write_with_sign(&mut self, rows: Vec<Vec<String>>, out: &mut dyn Write) -> io::Result<()> {
+        let separator = self.separator.to_string();
+        if !self.has_extra_column
+            && let Some(text) = list_file::with_pattern(&rows, &separator)
+        {
+            return out.write_all(text.as_bytes());
         }
 
-        if self.has_extra_column {
-            line.push(self.separator);
+        let mut rows = rows.into_iter();
+        let Some(mut first) = rows.next() else {
+            return Ok(());
+        };
+        self.has_extra_column = true;
+        // As with the pattern, the file cannot begin like JSON or with a byte-order mark.
+        if let Some(cell) = first.first_mut().filter(|cell| list_file::is_word(cell)) {
+            *cell = quoted(cell);
         }
+        first.push(EXTRA_CELL.to_owned());
+        writeln!(out, "{}", first.join(&separator))?;
+        rows.try_for_each(|cells| writeln!(out, "{}", self.row(cells)))
+    }
+
+    /// JSON values as they are written in a row.
+    fn cells(&mut self, values: &[&str]) -> Vec<String> {
+        let mut is_label = true;
+        let cell = |value: &&str| {
+            let cell = match value.bytes().next() {
+                _ if json::is_bytes(value) => json::text_of(value),
+                _ if is_written_as_json(value) => quoted(&format!("{value} ")),
+                Some(b'"') => self.string_cell(json::text_of(value), is_label),
+                Some(b'n') => String::new(),
+                _ => (*value).to_owned(),
+            };
+            is_label &= cell.chars().all(|char| char == '"' || char.is_whitespace());
+            cell
+        };
+        values.iter().map(cell).collect()
+    }
+
+    fn row(&self, mut cells: Vec<String>) -> String {
+        if cells.is_empty() {
+            return EMPTY_LIST.to_owned();
+        }
+        if self.has_extra_column {
+            cells.push(String::new());
+        }
+
+        let mut line = cells.join(&self.separator.to_string());
         // Readers skip an empty row, unless the table is typed.
-        if !self.is_typed && self.is_empty(&line) {
+        if !self.is_typed && cells.iter().all(String::is_empty) {
             line.insert_str(0, "\"\"");
         }
         line
     }
 
-    fn push_string(&mut self, text: String, line: &mut String) {
+    /// `is_label` says that the row has only blank cells before this one.
+    fn string_cell(&mut self, text: String, is_label: bool) -> String {
         let text = self.escaped(text);
         // Quotes also show that `007`, `true` and the empty string are text, and that `total` is data.
-        let is_blank = |char: char| char == self.separator || char == '"' || char.is_whitespace();
-        let is_label = line.chars().all(is_blank);
-        if needs_quotes(&text) || (is_label && may_label_other_row(&text)) {
-            *line += &quoted(&text);
+        let looks_like_other =
+            (is_label && may_label_other_row(&text)) || (self.is_typed && is_bytes_cell(&text));
+        if needs_quotes(&text) || looks_like_other {
+            quoted(&text)
         } else {
-            *line += &text;
+            text
         }
     }
 
@@ -146,10 +205,6 @@ impl TableWriter {
             text.insert(0, '\'');
         }
         text
-    }
-
-    fn is_empty(&self, line: &str) -> bool {
-        line.chars().all(|char| char == self.separator)
     }
 }
 

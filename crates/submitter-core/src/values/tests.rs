@@ -1,4 +1,4 @@
-use super::ValueFormat::{self, Csv, Json, JsonLines, Text, Tsv};
+use super::ValueFormat::{self, Bytes, Csv, Json, JsonLines, Text, Tsv};
 
 fn written(format: ValueFormat, exact: &str) -> String {
     String::from_utf8(format.convert(exact.as_bytes()).unwrap()).unwrap()
@@ -33,7 +33,14 @@ NaN,'=1+1,,false,"[1,{""a"":Infinity}] "
 fn other_values_have_a_form_in_each_format() {
     for (exact, format, expected) in [
         ("\"a 5n\\nb\"\n7n\nnull\n", Text, "a 5n\nb\n7\nnull\n"),
-        ("[\"a\",1]\n[\"b\",2,3]\n", Csv, "a,1\nb,2,3\n"),
+        ("[\"a\",1]\n[\"b\",2,3]\n", Csv, "\"a\",1\nb, 2,3\n"),
+        (
+            "[\"a\",\"b\"]\n[]\n[\"c\",\"d\",1]\n",
+            Tsv,
+            "\"a\"\tb\n\"\"\nc\t\"d\"\t1\n",
+        ),
+        ("[1]\n[null]\n[]\n", Csv, "1,\"  \"\n,\n\"\"\n"),
+        ("{}\n{}\n", Csv, "value\n\"\"\n\"\"\n"),
         ("1\nnull\n", Csv, "value\n1\n\"\"\n"),
         (
             "{\"value\":1}\n[2]\n",
@@ -58,4 +65,18 @@ fn a_table_of_almost_only_empty_cells_is_refused() {
     let lines: Vec<_> = (0..5_000).map(|key| format!("{{\"{key}\":1}}\n")).collect();
     let refusal = Csv.convert(lines.concat().as_bytes()).unwrap_err();
     assert!(refusal.to_string().contains("too few keys"), "{refusal}");
+}
+
+#[test]
+fn bytes_have_a_form_in_each_format_that_no_string_has() {
+    let bytes = "\"base64\\u003aYWI=\"\n";
+    let both = format!("{bytes}\"base64:YWI=\"\n");
+    assert_eq!(written(JsonLines, &both), both);
+    assert_eq!(written(Text, &both), format!("{bytes}base64:YWI=\n"));
+    assert_eq!(
+        written(Csv, &both),
+        "value,\"\"\nbase64:YWI=,\n\"base64:YWI=\",\n"
+    );
+    assert_eq!(written(Bytes, &bytes.repeat(2)), "abab");
+    assert!(Bytes.convert(both.as_bytes()).is_err());
 }

@@ -54,7 +54,7 @@ impl Typing {
             return;
         }
         let (kind, need) = match cell.bytes().next() {
-            _ if is_written_as_json(cell) => (Kind::Text, Need::Always),
+            _ if json::is_bytes(cell) || is_written_as_json(cell) => (Kind::Text, Need::Always),
             Some(b'"') => {
                 let text = json::text_of(cell);
                 (self.add_text(&text), need_of_text(place, name, &text))
@@ -95,7 +95,6 @@ impl Typing {
 
     pub(super) fn is_needed(&self, names: &[String]) -> bool {
         let is_needed_for_cells = match names.len() {
-            0 => return false,
             // Its null is written as `""`, which is a string in a column with apostrophes.
             1 => self.need == Need::Always || (self.has_null && self.has_apostrophe),
             _ => self.need != Need::None,

@@ -1,22 +1,24 @@
 //! Result files read back as input: random values through each format, the cutter and the survey.
 
+use super::Beginning;
 use super::workbook::read_sheet;
 use crate::spreadsheet::workbook;
 use proptest::prelude::*;
 use proptest::sample::select;
 use shared::text::json;
-use submitter_core::input::{InputCutter, InputSurvey, SheetOptions, SheetReport};
+use submitter_core::input::{InputCutter, InputSurvey, ReadOptions, SheetOptions, SheetReport};
 use submitter_core::rows::Layout;
 use submitter_core::values::ValueFormat;
 use tables::{HeaderKey, Record, Schema, Value};
 
 #[rustfmt::skip]
-const NAMES: [&str; 20] = [
+const NAMES: [&str; 21] = [
     "a", "b", "rain", "day", "first name", "rain (mm)", "ID", "雨", "value", "x, y", "", " a", "=x",
-    "#id", "Station:", "a\r\nb", "a;b", "(", "total", "'=x",
+    "#id", "Station:", "a\r\nb", "a;b", "(", "total", "'=x", "  ",
 ];
 #[rustfmt::skip]
-const TEXTS: [&str; 56] = [
+const TEXTS: [&str; 59] = [
+    "base64:AAEC", "base64:", "  ",
     "Ulm", "a", "rain", "a, b", "a;b", "a\tb", "a|b", "\"", "\"a\"", "\"a\" ", "a\nb", "a,b\nc,d",
     "a\tb\nc\td", "a\r\nb", "\r", "", " ", " a, b ", "3,5", "1,200", "8,4,2", "1.200", "007", "12",
     "-3", "1e3", "640 480", "$12", "5%", "true", "NA", "NaN", "null", "-", "inf", "=1+1", "'=1",
@@ -30,8 +32,9 @@ const NUMBERS: [&str; 18] = [
     "0.30000000000000004",
 ];
 #[rustfmt::skip]
-const OTHERS: [&str; 7] = [
+const OTHERS: [&str; 10] = [
     "true", "false", "[]", "[1,2]", r#"{"a":[NaN,"x \"y\""]}"#, "{}", r#""a\ud83d""#,
+    r#""base64\u003aAAEC""#, r#""base64\u003a""#, r#"["base64\u003a/w==","base64:/w=="]"#,
 ];
 
 /// The rows of a result. Each cell is a JSON value.
@@ -85,18 +88,65 @@ impl Table {
         };
         self.rows.iter().map(object).collect()
     }
+}
 
-    /// Each file as a reader of tables gets it.
-    fn files(&self) -> [Vec<u8>; 3] {
-        let exact = self.exact().into_bytes();
-        let layout = Layout::FunctionValues { is_sweep: false };
-        let book = workbook(exact.clone(), &layout).unwrap();
-        [
-            ValueFormat::Csv.convert(&exact).unwrap(),
-            ValueFormat::Tsv.convert(&exact).unwrap(),
-            read_sheet(&book, &SheetOptions::default(), &mut SheetReport::default()).unwrap(),
-        ]
-    }
+/// Lists of any length. Most have words or numbers, in which the sign of their file can be.
+fn lists() -> impl Strategy<Value = Vec<Vec<String>>> {
+    let odd = column(8).prop_flat_map(select).boxed();
+    let word = "[a-c]{1,2}".prop_map(|text| json::string(&text));
+    let number = (0..200_u8).prop_map(|number| number.to_string());
+    let cells = [
+        odd.clone(),
+        prop_oneof![3 => word, 1 => odd.clone()].boxed(),
+        prop_oneof![3 => number, 1 => odd].boxed(),
+    ];
+    let lengths = select(&[(0, 5), (1, 2), (2, 3), (9, 10)]);
+    let heights = prop_oneof![30 => 1..7_usize, 1 => Just(110)];
+    (select(cells.to_vec()), lengths, heights).prop_flat_map(|(cell, (least, end), height)| {
+        prop::collection::vec(prop::collection::vec(cell, least..end), height)
+    })
+}
+
+/// Each file of a result, as a reader of tables gets it.
+fn files(exact: &str) -> [Vec<u8>; 3] {
+    let layout = Layout::FunctionValues { is_sweep: false };
+    let book = workbook(exact.into(), &layout).unwrap();
+    [
+        ValueFormat::Csv.convert(exact.as_bytes()).unwrap(),
+        ValueFormat::Tsv.convert(exact.as_bytes()).unwrap(),
+        read_sheet(&book, &SheetOptions::default(), &mut SheetReport::default()).unwrap(),
+    ]
+}
+
+/// The lists that a function on values gets. `None` if it gets something else.
+fn read_lists(file: &str) -> Option<Vec<Vec<String>>> {
+    let Beginning::Lists = Beginning::of_text(file) else {
+        return None;
+    };
+    let split = "lines:1MiB".parse().unwrap();
+    let options = ReadOptions {
+        unpacks_arrays: true,
+        ..ReadOptions::default()
+    };
+    let mut cutter = InputCutter::new(&split, 1 << 20)
+        .unwrap()
+        .with_options(options);
+    let mut lines = Vec::new();
+    cutter.open("result.csv", file.as_bytes()).unwrap();
+    while cutter.read_on(|chunk| lines = chunk).unwrap() {}
+
+    let mut survey = InputSurvey::new(&split, "result.csv");
+    survey.add(&lines, cutter.take_places().first());
+    assert_eq!(survey.decide(&[]).unwrap().arg, "json");
+
+    let text = String::from_utf8(lines).unwrap();
+    let items = |line| json::array_items(line).into_iter().flatten();
+    let lines = text.lines().filter(|line| !line.is_empty());
+    Some(
+        lines
+            .map(|line| items(line).map(comparable).collect())
+            .collect(),
+    )
 }
 
 fn chunks(file: &[u8], split: &str) -> Option<Vec<Vec<u8>>> {
@@ -160,12 +210,25 @@ proptest! {
         let names = table.names.iter().map(|name| (*name).to_owned());
         let expected = Some((names.collect(), table.rows.iter().map(row).collect()));
 
-        for file in table.files() {
+        for file in files(&table.exact()) {
             let found = read(&file);
             // A single column of strings such as `5%` may need its type named.
             if found.is_some() || table.names.len() > 1 {
                 prop_assert_eq!(&found, &expected, "{:?}", String::from_utf8_lossy(&file));
             }
+        }
+    }
+
+    #[test]
+    fn a_result_of_lists_reads_back_as_the_same_lists(lists in lists()) {
+        let line = |list: &Vec<String>| ["[", &list.join(","), "]\n"].concat();
+        let exact: String = lists.iter().map(line).collect();
+        let items = |list: &Vec<String>| list.iter().map(|item| comparable(item)).collect();
+        let expected = Some(lists.iter().map(items).collect());
+
+        for file in files(&exact) {
+            let file = String::from_utf8(file).unwrap();
+            prop_assert_eq!(&read_lists(&file), &expected, "{:?}", file);
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Reads the input of a function on values for its [`InputSurvey`].
 
-use super::{InputFile, TaskReader};
+use super::{InputFile, ReadError, TaskReader};
 use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::Transport;
@@ -10,20 +10,48 @@ use shared::job::leaf::Leaf;
 use shared::job::split::SplitSpec;
 use shared::program::function::TABLE_SPLIT;
 use std::pin::pin;
-use submitter_core::input::{InputCutter, InputSurvey, ReadOptions};
+use submitter_core::input::{InputCutter, InputProblem, InputSurvey, ReadOptions, has_lists};
 
 /// Enough for the header and the first rows of a table.
 const HEAD_BYTES: u64 = 256 << 10;
 const MAX_LINE_BYTES: usize = 16 << 20;
 const FETCHES_AT_ONCE: usize = 4;
 
-/// The first lines of these files as a table would have them. Empty if they cannot be one.
-pub fn first_lines(files: Vec<impl InputFile>) -> Vec<u8> {
-    let cutter = InputCutter::new(&TABLE_SPLIT.with_size(HEAD_BYTES), MAX_LINE_BYTES)
-        .expect("the size is below the limit")
-        .with_options(ReadOptions::UNCHECKED);
-    let first = TaskReader::new(files, cutter).next().and_then(Result::ok);
-    first.map_or_default(|task| task.bytes)
+/// How an input begins.
+#[derive(Debug)]
+pub enum Beginning {
+    /// As a result file of lists.
+    Lists,
+    /// With these lines, as a table would have them. Empty if it cannot be one.
+    Lines(Vec<u8>),
+}
+
+impl Beginning {
+    pub fn of_text(text: &str) -> Self {
+        if has_lists(text.as_bytes()) {
+            Self::Lists
+        } else {
+            Self::Lines(text.into())
+        }
+    }
+
+    pub fn of_files(files: Vec<impl InputFile>) -> Self {
+        let options = ReadOptions {
+            unpacks_arrays: true,
+            ..ReadOptions::UNCHECKED
+        };
+        let cutter = InputCutter::new(&TABLE_SPLIT.with_size(HEAD_BYTES), MAX_LINE_BYTES)
+            .expect("the size is below the limit")
+            .with_options(options);
+        match TaskReader::new(files, cutter).next() {
+            Some(Ok(task)) => Self::Lines(task.bytes),
+            Some(Err(ReadError::Unfit {
+                problem: InputProblem::Lists,
+                ..
+            })) => Self::Lists,
+            Some(Err(_)) | None => Self::Lines(Vec::new()),
+        }
+    }
 }
 
 /// The split and the chunk limit with which files are surveyed, given those of their job. In a small

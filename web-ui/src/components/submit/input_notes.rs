@@ -59,6 +59,8 @@ fn remark_words(texts: &Texts, remark: Remark, about: &RemarkedFiles) -> String 
             "sheet-rows-left-out",
             [("count", count.into()), ("files", files.into())],
         ),
+        Remark::ListsRead => texts.say_with("sheet-lists-read", [("files", files.into())]),
+        Remark::ListsNamed => texts.say_with("sheet-lists-named", [("files", files.into())]),
         Remark::ArrayUnpacked => texts.say_with("sheet-array-unpacked", [("files", files.into())]),
         Remark::JsonArray => texts.say_with("sheet-json-array", [("files", files.into())]),
         Remark::CommentsLeftOut => {
@@ -115,7 +117,7 @@ mod tests {
     use crate::texts::{Language, Texts};
     use submitter_core::input::{Encoding, InputNotes, PASTED_TEXT, Packing, Remark, SHARED_FILE};
 
-    const REMARKS: [Remark; 20] = [
+    const REMARKS: [Remark; 22] = [
         Remark::Unpacked(Packing::Gzip),
         Remark::Decoded(Encoding::Utf16Le),
         Remark::MarkRemoved,
@@ -136,6 +138,8 @@ mod tests {
         Remark::RowsSkipped(2),
         Remark::ArrayUnpacked,
         Remark::JsonArray,
+        Remark::ListsRead,
+        Remark::ListsNamed,
     ];
 
     #[test]

@@ -25,7 +25,8 @@ impl FieldSurvey {
     /// `example` makes one of a text in this line.
     pub(super) fn add(&mut self, line: &str, example: impl Fn(&str) -> Example) {
         for (name, value) in json::object_fields(line).unwrap_or_default() {
-            if self.0.len() >= MAX_FIELDS && !self.0.contains_key(&name) {
+            let is_beyond_limit = self.0.len() >= MAX_FIELDS && !self.0.contains_key(&name);
+            if is_beyond_limit || json::is_bytes(value) {
                 continue;
             }
             let field = self.0.entry(name).or_default();

@@ -1,6 +1,7 @@
 //! Tells tables from other text, by the name of a file or else by its beginning.
 
 use super::super::json::is_json;
+use shared::text::json::is_value;
 use tables::{NO_SEPARATOR, SAMPLE_ROWS, Table};
 
 const TABLE_ENDINGS: [&str; 5] = ["csv", "tsv", "tab", "xlsx", "xlsm"];
@@ -58,7 +59,7 @@ fn looks_like_table(head: &[u8]) -> bool {
     let (_, text) = text.split_at(titles.map(str::len).sum());
     let table = Table::new(text);
     let separator = table.body.separator;
-    if separator == NO_SEPARATOR || is_json(head) {
+    if separator == NO_SEPARATOR || is_json(head) || has_only_json(head) {
         return false;
     }
     let rows: Vec<_> = table.records().take(SAMPLE_ROWS).collect();
@@ -70,4 +71,9 @@ fn looks_like_table(head: &[u8]) -> bool {
     let is_prose = first_line.contains(&format!("{} ", char::from(separator)))
         && !table.number_columns().contains(&true);
     tables::begins_with_header(text) && !is_prose && 10 * whole_rows.count() > 9 * rows.len()
+}
+
+/// The values of an earlier job may be lists among other values.
+fn has_only_json(head: &[u8]) -> bool {
+    String::from_utf8_lossy(head).lines().all(is_value)
 }

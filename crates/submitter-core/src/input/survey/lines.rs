@@ -35,6 +35,9 @@ impl LineSurvey {
     /// `is_damaged` says that the text was not UTF-8.
     pub(super) fn add(&mut self, text: &str, place: &ChunkPlace, is_damaged: bool) {
         let name = place.file.to_string();
+        if place.has_lists {
+            self.expects_json = Some(true);
+        }
         if self.expects_json.is_none()
             && kind::is_table(std::slice::from_ref(&name), || text.into())
         {

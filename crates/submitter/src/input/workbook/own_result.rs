@@ -2,12 +2,12 @@
 //! that the function gave them, so nothing is guessed.
 
 use super::{Workbook, damaged};
-use crate::spreadsheet::{INTEGER_FORMAT, JSON_FORMAT, MAX_ROWS, VALUES_NAME};
+use crate::spreadsheet::{INTEGER_FORMAT, JSON_FORMAT, LISTS_NAME, MAX_ROWS, VALUES_NAME};
 use calamine::{DataRef, Reader as _};
 use rust_xlsxwriter::utility::column_name_to_number;
 use shared::text::json;
 use std::collections::BTreeSet;
-use submitter_core::input::{MAX_SHEET_CSV_MIB, SheetProblem};
+use submitter_core::input::{MAX_SHEET_CSV_MIB, SheetProblem, bytes_in_cell};
 use submitter_core::values::table_for_input;
 
 /// The values repeat the names of the columns in each row, so they are larger than their CSV.
@@ -20,7 +20,11 @@ pub(super) fn read(
     workbook: &mut Workbook<'_>,
     sheet: &str,
 ) -> Result<Option<Vec<u8>>, SheetProblem> {
-    let Some((height, width)) = size_of_values(workbook, sheet) else {
+    let (mut values, (height, width)) = if let Some(size) = size_of(VALUES_NAME, workbook, sheet) {
+        (Values::objects(size.1), size)
+    } else if let Some(size) = size_of(LISTS_NAME, workbook, sheet) {
+        (Values::default(), size)
+    } else {
         return Ok(None);
     };
     let merged = workbook.merge_cells_by_sheet_name(sheet).map_err(damaged)?;
@@ -36,29 +40,29 @@ pub(super) fn read(
     let formats: Vec<String> = formats
         .map(|format| format.map_or_default(|format| format.format_code.clone()))
         .collect();
-    let mut objects = Objects::new(width);
     while let Some((cell, style)) = cells.next_cell_with_style_id().map_err(damaged)? {
         let (row, column) = cell.get_position();
         let (row, column) = (row as usize, column as usize);
         let format = formats.get(style).map_or("", String::as_str);
+        let is_inside = row < height && column < width;
         match value_of(cell.get_value(), format) {
-            Some(value) if value == "null" => {}
-            Some(value) if row < height && column < width => objects.set(row, column, value),
+            Some(value) if value == "null" && (format != INTEGER_FORMAT || !is_inside) => {}
+            Some(value) if is_inside => values.set(row, column, value),
             _ => return Ok(None),
         }
-        if objects.lines.len() > MAX_VALUE_BYTES {
+        if values.lines.len() > MAX_VALUE_BYTES {
             return Err(SheetProblem::TooLarge);
         }
     }
 
-    let values = objects.finish(height);
+    let values = values.finish(height);
     Ok(values.and_then(|values| table_for_input(&values).ok()))
 }
 
-/// The numbers of rows and columns in the range `Sheet1!$A$1:$C$9`, which includes the header.
-fn size_of_values(workbook: &Workbook<'_>, sheet: &str) -> Option<(usize, usize)> {
+/// The numbers of rows and columns in a named range such as `Sheet1!$A$1:$C$9`.
+fn size_of(wanted: &str, workbook: &Workbook<'_>, sheet: &str) -> Option<(usize, usize)> {
     let mut names = workbook.defined_names().iter();
-    let (_, range) = names.find(|(name, _)| name == VALUES_NAME)?;
+    let (_, range) = names.find(|(name, _)| name == wanted)?;
     let (own_sheet, last_cell) = range.rsplit_once("!$A$1:$")?;
     let (column, row) = last_cell.split_once('$')?;
     let height = row.parse().ok().filter(|height| *height <= MAX_ROWS)?;
@@ -74,10 +78,12 @@ fn size_of_values(workbook: &Workbook<'_>, sheet: &str) -> Option<(usize, usize)
 /// A cell as JSON. `None` if no result has such a cell.
 fn value_of(cell: &DataRef<'_>, format: &str) -> Option<String> {
     let of_text = |text: &str| {
-        if format == JSON_FORMAT && !text.contains('\n') && json::is_value(text) {
+        if format != JSON_FORMAT || text.contains('\n') {
+            json::string(text)
+        } else if json::is_value(text) {
             text.trim().to_owned()
         } else {
-            json::string(text)
+            bytes_in_cell(text).unwrap_or_else(|| json::string(text))
         }
     };
     Some(match cell {
@@ -104,33 +110,35 @@ fn number_text(number: f64, format: &str) -> String {
     }
 }
 
-/// Makes a line of JSON of each row below the header. The cells come row by row.
-struct Objects {
-    /// The cells of the header, as JSON.
+/// Makes a line of JSON of each row below the header, if there is one. The cells come row by row.
+#[derive(Default)]
+struct Values {
+    /// The cells of the header, as JSON. Empty if the rows are lists.
     names: Vec<String>,
-    /// The row that `fields` belong to, from 1.
+    /// The row that `cells` belong to, from 0.
     row: usize,
-    fields: Vec<String>,
+    /// Its cells up to the last one that is set.
+    cells: Vec<String>,
     lines: String,
 }
 
-impl Objects {
-    fn new(width: usize) -> Self {
+impl Values {
+    fn objects(width: usize) -> Self {
         Self {
             names: vec![json::string(""); width],
             row: 1,
-            fields: vec!["null".to_owned(); width],
-            lines: String::new(),
+            ..Self::default()
         }
     }
 
     fn set(&mut self, row: usize, column: usize, value: String) {
         self.end_rows_before(row);
-        let cells = if row == 0 {
+        let cells = if row == 0 && !self.names.is_empty() {
             &mut self.names
         } else {
-            &mut self.fields
+            &mut self.cells
         };
+        cells.resize(cells.len().max(column + 1), "null".to_owned());
         if let Some(cell) = cells.get_mut(column) {
             *cell = value;
         }
@@ -138,13 +146,15 @@ impl Objects {
 
     fn end_rows_before(&mut self, row: usize) {
         while self.row < row && self.lines.len() <= MAX_VALUE_BYTES {
-            let fields = self.names.iter().zip(&mut self.fields);
-            let fields: Vec<String> = fields
-                .map(|(name, value)| {
-                    format!("{name}:{}", std::mem::replace(value, "null".to_owned()))
-                })
-                .collect();
-            self.lines.extend(["{", &fields.join(","), "}\n"]);
+            let mut cells = std::mem::take(&mut self.cells);
+            if self.names.is_empty() {
+                self.lines.extend(["[", &cells.join(","), "]\n"]);
+            } else {
+                cells.resize(self.names.len(), "null".to_owned());
+                let field = |(name, value)| format!("{name}:{value}");
+                let fields: Vec<String> = self.names.iter().zip(cells).map(field).collect();
+                self.lines.extend(["{", &fields.join(","), "}\n"]);
+            }
             self.row += 1;
         }
     }
@@ -154,6 +164,6 @@ impl Objects {
         self.end_rows_before(height);
         let names = self.names.iter().filter(|name| name.starts_with('"'));
         let are_keys = names.collect::<BTreeSet<_>>().len() == self.names.len();
-        (are_keys && height > 1 && self.row == height).then_some(self.lines)
+        (are_keys && !self.lines.is_empty() && self.row == height).then_some(self.lines)
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{InputError, InputFiles, WHOLE_INPUT};
 use crate::draft::InputPlan;
-use crate::input::{InputFile, first_lines, survey_split};
+use crate::input::{Beginning, InputFile, survey_split};
 use shared::job::split::SplitSpec;
 use shared::program::function::TABLE_SPLIT;
 use submitter_core::input::{InputCutter, InputSurvey};
@@ -11,7 +11,7 @@ impl InputFiles {
     /// Whether the job reads the files as tables, unless the user names a split. Blocks.
     pub fn are_tables(&self, plan: &InputPlan) -> bool {
         let names: Vec<String> = self.files.iter().map(InputFile::name).collect();
-        plan.prefers_table(&names, || first_lines(self.files.clone()))
+        plan.prefers_table(&names, || Beginning::of_files(self.files.clone()))
     }
 
     /// Replaces a split by lines with one by rows, of the same size.
