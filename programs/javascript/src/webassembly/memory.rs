@@ -46,6 +46,7 @@ impl<'js> Memory<'js> {
             buffer: Traced::default(),
             users: RefCell::default(),
         };
+        realm.borrow().collect_if_due();
         if memory.grow(pages).is_none() {
             return Err(Exception::throw_range(realm.ctx(), NO_ROOM));
         }
@@ -103,8 +104,13 @@ impl<'js> Memory<'js> {
             return None;
         }
 
-        self.realm.borrow().make_room(further);
-        extend(&mut self.bytes.0.borrow_mut(), further)?;
+        let try_to_extend = || extend(&mut self.bytes.0.borrow_mut(), further);
+        try_to_extend().or_else(|| {
+            self.realm.ctx().run_gc();
+            try_to_extend()
+        })?;
+        self.realm.borrow().note_allocation(further);
+
         if let Some(mut buffer) = buffer {
             buffer.detach();
         }

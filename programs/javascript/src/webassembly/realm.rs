@@ -6,9 +6,9 @@ use super::convention::Stop;
 use rquickjs::{Class, Constructor, Ctx, Error, Object, Result, Value};
 use std::cell::Cell;
 
-/// Collect garbage whenever memories have taken so many further bytes. The engine does not count
-/// them, and an instance is always part of a cycle.
-const BYTES_PER_COLLECTION: usize = 16 << 20;
+/// A new memory starts a garbage collection if earlier ones have taken so many bytes since the last.
+/// The engine does not count them, and an instance is always part of a cycle.
+const BYTES_PER_COLLECTION: usize = 8 << 20;
 
 pub(super) struct Realm<'js> {
     /// `api.js` puts `CompileError`, `LinkError` and `RuntimeError` into it.
@@ -74,10 +74,12 @@ impl<'js> Realm<'js> {
         }
     }
 
-    /// Frees the memories of unused instances, if that is due before so many bytes are allocated.
-    pub(super) fn make_room(&self, bytes: usize) {
-        self.allocated
-            .update(|allocated| allocated.saturating_add(bytes));
+    pub(super) fn note_allocation(&self, bytes: usize) {
+        self.allocated.update(|sum| sum.saturating_add(bytes));
+    }
+
+    /// Frees the memories of unused instances, if there may be large ones.
+    pub(super) fn collect_if_due(&self) {
         if self.allocated.get() >= BYTES_PER_COLLECTION {
             self.allocated.set(0);
             self.ctx().run_gc();
