@@ -73,7 +73,7 @@ pub(super) fn add_function(
 
         let raw = &body.as_bytes()[index(position)..index(operators.original_position())];
         let origin = translator.translate(&operator, raw, &operators)?;
-        translator.note_top(validator.operand_stack_height(), origin);
+        translator.note_top(validator, origin);
     }
     operators.finish()?;
 
@@ -164,12 +164,16 @@ impl Translator<'_> {
         self.writer.copy(raw);
     }
 
-    fn note_top(&mut self, height: u32, origin: Origin) {
-        let place = Place {
+    fn note_top(&mut self, validator: &FuncValidator<ValidatorResources>, origin: Origin) {
+        // In unreachable code, an instruction may take operands that nothing has pushed.
+        let frame = validator.get_control_frame(0);
+        let is_reachable = frame.is_some_and(|frame| !frame.unreachable);
+        let place = is_reachable.then(|| Place {
             position: self.writer.position(),
             has_base: self.known.has_copy[State::BASE],
-        };
-        self.operands.update(height, origin, place);
+        });
+        self.operands
+            .update(validator.operand_stack_height(), origin, place);
     }
 
     /// Follows an instruction during which the memory may grow and move.

@@ -45,10 +45,10 @@ impl Operands {
 
     /// Follows an instruction. One that may change more than the top operand must call
     /// [`forget_all`](Self::forget_all).
-    pub(super) fn update(&mut self, height: u32, origin: Origin, place: Place) {
+    pub(super) fn update(&mut self, height: u32, origin: Origin, place: Option<Place>) {
         self.0.resize(height as usize, (Origin::Unknown, None));
         if let Some(top) = self.0.last_mut() {
-            *top = (origin, Some(place));
+            *top = (origin, place);
         }
     }
 
