@@ -32,7 +32,7 @@ use submitter::draft::InputPlan;
 use submitter::input::{ChoiceError, choose_range, choose_split};
 use submitter::input_files::{InputEncoding, InputFiles, STANDARD_INPUT, WorkbookFile};
 use submitter::submission::SubmissionInput;
-use submitter_core::compiling::requested_mode;
+use submitter_core::compiling::{may_use_webassembly, requested_mode};
 use submitter_core::function::FunctionInput;
 use submitter_core::input::{ChunkPlace, InputNotes, ReadOptions, TypeChoice, note_unchanged};
 use submitter_core::job_request::{NamedArg, RangeArg};
@@ -433,6 +433,10 @@ impl ToolArgs {
                 .args_from_named(&self.named_values())
                 .map_err(|error| usage(format!("{name}: {error}{}", help(manifest)))),
         }
+    }
+
+    pub(super) fn may_use_webassembly(&self, manifest: &Manifest) -> bool {
+        may_use_webassembly(manifest, &self.named_values())
     }
 
     /// Which functions are to be compiled. `None` if the command may choose.

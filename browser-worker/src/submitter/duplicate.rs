@@ -16,7 +16,7 @@ use page_protocol::submit::{
 use shared::api::jobs::JobView;
 use shared::ids::{HOUR_MS, JobId};
 use shared::job::{ArgvMode, Input, Job, ReuseMode, SignedJob};
-use shared::program::compiling::{COMPILE_NAME, LOAD_CODE_NAME};
+use shared::program::compiling::{COMPILE_NAME, LOAD_CODE_NAME, WEBASSEMBLY_NAME};
 use shared::program::function::{CODE_ARG, JOB_ARGS, VALUES_ARG};
 use shared::program::manifest::Manifest;
 use std::rc::Rc;
@@ -103,10 +103,11 @@ async fn draft_of(api: &Api, view: &JobView, job: &Job) -> Result<Draft, PageErr
         draft.set_policy_source(source);
     }
     if draft.own_function().is_some() {
-        let filled_in = [JOB_ARGS, [VALUES_ARG, LOAD_CODE_NAME, COMPILE_NAME]];
+        let others = [VALUES_ARG, LOAD_CODE_NAME, WEBASSEMBLY_NAME, COMPILE_NAME];
+        let filled_in = [JOB_ARGS.as_slice(), &others].concat();
         draft
             .args
-            .retain(|(name, _)| !filled_in.as_flattened().contains(&name.as_str()));
+            .retain(|(name, _)| !filled_in.contains(&name.as_str()));
         draft.function = function_of(api, id, job, &mut draft.args).await;
     }
     Ok(draft)

@@ -28,14 +28,14 @@ use shared::api::status::Status;
 use shared::guest::wasi::allows_loading;
 use shared::ids::{Digest, JobId, JobNonce, SubmitterKey, UnixMs};
 use shared::job::{ArgvMode, Job, ReuseMode};
-use shared::program::compiling::{Compile, can_compile};
+use shared::program::compiling::{Compile, allow_webassembly, can_compile};
 use shared::program::function::{TABLE_SPLIT, runs_functions};
 use shared::program::manifest::ArgError;
 use shared::vote::outcome::{self, Outcome};
 use std::rc::Rc;
 use submitter::draft::{CompileChoice, DraftError, JobDraft};
 use submitter::trial::TrialInput;
-use submitter_core::compiling::{NotCompiled, requested_mode};
+use submitter_core::compiling::{NotCompiled, may_use_webassembly, requested_mode};
 use submitter_core::function::{EntryPoint, FunctionError, FunctionInput};
 use submitter_core::input::{InputNotes, SHARED_FILE, TypeError, note_unchanged};
 use submitter_core::job_request::{self, JobRequest, LimitArg, Tasks};
@@ -181,6 +181,7 @@ impl Prepared {
             args: request.args.clone(),
             entry_point: (runs_functions(manifest) && lacks_input(draft, &material.files))
                 .then_some(stand_in),
+            may_use_webassembly: may_use_webassembly(manifest, &draft.args),
             limits: request.limits,
             seed: request.seed,
             input: function_input(&draft.input),
@@ -205,6 +206,10 @@ impl Prepared {
         let job = match job.clone().prepare(&mut host).await {
             Err(DraftError::NotLoaded(_)) => {
                 job.entry_point = Some(stand_in);
+                // Otherwise the trial would blame a missing permission instead of the script's error.
+                if job.may_use_webassembly {
+                    allow_webassembly(&mut job.args);
+                }
                 job.prepare(&mut host).await
             }
             prepared => prepared,

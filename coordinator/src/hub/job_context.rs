@@ -7,6 +7,7 @@ use shared::guest::wasi::allows_loading;
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce};
 use shared::job::Job;
 use shared::job::leaf::{Leaf, RangeInput, range_line};
+use shared::program::compiling::needs_webassembly;
 use shared::volunteer::protocol::{AssignedInput, Assignment};
 use shared::vote::Vote;
 use shared::vote::outcome::Outcome;
@@ -158,6 +159,7 @@ impl JobContext {
             }),
             wall_ms: self.job.limits.wall_ms,
             loads_code: allows_loading(&self.job.args),
+            webassembly: needs_webassembly(&self.job.args),
             // The engine learns of listings later, because they can change.
             is_private: true,
             project: None,

@@ -3,7 +3,9 @@
 
 use serde::{Deserialize, Serialize};
 use shared::api::nodes::Supply;
-use shared::program::compiling::{COMPILE_NAME, Compile, LOAD_CODE_NAME, can_compile};
+use shared::program::compiling::{
+    COMPILE_NAME, Compile, LOAD_CODE_NAME, WEBASSEMBLY_NAME, can_compile,
+};
 use shared::program::manifest::Manifest;
 use shared::vote::outcome::{Outcome, Status};
 
@@ -27,6 +29,8 @@ pub enum CompileError {
     OtherProgram(String),
     #[error("the arg compile={0} contradicts --no-compile and the arg load-code=false")]
     Contradiction(&'static str),
+    #[error("the arg webassembly=true contradicts the arg load-code=false")]
+    WebAssemblyWithoutLoading,
 }
 
 /// The mode that follows from the program, the user's `named` args and `--no-compile`. `None` if the
@@ -43,7 +47,11 @@ pub fn requested_mode(
         return Ok(Some(Compile::Never));
     }
 
-    let has = |name: &str, value: &str| named.iter().any(|arg| arg.0 == name && arg.1 == value);
+    let has = |name: &str, value: &str| has_arg(named, name, value);
+    if has(WEBASSEMBLY_NAME, "true") && has(LOAD_CODE_NAME, "false") {
+        return Err(CompileError::WebAssemblyWithoutLoading);
+    }
+
     let is_off = no_compile || has(LOAD_CODE_NAME, "false") || has(COMPILE_NAME, "never");
     let mut modes = [Compile::Hot, Compile::Always].into_iter();
     match modes.find(|mode| has(COMPILE_NAME, mode.as_str())) {
@@ -51,6 +59,17 @@ pub fn requested_mode(
         None if is_off => Ok(Some(Compile::Never)),
         mode => Ok(mode),
     }
+}
+
+/// Whether the job may get `WebAssembly` if its script needs it. The user's `named` args can refuse
+/// that, for a package that has a fallback in JavaScript.
+pub fn may_use_webassembly(manifest: &Manifest, named: &[(String, String)]) -> bool {
+    let is_refused = |name| has_arg(named, name, "false");
+    can_compile(manifest) && !is_refused(LOAD_CODE_NAME) && !is_refused(WEBASSEMBLY_NAME)
+}
+
+fn has_arg(named: &[(String, String)], name: &str, value: &str) -> bool {
+    named.iter().any(|arg| arg.0 == name && arg.1 == value)
 }
 
 /// Whether a job of this `trust` level is better off without compiling. `all` are the volunteers

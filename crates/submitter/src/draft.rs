@@ -16,6 +16,7 @@ use crate::input::{Beginning, default_split};
 use shared::ids::JobSeed;
 use shared::job::split::SplitSpec;
 use shared::job::{ArgvMode, BASE_MEMORY_PAGES, Limits};
+use shared::program::compiling::{allow_webassembly, needs_webassembly};
 use shared::program::function::runs_functions;
 use shared::program::manifest::Manifest;
 use std::sync::Arc;
@@ -35,6 +36,8 @@ pub struct JobDraft<'a> {
     pub args: Vec<Vec<u8>>,
     /// Set if it is known without loading the script.
     pub entry_point: Option<EntryPoint>,
+    /// See [`may_use_webassembly`](submitter_core::compiling::may_use_webassembly).
+    pub may_use_webassembly: bool,
     pub limits: Limits,
     pub seed: JobSeed,
     pub input: FunctionInput,
@@ -140,8 +143,9 @@ impl JobDraft<'_> {
         host: &mut H,
     ) -> Result<PreparedDraft<H::Input>, DraftError<H::Error>> {
         check_version(self.manifest).map_err(DraftError::Function)?;
+        let (entry_point, script_needs_webassembly) = self.load_script(host).await?;
         let needs = FunctionNeeds {
-            entry_point: self.find_entry_point(host).await?,
+            entry_point,
             input: self.input,
         };
         if !needs.needs_survey() && !self.options.column_types.is_empty() {
@@ -151,6 +155,9 @@ impl JobDraft<'_> {
         let plan = self.plan_input(needs);
         let input = host.open(&plan).await.map_err(DraftError::Host)?;
         let mut args = self.args;
+        if self.may_use_webassembly && (script_needs_webassembly || needs_webassembly(&args)) {
+            allow_webassembly(&mut args);
+        }
         needs
             .complete_args(
                 self.manifest,
@@ -188,12 +195,13 @@ impl JobDraft<'_> {
         })
     }
 
-    async fn find_entry_point<H: DraftHost>(
+    /// The entry point of the script, and whether it needs `WebAssembly`.
+    async fn load_script<H: DraftHost>(
         &self,
         host: &mut H,
-    ) -> Result<EntryPoint, DraftError<H::Error>> {
+    ) -> Result<(EntryPoint, bool), DraftError<H::Error>> {
         if self.entry_point.is_some() || !runs_functions(self.manifest) {
-            return Ok(self.entry_point.unwrap_or_default());
+            return Ok((self.entry_point.unwrap_or_default(), false));
         }
 
         // Tasks that exceed low limits can be rerun, so such limits must not stop the job here.
@@ -204,9 +212,16 @@ impl JobDraft<'_> {
             wall_ms: self.limits.wall_ms.max(usual.wall_ms),
             ..usual
         };
-        let query = EntryQuery::new(&self.args, limits);
+        let mut query = EntryQuery::new(&self.args, limits);
+        if self.may_use_webassembly {
+            query.allow_loading();
+        }
+
         let end = host.load_script(query).await.map_err(DraftError::Host)?;
-        end.entry_point().ok_or(DraftError::NotLoaded(end))
+        match end.entry_point() {
+            Some(entry_point) => Ok((entry_point, end.needs_webassembly())),
+            None => Err(DraftError::NotLoaded(end)),
+        }
     }
 
     fn plan_input(&self, needs: FunctionNeeds) -> InputPlan {

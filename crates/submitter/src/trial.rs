@@ -22,9 +22,14 @@ pub use split::SplitCheck;
 
 use shared::guest::argv::Stage;
 use shared::guest::files::TaskOutput;
+use shared::program::compiling::needs_webassembly;
 use shared::vote::outcome::{Outcome, Status};
 use submitter_core::lost_files::LostByStage;
 use submitter_core::reports::FunctionReport;
+use submitter_core::sizing::QUICK_FUEL;
+
+/// Translating and loading the most WebAssembly that a task may load takes up to this fuel.
+const LOADING_FUEL: u64 = 8_000_000_000;
 
 /// Runs the program of one job, with its arguments, seed and files.
 pub trait Sandbox {
@@ -111,6 +116,15 @@ impl<S: Sandbox> Trial<'_, S> {
     /// Runs the first task.
     pub async fn run_first_task(&self) -> Result<Findings, S::Error> {
         self.run_first(self.input.data(), self.fuel_limit).await
+    }
+
+    /// The fuel for a quick check. It gets a script past loading its WebAssembly.
+    fn quick_fuel(&self) -> u64 {
+        if needs_webassembly(self.args) {
+            QUICK_FUEL + LOADING_FUEL
+        } else {
+            QUICK_FUEL
+        }
     }
 
     /// Runs the first task on `data`, which may be a part of its own.

@@ -567,6 +567,7 @@ impl SubmitArgs {
             manifest: &manifest,
             common: self.read_common(function, status.limits.chunk_bytes, console)?,
             args: self.tool.args_for(&manifest)?,
+            may_use_webassembly: self.tool.may_use_webassembly(&manifest),
             seed: self.seed,
             limits,
             function,

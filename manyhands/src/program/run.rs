@@ -357,6 +357,7 @@ impl RunArgs {
         let draft = CommandDraft {
             manifest,
             args: self.tool.args_for(manifest)?,
+            may_use_webassembly: self.tool.may_use_webassembly(manifest),
             seed: self.seed,
             limits: self.limits(manifest),
             function,

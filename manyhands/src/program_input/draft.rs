@@ -29,6 +29,7 @@ const UNUSED_TYPES: &str = "--column-type is for a function named mapValue or ma
 pub(crate) struct CommandDraft<'a> {
     pub(crate) manifest: &'a Manifest,
     pub(crate) args: Vec<Vec<u8>>,
+    pub(crate) may_use_webassembly: bool,
     pub(crate) seed: JobSeed,
     pub(crate) limits: Limits,
     pub(crate) function: Option<&'a OwnFunction>,
@@ -85,6 +86,7 @@ impl CommandDraft<'_> {
             manifest: self.manifest,
             args: self.args.clone(),
             entry_point: self.function.and_then(|function| function.entry_point),
+            may_use_webassembly: self.may_use_webassembly,
             limits: self.limits,
             seed: self.seed,
             input: self.input.for_function(),

@@ -1,4 +1,5 @@
-//! The optional args with which `javascript` loads code and compiles functions.
+//! The optional args with which `javascript` loads code: compiled functions, and the script's own
+//! WebAssembly.
 //!
 //! They are not in its manifest, and a job has them only if they differ from their defaults. Clients
 //! of version 0.6.0 sign every arg of a manifest, and recognise a function on values only if its job
@@ -11,6 +12,11 @@ use crate::guest::wasi::{LOAD_CODE_ARG, allows_loading};
 
 /// Name of the arg that allows side modules.
 pub const LOAD_CODE_NAME: &str = "load-code";
+/// Name of the arg that says that the script needs to load code, whether it is compiled or not.
+pub const WEBASSEMBLY_NAME: &str = "webassembly";
+const WEBASSEMBLY_ARG: &str = "webassembly=true";
+/// The args of the manifest, which come first.
+const OWN_ARGS: usize = 5;
 /// Name of the arg that says which functions are compiled.
 pub const COMPILE_NAME: &str = "compile";
 
@@ -37,7 +43,7 @@ impl Compile {
 
     /// What a job with these args does.
     pub fn of(args: &[impl AsRef<[u8]>]) -> Self {
-        let [code, _, _, _, _, load, compile] = args else {
+        let [code, _, _, _, _, load, .., compile] = args else {
             return Self::Never;
         };
         if !code.as_ref().starts_with(b"code=") || load.as_ref() != LOAD_CODE_ARG.as_bytes() {
@@ -70,6 +76,21 @@ impl Compile {
     }
 }
 
+/// Whether a job with these args runs a script that needs `WebAssembly`.
+pub fn needs_webassembly(args: &[Vec<u8>]) -> bool {
+    let mut optional = args.iter().skip(OWN_ARGS);
+    args.first().is_some_and(|code| code.starts_with(b"code="))
+        && optional.any(|arg| arg == WEBASSEMBLY_ARG.as_bytes())
+}
+
+/// Lets a job of `javascript` use `WebAssembly`.
+pub fn allow_webassembly(args: &mut Vec<Vec<u8>>) {
+    let added = [LOAD_CODE_ARG, WEBASSEMBLY_ARG].map(Vec::from);
+    args.retain(|arg| !added.contains(arg));
+    let at = OWN_ARGS.min(args.len());
+    args.splice(at..at, added);
+}
+
 /// Whether the program takes these args.
 pub fn can_compile(manifest: &Manifest) -> bool {
     manifest.name == JAVASCRIPT
@@ -87,6 +108,12 @@ pub(super) fn optional_args(manifest: &Manifest) -> Vec<ArgSpec> {
         ArgSpec {
             name: LOAD_CODE_NAME.to_owned(),
             help: "Whether the program may load code while it runs.".to_owned(),
+            kind: ArgKind::Boolean,
+            default: Some(false.to_string()),
+        },
+        ArgSpec {
+            name: WEBASSEMBLY_NAME.to_owned(),
+            help: "Whether the script needs WebAssembly.".to_owned(),
             kind: ArgKind::Boolean,
             default: Some(false.to_string()),
         },
@@ -141,6 +168,24 @@ mod tests {
         assert_eq!(Compile::of(&args(&[("compile", "hot")])), Compile::Never);
         for mode in Compile::ALL {
             assert_eq!(Compile::of(&mode.apply(&compiled)), mode);
+        }
+    }
+
+    #[test]
+    fn webassembly_keeps_loading_in_every_mode_and_the_args_keep_their_order() {
+        for mode in Compile::ALL {
+            let mut allowed = mode.apply(&args(&[]));
+            assert!(!needs_webassembly(&allowed));
+            allow_webassembly(&mut allowed);
+
+            let expected = args(&[
+                ("compile", mode.as_str()),
+                ("webassembly", "true"),
+                ("load-code", "true"),
+            ]);
+            assert_eq!(allowed, expected);
+            assert_eq!(Compile::of(&allowed), mode);
+            assert!(needs_webassembly(&Compile::Never.apply(&allowed)));
         }
     }
 

@@ -62,6 +62,40 @@ async fn a_job_is_compiled_unless_released_volunteers_are_needed_and_says_why_it
     assert_eq!(forced, Compile::Hot);
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_job_with_webassembly_loads_code_in_every_mode_and_waits_for_able_volunteers() {
+    let mut cluster = cluster();
+    let module = wat::parse_str(
+        r#"(module (func (export "double") (param i32) (result i32)
+             (i32.add (local.get 0) (local.get 0))))"#,
+    );
+    let script = format!(
+        "const {{ instance }} = await WebAssembly.instantiate(new Uint8Array({:?}));
+         export const mapValue = (n) => instance.exports.double(n);",
+        module.unwrap()
+    );
+    cluster.user.file("double.js", &script);
+    let released = released_volunteer(&cluster).await;
+
+    let (_, mode, said) = submit(&cluster, "--no-trial");
+    assert_eq!(mode, Compile::Hot, "{said}");
+    let (id, mode, _) = submit(&cluster, "--no-compile");
+    assert_eq!(mode, Compile::Never);
+    let reason = cluster.until("the job says why it waits", |cluster| {
+        let reason = cluster.job(&id).waiting?.to_string();
+        reason.contains("uses WebAssembly").then_some(reason)
+    });
+    assert!(!reason.contains("--no-compile"), "{reason}");
+
+    let refused = cluster.run(&words(&format!("{JOB} --arg load-code=false")));
+    let said = refused.ended(2).stderr;
+    assert!(said.contains("may not load WebAssembly"), "{said}");
+
+    drop(released);
+    cluster.add_volunteers(&["ann", "bob"]);
+    assert_eq!(cluster.result(&id), b"0\n2\n4\n");
+}
+
 #[test]
 fn a_repeated_job_keeps_the_earlier_choice_and_a_fresh_one_chooses_again() {
     let mut cluster = cluster();

@@ -31,6 +31,7 @@ waiting-quorum = Waiting for storage quorum: too few storage nodes have stored t
 waiting-draining = The server is shutting down. The job continues when it is back.
 waiting-unknown = Waiting for a reason that this page does not know. Reload the page to see it.
 waiting-lacking-version = Some volunteers need Manyhands { $version } or newer to run it.
+waiting-lacking-webassembly = The function uses WebAssembly, which older versions cannot run.
 waiting-lacking-compile = They can run JavaScript that is posted with “Do not compile the function” under Advanced.
 waiting-lacking-memory = Some volunteers offer less than the { $amount } MiB of memory that it needs.
 waiting-lacking-module = Some volunteers do not accept a program of { $amount } MiB.

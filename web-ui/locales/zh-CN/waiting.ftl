@@ -23,6 +23,7 @@ waiting-quorum = 等待存储节点达到法定数量：保存了最新结果的
 waiting-draining = 服务器正在关闭；恢复后作业会继续。
 waiting-unknown = 正在等待，但本页面无法识别原因。请重新加载页面查看。
 waiting-lacking-version = 部分志愿者需要升级到 Manyhands { $version } 或更新版本。
+waiting-lacking-webassembly = 此函数使用了 WebAssembly，较旧的版本无法运行。
 waiting-lacking-compile = 提交 JavaScript 作业时，在“高级”中选择“不编译函数”，他们即可运行。
 waiting-lacking-memory = 部分志愿者提供的内存少于所需的 { $amount } MiB。
 waiting-lacking-module = 部分志愿者不接受 { $amount } MiB 的程序。

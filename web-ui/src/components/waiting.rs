@@ -50,9 +50,13 @@ pub(crate) fn lacking_sentence(texts: &Texts, lacking: &Lacking) -> String {
                 [("version", version.to_owned().into())],
             )
         }),
-        lacking
-            .loads_code
-            .then(|| texts.say("waiting-lacking-compile")),
+        lacking.loads_code.then(|| {
+            if lacking.webassembly {
+                texts.say("waiting-lacking-webassembly")
+            } else {
+                texts.say("waiting-lacking-compile")
+            }
+        }),
         lacking
             .memory_mib
             .map(|amount| texts.say_with("waiting-lacking-memory", [("amount", amount.into())])),

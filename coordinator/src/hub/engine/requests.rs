@@ -227,6 +227,7 @@ impl Hub {
             }),
             wall_ms: query.wall_ms.unwrap_or_default(),
             loads_code: query.loads_code == Some(true),
+            webassembly: false,
             is_private: query.public != Some(true),
             project: query.project.as_deref().map(ProjectId::of),
         };

@@ -34,6 +34,8 @@ pub struct Needs {
     pub wall_ms: u32,
     /// Whether the job allows its program to load side modules.
     pub loads_code: bool,
+    /// Whether its function needs that for WebAssembly. This only changes the advice.
+    pub webassembly: bool,
     /// Whether the job is missing from the public list.
     pub is_private: bool,
     /// Set by [`crate::Event::JobPublished`].
@@ -62,6 +64,7 @@ impl Needs {
                 lacking.memory_mib = Some(self.memory_pages.div_ceil(PAGES_PER_MIB));
             }
             lacking.loads_code |= self.loads_code && !node.loads_code;
+            lacking.webassembly |= self.webassembly && !node.loads_code;
             lacking.other_project |=
                 node.only_project.is_some() && node.only_project != self.project;
             let Some(capacity) = node.capacity else {

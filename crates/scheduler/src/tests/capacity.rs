@@ -43,6 +43,7 @@ fn a_released_node_gets_only_what_its_version_runs() {
         is_private: false,
         project: None,
         loads_code: false,
+        webassembly: false,
     };
     for (needs, seats) in [
         (most, 2),

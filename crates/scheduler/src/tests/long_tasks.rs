@@ -15,6 +15,7 @@ pub(super) const SIX_HOURS: Needs = Needs {
     is_private: false,
     project: None,
     loads_code: false,
+    webassembly: false,
 };
 const OTHER: JobId = JobId([2; 32]);
 

@@ -29,6 +29,7 @@ const ONE_HOUR: Needs = Needs {
     is_private: false,
     project: None,
     loads_code: false,
+    webassembly: false,
 };
 
 /// One job of long tasks, its nodes, and what the store has.

@@ -46,6 +46,7 @@ impl World {
             is_private: false,
             project: None,
             loads_code: false,
+            webassembly: false,
             memory_pages: plan.memory_pages,
             module_bytes: self.chance.pick(&[MIB, 16 * MIB, 20 * MIB]).unwrap(),
             files: self.chance.percent(50).then_some(files),

@@ -9,7 +9,7 @@ use shared::api::jobs::JobView;
 use shared::api::nodes::Supply;
 use shared::api::routes::percent_encoded;
 use shared::job::{Input, Job, ReuseMode, read_job};
-use shared::program::compiling::Compile;
+use shared::program::compiling::{Compile, needs_webassembly};
 use submitter_core::compiling::{NotCompiled, are_too_few};
 use submitter_core::job_request::JobRequest;
 
@@ -43,6 +43,10 @@ impl<T: Transport> Client<T> {
             Ok(Some(Compile::Never)) => return CompileChoice::Interpreted(NotCompiled::AsBefore),
             Ok(Some(mode)) => return CompileChoice::Mode(mode),
             Ok(None) | Err(_) => {}
+        }
+        // Only volunteers that can load code get such a job anyway.
+        if needs_webassembly(&request.args) {
+            return CompileChoice::Mode(Compile::Hot);
         }
         match self.lacks_volunteers(request, audience).await {
             Ok(true) => CompileChoice::Interpreted(NotCompiled::TooFewVolunteers),

@@ -7,7 +7,6 @@ use shared::guest::files::TaskOutput;
 use shared::program::compiling::Compile;
 use shared::vote::outcome::Status;
 use submitter_core::compiling::is_miscompiled;
-use submitter_core::sizing::QUICK_FUEL;
 
 /// Lines, rows or numbers to try next, if the interpreter is too slow for the beginning of a task.
 const FEWER_UNITS: [u64; 2] = [16, 1];
@@ -79,9 +78,9 @@ impl<S: Sandbox> Trial<'_, S> {
         let args = mode.apply(self.args);
         // Compiling every function may cost more than it saves.
         let fuel = if mode == Compile::Never {
-            QUICK_FUEL
+            self.quick_fuel()
         } else {
-            2 * QUICK_FUEL
+            2 * self.quick_fuel()
         };
         self.sandbox
             .run_with_args(args, stage, input, fuel)

@@ -8,7 +8,6 @@ use shared::job::MAX_FUEL;
 use submitter_core::folding::joining::is_open_text;
 use submitter_core::function::EntryPoint;
 use submitter_core::reports::LikelyFault;
-use submitter_core::sizing::QUICK_FUEL;
 
 /// Characters of what `map` returned that are kept for the user.
 const SHOWN_CHARS: usize = 2_000;
@@ -41,7 +40,7 @@ impl<S: Sandbox> Trial<'_, S> {
 
     /// Checks the function on the first lines and with little fuel, so that nobody has to wait.
     pub async fn check_function_quickly(&self, program: &str) -> Result<Findings, S::Error> {
-        let fuel = QUICK_FUEL.min(self.fuel_limit);
+        let fuel = self.quick_fuel().min(self.fuel_limit);
         let beginning = self.input.beginning();
         let mut data = beginning.as_slice();
         let mut found = self.run_first(data, fuel).await?;

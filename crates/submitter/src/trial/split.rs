@@ -8,7 +8,7 @@ use super::rounding::differs_beyond_rounding;
 use super::{InputCut, RepeatedRows, Run, Sandbox, Trial, TrialInput};
 use shared::guest::argv::Stage;
 use shared::job::split::SplitSpec;
-use submitter_core::sizing::{QUICK_FUEL, TaskSize, TaskUnits};
+use submitter_core::sizing::{TaskSize, TaskUnits};
 
 /// Rows of the usual probe. Records of up to six lines fit into it, such as those of FASTQ.
 const PROBE_ROWS: u64 = 600;
@@ -102,7 +102,7 @@ impl<S: Sandbox> Trial<'_, S> {
         let Some(probe) = probe else {
             return Ok(Finding::Nothing);
         };
-        let (joined, _) = self.map(0, &probe.joined, QUICK_FUEL).await?;
+        let (joined, _) = self.map(0, &probe.joined, self.quick_fuel()).await?;
         if !joined.is_success {
             let is_slow = !joined.has_failed();
             return Ok(if is_slow {
@@ -113,8 +113,8 @@ impl<S: Sandbox> Trial<'_, S> {
         }
 
         let [first, second] = &probe.parts;
-        let (first, _) = self.map(0, first, QUICK_FUEL).await?;
-        let (second, _) = self.map(0, second, QUICK_FUEL).await?;
+        let (first, _) = self.map(0, first, self.quick_fuel()).await?;
+        let (second, _) = self.map(0, second, self.quick_fuel()).await?;
         let apart = join_outputs([&first, &second].repeat(probe.rounds).into_iter());
         if !first.is_success || !second.is_success || apart == joined.output {
             return Ok(Finding::Nothing);
@@ -125,8 +125,10 @@ impl<S: Sandbox> Trial<'_, S> {
             return Ok(Finding::RandomByRow);
         }
 
-        let of_joined = self.reduce(joined.output.clone(), QUICK_FUEL).await?;
-        let of_apart = self.reduce(apart, QUICK_FUEL).await?;
+        let of_joined = self
+            .reduce(joined.output.clone(), self.quick_fuel())
+            .await?;
+        let of_apart = self.reduce(apart, self.quick_fuel()).await?;
         let has_results = of_joined.is_success && of_apart.is_success;
         if !has_results || !differs_beyond_rounding(&of_joined.output, &of_apart.output) {
             return Ok(Finding::Nothing);
@@ -153,7 +155,7 @@ impl<S: Sandbox> Trial<'_, S> {
         let args = with_other_seed(self.args);
         let again = self
             .sandbox
-            .run_with_args(args, stage, input, QUICK_FUEL)
+            .run_with_args(args, stage, input, self.quick_fuel())
             .await?;
         Ok(again.outcome.output_sha256 != run.outcome.output_sha256)
     }

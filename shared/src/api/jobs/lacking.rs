@@ -36,6 +36,9 @@ pub struct Lacking {
     /// Whether some are older than version 0.7.0, and the job loads code.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub loads_code: bool,
+    /// Whether some are older than version 0.7.0, and the job's function uses WebAssembly.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub webassembly: bool,
 }
 
 impl Lacking {
@@ -112,7 +115,9 @@ impl std::fmt::Display for Lacking {
         if let Some(command) = self.command() {
             write!(f, " (`{command}`)")?;
         }
-        if self.loads_code {
+        if self.webassembly {
+            f.write_str("; the function uses WebAssembly, which older volunteers cannot run")?;
+        } else if self.loads_code {
             f.write_str("; older volunteers can run JavaScript that is posted with --no-compile")?;
         }
         Ok(())

@@ -87,8 +87,10 @@ fn chosen_args(program: &str, args: &[String]) -> Vec<String> {
         matches!(
             arg.split_once('='),
             Some(
-                ("table" | "input" | "values" | "load-code", _)
-                    | ("code" | "seed", "")
+                (
+                    "table" | "input" | "values" | "load-code" | "webassembly",
+                    _
+                ) | ("code" | "seed", "")
                     | ("compile", "hot")
             )
         )
