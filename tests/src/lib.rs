@@ -24,6 +24,7 @@ pub mod ports;
 pub mod postgres;
 pub mod programs;
 pub mod python_program;
+pub mod random_accesses;
 pub mod random_modules;
 pub mod relay;
 pub mod running;

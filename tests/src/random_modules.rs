@@ -110,7 +110,7 @@ fn config(exports: Vec<u8>, number: u32) -> Config {
     }
 }
 
-fn random_bytes(seed: u64, number: u32) -> Vec<u8> {
+pub(crate) fn random_bytes(seed: u64, number: u32) -> Vec<u8> {
     let seed = format!("manyhands random modules {seed}");
     let mut bytes = Vec::with_capacity(BYTES);
     for block in 0_u32.. {

@@ -4,6 +4,7 @@
 mod calls;
 mod checks;
 mod compiler;
+mod webassembly;
 
 use crate::programs::job::{Job, assert_refused};
 use bundle::builtin::{MISSING, built_in};
