@@ -10,12 +10,15 @@ if TYPE_CHECKING:
 # As in JavaScript, whose stack is smaller.
 MAX_DEPTH = 50
 NOT_FINITE = {"nan": "NaN", "inf": "Infinity", "-inf": "-Infinity"}
+# How bytes begin. Writers of JSON never escape a colon, so no string begins like this.
+BYTES_START = '"base64\\u003a'
 ADVICE = {
     "ndarray": "array.tolist()",
     "Series": "series.to_dict()",
     "DataFrame": 'frame.to_dict("records")',
     "set": "sorted(values)",
-    "bytes": "their hex() or decode()",
+    "memoryview": "view.tobytes()",
+    "BytesIO": "file.getvalue()",
     "date": "date.isoformat()",
     "datetime": "time.isoformat()",
     "Timestamp": "time.isoformat()",
@@ -35,6 +38,10 @@ class UnsendableError(TypeError):
 
 
 def encode_other(value: "Any") -> str:
+    if isinstance(value, (bytes, bytearray)):
+        from binascii import b2a_base64
+
+        return f'{BYTES_START}{b2a_base64(value, newline=False).decode()}"'
     numpy = sys.modules.get("numpy")
     if numpy and isinstance(value, (numpy.integer, numpy.floating, numpy.bool_)):
         # A long double stays what it is, and a duration is an integer too.
@@ -96,14 +103,44 @@ def text_of(result: "Any", returns_list: bool, end: str) -> str:
     return encode(result, 0) + end
 
 
+def decode_base64(digits: str) -> bytes:
+    from binascii import a2b_base64
+
+    return a2b_base64(digits, strict_mode=True)
+
+
+def decode_marked(text: str) -> object:
+    """Reads a text that may have bytes, or JavaScript's `5n` for a small BigInt."""
+    import json
+    import re
+
+    # `json` has no hook for strings, so bytes take the place of a NaN until it asks.
+    waiting: list[object] = []
+
+    def replace(found: "re.Match[str]") -> str:
+        token = found[0]
+        if token.startswith(BYTES_START):
+            waiting.append(decode_base64(token[len(BYTES_START) : -1]))
+        elif token == "NaN":
+            waiting.append(float(token))
+        else:
+            return "" if token == "n" else token
+        return "NaN"
+
+    plain = re.sub(r'"[^"\\]*(?:\\.[^"\\]*)*"|NaN|(?<=\d)n', replace, text)
+    waiting.reverse()
+    return json.loads(
+        plain,
+        parse_constant=lambda word: waiting.pop() if word == "NaN" else float(word),
+    )
+
+
 def decode(text: str) -> object:
     import json
 
+    if BYTES_START in text:
+        return decode_marked(text)
     try:
         return json.loads(text)
     except json.JSONDecodeError:
-        import re
-
-        # JavaScript marks a small BigInt as `5n`.
-        marked = r'("[^"\\]*(?:\\.[^"\\]*)*")|(?<=\d)n'
-        return json.loads(re.sub(marked, lambda found: found[1] or "", text))
+        return decode_marked(text)

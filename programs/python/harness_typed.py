@@ -6,7 +6,7 @@ The rules for cells and schemas are those of `column_type.rs`, `schema.rs` and
 
 import harness
 from harness import call, explain, fail, fail_in_line, lines_of, shortened
-from harness_codec import decode
+from harness_codec import decode, decode_base64
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -28,6 +28,7 @@ TYPE_NAMES |= {"D": "date", "d": "day-first", "m": "month-first", "v": "any"}
 EXACT_TEXT = "s"
 ANY = "v"
 AMBIGUOUS = "a"
+BYTES_CELL_START = "base64:"
 # Marks for a missing number or boolean, in upper case.
 GAPS = {"", "NA", "N/A", "#N/A", "NULL", "NAN", "NONE", "<NA>", "\\N", "?", ".", ".."}
 GAPS |= {"-NAN", "-", "--", "\u2013", "\u2014"}
@@ -187,6 +188,11 @@ def read_typed(text: str, is_quoted: bool) -> object:
         return decode(text) if is_json_cell(text) else unescaped(text)
     if text in WORDS:
         return WORDS[text]
+    if text.startswith(BYTES_CELL_START) and len(text) % 4 == len(BYTES_CELL_START) % 4:
+        try:
+            return decode_base64(text.removeprefix(BYTES_CELL_START))
+        except ValueError:
+            pass  # It is a string that only begins like bytes.
 
     from harness_table import marks_of
 

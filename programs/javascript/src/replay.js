@@ -9,6 +9,7 @@
     if (value === undefined) return missing;
     if (typeof value === "string") return JSON.stringify(value);
     if (typeof value === "bigint") return `${value}n`;
+    if (value instanceof Uint8Array) return `Uint8Array.fromBase64("${value.toBase64()}")`;
     if (!isObject(value)) return String(value);
     if (Array.isArray(value)) return `[${value.map((item) => codeOf(item, missing))}]`;
     const field = (key) => `[${JSON.stringify(key)}]:${codeOf(value[key], missing)}`;

@@ -4,7 +4,7 @@
 "use strict";
 (function ({ source, isTable, isAfterStage, lineNumber }, clock) {
   // A script may declare these names for itself.
-  const { Map, Set } = globalThis;
+  const { Map, Set, Uint8Array } = globalThis;
 
   // Values at the beginning, which are kept whatever they are.
   const FIRST_VALUES = 16;
@@ -17,7 +17,9 @@
   const ISO_DATE = /^\d{4}-\d\d-\d\d/;
   const DIGITS = /^[+-]?\d[\d.]*$/;
 
-  const isObject = (value) => typeof value === "object" && value !== null;
+  // Bytes are one simple value.
+  const isObject = (value) =>
+    typeof value === "object" && value !== null && !(value instanceof Uint8Array);
 
   // Leaves out the columns that cannot be read, which are getters.
   const keysOf = (object) =>

@@ -224,7 +224,10 @@ impl<'js> Run<'js> {
                 text.to_ascii_lowercase()
                     .contains(&odd.to_ascii_lowercase())
             };
-            if output.contains(odd) && !text.contains(odd) && (odd == "NaN" || !is_given()) {
+            let is_new = output.contains(odd)
+                && values::has_word(&output, odd)
+                && !values::has_word(text, odd);
+            if is_new && (odd == "NaN" || !is_given()) {
                 let odd = odd.replace(' ', " …]");
                 self.warnings.add(format!("the result has {odd}: {cause}"));
             }

@@ -1,15 +1,21 @@
 // Writes values as lines and reads them back (GUEST.md section 1, "Functions on values"). A line is
-// JSON with three additions: NaN and the infinities, integers of any length, and `5n` for a BigInt
-// that would otherwise be read as a number.
+// JSON with four additions: NaN and the infinities, integers of any length, `5n` for a BigInt that
+// would otherwise be read as a number, and bytes.
 "use strict";
 (function () {
   // A script may declare these names for itself.
-  const { Map, Set, BigInt, Proxy } = globalThis;
+  const { Map, Set, BigInt, Proxy, Uint8Array } = globalThis;
 
   // Deeper values would overflow the engine's stack.
   const MAX_DEPTH = 50;
   const MAX_EXACT = Number.MAX_SAFE_INTEGER;
+  const BYTES_START = '"base64\\u003a';
   const ADVICE = {
+    // These would arrive as a Uint8Array, with which the same code gives other results.
+    ArrayBuffer: "new Uint8Array(buffer)",
+    SharedArrayBuffer: "new Uint8Array(buffer)",
+    Uint8ClampedArray: "new Uint8Array(value)",
+    DataView: "new Uint8Array(view.buffer, view.byteOffset, view.byteLength)",
     Map: "Object.fromEntries(map)",
     Date: "date.toISOString()",
     Promise: "its awaited value",
@@ -57,6 +63,7 @@
     if (type === "string" || type === "boolean" || value === null) return JSON.stringify(value);
     if (type === "number") return numberText(value);
     if (type === "bigint") return Number.isSafeInteger(Number(value)) ? `${value}n` : `${value}`;
+    if (value instanceof Uint8Array) return `${BYTES_START}${value.toBase64()}"`;
     if (type !== "object" || !isContainer(value)) refuse(value, path);
     if (depth >= MAX_DEPTH) {
       throw `the result contains itself, or is nested more than ${MAX_DEPTH} levels deep`;
@@ -75,11 +82,27 @@
   };
 
   const TOKEN =
-    /"[^"\\]*(?:\\.[^"\\]*)*"|NaN|-?Infinity|-?(?:0|[1-9]\d*)(?:n|(?:\.\d+)?(?:[eE][+-]?\d+)?)/g;
+    /"[^"\\]*(?:\\.[^"\\]*)*"|b|NaN|-?Infinity|-?(?:0|[1-9]\d*)(?:n|(?:\.\d+)?(?:[eE][+-]?\d+)?)/g;
   const numberOf = (token) => {
     if (token.endsWith("n")) return BigInt(token.slice(0, -1));
     const number = Number(token);
     return /^-?\d+$/.test(token) && !Number.isSafeInteger(number) ? BigInt(token) : number;
+  };
+
+  // Replaces bytes by the token `b`, and adds them to `found`. A regular expression would be slow on
+  // megabytes of digits.
+  const withoutBytes = (line, found) => {
+    const parts = line.split(BYTES_START);
+    const shorten = (part, at) => {
+      if (at === 0) return part;
+      // An escaped quote begins no value.
+      if (parts[at - 1].endsWith("\\")) return BYTES_START + part;
+      const end = part.indexOf('"');
+      if (end < 0) throw new SyntaxError("bytes have no closing quote");
+      found.push(Uint8Array.fromBase64(part.slice(0, end)));
+      return `b${part.slice(end + 1)}`;
+    };
+    return parts.map(shorten).join("");
   };
 
   // The columns that the script has read in another letter case, by its spelling.
@@ -96,14 +119,21 @@
 
     lineOf: (value) => (isJson(value, 0) ? JSON.stringify(value) : encode(value, "result", 0)),
 
-    // For lines that are more than JSON. Each number is replaced by its place in a list, so that
-    // `JSON.parse` can read the rest.
+    // For lines that are more than JSON. Numbers and bytes are replaced by their places in a list,
+    // so that `JSON.parse` can read the rest.
     readValue(line) {
-      const numbers = [];
-      const placeOf = (token) =>
-        token.startsWith('"') ? token : ` ${numbers.push(numberOf(token)) - 1} `;
-      const restore = (_, value) => (typeof value === "number" ? numbers[value] : value);
-      return JSON.parse(line.replace(TOKEN, placeOf), restore);
+      const bytes = [];
+      const rest = withoutBytes(line, bytes);
+      bytes.reverse();
+
+      const values = [];
+      const placeOf = (token) => {
+        // A `b` that the line had itself remains, and is a syntax error.
+        if (token.startsWith('"') || (token === "b" && bytes.length === 0)) return token;
+        return ` ${values.push(token === "b" ? bytes.pop() : numberOf(token)) - 1} `;
+      };
+      const restore = (_, value) => (typeof value === "number" ? values[value] : value);
+      return JSON.parse(rest.replace(TOKEN, placeOf), restore);
     },
 
     // Rows inherit from this. So it is asked only for columns that the table does not have. Those of
@@ -112,6 +142,10 @@
       const known = names.join(", ").slice(0, 300);
       const probed = PROBED.filter((word) => names.every((name) => name.toLowerCase() !== word));
       const get = (object, name, row) => {
+        // A result of numbers or strings has this table, and `row * 2` would be NaN.
+        if (name === Symbol.toPrimitive && known === "value") {
+          throw new Error("each row of a table is an object: read its column with row.value");
+        }
         if (typeof name === "string" && !(name in object) && !probed.includes(name)) {
           const column = findColumn(inAnyCase, name);
           if (column !== undefined && Object.hasOwn(row, column)) return row[column];

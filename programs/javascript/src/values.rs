@@ -6,7 +6,7 @@ use crate::prelude::Role;
 use crate::stages::Run;
 use rquickjs::object::Property;
 use rquickjs::{Array, Atom, Function, IntoJs as _, Object, Value};
-use tables::{ColumnType, HeaderKey, Record, Schema, Table};
+use tables::{BYTES_START, ColumnType, HeaderKey, Record, Schema, Table};
 
 const OTHER_HEADER: &str = "this table has other columns than those whose types were decided when \
     the job was posted: post the job again";
@@ -146,7 +146,7 @@ fn map_each<'js, 'a>(
 }
 
 fn decode<'js>(run: &Run<'js>, line: &str) -> Result<Value<'js>, String> {
-    if !may_have_large_integer(line) {
+    if !line.contains(BYTES_START) && !may_have_large_integer(line) {
         match run.ctx.json_parse(line) {
             Ok(value) => return Ok(value),
             // The line may have one of the additions to JSON.
@@ -155,6 +155,17 @@ fn decode<'js>(run: &Run<'js>, line: &str) -> Result<Value<'js>, String> {
     }
     let value = run.explained(run.prelude.invoke("readValue", (line,)));
     value.map_err(|problem| format!("it is not JSON: {problem}"))
+}
+
+/// Whether lines of values have this word, other than by chance among the digits of bytes.
+pub(crate) fn has_word(lines: &str, word: &str) -> bool {
+    let mut parts = lines.split(BYTES_START);
+    let first = parts.next();
+    let after_bytes = parts.filter_map(|part| Some(part.split_once('"')?.1));
+    first
+        .into_iter()
+        .chain(after_bytes)
+        .any(|text| text.contains(word))
 }
 
 fn may_have_large_integer(line: &str) -> bool {
@@ -212,8 +223,9 @@ fn read_as<'js>(run: &Run<'js>, cell: &str, wanted: ColumnType) -> Result<Value<
 
 /// Converts or guards the fields of a JSON object for which the submitter has decided a type.
 fn type_fields<'js>(run: &Run<'js>, value: &Value<'js>, fields: &[Schema]) -> Result<(), String> {
-    let object = value.as_object();
-    let Some(object) = object.filter(|_| !fields.is_empty() && !value.is_array()) else {
+    let has_fields = |object: &&Object<'js>| !object.is_array() && !object.is_typed_array::<u8>();
+    let object = value.as_object().filter(|_| !fields.is_empty());
+    let Some(object) = object.filter(has_fields) else {
         return Ok(());
     };
     let names: Vec<String> = run.explained(object.keys().collect())?;

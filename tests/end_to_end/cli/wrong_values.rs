@@ -189,3 +189,11 @@ fn such_a_function_is_not_posted_and_without_a_trial_its_task_fails() {
     let ran = submit(MEAN, "gap.csv --no-trial --wait --output mean.txt").ended(1);
     assert_says(&ran, "is missing, and the function calculates with it");
 }
+
+#[test]
+fn a_row_of_the_column_value_is_not_calculated_with_as_a_whole() {
+    let user = CommandLine::default();
+    user.file("numbers.csv", "value\n1\n2\n");
+    let ran = run(&user, "const mapValue = (n) => n * 2", "numbers.csv").ended(1);
+    assert_says(&ran, "read its column with row.value");
+}

@@ -104,6 +104,7 @@ fn both_languages_read_a_result_file_with_the_values_that_were_written() {
 {"s":null,"n":null," x":null,"any":null}
 {"s":"=1+1","n":{}," x":1.5,"any":true}
 {"s":"NA","n":"[1]"," x":-7,"any":"Ulm"}
+{"s":"base64:AA==","n":["base64\u003a"]," x":"base64:A","any":"base64\u003aAA=="}
 "#;
     let single = "{\"s\":\"\"}\n{\"s\":null}\n{\"s\":\"3,5\"}\n";
     for values in [several, single] {
@@ -207,6 +208,18 @@ fn a_column_that_is_missing_ambiguous_or_changed_is_an_error() {
 }
 
 #[test]
+fn a_part_of_a_buffer_and_a_bytearray_are_bytes_whose_digits_cause_no_warning() {
+    let expected = "\"base64\\u003aNaN/\"\n";
+    for job in jobs(
+        "const mapValue = () => Buffer.from([0, 0x35, 0xa3, 0x7f, 0]).subarray(1, 4)",
+        "def map_value(_): return bytearray([0x35, 0xa3, 0x7f])",
+        &["values=text"],
+    ) {
+        assert_eq!(run(&job, &["a\n"]), (expected.to_owned(), String::new()));
+    }
+}
+
+#[test]
 fn a_value_that_cannot_travel_is_named() {
     let refused = |job: Job, said: &str| {
         let job = with_args(job, &["values=text"]);
@@ -214,6 +227,8 @@ fn a_value_that_cannot_travel_is_named() {
     };
     for (value, said) in [
         ("{ a: [1, new Map()] }", "result.a[1] has the type Map"),
+        ("[new ArrayBuffer(1)]", "return new Uint8Array(buffer)"),
+        ("new Uint8ClampedArray(1)", "return new Uint8Array(value)"),
         ("{ a: undefined }", "result.a has the type undefined"),
         ("new (class Point {})()", "result has the type Point"),
         ("((a) => (a.push(a), a))([])", "contains itself"),
@@ -224,6 +239,7 @@ fn a_value_that_cannot_travel_is_named() {
     }
     for (value, said) in [
         ("{'a': [1, {2}]}", "result['a'][1] has the type set"),
+        ("memoryview(b'a')", "return view.tobytes()"),
         ("[{1: 2}]", "result[0] has the key 1"),
     ] {
         refused(

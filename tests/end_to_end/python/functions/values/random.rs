@@ -22,6 +22,7 @@ const MAX_EXACT: i64 = (1 << 53) - 1;
 const IN_JAVASCRIPT: &str = "
 const same = (a, b) => typeof a !== 'object' || a === null ? Object.is(a, b)
   : typeof b === 'object' && Array.isArray(a) === Array.isArray(b)
+    && a instanceof Uint8Array === b instanceof Uint8Array
     && Object.keys(a).length === Object.keys(b).length
     && Object.keys(a).every((key) => same(a[key], b[key]));
 const checked = (row) => { if (!same(ALL[row.n], row.v)) throw `value ${row.n} differs`; return row; };
@@ -43,8 +44,14 @@ def reduce_values(rows): return [checked(row) for row in rows]";
 
 /// Gets the name of a format and a file as hex digits, and returns the number of its rows.
 const FORMAT_READER: &str = r#"
-import csv, io, json
+import base64, csv, io, json
+def restored(given, v):
+    if isinstance(v, bytes): return base64.b64decode(given.removeprefix("base64:"), validate=True)
+    if isinstance(v, dict): return {key: restored(item, v[key]) for key, item in given.items()}
+    return [restored(*pair) for pair in zip(given, v, strict=True)] if isinstance(v, list) else given
 def of_cell(n, cell):
+    if isinstance(ALL[n], bytes):
+        return cell
     if isinstance(ALL[n], str):
         return cell[1:] if cell[:1] == "'" and cell[1:] == ALL[n] and set("=+-@") & set(cell) else cell
     return json.loads(cell or "null")
@@ -58,7 +65,7 @@ def map(line):
     else:
         table = csv.DictReader(io.StringIO(text, newline=""), delimiter="," if name == "Csv" else "\t")
         rows = [{"n": int(row["n"]), "v": of_cell(int(row["n"]), row["v"])} for row in table]
-    return len([checked(row) for row in rows])"#;
+    return len([checked(row | {"v": restored(row["v"], ALL[row["n"]])}) for row in rows])"#;
 
 #[derive(Debug, Clone)]
 enum Value {
@@ -70,6 +77,7 @@ enum Value {
     /// No whole number that `Integer` has: JavaScript cannot tell these apart.
     Float(f64),
     Text(String),
+    Bytes(Vec<u8>),
     List(Vec<Self>),
     Object(BTreeMap<String, Self>),
 }
@@ -84,6 +92,8 @@ fn text() -> impl Strategy<Value = String> {
         "=1+1",
         "-3,5",
         "__proto__",
+        "base64:AAEC",
+        "\"base64\\u003aAAEC\"",
         " a\r\n\"b\"\t\\",
     ];
     prop_oneof![
@@ -117,6 +127,7 @@ fn value() -> impl Strategy<Value = Value> {
                 || !(1.0..1e16).contains(&number.abs()))
             .prop_map(Value::Float),
         text().prop_map(Value::Text),
+        prop::collection::vec(any::<u8>(), 0..6).prop_map(Value::Bytes),
     ];
     let nested = leaf.clone().prop_recursive(3, 12, 4, |item| {
         prop_oneof![
@@ -143,6 +154,7 @@ impl Value {
                 format!("{}('{text}')", choose("float", "Number"))
             }
             Self::Text(text) => quoted(text),
+            Self::Bytes(bytes) => format!("{}({bytes:?})", choose("bytes", "Uint8Array.from")),
             Self::List(items) => {
                 let items: Vec<_> = items.iter().map(|item| item.literal(is_python)).collect();
                 format!("[{}]", items.join(","))
