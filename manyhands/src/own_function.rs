@@ -6,6 +6,7 @@ pub(crate) mod python;
 
 use super::console::Console;
 use super::failure::{Exit, usage, with_exit};
+use crate::print::size;
 use crate::python_args::PythonArgs;
 use crate::read_files::ReadFiles;
 use crate::small_file;
@@ -62,6 +63,10 @@ pub(super) struct OwnFunction {
     pub(super) source: Bytes,
     /// What tasks run: that text, or its bundle with what it imports.
     pub(super) script: Bytes,
+    /// The files whose code is in that bundle.
+    bundled: Vec<PathBuf>,
+    /// The files that it imports or loads in a task, each with the path that tasks see.
+    files: Vec<(String, PathBuf)>,
     /// Set if the Python client has written the script.
     pub(super) entry_point: Option<EntryPoint>,
 }
@@ -70,17 +75,8 @@ impl FunctionArgs {
     /// Adds the function's file, the files that it imports, and those of its packages.
     pub(super) fn add_files(&self, function: Option<&OwnFunction>, read: &mut ReadFiles) {
         let Some(function) = function else { return };
-        if let Some(python) = &function.python {
-            read.add(
-                "imported by --function",
-                python.modules.iter().map(|(_, path)| path),
-            );
-        } else if function.script != function.source {
-            read.add(
-                "imported by --function",
-                bundle::sources(&function.path, &function.script),
-            );
-        }
+        let loaded = function.files.iter().map(|(_, path)| path);
+        read.add("imported by --function", loaded.chain(&function.bundled));
         read.add("--function", [&function.path]);
         read.add("--with", &self.with);
         read.add("--requirements", &self.requirements);
@@ -118,19 +114,41 @@ impl FunctionArgs {
             console.say(&line);
         }
         let text = String::from_utf8_lossy(&source);
-        let bundled = (!is_python).then(|| bundle::make_if_needed(path, &text, console));
-        let script = bundled
-            .transpose()?
-            .flatten()
-            .unwrap_or_else(|| source.clone());
-        let python = is_python.then(|| PythonNeeds::find(path, &text, self, console));
-        Ok(Some(OwnFunction {
+        let mut function = OwnFunction {
             path: path.clone(),
-            python: python.transpose()?,
-            source: source.into(),
-            script: script.into(),
+            python: None,
+            source: source.clone().into(),
+            script: source.clone().into(),
+            bundled: Vec::new(),
+            files: Vec::new(),
             entry_point: self.entry_point,
-        }))
+        };
+        if is_python {
+            let needs = PythonNeeds::find(path, &text, self, console)?;
+            function.files.clone_from(&needs.modules);
+            function.python = Some(needs);
+        } else {
+            let bundle = bundle::prepare(path, &text, console)?;
+            tell_files(&bundle.files, console);
+            function.script = bundle.script.into();
+            function.bundled = bundle.sources;
+            function.files = bundle.files;
+        }
+        Ok(Some(function))
+    }
+}
+
+/// Lists the files that a function in JavaScript adds to its job.
+fn tell_files(files: &[(String, PathBuf)], console: &Console) {
+    let with_size = |(name, path): &(String, PathBuf)| {
+        let bytes = path.metadata().map_or(0, |file| file.len());
+        format!("{name} ({})", size(bytes))
+    };
+    if !files.is_empty() {
+        let names = files.iter().map(with_size).collect::<Vec<_>>().join(", ");
+        console.status(&format!(
+            "Tasks get the files that the function loads: {names}"
+        ));
     }
 }
 
@@ -165,9 +183,14 @@ impl OwnFunction {
         }
     }
 
-    /// What it needs among the files of its job, if anything.
-    pub(super) fn files(&self) -> Option<&PythonNeeds> {
-        self.python.as_ref().filter(|files| !files.is_empty())
+    /// The files that it adds to its job, with the paths that tasks see. `None` if it needs no job
+    /// with files.
+    pub(super) fn files(&self) -> Option<&[(String, PathBuf)]> {
+        let has_packages = self
+            .python
+            .as_ref()
+            .is_some_and(PythonNeeds::has_requirements);
+        (has_packages || !self.files.is_empty()).then_some(&self.files)
     }
 
     /// Rewrites messages of the function, so that they name the user's files. `place` is that of
@@ -291,6 +314,8 @@ mod tests {
             python: None,
             source: Bytes::new(),
             script: Bytes::new(),
+            bundled: Vec::new(),
+            files: Vec::new(),
             entry_point: None,
         };
         let explain = |status, stderr: &str| {

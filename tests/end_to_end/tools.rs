@@ -4,3 +4,4 @@ mod build;
 mod build_systems;
 mod debugging;
 pub(crate) mod guides;
+mod packages;

@@ -14,6 +14,8 @@ use std::process::{Command, Stdio};
 const GECKODRIVER: &str = "0.37.1";
 const ZIG: &str = "ziglang==0.17.1";
 const ESBUILD: &str = "esbuild@0.28.2";
+/// The version that `examples/rust-function` names.
+const WASM_BINDGEN: &str = "wasm-bindgen-cli@0.2.132";
 /// Folder in the target directory with the tools that are not Debian's.
 pub(crate) const BIN: &str = "tools/bin";
 
@@ -174,6 +176,12 @@ pub(crate) fn compilers(target: &Path) -> Result<()> {
     install_npm()?;
     let npm = "npm install --silent --no-save --prefix";
     install_package(target, npm, ESBUILD, "node_modules/.bin/esbuild")
+}
+
+/// Builds the command `wasm-bindgen`, which takes a few minutes.
+pub(crate) fn wasm_bindgen(target: &Path) -> Result<()> {
+    let cargo = "cargo install --quiet --debug --locked --bin wasm-bindgen --root";
+    install_package(target, cargo, WASM_BINDGEN, "bin/wasm-bindgen")
 }
 
 /// Installs the build systems that `program build --run` is tested with.

@@ -1,26 +1,23 @@
 //! Makes one script of a function and what it imports, with the user's esbuild. The flags are those
 //! of <https://esbuild.github.io/api/>.
 
+mod assets;
+mod externals;
+mod modules;
+
 use crate::console::Console;
 use crate::failure::usage;
 use anyhow::{Context as _, Result};
+use externals::Externals;
+use modules::Module;
 use platform::tools::ESBUILD;
+use std::collections::BTreeSet;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 const MAP_NAMES: [&str; 6] = [
     "map", "mapLines", "mapRow", "mapRows", "mapValue", "mapBatch",
-];
-/// The program has its own `fs`. Packages often name the others in code that never runs.
-const EXTERNAL: [&str; 7] = [
-    "fs",
-    "node:*",
-    "crypto",
-    "os",
-    "path",
-    "util",
-    "worker_threads",
 ];
 
 /// Flags for a bundle that is a script. Its last lines offer the exports as global functions, and
@@ -45,33 +42,47 @@ const AS_MODULE: [&str; 2] = [
 /// Flags that choose a package's files without regard to browsers.
 const NOT_FOR_BROWSERS: [&str; 2] = ["--platform=neutral", "--main-fields=main,module"];
 
-/// The bundle of a script in JavaScript or TypeScript. `None` if it is to run as it is.
-pub(super) fn make_if_needed(
-    path: &Path,
-    script: &str,
-    console: &Console,
-) -> Result<Option<Vec<u8>>> {
-    if is_needed(path, script) {
-        return make(path, script).map(Some);
-    }
-    let is_wanted = may_load_modules(script) && names_its_function(script);
-    let tried = is_wanted.then(|| make(path, script));
-    Ok(tried.transpose().unwrap_or_else(|error| {
-        console.say(&format!(
-            "Warning: the function runs without the modules that it names: {error}"
-        ));
-        None
-    }))
+/// A function in JavaScript or TypeScript as tasks get it.
+pub(super) struct Bundle {
+    pub(super) script: String,
+    /// The files whose code is in the script.
+    pub(super) sources: Vec<PathBuf>,
+    /// The files that it loads while it runs, each with the path that tasks see.
+    pub(super) files: Vec<(String, PathBuf)>,
 }
 
-/// The files in the bundle of the script at `path`. esbuild names each in a comment above its code.
-pub(super) fn sources(path: &Path, bundle: &[u8]) -> Vec<PathBuf> {
-    let script = std::fs::canonicalize(path).unwrap_or_default();
-    String::from_utf8_lossy(bundle)
-        .lines()
-        .filter_map(|line| line.trim_start().strip_prefix("// "))
-        .map(|name| script.with_file_name(name))
-        .collect()
+/// Bundles the script at `path`, unless it can run as it is.
+pub(super) fn prepare(path: &Path, script: &str, console: &Console) -> Result<Bundle> {
+    let mut folder = std::fs::canonicalize(path)?;
+    folder.pop();
+    let esbuild = Esbuild {
+        path,
+        folder: &folder,
+        script,
+    };
+
+    if is_needed(path, script) {
+        return esbuild.bundle();
+    }
+    if may_load_modules(script) && names_its_function(script) {
+        match esbuild.bundle() {
+            Ok(bundle) => return Ok(bundle),
+            Err(error) => console.say(&format!(
+                "Warning: the function runs without the modules that it names: {error}"
+            )),
+        }
+    }
+
+    let whole = Module {
+        name: "",
+        code: script,
+    };
+    let files = assets::find(&folder, &[whole], &BTreeSet::new());
+    Ok(Bundle {
+        script: script.to_owned(),
+        sources: Vec::new(),
+        files: files.into_iter().collect(),
+    })
 }
 
 /// Whether a script cannot run as it is.
@@ -131,29 +142,105 @@ fn names_its_function(script: &str) -> bool {
         || words(script).any(|word| matches!(word, "export" | "exports"))
 }
 
-fn make(path: &Path, script: &str) -> Result<Vec<u8>> {
-    let mut format = &AS_SCRIPT[..];
-    let mut made = run_esbuild(path, script, format)?;
-    if String::from_utf8_lossy(&made.stderr).contains("Top-level await") {
-        format = &AS_MODULE;
-        made = run_esbuild(path, script, format)?;
+/// Runs esbuild for the `script` at `path`, which is in `folder`.
+struct Esbuild<'a> {
+    path: &'a Path,
+    folder: &'a Path,
+    script: &'a str,
+}
+
+impl Esbuild<'_> {
+    fn bundle(&self) -> Result<Bundle> {
+        let mut format = &AS_SCRIPT[..];
+        let (mut made, mut externals) = self.run_with_externals(format)?;
+        if String::from_utf8_lossy(&made.stderr).contains("Top-level await") {
+            format = &AS_MODULE;
+            (made, externals) = self.run_with_externals(format)?;
+        }
+        if requires_empty_module(&made.stdout) {
+            let flags = [format, &NOT_FOR_BROWSERS[..]].concat();
+            let (other, its_externals) = self.run_with_externals(&flags)?;
+            if other.status.success() && !requires_empty_module(&other.stdout) {
+                (made, externals) = (other, its_externals);
+            }
+        }
+        if !made.status.success() {
+            let said = String::from_utf8_lossy(&made.stderr);
+            let lines: Vec<_> = said.trim().lines().map(own_advice).collect();
+            return Err(usage(format!(
+                "esbuild cannot bundle {}:\n{}",
+                self.path.file_name().unwrap_or_default().display(),
+                lines.join("\n")
+            )));
+        }
+
+        let text = String::from_utf8_lossy(&made.stdout);
+        let modules = modules::split(self.folder, &text);
+        let files = assets::find(self.folder, &modules, &externals.files);
+        Ok(Bundle {
+            script: modules::with_places(&modules),
+            sources: modules::sources(self.folder, &modules),
+            files: files.into_iter().collect(),
+        })
     }
-    if requires_empty_module(&made.stdout) {
-        let other = run_esbuild(path, script, &[format, &NOT_FOR_BROWSERS[..]].concat())?;
-        if other.status.success() && !requires_empty_module(&other.stdout) {
-            made = other;
+
+    /// Tries again as long as the errors name further modules that the program can load.
+    fn run_with_externals(&self, flags: &[&str]) -> Result<(Output, Externals)> {
+        let mut externals = Externals::default();
+        loop {
+            let tried = externals.flags();
+            let made = self.run(flags, &tried)?;
+            externals.add_missed(self.folder, &String::from_utf8_lossy(&made.stderr));
+            if externals.flags() == tried {
+                return Ok((made, externals));
+            }
         }
     }
-    if made.status.success() {
-        return Ok(made.stdout);
+
+    fn run(&self, flags: &[&str], externals: &[String]) -> Result<Output> {
+        let Self {
+            path,
+            folder,
+            script,
+        } = *self;
+        let name = path.file_name().unwrap_or_default().display();
+        let mut installed = folder
+            .ancestors()
+            .map(|above| above.join("node_modules/.bin").join(ESBUILD));
+        let binary = installed.find(|binary| binary.is_file());
+        let mut esbuild = Command::new(binary.unwrap_or_else(|| ESBUILD.into()));
+        // Names in the bundle are relative to this folder. So it is the same wherever the command
+        // runs, and earlier results can be reused.
+        esbuild
+            .current_dir(folder)
+            .args(["--bundle", "--target=es2022"])
+            .args(["--log-level=error", "--log-limit=0"])
+            .args(modules::DEFINE_PLACE)
+            .args(flags)
+            .args(externals)
+            .arg(if is_typescript(path) {
+                "--loader=ts"
+            } else {
+                "--loader=js"
+            })
+            .arg(format!("--sourcefile={name}"))
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped());
+
+        let missing =
+            || format!("{name} needs esbuild for TypeScript or imports: npm install esbuild");
+        let mut process = esbuild.spawn().with_context(missing)?;
+        // esbuild reads all of its input before it writes.
+        let mut input = process.stdin.take().context("esbuild has no input")?;
+        let written = write!(input, "{script}\n{}", offer_unexported(script));
+        drop(input);
+        let made = process.wait_with_output()?;
+        if made.status.success() {
+            written?;
+        }
+        Ok(made)
     }
-    let said = String::from_utf8_lossy(&made.stderr);
-    let lines: Vec<_> = said.trim().lines().map(own_advice).collect();
-    Err(usage(format!(
-        "esbuild cannot bundle {}:\n{}",
-        path.file_name().unwrap_or_default().display(),
-        lines.join("\n")
-    )))
 }
 
 /// Whether a `require` in the bundle gets a module that exports nothing. That happens if a package
@@ -172,52 +259,11 @@ fn requires_empty_module(bundle: &[u8]) -> bool {
 
 /// Replaces advice of esbuild that names a flag, because the user cannot give one.
 fn own_advice(line: &str) -> &str {
-    if line.contains("--platform=node") {
-        "  Of the modules of Node.js, only fs exists in functions. Install a package of this name \
-         with npm, or use a version of your package that is made for browsers."
-    } else if line.contains("You can mark the path") {
+    if line.contains("You can mark the path") {
         "  Install it beside the function with npm."
     } else {
         line
     }
-}
-
-fn run_esbuild(path: &Path, script: &str, flags: &[&str]) -> Result<Output> {
-    let name = path.file_name().unwrap_or_default().display();
-    let mut folder = std::fs::canonicalize(path)?;
-    folder.pop();
-    let mut installed = folder
-        .ancestors()
-        .map(|above| above.join("node_modules/.bin").join(ESBUILD));
-    let binary = installed.find(|binary| binary.is_file());
-    let mut esbuild = Command::new(binary.unwrap_or_else(|| ESBUILD.into()));
-    // Names in the bundle are relative to this folder. So it is the same wherever the command runs,
-    // and earlier results can be reused.
-    esbuild
-        .current_dir(folder)
-        .args(["--bundle", "--target=es2022", "--log-level=error"])
-        .args(flags)
-        .arg(if is_typescript(path) {
-            "--loader=ts"
-        } else {
-            "--loader=js"
-        })
-        .arg(format!("--sourcefile={name}"))
-        .args(EXTERNAL.map(|module| format!("--external:{module}")))
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped());
-    let missing = || format!("{name} needs esbuild for TypeScript or imports: npm install esbuild");
-    let mut process = esbuild.spawn().with_context(missing)?;
-    // esbuild reads all of its input before it writes.
-    let mut input = process.stdin.take().context("esbuild has no input")?;
-    let written = write!(input, "{script}\n{}", offer_unexported(script));
-    drop(input);
-    let made = process.wait_with_output()?;
-    if made.status.success() {
-        written?;
-    }
-    Ok(made)
 }
 
 /// Code that makes the script's own functions global, because a bundle hides what is not exported.

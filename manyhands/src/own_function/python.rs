@@ -27,7 +27,7 @@ pub(crate) struct PythonNeeds {
     inline: Metadata,
     requirements: Requirements,
     /// The user's own modules, each with the path that tasks see.
-    pub(crate) modules: Vec<(String, PathBuf)>,
+    pub(super) modules: Vec<(String, PathBuf)>,
 }
 
 /// The packages of a function, once its program is chosen.
@@ -79,12 +79,7 @@ impl PythonNeeds {
         })
     }
 
-    /// Whether its job needs no files.
-    pub(super) fn is_empty(&self) -> bool {
-        !self.has_requirements() && self.modules.is_empty()
-    }
-
-    fn has_requirements(&self) -> bool {
+    pub(super) fn has_requirements(&self) -> bool {
         !self.requirements.is_empty()
     }
 

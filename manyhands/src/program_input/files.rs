@@ -73,7 +73,7 @@ impl InputArgs {
         let results: Vec<_> = results.into_iter().flatten().collect();
         let screening = self.screening.screening()?;
         let mut local = LocalFiles::find(&self.files, &results, &screening)?;
-        for (name, path) in imported.iter().flat_map(|files| &files.modules) {
+        for (name, path) in imported.unwrap_or_default() {
             if !screening.excludes(path) {
                 local.add_file(name.clone(), path.clone())?;
             }

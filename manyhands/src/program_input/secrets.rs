@@ -30,7 +30,7 @@ impl InputArgs {
         console: &Console,
     ) -> Result<()> {
         let imported = function.and_then(OwnFunction::files);
-        let modules = imported.iter().flat_map(|files| &files.modules);
+        let modules = imported.unwrap_or_default().iter();
         let modules: Vec<PathBuf> = modules.map(|(_, path)| path.clone()).collect();
         let mut screening = self.screening.screening()?;
         screening.add_unnamed(modules.clone());

@@ -67,7 +67,9 @@ fn survey_files(files: &InputFiles, console: &Console) -> Result<InputSurvey> {
 
 pub(super) fn tell_types(values: &ValueInput, console: &Console) {
     for line in values.report.lines() {
-        if line.starts_with("Columns: ") {
+        // The reason for taking lines as text is a warning: one of them may be a mistake.
+        let is_plain_input = line.starts_with("Input: ") && !line.contains(", because ");
+        if line.starts_with("Columns: ") || is_plain_input {
             console.status(&line);
         } else {
             console.say(&line);

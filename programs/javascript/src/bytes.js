@@ -1,10 +1,7 @@
 // `Buffer` as https://nodejs.org/api/buffer.html describes it, and `TextEncoder` and `TextDecoder`
-// of https://encoding.spec.whatwg.org/. Its arguments come from `bytes.rs`.
+// of https://encoding.spec.whatwg.org/. Its arguments come from `globals.js` and `bytes.rs`.
 "use strict";
-(function ({ encodeUtf8, decodeUtf8 }) {
-  // A script may declare these names for itself.
-  const { Uint8Array, DataView } = globalThis;
-
+(function ({ builtIns: { Uint8Array, DataView } }, { encodeUtf8, decodeUtf8 }) {
   const isArrayBuffer = (value) =>
     value instanceof ArrayBuffer || value instanceof SharedArrayBuffer;
   // A plain view of the same memory.
@@ -198,6 +195,8 @@
     return typeof value === "number" ? Buffer.alloc(value) : Buffer.from(value, ...more);
   }
   Buffer.prototype = NodeBuffer.prototype;
+  // The package `buffer`, which replacements for node's modules use, knows buffers by this.
+  Object.defineProperty(NodeBuffer.prototype, "_isBuffer", { value: true, writable: true });
   NodeBuffer.isBuffer = (value) => value instanceof NodeBuffer;
   Object.assign(Buffer, {
     from(value, encodingOrOffset, length) {
@@ -288,8 +287,5 @@
     }
   }
 
-  for (const value of [Buffer, TextEncoder, TextDecoder]) {
-    Object.defineProperty(globalThis, value.name, { value, writable: true, configurable: true });
-  }
-  return { NodeBuffer, codec, bytesOf, utf8, latin1 };
+  return { Buffer, TextEncoder, TextDecoder, NodeBuffer, codec, bytesOf, utf8, latin1 };
 })

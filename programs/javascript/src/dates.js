@@ -1,20 +1,64 @@
-// Replaces `Date`. Its clock stands still, so that all volunteers agree, and it refuses to read a
-// day as a month. The arguments come from `prelude.rs` and `hints.js`.
+// Replaces `Date`. Its clock moves only with timers, so that all volunteers agree, and it refuses
+// to read a day as a month. The arguments come from `prelude.rs` and `hints.js`.
 "use strict";
-(function ({ now, hasDayFirstColumn, stageInput }, refuse) {
+(function ({ now, note, hasDayFirstColumn, stageInput }, refuse) {
   // A script may declare these names for itself.
   const { Date, Error, Set, RegExp } = globalThis;
 
   // Stack traces are slow, so only the first readings have their `places` in the script.
   const TRACED_READINGS = 8;
-  const clock = { readings: 0, places: new Set() };
-  const readClock = () => {
-    clock.readings += 1;
-    if (clock.readings <= TRACED_READINGS) {
-      clock.places.add(`${new Error().stack}`.match(/function\.js:\d+/)?.[0] ?? "function.js");
-    }
-    return now;
+  // After so many readings of the same time, a script may be waiting for another. The note is for
+  // a slow loop, which runs out of fuel before it is refused.
+  const SUSPICIOUS_READINGS = 10_000;
+  const MAX_EQUAL_READINGS = 5_000_000;
+  const NEVER_ENDS =
+    "the clock stands still while a function computes, so a loop that waits for a time never " +
+    "ends: count its steps instead";
+
+  let equalReadings = 0;
+  let hasWarned = false;
+  const clock = {
+    // Of the date. The time since the start is the same whenever a job runs.
+    readings: 0,
+    places: new Set(),
+    // Milliseconds since the script began to load, and their number when it had loaded.
+    elapsed: 0,
+    loadedAt: undefined,
+    // From `globals/timers.js`, once the script uses it.
+    timers: undefined,
+    needsReset: false,
+
+    advanceTo(elapsed) {
+      clock.elapsed = elapsed;
+      equalReadings = 0;
+    },
+
+    readElapsed() {
+      clock.needsReset = true;
+      if (++equalReadings === SUSPICIOUS_READINGS && !hasWarned) {
+        hasWarned = true;
+        note(`Warning: ${NEVER_ENDS}`);
+      }
+      if (equalReadings === MAX_EQUAL_READINGS) refuse(NEVER_ENDS);
+      return clock.elapsed;
+    },
+
+    readDate() {
+      clock.readings += 1;
+      if (clock.readings <= TRACED_READINGS) {
+        clock.places.add(`${new Error().stack}`.match(/function\.js:\d+/)?.[0] ?? "function.js");
+      }
+      return now + clock.readElapsed();
+    },
+
+    // Follows the loading and each call. All calls begin at the same time, whatever the split is.
+    reset() {
+      clock.advanceTo((clock.loadedAt ??= clock.elapsed));
+      clock.timers?.reset();
+      clock.needsReset = false;
+    },
   };
+  const readClock = clock.readDate;
 
   const YEAR_LAST = /\b(\d\d?)([./-])(\d\d?)\2(?:\d\d){1,2}\b/;
   const beginsWithDay = ([, first, mark]) => first > 12 || mark === ".";

@@ -1,17 +1,20 @@
-// `require("fs")`: the functions of node that read and write whole files. Its arguments come from
-// `files.rs` and `bytes.js`.
+// The module `fs`: the functions of node that read and write whole files. Its arguments come from
+// `globals.js` and `files.rs`.
 "use strict";
-(function (
-  { readBytes, readText, write, list, makeFolder, exists },
-  { NodeBuffer, codec, bytesOf, utf8, latin1 },
-) {
+(function ({ part }, { readBytes, readText, write, list, makeFolder, exists, isFile }) {
+  const { NodeBuffer, codec, bytesOf, utf8, latin1 } = part("bytes");
+
   const refuse = (what) => {
     throw new Error(`${what} is not available in functions`);
   };
   const optionsOf = (given) => (typeof given === "string" ? { encoding: given } : (given ?? {}));
   // Unlike node's, "ascii" keeps all bits of a file's bytes.
   const codecOf = (encoding) => (/^ascii$/i.test(encoding) ? latin1 : codec(encoding));
-  const named = (path) => (typeof path === "string" ? path : refuse("a path that is no text"));
+  const isUrl = (path) => typeof path?.href === "string";
+  const named = (path) => {
+    if (isUrl(path)) return part("url").fileURLToPath(path);
+    return typeof path === "string" ? path : refuse("a path that is neither text nor a URL");
+  };
 
   // Scripts may rely on `slice` making a copy, as that of a Uint8Array does.
   class Bytes extends NodeBuffer {
@@ -45,7 +48,7 @@
     },
     writeFileSync: writer("w"),
     appendFileSync: writer("a"),
-    existsSync: (path) => typeof path === "string" && exists(path),
+    existsSync: (path) => (typeof path === "string" || isUrl(path)) && exists(named(path)),
     mkdirSync: (path) => makeFolder(named(path)),
     readdirSync(path, options) {
       for (const name of ["recursive", "withFileTypes"]) {
@@ -55,9 +58,17 @@
     },
   };
 
-  // The message is that of the engine for an `import`, so that both get the same advice.
-  globalThis.require = (name) => {
-    if (name === "fs" || name === "node:fs") return fs;
-    throw new Error(`could not load module '${name}'`);
+  fs.promises = { readFile: async (path, options) => fs.readFileSync(path, options) };
+  fs.readFile = (path, ...more) => {
+    const callback = more.pop();
+    fs.promises.readFile(path, ...more).then((data) => callback(null, data), callback);
   };
+
+  // The paths of all files below a folder, whose own path ends with a slash.
+  const filesBelow = (folder) =>
+    list(folder).flatMap((name) =>
+      isFile(folder + name) ? [folder + name] : filesBelow(`${folder}${name}/`),
+    );
+
+  return { fs, isFile, filesBelow };
 })

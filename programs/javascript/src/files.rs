@@ -2,33 +2,14 @@
 
 use crate::bytes::latin1;
 use crate::input::text;
-use crate::stages::Job;
-use rquickjs::{Ctx, Exception, Function, Module, Object, TypedArray};
+use rquickjs::{Ctx, Exception, Function, Object, TypedArray};
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write as _};
 use std::path::Path;
 
-const SOURCE: &str = include_str!("files.js");
-/// `fs` for `import`.
-const MODULE: &str = "const fs = globalThis.require('fs'); export default fs; export const { \
-    readFileSync, writeFileSync, appendFileSync, existsSync, mkdirSync, readdirSync } = fs";
 const ADVICE: &str = "; tasks read the files of --files, and write to out/ with --output-dir";
 
-/// Whether a script names the module `fs`. Others get no `require`, because a pasted library would
-/// take it as a sign of node.
-pub(crate) fn is_named_in(script: &str) -> bool {
-    ["\"fs\"", "'fs'", "`fs`", "node:fs"]
-        .iter()
-        .any(|name| script.contains(name))
-}
-
-/// Defines `fs` for `require` and `import`. `bytes` is what `bytes.js` returns.
-pub(crate) fn define_module<'js>(
-    ctx: &Ctx<'js>,
-    bytes: Object<'js>,
-    job: &Job<'_>,
-) -> rquickjs::Result<()> {
-    let is_replay = job.is_replay;
+pub(crate) fn natives<'js>(ctx: &Ctx<'js>, is_replay: bool) -> rquickjs::Result<Object<'js>> {
     let read_bytes = |ctx: Ctx<'js>, path: String| {
         let bytes = or_throw(&ctx, &path, fs::read(&path))?;
         // A copy is in the engine's memory, whose growth starts its garbage collector.
@@ -60,6 +41,7 @@ pub(crate) fn define_module<'js>(
     let make_folder =
         |ctx: Ctx<'js>, path: String| or_throw(&ctx, &path, fs::create_dir_all(&path));
     let exists = |path: String| Path::new(&path).exists();
+    let is_file = |path: String| Path::new(&path).is_file();
     let host = Object::new(ctx.clone())?;
     for (name, function) in [
         ("readBytes", Function::new(ctx.clone(), read_bytes)),
@@ -68,16 +50,11 @@ pub(crate) fn define_module<'js>(
         ("list", Function::new(ctx.clone(), list)),
         ("makeFolder", Function::new(ctx.clone(), make_folder)),
         ("exists", Function::new(ctx.clone(), exists)),
+        ("isFile", Function::new(ctx.clone(), is_file)),
     ] {
         host.set(name, function?)?;
     }
-    ctx.eval::<Function<'js>, _>(SOURCE)?
-        .call::<_, ()>((host, bytes))?;
-    // The engine looks among the declared modules before it asks for a loader.
-    for name in ["fs", "node:fs"] {
-        Module::declare(ctx.clone(), name, MODULE)?.eval()?;
-    }
-    Ok(())
+    Ok(host)
 }
 
 fn names_in(folder: &str) -> io::Result<Vec<String>> {

@@ -1,9 +1,9 @@
-// Refuses what would give a wrong result without an error: missing parts of browsers, and typical
-// mistakes. Nothing in this file changes a result.
+// Refuses typical mistakes that would give a wrong result without an error. Nothing in this file
+// changes a result.
 "use strict";
 (function ({ source, warn }) {
   // A script may declare these names for itself.
-  const { Map, Set, RegExp, Proxy } = globalThis;
+  const { Map, Set, Proxy } = globalThis;
 
   // What `findFunctions` of the prelude has found. Undefined while the script loads.
   let script;
@@ -14,38 +14,8 @@
     throw (refusal ??= new Error(problem));
   };
 
-  // They stay undefined while the script loads, so that it can bring its own.
-  const missing = (owner, prefix, name, advice) => {
-    if (source.includes(name) && !(name in owner) && !source.includes(`typeof ${name}`)) {
-      // While a library such as lodash loads, it looks for `root.setTimeout` and does without.
-      const isProbed = owner === globalThis && source.includes(`.${name}`);
-      const get = () => {
-        const problem = `${prefix}${name} is not available in functions: ${advice}`;
-        if (script && !isProbed) refuse(problem);
-        if (script || !isProbed) warn(problem);
-      };
-      const set = (value) => void Object.defineProperty(owner, name, { value, writable: true });
-      Object.defineProperty(owner, name, { configurable: true, get, set });
-    }
-  };
-  const PASTE = "paste the code that you need into this file";
-  const BUNDLE = `the command line bundles packages with --function; or ${PASTE}`;
-  for (const [names, advice] of [
-    ["URL URLSearchParams", "use a regular expression and decodeURIComponent()"],
-    ["Blob", "use a Uint8Array"],
-    ["structuredClone", "use JSON.parse(JSON.stringify(value))"],
-    ["Intl", "they know no languages and no time zones"],
-    ["require", BUNDLE],
-    ["crypto DOMParser", PASTE],
-    ["fetch XMLHttpRequest process document localStorage", "they see only their input"],
-    ["setTimeout setInterval setImmediate", "they have no clock"],
-  ]) {
-    for (const name of names.split(" ")) missing(globalThis, "", name, advice);
-  }
-  if (source.includes("RegExp")) {
-    const names = "$1 $2 $3 $4 $5 $6 $7 $8 $9 $& lastMatch lastParen leftContext rightContext";
-    for (const name of names.split(" ")) missing(RegExp, "RegExp.", name, "use text.match()");
-  }
+  // What the script has last looked for in vain (`globals/missing.js`).
+  let lastLack;
 
   // Calls `check` with the receiver, the arguments and the result of each call of a method.
   const watch = (owner, name, check) => {
@@ -59,6 +29,8 @@
   };
 
   const SPREAD = "a call takes at most 65,535 values: use values.reduce((a, b) => Math.max(a, b))";
+  // `max` or `min`, if reduce has passed it many values. Only a result gets that warning.
+  let spreadInto;
 
   // Variables of the script that `reduce` uses, each with its state before the map stage.
   const shared = new Map();
@@ -110,21 +82,18 @@
   return {
     refuse,
 
+    noteLack: (lack) => void (lastLack = lack),
+
     throwRefusal() {
       if (refusal) throw refusal;
     },
 
     setScript: (found) => void (script = found),
 
-    // A bundle of esbuild has its own words for a module that does not exist.
-    reworded: (message) =>
-      message.replace(/^Dynamic require of "(.*)" is not supported$/, "could not load module '$1'"),
-
     // What to do about an error of the engine.
     advice(message) {
-      if (message.startsWith("could not load module")) {
-        const others = "packages are bundled only by the command line";
-        return `; of the modules of Node.js, only fs exists here, and ${others}`;
+      if (lastLack && /not a (function|constructor)|of undefined/.test(message)) {
+        return `; ${lastLack}`;
       }
       if (/^(module|exports) is not defined/.test(message)) {
         return "; a script that has `typeof module` gets none: write function map(line) instead";
@@ -183,13 +152,14 @@
       if (!script.getsAll && /Math\.m(ax|in)(\(\s*\.\.|\.apply)/.test(script.reduce)) {
         for (const name of ["max", "min"]) {
           watch(Math, name, (_, args) => {
-            if (args.length >= 100) warn(`Math.${name}(...values) fails on long inputs; ${SPREAD}`);
+            if (args.length >= 100) spreadInto = name;
           });
         }
       }
     },
 
     afterReduce(isEmpty) {
+      if (spreadInto) warn(`Math.${spreadInto}(...values) fails on long inputs; ${SPREAD}`);
       if (isEmpty) checkReturn(script.getsValues ? "reduceValues" : "reduce", script.reduce);
     },
 

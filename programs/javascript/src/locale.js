@@ -1,9 +1,9 @@
 // `localeCompare` and the methods `toLocale…`. QuickJS ignores languages, so these give what node
-// gives in American English, and refuse everything else. `refuse` comes from `hints.js`.
+// gives in American English, and refuse everything else. It is a part of `globals.js`.
 "use strict";
-(function (refuse) {
-  // A script may declare these names for itself.
-  const { Map, BigInt, Date } = globalThis;
+(function ({ hints: { refuse }, builtIns: { Map, Date } }) {
+  // A script may declare this name for itself.
+  const { BigInt } = globalThis;
 
   const AMERICAN = /^en(-US)?$/i;
   // These languages sort by the root collation of CLDR (UTS #35, part 5). Canadian French does not.

@@ -4,6 +4,7 @@
 
 mod bytes;
 mod files;
+mod globals;
 mod input;
 mod jit;
 mod messages;
@@ -97,6 +98,7 @@ fn run() -> Result<(), String> {
 fn engine(steps: &'static Steps) -> rquickjs::Result<(Runtime, Context)> {
     let runtime = Runtime::new()?;
     runtime.set_max_stack_size(STACK_BYTES);
+    runtime.set_loader(globals::JobModules, globals::JobModules);
     runtime.set_interrupt_handler(Some(Box::new(|| steps.tick())));
     runtime.set_host_promise_rejection_tracker(Some(Box::new(
         |ctx, promise, reason, is_handled| {

@@ -10,8 +10,7 @@
   const { Map, Set, Promise, RegExp, Iterator, BigInt } = globalThis;
 
   Math.random = random;
-  // With these, results could depend on the time, and on when the engine collected garbage.
-  delete globalThis.performance;
+  // With these, results could depend on when the engine collected garbage.
   delete globalThis.WeakRef;
   delete globalThis.FinalizationRegistry;
 
@@ -28,19 +27,30 @@
   // Rejected promises without a handler, with their reasons. They end a script, as in node.
   const unhandled = new Map();
 
-  // Also runs what nobody awaits. Later calls would run it, depending on the split.
   const finishJobs = () => {
     runJobs();
     hints.throwRefusal();
     if (unhandled.size > 0) throw unhandled.values().next().value;
   };
 
-  // Nothing happens outside the script. So a promise is settled once all jobs have run, or never.
+  const finishTimers = () => {
+    clock.timers?.finish(finishJobs);
+    clock.reset();
+  };
+
+  // Also runs what nobody awaits. Later calls would run it, depending on the split.
+  const finishCall = () => {
+    finishJobs();
+    if (clock.needsReset) finishTimers();
+  };
+
+  // Nothing happens outside the script. So a promise is settled by its jobs and timers, or never.
   const awaited = (value) => {
     if (!(value instanceof Promise)) return value;
     let result;
     value.then((settled) => void (result = [settled]));
     finishJobs();
+    while (!result && clock.timers?.fireNext()) finishJobs();
     if (!result) throw "its promise waits for something that never happens";
     return result[0];
   };
@@ -124,12 +134,18 @@
   };
 
   // The values that a function gives for an input, or the lines if it is a function on text.
-  const itemsOf = (run, input, returnsList) => {
+  const resultItems = (run, input, returnsList) => {
     const result = awaited(run(input));
     if (!values) return lines(result).split("\n").slice(0, -1);
     if (result === undefined) return [];
     const items = returnsList && Array.isArray(result) ? result : yielded(result);
     return items ? items.map(awaited) : [result];
+  };
+
+  const itemsOf = (run, input, returnsList) => {
+    const items = resultItems(run, input, returnsList);
+    if (clock.needsReset) finishTimers();
+    return items;
   };
 
   if (!values) sample.gap = "";
@@ -157,6 +173,7 @@
     ...hints,
     ...values,
 
+    awaited,
     guardColumn,
 
     // The row for a point of a sweep. `marks` says which values are missing or ambiguous.
@@ -179,6 +196,7 @@
     // The functions of a script that has run. `choose` is `entry_points.js`.
     findFunctions(choose, read, last, exports = module.exports) {
       finishJobs();
+      finishTimers();
       const found = choose({ source, read, last, exports, isModule: exports !== module.exports });
       hints.setScript(found);
       return found;
@@ -189,7 +207,7 @@
       sample.beforeCall(input, isList, !isFinal && typeof (isList ? input[0] : input) === "object");
       const text = (sample.output = lines(run(input)));
       if (clock.readings > 0) sample.afterReading(input, isList);
-      finishJobs();
+      finishCall();
       return text.toWellFormed();
     },
 
@@ -199,7 +217,7 @@
       else sample.beforeCall(input, isList, mayHaveGaps);
       const text = (sample.output = valueText(run(input), isList, isFinal ? "" : "\n"));
       if (clock.readings > 0) sample.afterReading(input, isList);
-      finishJobs();
+      finishCall();
       return text;
     },
 
@@ -220,8 +238,9 @@
         return noteText(thrown);
       }
       const frames = String(thrown.stack).split("\n");
-      const place = frames.find((frame) => frame.includes(`${script}:`));
-      const message = hints.reworded(String(thrown.message || thrown.name));
+      // The name of a module that the script has imported begins with a slash.
+      const place = frames.find((frame) => frame.includes(`${script}:`) || /[( ]\//.test(frame));
+      const message = String(thrown.message || thrown.name);
       return message + (place === undefined ? "" : `, ${place.trim()}`) + hints.advice(message);
     },
   };

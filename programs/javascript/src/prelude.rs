@@ -3,7 +3,7 @@
 use crate::number::NumberReader;
 use crate::random::Random;
 use crate::stages::Job;
-use crate::{bytes, files, input, jit, script};
+use crate::{globals, input, jit, script};
 use rquickjs::function::IntoArgs;
 use rquickjs::{
     Ctx, Error, Exception, FromJs, Function, IntoJs, Object, String as JsString, Value,
@@ -13,7 +13,6 @@ use tables::Table;
 
 const SOURCE: &str = include_str!("prelude.js");
 const DATES: &str = include_str!("dates.js");
-const LOCALE: &str = include_str!("locale.js");
 const SAMPLE: &str = include_str!("sample.js");
 const HINTS: &str = include_str!("hints.js");
 const JSON: &str = include_str!("json.js");
@@ -90,18 +89,16 @@ fn may_have_gap_or_code(lines: &str) -> bool {
     lines.lines().any(may_be_gap) || lines.split('"').any(begins_with_digit)
 }
 
-/// Runs `dates.js` and `locale.js`. Returns the sample of `sample.js`, which watches the clock.
-fn define_dates_and_locale<'js>(
+/// Runs `dates.js` and `globals.js`. Returns the sample of `sample.js`, which watches the clock.
+fn define_globals<'js>(
     host: &Object<'js>,
     hints: &Object<'js>,
-    source: &str,
+    job: &Job<'_>,
 ) -> rquickjs::Result<Object<'js>> {
     let load = |code| host.ctx().eval::<Function<'js>, _>(code);
     let refuse: Function<'js> = hints.get("refuse")?;
-    let clock: Object<'js> = load(DATES)?.call((host.clone(), refuse.clone()))?;
-    if source.contains("localeCompare") || source.contains("toLocale") {
-        load(LOCALE)?.call::<_, ()>((refuse,))?;
-    }
+    let clock: Object<'js> = load(DATES)?.call((host.clone(), refuse))?;
+    globals::define(host, hints, &clock, job.is_replay)?;
     load(SAMPLE)?.call((host.clone(), clock))
 }
 
@@ -123,6 +120,7 @@ impl<'js> Prelude<'js> {
         jit::introduce_random(&draw, Rc::clone(&random));
         let restarted = Rc::clone(&random);
         let begin_random = move |text: String| restarted.begin(&text);
+        let bytes = Rc::clone(&random);
         let note = |text: JsString<'js>| text.to_string_lossy().map(|text| warnings.note(&text));
         let warn = |text: JsString<'js>| text.to_string_lossy().map(|text| warnings.add(text));
         let number = move |ctx: Ctx<'js>, text: String, mark: String| {
@@ -151,21 +149,20 @@ impl<'js> Prelude<'js> {
             ("readNumber", Function::new(ctx.clone(), number)),
             ("random", Ok(draw)),
             (
+                "randomByte",
+                Function::new(ctx.clone(), move || bytes.byte()),
+            ),
+            (
                 "runJobs",
                 Function::new(ctx.clone(), |ctx: Ctx<'js>| run_jobs(&ctx)),
             ),
         ] {
             host.set(name, function?)?;
         }
-        if files::is_named_in(source) {
-            files::define_module(ctx, bytes::define_classes(ctx)?, job)?;
-        } else if bytes::is_named_in(source) {
-            bytes::define_classes(ctx)?;
-        }
         crate::webassembly::define(ctx, job.may_load)?;
         host.set("makeJson", ctx.eval::<Function<'js>, _>(JSON)?)?;
         let hints: Object<'js> = ctx.eval::<Function<'js>, _>(HINTS)?.call((host.clone(),))?;
-        let sample = define_dates_and_locale(&host, &hints, source)?;
+        let sample = define_globals(&host, &hints, job)?;
         let (values, call) = match job.values {
             Some(_) => (
                 Some(
@@ -236,7 +233,6 @@ impl<'js> Prelude<'js> {
                 let text = text.and_then(|text| text.to_string_lossy());
                 text.unwrap_or_else(|_| "it threw what cannot be shown as text".to_owned())
             }
-            Error::WouldBlock => "it waits for something that never happens".to_owned(),
             other => other.to_string(),
         };
         Failure { message, cell }

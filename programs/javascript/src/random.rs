@@ -12,6 +12,9 @@ pub(crate) struct Random {
     /// 0 for the empty seed.
     seed: u64,
     state: Cell<u64>,
+    /// Bytes have their own sequence. A package may draw some when it starts, which is in the first
+    /// call of a task, and that must not change the call's numbers.
+    byte_state: Cell<u64>,
     /// Whether the present sequence is counted once it gives a number.
     is_uncounted: Cell<bool>,
     /// How often each first state has been used.
@@ -24,6 +27,7 @@ impl Random {
         Rc::new(Self {
             seed,
             state: Cell::new(seed),
+            byte_state: Cell::new(!seed),
             is_uncounted: Cell::new(false),
             uses: RefCell::default(),
         })
@@ -31,8 +35,13 @@ impl Random {
 
     /// Begins the first sequence of numbers that belongs to this text.
     pub(crate) fn begin(&self, text: &str) {
-        self.state.set(hash(self.seed, text));
+        self.begin_at(hash(self.seed, text));
         self.is_uncounted.set(false);
+    }
+
+    fn begin_at(&self, state: u64) {
+        self.state.set(state);
+        self.byte_state.set(!state);
     }
 
     /// Begins the first of its sequences that is still unused.
@@ -47,20 +56,29 @@ impl Random {
         let mut uses = self.uses.borrow_mut();
         let earlier = uses.entry(self.state.get()).or_default();
         if *earlier > 0 {
-            self.state.update(|state| mix(state ^ mix(*earlier)));
+            self.begin_at(mix(self.state.get() ^ mix(*earlier)));
         }
         *earlier += 1;
     }
 
-    /// The next number, at least 0 and below 1.
-    pub(crate) fn number(&self) -> f64 {
+    fn next(&self, state: &Cell<u64>) -> u64 {
         if self.is_uncounted.take() {
             self.count_use();
         }
-        let state = self.state.get().wrapping_add(0x9e37_79b9_7f4a_7c15);
-        self.state.set(state);
+        state.update(|state| state.wrapping_add(0x9e37_79b9_7f4a_7c15));
+        mix(state.get())
+    }
+
+    /// The next byte for `crypto`.
+    pub(crate) fn byte(&self) -> u8 {
+        let [highest, ..] = self.next(&self.byte_state).to_be_bytes();
+        highest
+    }
+
+    /// The next number, at least 0 and below 1.
+    pub(crate) fn number(&self) -> f64 {
         // The highest 52 bits as the fraction of a number from 1 to 2.
-        f64::from_bits(1_f64.to_bits() | (mix(state) >> 12)) - 1.0
+        f64::from_bits(1_f64.to_bits() | (self.next(&self.state) >> 12)) - 1.0
     }
 }
 

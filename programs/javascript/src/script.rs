@@ -1,5 +1,6 @@
 //! Runs a script, as a page would or as a module, and takes the functions that it offers.
 
+use crate::globals;
 use crate::prelude::Prelude;
 use rquickjs::context::EvalOptions;
 use rquickjs::{CatchResultExt as _, CaughtError, Ctx, Function, Module, Object, Undefined, Value};
@@ -41,11 +42,7 @@ impl<'js> Script<'js> {
         source: &str,
     ) -> rquickjs::Result<Self> {
         let choose: Function<'js> = ctx.eval(ENTRY_POINTS)?;
-        let mut options = EvalOptions::default();
-        // Like a script of a page.
-        options.strict = false;
-        options.filename = Some(NAME.to_owned());
-        let last: rquickjs::Result<Value<'js>> = ctx.eval_with_options(source, options);
+        let last = evaluate(ctx, NAME, source);
         let found: Object<'js> = match last.catch(ctx) {
             Ok(last) => {
                 let read: Value<'js> = ctx.eval(READ_VARIABLE)?;
@@ -57,7 +54,7 @@ impl<'js> Script<'js> {
                     .is_ok_and(|name| name == "SyntaxError")
                     && OF_MODULES.iter().any(|word| source.contains(word)) =>
             {
-                let exports = run_module(ctx, source)?;
+                let exports = run_module(ctx, prelude, source)?;
                 let read: Value<'js> = exports.get(EXPORTED_READER)?;
                 prelude.invoke("findFunctions", (choose, read, Undefined, exports))?
             }
@@ -87,8 +84,24 @@ impl<'js> Script<'js> {
     }
 }
 
+/// Runs code like a script of a page, and returns its last expression.
+pub(crate) fn evaluate<'js>(
+    ctx: &Ctx<'js>,
+    name: &str,
+    source: &str,
+) -> rquickjs::Result<Value<'js>> {
+    let mut options = EvalOptions::default();
+    options.strict = false;
+    options.filename = Some(name.to_owned());
+    ctx.eval_with_options(source, options)
+}
+
 /// Runs the script as a module and returns its exports.
-fn run_module<'js>(ctx: &Ctx<'js>, source: &str) -> rquickjs::Result<Object<'js>> {
+fn run_module<'js>(
+    ctx: &Ctx<'js>,
+    prelude: &Prelude<'js>,
+    source: &str,
+) -> rquickjs::Result<Object<'js>> {
     let longer = if source.contains(EXPORTED_READER) {
         source.to_owned()
     } else {
@@ -97,7 +110,8 @@ fn run_module<'js>(ctx: &Ctx<'js>, source: &str) -> rquickjs::Result<Object<'js>
     let module = Module::declare(ctx.clone(), NAME, longer).catch(ctx);
     // An error must not point to the added line.
     let module = module.or_else(|_| Module::declare(ctx.clone(), NAME, source))?;
+    globals::set_meta(&module, source)?;
     let (module, evaluated) = module.eval()?;
-    evaluated.finish::<()>()?;
+    prelude.invoke::<()>("awaited", (evaluated,))?;
     module.namespace()
 }

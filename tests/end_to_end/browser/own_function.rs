@@ -106,6 +106,35 @@ fn compiles_like_a_native_volunteer(engine: Engine) {
 }
 
 #[test]
+fn a_typed_function_imports_webassembly_from_the_files_of_its_job() {
+    let mut cluster = Cluster::start(&[]);
+    cluster.add_volunteers(&["ann"]);
+    let volunteer = Browser::start();
+    volunteer.volunteers(&cluster.url());
+
+    let text = r#"(module (func (export "twice") (param i32) (result i32)
+        (i32.add (local.get 0) (local.get 0))))"#;
+    let module = cluster.user.file("a.wasm", wat::parse_str(text).unwrap());
+    let glue = "const loading = fetch(new URL('a.wasm', import.meta.url));
+        export const { twice } = (await WebAssembly.instantiateStreaming(loading)).instance.exports";
+    let glue = cluster.user.file("a.js", glue);
+
+    let browser = Browser::start();
+    writes_function(&browser, &cluster);
+    browser.fill("#input-text", "4\n21");
+    browser.fill("#function", "export { twice as map } from './a.js'");
+    browser.until_text("#tried", "the job has no file a.js");
+    browser.opens_all_details();
+    browser.upload_all("#task-files", &[&glue, &module]);
+    browser.until_text("#tried", "It works");
+
+    let job = browser.agrees_and_submits();
+    assert_eq!(browser.result_as(&job, "txt"), b"8\n42\n");
+    let cert = cluster.certs().pop().expect("the result is on the ledger");
+    assert_eq!((cert.agree.len(), cert.dissent.len()), (2, 0));
+}
+
+#[test]
 fn an_error_is_marked_at_its_line_and_a_button_puts_the_cursor_there() {
     let cluster = Cluster::start(&[]);
     let browser = Browser::start();

@@ -4,6 +4,7 @@
 mod calls;
 mod checks;
 mod compiler;
+mod globals;
 mod webassembly;
 
 use crate::programs::job::{Job, assert_refused};
@@ -321,7 +322,7 @@ fn dates_random_numbers_sets_and_sorting_do_not_depend_on_the_split() {
                 new Date(2020, 1, 29).toISOString(),
                 [...new Set(words)].join(), words.sort().join(), words.sort(() => 0).join(),
                 Math.sin(line.length), Math.exp(1 / line.length), (1234.5).toLocaleString(),
-                typeof performance, typeof WeakRef,
+                performance.now(), typeof WeakRef,
             ].join('|');
         };";
     let lines = (0..14).map(|n| format!("{} ann bob {} ann\n", n % 7, n * 31 % 11));

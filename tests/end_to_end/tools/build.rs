@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use tests::command_line::CommandLine;
 
 /// Runs a command as a user who has the compilers. Their caches outlast the test.
-fn with_tools(user: &CommandLine, line: &str) -> Result<String, String> {
+pub(super) fn with_tools(user: &CommandLine, line: &str) -> Result<String, String> {
     let data = PathBuf::from(tests::prepared("MANYHANDS_EXAMPLES")).join("data");
     let mut command = user.command(&line.split(' ').collect::<Vec<_>>());
     command
@@ -226,11 +226,6 @@ fn a_function_loads_a_package_in_every_usual_way() {
          const n = await one(fs.existsSync)\nconst map = l => _.twice(l * n)",
     ] {
         assert_eq!(run(script).as_deref(), Ok("2\n4\n"), "{script}");
-    }
-    for module in ["path", "assert"] {
-        let said = run(&format!("const a = require('{module}')")).unwrap_err();
-        let is_clear = said.contains("only fs exists") && !said.contains("--platform");
-        assert!(is_clear, "{said}");
     }
 }
 

@@ -46,6 +46,8 @@ pub(super) enum Need {
     Compilers,
     BuildSystems,
     Go,
+    /// The command, for `examples/rust-function`.
+    WasmBindgen,
     /// The examples in Rust, built as the guides show.
     Examples,
     /// The program `javascript`, built from its source.
@@ -143,6 +145,7 @@ impl Supplies {
             }
             Need::BuildSystems => step("build systems for C", tools::build_systems)?,
             Need::Go => step("Go", || tools::go(target))?,
+            Need::WasmBindgen => step("wasm-bindgen", || tools::wasm_bindgen(target))?,
             Need::Examples => {
                 step("the examples in Rust", || examples::build(&examples))?;
                 self.variables.insert("MANYHANDS_EXAMPLES", examples);

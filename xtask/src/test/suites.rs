@@ -6,7 +6,7 @@
 use super::needs::Need::{
     self, Browsers, BuildSystems, Clang, ClientOnly, Compilers, Emulators, Examples, Go,
     Javascript, Numpy, OtherPythons, Packages, Pages, Postgres, PythonEnvironment, PythonProgram,
-    RulesInWasm, ScientificWheels,
+    RulesInWasm, ScientificWheels, WasmBindgen,
 };
 use anyhow::{Context as _, Result};
 use clap::ValueEnum;
@@ -88,7 +88,7 @@ const FOLDERS: &[Folder] = &[
 
     ("systems", Suite::Systems, &[Packages, PythonEnvironment, PythonProgram]),
     ("systems::client_only", Suite::Systems, &[ClientOnly]),
-    ("systems::demo", Suite::Systems, &[Browsers]),
+    ("systems::demo", Suite::Systems, &[Browsers, WasmBindgen]),
     ("systems::emulated", Suite::Systems, &[Emulators]),
 ];
 
