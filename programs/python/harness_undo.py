@@ -25,6 +25,8 @@ CHANGES = {
 # The changed paths in their order, each with the place of its original, if it has one.
 originals: dict[str, str | None] = {}
 is_watching = False
+# The client sets them. They have the user's own paths, which may be below /tmp.
+output_folders: list[str] = []
 
 
 def on_audit(event: str, args: tuple[Any, ...]) -> None:
@@ -76,6 +78,9 @@ def restore() -> None:
 
 
 def is_result(path: object) -> bool:
+    for folder in output_folders:
+        if str(path).startswith(f"{folder}/"):
+            return not re.search(LOG, str(path).removeprefix(os.path.dirname(folder)))
     return not (str(path).startswith(TEMPORARY) or re.search(LOG, str(path)))
 
 

@@ -3,6 +3,7 @@
 import calendar
 import csv
 import decimal
+import importlib
 import locale
 import random
 import subprocess
@@ -110,9 +111,12 @@ def test_a_locale_is_refused(monkeypatch):
 def test_the_date_cannot_reach_a_value_or_a_file_but_logs_and_durations_work(
     tmp_path, monkeypatch
 ):
-    monkeypatch.chdir(tmp_path)
+    # The name of a folder above the outputs does not make them logs.
+    (tmp_path / "log-analysis").mkdir()
+    monkeypatch.chdir(tmp_path / "log-analysis")
     dated = [unlike.age, unlike.days_left, unlike.is_recent, unlike.year]
     dated += unlike.days_old, unlike.cached_year, unlike.saved_age, unlike.finished_at
+    dated.append(unlike.modified)
     others = unlike.logged, unlike.timed, unlike.stamped_log
     found = outcomes([*others, *dated], outputs=["results"])
     assert found[:3] == [1, (True, True), 1]
@@ -123,8 +127,8 @@ def test_the_date_cannot_reach_a_value_or_a_file_but_logs_and_durations_work(
 
 @server
 def test_enums_have_the_texts_of_python_3_10(monkeypatch):
-    size, _, zone = machine.describe()
-    monkeypatch.setattr(machine, "describe", lambda: (size, (3, 10), zone))
+    size, _, *others = machine.describe()
+    monkeypatch.setattr(machine, "describe", lambda: (size, (3, 10), *others))
     assert outcomes([unlike.enum_texts]) == [("Level.LOW", "1", "Colour.RED", " red")]
 
 
@@ -132,6 +136,25 @@ def test_enums_have_the_texts_of_python_3_10(monkeypatch):
 def test_the_widths_and_limits_of_the_sandbox_are_refused():
     narrow = unlike.hashed, unlike.packed, unlike.dumped, unlike.long_range
     assert_outcomes([], {**dict.fromkeys(narrow, "integers"), unlike.cores: "system"})
+
+
+@pytest.mark.usefixtures("anywhere")
+def test_a_call_sees_no_arguments_of_the_script_unless_it_has_none(
+    monkeypatch, tmp_path
+):
+    readers = [unlike.is_verbose, unlike.options]
+    monkeypatch.setattr(sys, "argv", ["fit.py"])
+    assert_outcomes(readers, {unlike.script_name: "variables"})
+
+    monkeypatch.setattr(sys, "argv", ["fit.py", "-v"])
+    refused = dict.fromkeys(readers, "variables")
+    assert_outcomes([lambda: unlike.options(["-v"])], refused)
+
+    (tmp_path / "flags.py").write_text("import sys\nIS_LOUD = '-v' in sys.argv\n")
+    monkeypatch.syspath_prepend(tmp_path)
+    flags = importlib.import_module("flags")
+    assert_outcomes([], {lambda: flags.IS_LOUD: "variables"})
+    del sys.modules["flags"]
 
 
 @pytest.mark.usefixtures("anywhere")
@@ -146,6 +169,10 @@ def test_calls_must_not_share_a_seeded_generator_unless_each_seeds_it():
         return shared.random()
 
     with manyhands.Pool(check=False) as pool:
+        with pytest.raises(manyhands.ResultDiffers, match="generator with a seed"):
+            pool.map(draw, range(4))
+        # As in a notebook whose cell runs again.
+        shared = random.Random(42)
         with pytest.raises(manyhands.ResultDiffers, match="generator with a seed"):
             pool.map(draw, range(4))
         assert pool.map(seed_and_draw, range(4)) == [*map(seed_and_draw, range(4))]

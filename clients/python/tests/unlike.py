@@ -1,5 +1,6 @@
 """Functions for test_differences.py, which plain volunteers would compute differently."""
 
+import argparse
 import array
 import calendar
 import csv
@@ -148,6 +149,24 @@ def long_range():
         return len(range(10**10))
     except OverflowError:
         return 0
+
+
+def modified():
+    return os.path.getmtime(__file__)
+
+
+def is_verbose():
+    return "-v" in sys.argv
+
+
+def script_name():
+    return sys.argv[0]
+
+
+def options(given=None):
+    parser = argparse.ArgumentParser()
+    parser.add_argument("-v", action="store_true")
+    return parser.parse_args(given).v, given or len(sys.argv)
 
 
 def cores():

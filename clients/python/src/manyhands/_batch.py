@@ -92,8 +92,9 @@ class History:
 
     # Counts how often each call is made, in any thread. The count is a part of the line.
     repeats: dict[str, Iterator[int]] = field(default_factory=dict)
-    # By the key of its state, each generator with the key of the first call that got it.
-    generators: dict[str, tuple[object, str]] = field(default_factory=dict)
+    # Each generator with the key of the first call that got it, by the key of its state and by
+    # its id. Several generators may have had the same seed.
+    generators: dict[tuple[str, int], tuple[object, str]] = field(default_factory=dict)
 
 
 class Future(concurrent.futures.Future[T]):
@@ -307,9 +308,9 @@ class Batch:
         """Notes each generator that an earlier call has got in the same state."""
         for sent in generators:
             earlier = self.history.generators
-            generator, first = earlier.setdefault(sent.key, (sent.generator, call))
-            is_shared = generator is sent.generator and first != call
-            if is_shared and sent.key not in self.shared_generators:
+            identity = sent.key, id(sent.generator)
+            generator, first = earlier.setdefault(identity, (sent.generator, call))
+            if first != call and sent.key not in self.shared_generators:
                 self.shared_generators[sent.key] = first, seeds.is_seeded(generator)
 
     def complete(self) -> Snapshot:

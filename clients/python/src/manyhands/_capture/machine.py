@@ -31,7 +31,7 @@ def describe() -> tuple[Any, ...]:
     zone = None
     if time.tzname != ("UTC", "UTC") or time.timezone:
         zone = zone_file(os.environ.get("TZ"), time.tzname, time.timezone), constants
-    return sys.maxsize, sys.version_info[:2], zone
+    return sys.maxsize, sys.version_info[:2], zone, len(sys.argv) > 1
 
 
 @functools.cache

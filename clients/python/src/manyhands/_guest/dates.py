@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import sys
 
-from . import clock, loading, state
+from . import clock, files, loading, state
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -63,4 +63,6 @@ def differs(repeat: Callable[[], object], readers: list[tuple[str, int]]) -> boo
         # Otherwise a cache has kept the date.
         return value if set(readers) <= set(clock.take_readers()) else None
 
+    undo: Any = state.real_import("harness_undo")
+    undo.output_folders[:] = files.folders
     return bool(rule.depends_on_date(compute, ""))

@@ -27,6 +27,8 @@ UNAVAILABLE = {
 }
 # These of numpy and pandas read the clock if they get the text "now" or "today".
 DATE_PARSERS = ("Timestamp", "datetime64", "to_datetime")
+# Files do not keep their times on the way to volunteers.
+FILE_TIMES = {"getctime", "getmtime", "st_ctime", "st_mtime", "st_mtime_ns"}
 PACKING = ("Struct", "calcsize", "iter_unpack", "pack", "pack_into", "unpack")
 # The formats of `struct` and `array` that have 64 bits on the user's machine.
 WIDE_FORMATS = {*"lLnNP"}
@@ -109,9 +111,14 @@ def topic_of(error: BaseException) -> str | None:
 
 
 def on_start(code: CodeType, _: int) -> object:
-    if state.is_users(sys._getframe(1)):
-        monitoring.set_local_events(TOOL, code, monitoring.events.CALL)
-    return monitoring.DISABLE
+    if not state.is_users(sys._getframe(1)):
+        return monitoring.DISABLE
+
+    monitoring.set_local_events(TOOL, code, monitoring.events.CALL)
+    if FILE_TIMES.isdisjoint(code.co_names):
+        return monitoring.DISABLE
+    note("dates", "it reads the time of a file, which is simulated on volunteers")
+    return None
 
 
 def on_call(code: CodeType, _: int, function: Any, first: Any) -> object:

@@ -8,7 +8,7 @@ import warnings
 from _functools import partial, reduce  # type: ignore[import-not-found]
 from _operator import add
 
-from . import package_options, state, wrapping
+from . import package_options, script_arguments, state, wrapping
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -99,8 +99,11 @@ OF_MODULES: dict[str, tuple[str, Any]] = {
 }
 
 
-def adopt_machine(maxsize: int, python: tuple[int, int], zone: Any) -> None:
+def adopt_machine(
+    maxsize: int, python: tuple[int, int], zone: Any, has_arguments: bool
+) -> None:
     """Takes the result of `_capture.machine.describe`, before any of the user's code runs."""
+    script_arguments.install(has_arguments)
     if maxsize != sys.maxsize:
         show_maxsize(maxsize)
     if python < (3, 12) <= sys.version_info:

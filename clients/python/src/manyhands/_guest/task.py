@@ -244,7 +244,9 @@ def run(line: str) -> str:
             randomness.without_seeding(lambda: enter(snapshot_of.get(key, 0)))
         # What modules print when they are imported, the user has seen at home.
         recording.discard()
+        obstacles.watch()
         function, args, kwargs = load_call(encoded, parts, key)
+        watching.end_loading()
         states = begin_random(key)
         recording.record()
         monitor.install()

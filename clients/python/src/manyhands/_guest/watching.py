@@ -102,6 +102,14 @@ def end_setup() -> obstacles.Obstacle | None:
     return certain or obstacles.first_doubt() or dated(None)
 
 
+def end_loading() -> None:
+    """Unpickling a call may import the user's modules, which the task's later calls use too."""
+    obstacle = obstacles.stop(obstacles.OF_CALLS_ONLY)
+    is_users = obstacle and obstacle[2]
+    if is_users and not state.setup_obstacle:
+        state.setup_obstacle = obstacle
+
+
 def end_call(states: list[Any], home: dict[str, Any]) -> obstacles.Obstacle | None:
     """For a call that has returned. `states` are those of its generators.
 
