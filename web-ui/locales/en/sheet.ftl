@@ -77,6 +77,7 @@ sheet-header-is-title = { $row } may not be the header. Under “Header row”, 
 sheet-not-utf8 = Line { $line } of { $file } is not UTF-8, so some letters would be lost. Choose the file’s encoding.
 sheet-encoding-unchanged = Pass the bytes on unchanged
 sheet-not-computed = The formula in its cell { $cell } was never computed. Recalculate and save the file in a spreadsheet program.
+sheet-merged-number = Its cell { $cell } is merged with the number above it. If that number belongs to each row, unmerge the cells and fill them in. If it counts only once, keep the rows under “Doubtful rows”.
 sheet-total = The formula in its cell { $cell } may be a total. Choose what to do under “Doubtful rows”.
 sheet-no-data-left-out = comments and repeated headers left out: { $files }
 sheet-lists-read = each row of this result read as a list: { $files }

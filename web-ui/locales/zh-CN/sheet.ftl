@@ -68,6 +68,7 @@ sheet-header-is-title = { $row }可能不是表头。请在“表头行”中填
 sheet-not-utf8 = { $file } 的第 { $line } 行不是 UTF-8，部分字符会丢失。请选择文件的编码。
 sheet-encoding-unchanged = 按原样传递字节
 sheet-not-computed = 单元格 { $cell } 中的公式从未计算过。请用电子表格程序重新计算并保存该文件。
+sheet-merged-number = 单元格 { $cell } 与其上方的数字合并。如果该数字属于每一行，请取消合并并逐格填写。如果只应计一次，请在“可疑的行”中选择保留这些行。
 sheet-total = 单元格 { $cell } 中的公式可能是合计。请在“可疑的行”中选择处理方式。
 sheet-no-data-left-out = 已略去注释和重复的表头：{ $files }
 sheet-lists-read = 此结果的每一行已读作一个列表：{ $files }

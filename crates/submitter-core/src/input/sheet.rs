@@ -55,7 +55,7 @@ pub struct HiddenParts {
 pub enum CellDoubt {
     /// It has the format of a date, but there is no such date.
     NoDate,
-    /// Its number spans several rows, and counts once.
+    /// Its number spans several rows, and counts once, as the user has chosen.
     Merged,
     /// Its number is so large that its last digits may be lost.
     Rounded,
@@ -96,6 +96,11 @@ pub enum SheetProblem {
         "the formula in its cell {0} may be a total. To leave such rows out, add --doubtful-rows skip. If they are data, add --doubtful-rows keep"
     )]
     Total(String),
+    /// The number may be an amount that counts once, or a year that belongs to each row.
+    #[error(
+        "its cell {0} is merged with the number above it. If that number belongs to each row, unmerge the cells and fill them in. If it counts only once, add --doubtful-rows keep"
+    )]
+    MergedNumber(String),
 }
 
 impl HiddenCells {

@@ -125,6 +125,11 @@ pub fn read_sheet(
     if let Some(position) = cells.formulas.not_computed(is_stale) {
         return Err(SheetProblem::NotComputed(cell::address(position)));
     }
+    if let Some(position) = cells.merged_number
+        && options.doubtful_rows != Some(DoubtfulRows::Keep)
+    {
+        return Err(SheetProblem::MergedNumber(cell::address(position)));
+    }
     report.skipped_totals = settle_totals(&mut cells, options.doubtful_rows)?;
     if hidden.is_empty()
         && report.skipped_totals == 0

@@ -187,7 +187,7 @@ fn totals_field(
     choice: &UseStateHandle<Choice>,
     reading: Option<&Reading>,
 ) -> Option<Html> {
-    if choice.totals.is_none() && !reading?.has_undecided_total() {
+    if choice.totals.is_none() && !reading?.has_undecided_rows() {
         return None;
     }
     let handle = choice.clone();

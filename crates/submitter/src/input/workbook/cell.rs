@@ -1,12 +1,15 @@
 //! A cell of a workbook as a cell of CSV.
 
-use calamine::{DataRef, ExcelDateTime, Style};
+use calamine::{DataRef, ExcelDateTime, ExcelDateTimeType, Style};
 use submitter_core::input::{CellDoubt, needs_quotes};
 
 /// Serial number of the day after 9999-12-31, in the 1900 and in the 1904 date system. Beyond it,
 /// and below 0, `ExcelDateTime::to_ymd_hms_milli` returns the nearest day.
 const END_1900: f64 = 2_958_466.0;
 const END_1904: f64 = 2_957_004.0;
+/// The Gregorian calendar repeats after 400 years of 146,097 days. These are five such periods.
+const CYCLE_YEARS: u16 = 2_000;
+const CYCLE_DAYS: f64 = 730_485.0;
 const DAY_MS: f64 = 86_400_000.0;
 /// 2^53. From here on, several integers give one `f64`, and calamine does not keep their digits.
 const FIRST_INEXACT: f64 = 9_007_199_254_740_992.0;
@@ -122,12 +125,23 @@ fn date_or_time(value: &ExcelDateTime, is_1904: bool) -> Option<String> {
         let sign = if ms < 0 { "-" } else { "" };
         return Some(format!("{sign}{}", clock(ms.unsigned_abs())));
     }
-    let (year, month, day, hour, minute, second, milli) = value.to_ymd_hms_milli();
+
+    // Excel has no earlier dates, but LibreOffice and openpyxl (`from_excel`) count on backwards.
+    // A negative fraction is rather a difference of times.
+    let (later_days, later_years) = if days <= -1.0 {
+        (CYCLE_DAYS, CYCLE_YEARS)
+    } else {
+        (0.0, 0)
+    };
+    let later = ExcelDateTime::new(days + later_days, ExcelDateTimeType::DateTime, is_1904);
+    let (year, month, day, hour, minute, second, milli) = later.to_ymd_hms_milli();
+    let year = year.checked_sub(later_years).filter(|year| *year > 0)?;
     // The 1900 system has a 29 February that the calendar lacks.
-    if days < 0.0 || (year, month, day) == (1900, 2, 29) {
+    if later.as_f64() < 0.0 || (year, month, day) == (1900, 2, 29) {
         return None;
     }
-    let date = format!("{year}-{month:02}-{day:02}");
+
+    let date = format!("{year:04}-{month:02}-{day:02}");
     let seconds = (u64::from(hour) * 60 + u64::from(minute)) * 60 + u64::from(second);
     Some(match seconds * 1000 + u64::from(milli) {
         0 => date,

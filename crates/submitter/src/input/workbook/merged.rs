@@ -23,10 +23,6 @@ impl MergedCells {
         }
     }
 
-    pub(super) fn begins_at(&self, position: Position) -> bool {
-        self.last_rows.contains_key(&position)
-    }
-
     /// Takes the text of a cell, in case an area begins there.
     pub(super) fn repeat(&mut self, position @ (row, column): Position, text: &str) {
         if let Some(last) = self.last_rows.get(&position) {

@@ -18,6 +18,8 @@ pub(super) struct SheetCells {
     pub(super) doubts: Vec<(CellDoubt, String)>,
     /// Whether a text cell looks like a number or another value.
     pub(super) has_doubtful_text: bool,
+    /// The first cell of a row with data that is merged with a number above it.
+    pub(super) merged_number: Option<(u32, u32)>,
 }
 
 impl SheetCells {
@@ -63,11 +65,7 @@ impl SheetCells {
             // A repeated amount would count twice. In the first column, a number names its rows.
             let is_amount = matches!(found.value, DataRef::Int(_) | DataRef::Float(_))
                 && read.grid.first_column() != Some(column);
-            if !is_amount {
-                merged.repeat(found.pos, &text);
-            } else if merged.begins_at(found.pos) {
-                read.add_doubt(CellDoubt::Merged, found.pos);
-            }
+            merged.repeat(found.pos, if is_amount { "" } else { &text });
         }
         read.repeat_merged(&mut merged, (last_row, u32::MAX), hidden, choice)?;
         Ok(read)
@@ -83,7 +81,13 @@ impl SheetCells {
         while let Some((position, text)) = merged.next_before(end) {
             // A row with nothing else in it is only the lower part of a tall cell.
             let has_others = position.0 == end.0 || self.grid.has_cells_in(position.0);
-            if has_others && let Some(column) = table_column(position, hidden, choice) {
+            let Some(column) = table_column(position, hidden, choice).filter(|_| has_others) else {
+                continue;
+            };
+            if text.is_empty() {
+                self.merged_number.get_or_insert(position);
+                self.add_doubt(CellDoubt::Merged, position);
+            } else {
                 self.grid.push(position, column, &text)?;
             }
         }

@@ -86,9 +86,14 @@ fn dates_and_times_are_those_of_the_calendar_in_both_systems() {
         (false, 2, "0.500002893518519", "12:00:00.250"),
         (false, 3, "1.5", "36:00:00"),
         (true, 3, "-0.0625", "-01:30:00"),
+        // As openpyxl reads them.
+        (false, 1, "-1", "1899-12-29"),
+        (false, 1, "-18260.75", "1849-12-31T06:00:00"),
+        (true, 1, "-1", "1903-12-31"),
         // There are no such dates.
         (false, 1, "60", "60"),
-        (false, 1, "-1", "-1"),
+        (false, 1, "-0.5", "-0.5"),
+        (false, 1, "-700000", "-700000"),
         (true, 1, "2958465", "2958465"),
     ] {
         let row = format!(r#"<row><c s="{style}"><v>{serial}</v></c></row>"#);
@@ -128,7 +133,7 @@ fn a_formula_without_a_result_is_refused_and_errors_are_text() {
 }
 
 #[test]
-fn a_merged_name_is_repeated_and_a_merged_amount_counts_once() {
+fn a_merged_name_is_repeated_and_a_merged_number_counts_once_only_if_the_user_says_so() {
     let mut book = rust_xlsxwriter::Workbook::new();
     let sheet = book.add_worksheet();
     let plain = rust_xlsxwriter::Format::new();
@@ -137,9 +142,23 @@ fn a_merged_name_is_repeated_and_a_merged_amount_counts_once() {
     sheet.write(0, 2, 9).unwrap();
     sheet.merge_range(1, 3, 9, 3, "wet", &plain).unwrap();
     sheet.write_column(0, 1, [3, 4, 5]).unwrap();
-    let (csv, report) = read(&book.save_to_buffer().unwrap(), None);
-    assert_eq!(csv.unwrap(), "Ulm,3,9,\nUlm,4,,wet\n,5,,wet\n");
-    assert_eq!(report.doubts, [(CellDoubt::Merged, "C1".to_owned())]);
+    // This number has only its own row, because the next one is otherwise empty.
+    sheet.merge_range(2, 2, 3, 2, "", &plain).unwrap();
+    sheet.write(2, 2, 8).unwrap();
+    let file = book.save_to_buffer().unwrap();
+    let refusal = SheetProblem::MergedNumber("C2".into());
+    assert_eq!(read(&file, None).0, Err(refusal));
+
+    let options = SheetOptions {
+        doubtful_rows: Some(DoubtfulRows::Keep),
+        ..SheetOptions::default()
+    };
+    let csv = read_sheet(&file, &options, &mut SheetReport::default());
+    assert_eq!(csv.unwrap(), b"Ulm,3,9,\nUlm,4,,wet\n,5,8,wet\n");
+
+    let sheet = book.worksheet_from_index(0).unwrap();
+    sheet.clear_cell(0, 2);
+    assert!(read(&book.save_to_buffer().unwrap(), None).0.is_ok());
 }
 
 #[test]

@@ -71,12 +71,14 @@ impl Reading {
         }
     }
 
-    /// Whether a workbook was refused for a row that may be a total.
-    pub(super) fn has_undecided_total(&self) -> bool {
-        let last = self.answers.last();
+    /// Whether a workbook was refused for a row that may be a total, or that shares a number.
+    pub(super) fn has_undecided_rows(&self) -> bool {
+        let Some((_, SheetAnswer::Refused(_, problem))) = self.answers.last() else {
+            return false;
+        };
         matches!(
-            last,
-            Some((_, SheetAnswer::Refused(_, SheetProblem::Total(_))))
+            problem,
+            SheetProblem::Total(_) | SheetProblem::MergedNumber(_)
         )
     }
 

@@ -120,6 +120,9 @@ fn refusal(texts: &Texts, file: &str, problem: &SheetProblem) -> Html {
         SheetProblem::Total(cell) => {
             texts.say_with("sheet-total", [("cell", cell.as_str().into())])
         }
+        SheetProblem::MergedNumber(cell) => {
+            texts.say_with("sheet-merged-number", [("cell", cell.as_str().into())])
+        }
         SheetProblem::NoSheet(sheet) => {
             texts.say_with("sheet-missing", [("sheet", sheet.as_str().into())])
         }
