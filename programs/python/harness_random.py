@@ -198,13 +198,15 @@ def begin(text: str) -> None:
 def check_generators() -> None:
     if is_top_level:
         return
+    # Each point of a sweep is a task. Only the trial knows whether another job has several.
+    report = harness.fail if harness.args.get("input") == "sweep" else harness.warn
     if any(own.getstate() != first_states[key] for key, own in seeded.items()):
-        harness.warn(
+        report(
             "a Random(seed) outside the function gives each task the same numbers: "
             "use Random() or random.seed(seed)"
         )
     if numpy and numpy.has_used_seeded():
-        harness.warn(
+        report(
             "a generator of numpy with a seed outside the function gives each task the "
             "same numbers: leave out its seed, or make it in the function with a seed "
             "from the input"

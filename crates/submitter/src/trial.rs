@@ -108,7 +108,10 @@ pub struct Findings {
 impl Findings {
     /// Whether the first task has written files, and none of its results would be kept.
     pub fn has_only_lost_files(&self, lost: &LostByStage) -> bool {
-        self.map.output.is_empty() && self.files.is_empty() && !lost.map.is_empty()
+        // Without a `return`, each call of Python's `map_value` gives `null`.
+        let mut lines = self.map.output.split(|byte| *byte == b'\n');
+        let has_no_values = lines.all(|line| matches!(line, b"" | b"null"));
+        has_no_values && self.files.is_empty() && !lost.map.is_empty()
     }
 }
 

@@ -191,17 +191,19 @@ impl RunArgs {
             self.prepare((name, &program), function.as_ref(), plan, console)?;
         let wants_result = self.output.is_some() || self.output_dir.is_none();
         let is_sweep = self.input.for_function() == FunctionInput::Sweep;
+        if is_sweep {
+            job.reduce = Reduce::None;
+        }
         if !self.whole && !self.no_trial {
-            let checked = function.as_ref().filter(|_| !is_sweep);
             self.try_job(
                 &mut job,
                 (&program.manifest, entry_point),
                 &mut input,
-                checked,
+                function.as_ref(),
                 console,
             )?;
         }
-        if is_sweep || !wants_result {
+        if !wants_result {
             job.reduce = Reduce::None;
         }
         let sweep = match &input {

@@ -236,8 +236,14 @@
     };
     if (!sample.mayCompare || !(isOneCall || (script.reduce && calculatesInMap()))) return false;
 
-    const found = maximaOfGaps(entries, fields, plan);
-    if (found.length === 0 || entries.length === sample.count) return found.length > 0;
+    let found = maximaOfGaps(entries, fields, plan);
+    if (entries.length === sample.count) return found.length > 0;
+    // The first values may have given a number to each group of the sample, which lacks others.
+    const onlyGaps = entries.filter((entry) =>
+      fields.some((field) => cellsOf([entry], field).includes(sample.gap)),
+    );
+    if (found.length === 0) found = maximaOfGaps(onlyGaps, fields, plan);
+    if (found.length === 0) return false;
 
     if (sample.all.length === sample.count && sample.count <= affordable) {
       const all = sample.all.map((value, id) => ({ id, value }));
@@ -351,11 +357,13 @@
   const LATE_TIME = Date.UTC(2101, 6, 17, 13, 47, 29, 123);
   // A script needs one of these to relate the clock to a date.
   const USES_CALENDAR = /get(UTC)?(FullYear|Month|Date|Day)|Date\.(parse|UTC)|Date\(\s*[^\s)]/;
+  const LOGS_CLOCK = /console\.\w+\([^;]*(date|now|time|stamp)/i;
 
   const checkClock = (plan, hasLogged) => {
     if (sample.timedCalls === 0) return;
     // Slow functions are often timed, and replays would multiply their work.
-    const mayBeTimed = sample.clock.readings > sample.timedCalls || hasLogged;
+    const mayBeTimed =
+      sample.clock.readings > sample.timedCalls || (hasLogged && LOGS_CLOCK.test(source));
     if (affordable === 0 && mayBeTimed && !USES_CALENDAR.test(source)) return;
 
     const entries = withFirst(sample.withClock.entries);

@@ -62,6 +62,36 @@ def map_row(row):
 }
 
 #[test]
+fn points_and_files_share_no_seeded_generator_and_files_are_not_all_lost() {
+    let user = CommandLine::default();
+    copy_python_program(&user.data());
+    user.file("one", "a\n");
+    user.file("two", "b\n");
+    let seeded = "import random
+rng = random.Random(42)
+def map_value(_):
+    return rng.random()
+";
+    let lost = "def map_value(_): open('plot.svg', 'w').close()\n";
+
+    for (function, input, code, said) in [
+        (seeded, "--sweep mean=0..2", 1, "each task the same numbers"),
+        (
+            seeded,
+            "--input one --input two --split files",
+            2,
+            "instead of keeping a seeded generator",
+        ),
+        (lost, "--sweep mean=0..2", 2, "would be lost: plot.svg"),
+    ] {
+        user.file("f.py", function);
+        let line = format!("program run --function f.py --engine wasmi {input}");
+        let ran = user.run(&words(&line)).ended(code);
+        assert!(ran.stderr.contains(said), "{}", ran.stderr);
+    }
+}
+
+#[test]
 fn the_date_is_checked_in_a_function_that_writes_files_and_they_stay_as_they_are() {
     let user = CommandLine::default();
     copy_python_program(&user.data());

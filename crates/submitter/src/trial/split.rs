@@ -61,13 +61,21 @@ fn with_other_seed(args: &[Vec<u8>]) -> Vec<Vec<u8>> {
 }
 
 impl<S: Sandbox> Trial<'_, S> {
-    /// Checks the function with this `source`, once its tasks have their `size`. A job of one task,
-    /// and one whose tasks are files or the points of a sweep, has no cuts that could matter.
+    /// Checks the function with this `source`, once its tasks have their `size`. A job of one task
+    /// or a sweep has no cuts that could matter.
     pub async fn check_split(&self, source: &str, size: TaskSize) -> Result<SplitCheck, S::Error> {
         let input = self.input;
         let is_resized = matches!(size, TaskSize::Smaller { .. });
-        if !self.has_reduce || !input.has_rows() || !(is_resized || input.has_several_tasks()) {
+        if !self.has_reduce || !(is_resized || input.has_several_tasks()) {
             return Ok(SplitCheck::Passed);
+        }
+        if !input.has_rows() {
+            // Files cannot be joined for a probe, but each would get the same random numbers.
+            return Ok(if shares_generator(source) {
+                SplitCheck::DependsOnCut
+            } else {
+                SplitCheck::Passed
+            });
         }
 
         // A count of the user's may keep the lines of a record together.

@@ -70,6 +70,19 @@ fn a_maximum_is_refused_only_if_its_whole_group_has_no_number() {
 }
 
 #[test]
+fn a_maximum_of_gaps_is_found_outside_the_sample_and_its_error_has_no_other_advice() {
+    let script = "const mapValue = (r) => r;
+const reduceValues = (v) =>
+  Object.values(Object.groupBy(v, (r) => r.k)).map((g) => Math.max(...g.map((r) => r.temp)))";
+    let pairs = "{\"k\":1,\"temp\":7}\n{\"k\":1,\"temp\":null}\n".repeat(201);
+    let input = format!("{pairs}{{\"k\":2,\"temp\":null}}\n{pairs}");
+    let error = outcome(script, "values=json", &input).unwrap_err();
+    assert!(error.contains("a maximum takes it for 0"), "{error}");
+    assert!(!error.contains("long inputs"), "{error}");
+    assert_eq!(outcome(script, "values=json", &pairs).unwrap(), "7\n");
+}
+
+#[test]
 fn equal_lines_get_their_own_random_numbers_and_the_first_keeps_those_of_its_text() {
     let numbers = outcome("line => Math.random()", "values=", &"one\n".repeat(50)).unwrap();
     assert!(numbers.starts_with("0.7727148260777505\n"), "{numbers}");
