@@ -214,7 +214,7 @@ fn javascript_gives_the_values_that_node_gives() {
             doubled,
         ),
         ("const mapRow = l => l * 2; l => mapRow(l)", doubled),
-        ("const wait = globalThis.setTimeout; l => l * 2", doubled),
+        ("const page = globalThis.document; l => l * 2", doubled),
         ("const mapLines = ls => ls.map(async l => l * 2)", doubled),
         ("async function* map(l) { yield l * 2 }", doubled),
         (
@@ -255,8 +255,8 @@ fn javascript_names_the_cause_of_a_result_that_node_would_not_give() {
         ("l => ({ sum: l.at })", "the field \"sum\" is a function"),
         ("l => ({ day: new Date('') })", "is an invalid date"),
         (
-            "l => typeof globalThis.setTimeout",
-            "setTimeout is not available",
+            "l => typeof globalThis.localStorage",
+            "localStorage is not available",
         ),
         ("l => `${l.size}`", "the result has undefined"),
         ("l => { l * 2 }", "map returns nothing"),
@@ -276,8 +276,8 @@ fn javascript_names_the_cause_of_a_result_that_node_would_not_give() {
             "bad, at",
         ),
         (
-            "import path from 'path'; const map = l => l",
-            "only fs exists",
+            "import net from 'net'; const map = l => l",
+            "could not load module 'net'",
         ),
         ("l => Math.max(...Array(70000))", "use values.reduce"),
         ("const mapRow = row => row", "use the split csv"),
