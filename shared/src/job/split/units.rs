@@ -134,6 +134,8 @@ pub(super) struct Units {
     /// CSV from the start of a record whose end is not known yet. What a quote means may depend on
     /// later lines.
     undecided: Vec<u8>,
+    /// How many of these bytes were there when they were last scanned.
+    scanned: usize,
     /// The header, whole units, then the beginning of the current unit.
     chunk: Vec<u8>,
     /// Start of the current unit in `chunk`.
@@ -161,6 +163,7 @@ impl Units {
             position: 0,
             header: Vec::new(),
             undecided: Vec::new(),
+            scanned: 0,
             chunk: Vec::new(),
             whole: 0,
             unit_at: Position::START,
@@ -171,6 +174,10 @@ impl Units {
     pub(super) fn push(&mut self, mut bytes: &[u8], sink: &mut Sink<'_>) -> Result<(), SplitError> {
         if matches!(self.scanner, Scanner::Csv(_)) {
             self.undecided.extend_from_slice(bytes);
+            // Scanning a long record again after each piece would take quadratic time.
+            if self.undecided.len() < 2 * self.scanned {
+                return Ok(());
+            }
             return self.take_records(false, sink);
         }
         while !bytes.is_empty() {
@@ -230,6 +237,7 @@ impl Units {
             rest = later;
         }
         undecided.drain(..undecided.len() - rest.len());
+        self.scanned = undecided.len();
         self.undecided = undecided;
         Ok(())
     }
