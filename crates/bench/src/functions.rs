@@ -5,6 +5,7 @@ mod browser;
 pub(crate) mod fuel;
 mod job;
 mod native;
+pub(crate) mod scripts;
 mod shown;
 
 use ::tests::guest_case::Case;

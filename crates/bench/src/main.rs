@@ -21,6 +21,7 @@ mod sums;
 mod table;
 mod throughput;
 mod trust;
+mod volunteer_pair;
 mod workloads;
 mod yielding;
 
@@ -59,8 +60,8 @@ enum Measurement {
     /// it adds
     Guests(Measured<guests::Options>),
     /// Three small jobs as functions in JavaScript and Python, and as programs in Rust: natively,
-    /// in a browser, and in node and python3
-    Functions(Measured<()>),
+    /// in a browser, and in node and python3. Or other scripts in JavaScript, beside node
+    Functions(Measured<functions::scripts::Options>),
     /// Fuel for a second of wasmi: the kernels, and scripts in JavaScript and Python
     Fuel(Measured<()>),
     /// Simulated volunteers, some of them hostile: wrong answers, runs, bans and the ends of jobs,
@@ -134,7 +135,10 @@ fn main() -> Result<()> {
             measured.show(|_| guests::instructions::run())
         }
         Measurement::Guests(measured) => measured.show(|options| Ok(guests::run(options))),
-        Measurement::Functions(measured) => measured.show(|()| functions::run()),
+        Measurement::Functions(measured) if measured.options.scripts.is_empty() => {
+            measured.show(|_| functions::run())
+        }
+        Measurement::Functions(measured) => measured.show(functions::scripts::run),
         Measurement::Fuel(measured) => measured.show(|()| functions::fuel::run()),
         Measurement::Trust(measured) => measured.show(trust::run),
         Measurement::Sources(measured) => {

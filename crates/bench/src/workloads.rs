@@ -6,9 +6,7 @@ mod python;
 mod tools;
 
 use crate::process::target;
-use crate::process_tree::{Process, is_below, processes};
-use ::tests::browser::Browser;
-use ::tests::cluster::Cluster;
+use crate::volunteer_pair::{NEW, VolunteerPair, with_cpu_s};
 use ::tests::command_line::manyhands;
 use anyhow::{Context as _, Result, ensure};
 use clap::builder::PossibleValuesParser;
@@ -64,49 +62,6 @@ impl Measured {
             dask_cores: None,
         }
     }
-}
-
-/// Flags of a native volunteer that has compiled nothing yet.
-const NEW: [&str; 2] = ["--cache", "empty"];
-
-/// A coordinator with a new browser and a native volunteer.
-struct Volunteers {
-    _browser: Browser,
-    cluster: Cluster,
-}
-
-impl Volunteers {
-    /// `flags` are those of the native volunteer.
-    fn start(flags: [&str; 2]) -> Self {
-        let mut cluster = Cluster::start(&[]);
-        cluster.volunteer("ann", &flags);
-        let browser = Browser::start();
-        browser.open(&cluster.url());
-        browser.fill("#cores", "1");
-        browser.choose("#memory", "2,048");
-        browser.click("#start");
-        browser.until_connected();
-        Self {
-            _browser: browser,
-            cluster,
-        }
-    }
-
-    /// Also returns the CPU time that the volunteers have used meanwhile.
-    #[expect(clippy::unused_self, reason = "they must run until it is read")]
-    fn with_cpu_s<T>(&self, work: impl FnOnce() -> Result<T>) -> Result<(T, f64)> {
-        let before = volunteers_cpu_s()?;
-        let done = work()?;
-        Ok((done, volunteers_cpu_s()? - before))
-    }
-}
-
-/// Also returns the CPU time of the processes that the work has waited for.
-fn with_cpu_s<T>(work: impl FnOnce() -> Result<T>) -> Result<(T, f64)> {
-    let own_cpu_s = || Process::read(std::process::id()).map(|own| own.children_cpu_s);
-    let before = own_cpu_s()?;
-    let done = work()?;
-    Ok((done, own_cpu_s()? - before))
 }
 
 impl Display for Figures {
@@ -205,7 +160,7 @@ fn run_ordinarily(tool: &Tool, folder: &Path, tasks: u8) -> Result<Vec<Digest>> 
 
 /// Returns the volunteers' CPU time.
 fn run_as_job(tool: &Tool, folder: &Path, tasks: u8) -> Result<f64> {
-    let volunteers = Volunteers::start(NEW);
+    let volunteers = VolunteerPair::start(NEW);
     let cluster = &volunteers.cluster;
     let input = match tool.tasks {
         Tasks::Seeds => format!("--sweep seed=1..{}", u16::from(tasks) + 1),
@@ -220,18 +175,9 @@ fn run_as_job(tool: &Tool, folder: &Path, tasks: u8) -> Result<f64> {
         .command(&line.split_whitespace().collect::<Vec<_>>());
     make_empty(&folder.join("results"))?;
     submit.current_dir(folder).stdout(std::io::stderr());
-    let (status, cpu_s) = volunteers.with_cpu_s(|| Ok(submit.status()?))?;
+    let (status, cpu) = volunteers.with_cpu(|| Ok(submit.status()?))?;
     ensure!(status.success(), "the job has failed");
-    Ok(cpu_s)
-}
-
-/// CPU time of all that this process has started and that still runs, apart from the coordinator.
-fn volunteers_cpu_s() -> Result<f64> {
-    let all = processes()?;
-    let ours = all.iter().filter(|(id, process)| {
-        is_below(&all, **id, std::process::id()) && !process.line.contains("\0serve\0")
-    });
-    Ok(ours.map(|(_, one)| one.cpu_s + one.children_cpu_s).sum())
+    Ok(cpu.total_s())
 }
 
 /// Sorted hashes of the files that are not empty.

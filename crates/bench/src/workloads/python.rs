@@ -1,6 +1,7 @@
 //! Functions in Python, as one `map`: by python3, by Dask's local cluster, and by volunteers.
 
-use super::{Measured, NEW, Volunteers, with_cpu_s};
+use super::Measured;
+use crate::volunteer_pair::{NEW, VolunteerPair, with_cpu_s};
 use ::tests::python_program::{client_folder, python_program, with_client};
 use anyhow::{Context as _, Result, ensure};
 use std::path::{Path, PathBuf};
@@ -30,7 +31,7 @@ pub(super) fn measure(name: &'static str, calls: u8) -> Result<Measured> {
 
     eprintln!("{name}: the volunteers");
     // With `jit`, the warm-up cannot end before the compiler does.
-    let volunteers = Volunteers::start(if is_analysis {
+    let volunteers = VolunteerPair::start(if is_analysis {
         ["--engine", "jit"]
     } else {
         NEW
@@ -48,7 +49,8 @@ pub(super) fn measure(name: &'static str, calls: u8) -> Result<Measured> {
     if is_analysis {
         run_job(WARM_UP)?;
     }
-    let (voted, cpu_s) = volunteers.with_cpu_s(|| run_job(calls))?;
+    let (voted, cpu) = volunteers.with_cpu(|| run_job(calls))?;
+    let cpu_s = cpu.total_s();
     check("volunteers", &voted, &expected)?;
     Ok(Measured {
         dask_cores: Some(dask_cpu_s / ordinary_cpu_s),
