@@ -118,13 +118,13 @@ def decode_marked(text: str) -> object:
     waiting: list[object] = []
 
     def replace(found: "re.Match[str]") -> str:
-        token = found[0]
-        if token.startswith(BYTES_START):
-            waiting.append(decode_base64(token[len(BYTES_START) : -1]))
-        elif token == "NaN":
-            waiting.append(float(token))
+        piece = found[0]
+        if piece.startswith(BYTES_START):
+            waiting.append(decode_base64(piece[len(BYTES_START) : -1]))
+        elif piece == "NaN":
+            waiting.append(float(piece))
         else:
-            return "" if token == "n" else token
+            return "" if piece == "n" else piece
         return "NaN"
 
     plain = re.sub(r'"[^"\\]*(?:\\.[^"\\]*)*"|NaN|(?<=\d)n', replace, text)
