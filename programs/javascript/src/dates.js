@@ -1,18 +1,17 @@
 // Replaces `Date`. Its clock moves only with timers, so that all volunteers agree, and it refuses
 // to read a day as a month. The arguments come from `prelude.rs` and `hints.js`.
 "use strict";
-(function ({ now, note, hasDayFirstColumn, stageInput }, refuse) {
+(function ({ now, note, source, hasDayFirstColumn, stageInput }, refuse) {
   // A script may declare these names for itself.
   const { Date, Error, Set, RegExp } = globalThis;
 
   // Stack traces are slow, so only the first readings have their `places` in the script.
   const TRACED_READINGS = 8;
-  // After so many readings of the same time, a script may be waiting for another. The note is for
-  // a slow loop, which runs out of fuel before it is refused.
+  // After so many readings of the same time, a script may be waiting for another. It is only told,
+  // because it may just as well be checking a time limit, as solvers in WebAssembly always do.
   const SUSPICIOUS_READINGS = 10_000;
-  const MAX_EQUAL_READINGS = 5_000_000;
   const NEVER_ENDS =
-    "the clock stands still while a function computes, so a loop that waits for a time never " +
+    "the clock stands still while a function computes. If a loop waits for a time, it never " +
     "ends: count its steps instead";
 
   let equalReadings = 0;
@@ -37,9 +36,8 @@
       clock.needsReset = true;
       if (++equalReadings === SUSPICIOUS_READINGS && !hasWarned) {
         hasWarned = true;
-        note(`Warning: ${NEVER_ENDS}`);
+        if (!source.includes("WebAssembly")) note(`Warning: ${NEVER_ENDS}`);
       }
-      if (equalReadings === MAX_EQUAL_READINGS) refuse(NEVER_ENDS);
       return clock.elapsed;
     },
 

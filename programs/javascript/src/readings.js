@@ -2,7 +2,7 @@
 // runs again on a sample, with another reading of its gaps, of its codes or of the clock. The stage
 // fails if only a mistake explains how the result changes. A replay that fails shows nothing.
 "use strict";
-(function ({ source, replay, ticks }, sample, { codeOf, valueOf }, script) {
+(function ({ source, replay, ticks, hasWebAssembly }, sample, { codeOf, valueOf }, script) {
   // A script may declare these names for itself.
   const { Map, Date } = globalThis;
   const { isObject, changed, isCode } = sample;
@@ -12,8 +12,13 @@
   // Most fields that are tried one by one.
   const MAX_FIELDS = 16;
   const MAX_CODE_VALUES = 32;
+  // Ticks do not count the work of WebAssembly, so its calls may be slow.
+  const MAX_WEBASSEMBLY_VALUES = 2;
 
-  const affordable = Math.floor((SAMPLE_TICKS * sample.count) / Math.max(ticks, 1));
+  const affordable = Math.min(
+    Math.floor((SAMPLE_TICKS * sample.count) / Math.max(ticks, 1)),
+    hasWebAssembly ? MAX_WEBASSEMBLY_VALUES : Infinity,
+  );
 
   // The `entries`, and the first values if they are cheap, in the order of the input.
   const withFirst = (entries) => {
@@ -33,7 +38,8 @@
 
   // The values that the script gives in the end. `undefined` if it fails.
   const resultOf = (entries, plan, code = source, now = 0) => {
-    const result = replay(code, now, codeOf({ entries, spellings: script.spellings, ...plan }));
+    const wholePlan = codeOf({ entries, spellings: script.spellings, ...plan });
+    const result = replay(code, now, wholePlan, !plan.avoidsWebAssembly);
     if (result === undefined) return undefined;
     return script.getsValues ? valueOf(result) : valueOf(result).map(wordsOf);
   };
@@ -339,7 +345,7 @@
     const outline = (read) => {
       const entries = withValues(withFirst([]), read);
       const plan = codeOf({ entries, maps: true, hasValuesAsText: true });
-      return replay(source, 0, plan)?.replace(/[\s"\\]/g, "");
+      return replay(source, 0, plan, true)?.replace(/[\s"\\]/g, "");
     };
 
     const onValues = outline(spelled);
@@ -367,7 +373,10 @@
     if (affordable === 0 && mayBeTimed && !USES_CALENDAR.test(source)) return;
 
     const entries = withFirst(sample.withClock.entries);
-    const resultAt = (now) => resultOf(entries, { ...plan, goesOn: true }, source, now);
+    // Many libraries in WebAssembly time their work, and replays would multiply it in every task.
+    const avoidsWebAssembly = sample.clock.readings > sample.timedCalls;
+    const resultAt = (now) =>
+      resultOf(entries, { ...plan, goesOn: true, avoidsWebAssembly }, source, now);
     // A period in the input contains neither of the other two times.
     const ownDay = codeOf(entries).match(/\d{4}-\d\d-\d\d/)?.[0];
     const times = [LATE_TIME, Date.parse(`${ownDay}T12:00Z`)].filter(Number.isFinite);

@@ -25,13 +25,12 @@ pub(crate) fn check_readings<'js>(
     let ticks = job.steps.ticks();
     // A sample may have each value twice.
     let most_ticks = ticks.saturating_mul(3).saturating_add(CHECK_TICKS);
-    let replay = move |source: String, now: f64, plan: String| {
+    let replay = move |source: String, now: f64, plan: String, may_load: bool| {
         let job = Job {
             source: &source,
             now,
             is_replay: true,
-            // Ticks would not end a loop in WebAssembly, and its memory has no place in a replay.
-            may_load: false,
+            may_load: may_load && job.may_load,
             warnings: Box::leak(Box::new(Warnings::muted())),
             steps: Box::leak(Box::<Steps>::default()),
             ..job
@@ -42,6 +41,7 @@ pub(crate) fn check_readings<'js>(
         let host = Object::new(run.ctx.clone())?;
         host.set("source", job.source)?;
         host.set("ticks", ticks)?;
+        host.set("hasWebAssembly", crate::webassembly::has_compiled())?;
         host.set("replay", Function::new(run.ctx.clone(), replay)?)?;
         let readings: Function<'js> = run.ctx.eval(READINGS)?;
         let replays: Function<'js> = run.ctx.eval(REPLAY)?;

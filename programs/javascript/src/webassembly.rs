@@ -27,6 +27,7 @@ mod table;
 mod translate;
 mod values;
 
+pub(crate) use compile::has_compiled;
 pub(crate) use demand::is_needed;
 
 use rquickjs::object::{Accessor, Property};

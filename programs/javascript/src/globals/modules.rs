@@ -1,5 +1,6 @@
 //! Connects the engine's `import` to `modules.js`, which finds and reads the modules.
 
+use crate::script::NAME;
 use rquickjs::loader::{ImportAttributes, Loader, Resolver};
 use rquickjs::module::Declared;
 use rquickjs::{Ctx, Exception, Function, Module, Object};
@@ -21,6 +22,11 @@ impl Resolver for JobModules {
         name: &str,
         attributes: Option<ImportAttributes<'js>>,
     ) -> rquickjs::Result<String> {
+        // The coordinator makes the script of a selection policy import itself.
+        if base == NAME && name == NAME {
+            return Ok(NAME.to_owned());
+        }
+
         let kind = attributes.map(|given| given.get_type()).transpose()?;
         let resolve: Function<'js> = record(ctx, base)?.get("resolveImport")?;
         resolve.call((name, kind.flatten()))

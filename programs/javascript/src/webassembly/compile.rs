@@ -28,6 +28,11 @@ pub(super) struct Compiled {
     pub(super) slots: Slots,
 }
 
+/// Whether the script has compiled a module in this run.
+pub(crate) fn has_compiled() -> bool {
+    COMPILED.with_borrow(|all| !all.is_empty())
+}
+
 pub(super) fn is_valid(bytes: &[u8]) -> bool {
     let mut validator = Validator::new_with_features(features::SUPPORTED);
     validator.validate_all(bytes).is_ok()

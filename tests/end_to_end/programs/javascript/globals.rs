@@ -92,6 +92,12 @@ fn what_a_function_cannot_do_is_named() {
 }
 
 #[test]
+fn a_loop_that_only_checks_a_time_limit_ends() {
+    let script = "() => { let steps = 0; while (steps < 2e4 && performance.now() < 100) steps++; return steps }";
+    assert_eq!(job_with(script, "never").text(b"a", "files"), "20000\n");
+}
+
+#[test]
 fn a_loop_that_waits_for_a_time_learns_why_it_never_ends() {
     let script = "() => { const end = Date.now() + 100; while (Date.now() < end); }";
     let mut job = job_with(script, "never");

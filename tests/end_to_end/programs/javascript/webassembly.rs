@@ -134,6 +134,25 @@ fn instances_and_equal_modules_do_not_load_code_again() {
 }
 
 #[test]
+fn a_gap_that_a_module_takes_for_zero_is_refused() {
+    let outcome = |function: &str| {
+        let script = format!(
+            r#"const module = new WebAssembly.Module(wat`(module (func (export "kelvin")
+                 (param f64) (result f64) (f64.add (local.get 0) (f64.const 273))))`);
+               const {{ kelvin }} = new WebAssembly.Instance(module).exports;
+               const mapValue = ({{ temp }}) => {function};"#
+        );
+        let job = job(&script, &[("values", "json"), ("load-code", "true")]);
+        job.run(b"{\"temp\":12}\n{\"temp\":null}\n", "files").1
+    };
+
+    let problem = outcome("kelvin(temp)").unwrap_err();
+    assert!(problem.contains("\"temp\" is missing"), "{problem}");
+    let careful = outcome("temp === null ? null : kelvin(temp)");
+    assert_eq!(careful.unwrap(), b"285\nnull\n");
+}
+
+#[test]
 fn the_end_of_fuel_or_stack_cannot_be_caught() {
     for (code, said) in [("(loop (br 0))", "fuel"), ("(call 0)", "trapped")] {
         let script = format!(
