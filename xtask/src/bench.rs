@@ -45,7 +45,8 @@ pub(crate) enum Bench {
     /// How much slower and larger programs are after rewriting.
     #[command(disable_help_flag = true)]
     Guests(Flags),
-    /// How much slower functions in JavaScript and Python are than programs in Rust.
+    /// How much slower functions in JavaScript and Python are than programs in Rust, or other
+    /// scripts than in node.
     #[command(disable_help_flag = true)]
     Functions(Flags),
     /// How much fuel compiled programs and scripts use in a second.
