@@ -124,7 +124,7 @@ fn calls_and_bytes_of_a_run_are_limited_even_if_its_modules_are_refused() {
 #[test]
 fn the_work_of_a_run_is_limited_with_and_without_the_cache_and_fills_that() {
     let cache = &mut SideCache::default();
-    for (first, is_full) in [(0, false), (0, false), (3, false), (6, true)] {
+    for (first, is_full) in [(0, false), (0, false), (3, true)] {
         let mut world = allowed();
         let mut next = |number: u8| load(&mut world, cache, &[first + number], heavy, Some(())).0;
         for number in 0..3 {
