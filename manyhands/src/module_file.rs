@@ -4,7 +4,7 @@ use super::failure::{Exit, with_exit};
 use super::small_file::read_at_most;
 pub(super) use super::small_file::read_module;
 use anyhow::Result;
-use bundle::builtin;
+use bundle::builtin::{self, BuiltIn};
 use shared::guest::custom_sections::MAX_FILE_BYTES;
 use shared::program::local::LocalProgram;
 use std::path::Path;
@@ -26,13 +26,21 @@ pub(super) fn original_module(program: &str) -> Option<Vec<u8>> {
     Some(builtin::built_in(program)?.module.into_owned())
 }
 
-/// The built-in program `name`.
+/// The built-in program `name`, with what the rewriter finds in it.
 pub(super) fn built_in_program(name: &str) -> Result<LocalProgram> {
-    let Some(found) = builtin::built_in(name) else {
-        let known: Vec<_> = builtin::built_ins()
-            .into_iter()
-            .map(|program| program.name)
-            .collect();
+    let found = find_built_in(name)?;
+    let manifest = found.manifest.into_owned();
+    Ok(LocalProgram::new(
+        found.module.into_owned(),
+        Some(manifest),
+    )?)
+}
+
+/// The files of the built-in program `name`. The build has rewritten it already.
+pub(super) fn find_built_in(name: &str) -> Result<BuiltIn> {
+    builtin::built_in(name).ok_or_else(|| {
+        let programs = builtin::built_ins().into_iter();
+        let known: Vec<_> = programs.map(|program| program.name).collect();
         let hint = if known.is_empty() {
             builtin::MISSING.to_owned()
         } else {
@@ -41,13 +49,8 @@ pub(super) fn built_in_program(name: &str) -> Result<LocalProgram> {
                 known.join(", ")
             )
         };
-        return Err(with_exit(
-            Exit::NotFound,
-            format!("there is no built-in program {name:?}; {hint}"),
-        ));
-    };
-    Ok(LocalProgram::new(
-        found.module.into_owned(),
-        Some(found.manifest.into_owned()),
-    )?)
+
+        let words = format!("there is no built-in program {name:?}; {hint}");
+        with_exit(Exit::NotFound, words)
+    })
 }

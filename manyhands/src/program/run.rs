@@ -11,7 +11,7 @@ use crate::engine_args::EngineArgs;
 use crate::equal_runs;
 use crate::failure::{Exit, usage, with_exit};
 use crate::function_check::{check_results, check_split};
-use crate::module_file::{built_in_program, is_module_path, original_module, read_module};
+use crate::module_file::{find_built_in, is_module_path, original_module, read_module};
 use crate::output_check::{check_writable, write_error};
 use crate::output_dir::check_output_dir;
 use crate::own_function::python::PythonNeeds;
@@ -185,7 +185,7 @@ impl RunArgs {
                 .plan_files(output, None, folder, function.as_ref(), &self.tool, console)?;
         let program = match function.as_ref().and_then(|one| one.python.as_ref()) {
             Some(needs) => self.load_python(needs, plan.as_mut(), console)?,
-            None => self.load(name)?.into(),
+            None => self.load(name)?,
         };
         let (mut job, entry_point, mut input) =
             self.prepare((name, &program), function.as_ref(), plan, console)?;
@@ -447,9 +447,9 @@ impl RunArgs {
         Ok(input.into())
     }
 
-    fn load(&self, program: &str) -> Result<LocalProgram> {
+    fn load(&self, program: &str) -> Result<Runnable> {
         if is_module_path(program) {
-            return read_module(Path::new(program), self.manifest.as_deref());
+            return Ok(read_module(Path::new(program), self.manifest.as_deref())?.into());
         }
         if self.manifest.is_some() {
             return Err(usage(
@@ -457,9 +457,16 @@ impl RunArgs {
             ));
         }
         if is_program_name(program) && is_python(program) {
-            return local::kept(program, &self.data.directory()?);
+            return Ok(local::kept(program, &self.data.directory()?)?.into());
         }
-        built_in_program(program)
+
+        let built_in = find_built_in(program)?;
+        let manifest = Manifest::parse(&built_in.manifest)?;
+        Ok(Runnable {
+            module: built_in.rewritten.into_owned(),
+            stated_output: Some(manifest.output),
+            manifest,
+        })
     }
 
     /// Finds or links the program for a function, and adds its packages to `plan`.
@@ -473,8 +480,8 @@ impl RunArgs {
         let (mut names, sets): (Vec<_>, Vec<_>) = local::sets(&data).into_iter().unzip();
         let (choice, packages) = needs.choose(&sets, engine, console)?;
         let program = match choice {
-            Choice::Plain => self.load(PYTHON)?.into(),
-            Choice::Existing(index) => self.load(&names.swap_remove(index))?.into(),
+            Choice::Plain => self.load(PYTHON)?,
+            Choice::Existing(index) => self.load(&names.swap_remove(index))?,
             Choice::Linked(set, original) => {
                 let (set, sources) = (&set, &needs.options.sources(engine, console)?);
                 let manifest = Manifest::parse(set.manifest()?.as_bytes())?;
