@@ -12,6 +12,7 @@
   // Most fields that are tried one by one.
   const MAX_FIELDS = 16;
   const MAX_CODE_VALUES = 32;
+  const MAX_REPEATED_GAPS = 32;
   // Ticks do not count the work of WebAssembly, so its calls may be slow.
   const MAX_WEBASSEMBLY_VALUES = 2;
 
@@ -110,9 +111,19 @@
     return wordsOfResult(strict, { ...plan, hasUndefinedGaps: script.getsValues }, LOOSE_SOURCE);
   };
 
+  // Gaps that are sorted as 0 move a median to another rank, which shows only if that rank has
+  // another number. So the values with gaps are repeated until they are the majority.
+  const withManyGaps = (entries, fields) => {
+    const gaps = onlyWithGaps(entries, fields);
+    const count = gaps.length === 0 ? 0 : Math.min(entries.length, MAX_REPEATED_GAPS) + 1;
+    return [...entries, ...Array.from({ length: count }, (_, at) => gaps[at % gaps.length])];
+  };
+  const onlyWithGaps = (entries, fields) =>
+    entries.filter((entry) => fields.some((field) => cellsOf([entry], field).includes(sample.gap)));
+
   // Whether a result takes the gaps of a field for 0, where 0 is not the same as no value. With
-  // several fields, this is only a suspicion.
-  const countsGaps = (entries, fields) => {
+  // several fields, this is only a suspicion. The numbers that replace the gaps rise by `step`.
+  const countsGaps = (entries, fields, step = 0) => {
     const isGap = (cell, field) => cell === sample.gap && fields.includes(field);
     const largest = new Map();
     for (const field of fields) {
@@ -122,7 +133,12 @@
 
     // Each value with a gap follows a complete twin. So no group of values has only gaps, just
     // because the sample is small, and no group disappears with them.
-    const complete = withValues(entries, (cell, at) => (isGap(cell, at) ? largest.get(at) : cell));
+    let rise = 0;
+    const numberFor = (field) => {
+      const cell = largest.get(field);
+      return step > 0 && isNumeric(cell) ? cellOf(Number(cell) + (rise += step)) : cell;
+    };
+    const complete = withValues(entries, (cell, at) => (isGap(cell, at) ? numberFor(at) : cell));
     const all = entries.flatMap((entry, at) =>
       isSame(entry.value, complete[at].value) ? [entry] : [complete[at], entry],
     );
@@ -245,10 +261,7 @@
     let found = maximaOfGaps(entries, fields, plan);
     if (entries.length === sample.count) return found.length > 0;
     // The first values may have given a number to each group of the sample, which lacks others.
-    const onlyGaps = entries.filter((entry) =>
-      fields.some((field) => cellsOf([entry], field).includes(sample.gap)),
-    );
-    if (found.length === 0) found = maximaOfGaps(onlyGaps, fields, plan);
+    if (found.length === 0) found = maximaOfGaps(onlyWithGaps(entries, fields), fields, plan);
     if (found.length === 0) return false;
 
     if (sample.all.length === sample.count && sample.count <= affordable) {
@@ -276,7 +289,10 @@
       return fields.slice(0, MAX_FIELDS).find((field) => fields.length === 1 || isWrong([field]));
     };
     // The map stage has run both functions on its own sample.
-    const counted = stage === "map" ? causeOf((some) => countsGaps(entries, some)) : undefined;
+    const maySort = /sort/i.test(source) && affordable >= entries.length;
+    const isCounted = (some) =>
+      countsGaps(entries, some) || (maySort && countsGaps(withManyGaps(entries, some), some, 1));
+    const counted = stage === "map" ? causeOf(isCounted) : undefined;
     const field = counted ?? causeOf((some) => hasMaximumOfGaps(entries, some, stage));
     if (field === undefined) return;
     const entry = entries.find((one) => cellsOf([one], field).includes(sample.gap));
