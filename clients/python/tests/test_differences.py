@@ -5,6 +5,7 @@ import csv
 import decimal
 import importlib
 import locale
+import os
 import random
 import subprocess
 import sys
@@ -101,6 +102,19 @@ def test_a_setting_counts_as_it_is_at_each_call_and_the_initializer_has_the_last
         assert outcomes([digits], initializer=set_precision) == [3]
 
 
+@pytest.mark.usefixtures("anywhere")
+def test_folders_are_listed_in_the_order_of_this_machine(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    Path("data/inner").mkdir(parents=True)
+    # Neither this order nor its reverse is that of the names.
+    for number in range(20):
+        for folder in ("data", "data/inner"):
+            Path(folder, f"{number * 7 % 20}.csv").touch()
+    assert os.listdir("data") != sorted(os.listdir("data"))
+
+    assert_outcomes([unlike.listings], files=["data"])
+
+
 def test_a_locale_is_refused(monkeypatch):
     monkeypatch.setattr(locale, "setlocale", lambda _: "de_DE.UTF-8")
     with pytest.raises(manyhands.CannotTravel, match="do not have the locale de_DE"):
@@ -194,8 +208,10 @@ def test_what_numpy_leaves_to_the_machine_is_refused():
         cases.best: "ties",
         cases.nearest: "ties",
         cases.trapped: "float-errors",
+        cases.gap_as_integer: "float-errors",
     }
-    assert_outcomes([cases.ranked, cases.spectrum, cases.without_signs], refused)
+    equal = cases.ranked, cases.spectrum, cases.without_signs, cases.masked_gap
+    assert_outcomes(equal, refused)
 
 
 @server

@@ -8,9 +8,11 @@ import datetime
 import decimal
 import enum
 import functools
+import glob
 import io
 import logging
 import os
+import pathlib
 import random
 import struct
 import sys
@@ -167,6 +169,13 @@ def options(given=None):
     parser = argparse.ArgumentParser()
     parser.add_argument("-v", action="store_true")
     return parser.parse_args(given).v, given or len(sys.argv)
+
+
+def listings():
+    walked = [names for _, _, names in os.walk("data")]
+    paths = [path.name for path in pathlib.Path("data").iterdir()]
+    found = [path.name for path in pathlib.Path("data/inner").glob("*.csv")]
+    return os.listdir("data"), glob.glob("data/inner/*.csv"), walked, paths, found
 
 
 def cores():

@@ -13,6 +13,16 @@ def shortest():
     return min(np.iinfo(int).max, 3 * 10**9), np.iinfo(np.arange(1).dtype).min
 
 
+def gap_as_integer():
+    return np.array([1.5, np.nan]).astype(int).tolist()
+
+
+def masked_gap():
+    values = np.array([1.5, np.nan])
+    with np.errstate(invalid="ignore"):
+        return np.where(np.isnan(values), -1, values.astype(int)).tolist()
+
+
 def parsed():
     return np.fromstring("3000000000 5", dtype=int, sep=" ").tolist()
 

@@ -14,11 +14,14 @@ from pathlib import Path
 from typing import Any
 
 from . import _hints
+from ._guest.listings import name_hash, order_of
 from ._results.console import printable
 from ._windows import as_in_tasks
 
 PathLike = str | os.PathLike[str]
 NO_HOME = "calls have no home folder, so build the path in your script"
+# Large folders that the command leaves out.
+NEVER_SENT = (".git", "__pycache__")
 
 
 def in_task(path: PathLike) -> str:
@@ -126,7 +129,19 @@ class Outputs:
             )
         links = {link: one for link, one in sorted(links.items()) if link != one}
         outputs = {name: in_task(folder) for name, folder in self.folders.items()}
-        return links, made, sorted(self.files), outputs, working
+        return links, made, sorted(self.files), outputs, working, self.orders()
+
+    def orders(self) -> dict[bytes, bytes]:
+        """See `_guest.listings`. Volunteers list any other folder by name."""
+        orders = {}
+        for name, folder in zip(self.files, self.inputs, strict=True):
+            for path, inner, _ in os.walk(folder):
+                inner[:] = (one for one in inner if one not in NEVER_SENT)
+                names = os.listdir(path)
+                if names != sorted(names):
+                    place = Path(name, os.path.relpath(path, folder)).as_posix()
+                    orders[name_hash(place)] = order_of(names)
+        return orders
 
     def starts_at_top(self) -> bool:
         """Whether calls work in "/", where the job's files have their names."""

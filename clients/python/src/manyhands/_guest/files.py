@@ -57,6 +57,7 @@ def arrange(
     files: list[str],
     outputs: dict[str, str],
     working: str,
+    orders: dict[bytes, bytes],
 ) -> None:
     """The arguments come from `_paths.Outputs.layout`."""
     global start
@@ -81,6 +82,10 @@ def arrange(
     inputs.extend(f"{os.path.realpath(name)}/" for name in files)
     os.chdir(os.path.join(state.ROOT, working))
     start = os.getcwd()
+    if orders:
+        from . import listings
+
+        listings.install(orders)
 
 
 def make_link(link: str, target: str) -> None:

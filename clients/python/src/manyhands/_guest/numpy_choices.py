@@ -17,6 +17,10 @@ if TYPE_CHECKING:
     from typing import Any
 
 FLOAT_TRAPS = "it catches numpy's floating-point errors, which volunteers cannot do"
+INVALID_CAST = (
+    "the value depends on the integer that astype makes of NaN or an infinity, "
+    "which the processor decides"
+)
 TIES = (
     "{} meets equal items, whose order depends on the processor: "
     'sort with kind="stable"'
@@ -62,6 +66,7 @@ has_global_seed = False
 def install() -> None:
     wrapping.wrap(numpy.ndarray, "argsort", argsort)
     wrapping.wrap(numpy.ndarray, "argpartition", argpartition)
+    wrapping.wrap_for_user(numpy.ndarray, "astype", astype)
     for module in DECOMPOSITIONS:
         wrapping.when_loaded(module, watch_decompositions)
     wrapping.when_loaded("numpy.random", watch_normals)
@@ -94,6 +99,22 @@ def variants(repeat: Callable[[], str]) -> list[str] | None:
     finally:
         variant = 0
     return values
+
+
+def astype(real: Any, array: Any, *args: Any, **options: Any) -> Any:
+    global count
+    result = real(array, *args, **options)
+    if array.dtype.kind != "f" or result.dtype.kind not in "iu":
+        return result
+
+    is_invalid = ~numpy.isfinite(array)
+    if is_invalid.any():
+        count += 1
+        obstacles.note("float-errors", INVALID_CAST, is_certain=False)
+        if variant:
+            limits = numpy.iinfo(result.dtype)
+            result[is_invalid] = limits.min if variant == 1 else limits.max
+    return result
 
 
 def sorter() -> tuple[Any, bool]:

@@ -9,7 +9,7 @@ import sys
 import types
 from _pickle import loads
 
-from . import clock, monitor, obstacles, recording, settings, state, watching
+from . import clock, monitor, obstacles, recording, settings, state, watching, wrapping
 from .loading import import_or_stand_in, load, scope_of
 from .wire import HAS_PARTS, SETUP, key_of, to_json
 
@@ -51,6 +51,8 @@ def watch(event: str, args: tuple[Any, ...]) -> None:
 
 def observe(event: str, args: tuple[Any, ...], frame: types.FrameType | None) -> None:
     global is_watching
+    if frame and frame.f_globals.get("__name__") == f"{__package__}.listings":
+        frame = frame.f_back
     if not is_watching or not frame:
         return
     if frame.f_code.co_filename.startswith(("<frozen importlib", "<frozen zipimport")):
@@ -79,11 +81,7 @@ def watch_function(module: Any, name: str) -> None:
             if state.partial_files or not found:
                 observe("stat", (path,), sys._getframe().f_back)
 
-    # Like a built-in function, it must not become a method in a class.
-    setattr(module, name, function := staticmethod(watched))
-    for able in (os.supports_dir_fd, os.supports_fd, os.supports_follow_symlinks):
-        if real in able:
-            able.add(function)
+    wrapping.replace_os_function(module, name, watched)
 
 
 def start(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gc
+import os
 import sys
 import types
 
@@ -44,6 +45,16 @@ def replace(owner: Any, name: str, value: object) -> None:
         members[name] = value
         # Lookups in classes are cached. Python 3.13 has renamed this function.
         (vars(sys).get("_clear_internal_caches") or vars(sys)["_clear_type_cache"])()
+
+
+def replace_os_function(module: Any, name: str, function: Callable[..., Any]) -> None:
+    """The new one joins the sets in which `os` says what the real one supports."""
+    real = getattr(module, name)
+    # Like a built-in function, it must not become a method in a class.
+    setattr(module, name, replacement := staticmethod(function))
+    for able in (os.supports_dir_fd, os.supports_fd, os.supports_follow_symlinks):
+        if real in able:
+            able.add(replacement)
 
 
 def original(owner: Any, name: str) -> Any:
