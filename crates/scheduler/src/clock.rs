@@ -82,12 +82,16 @@ impl Clock {
         self.are_proven_late
     }
 
+    /// Mean length of a run; `None` before the first vote. Each run is weighted by its length, so
+    /// that many instant answers hardly lower the mean.
+    pub(crate) fn mean_ms(&self) -> Option<u64> {
+        let mean_ms = self.sum_of_squares.checked_div(self.sum_ms)?;
+        Some(u64::try_from(mean_ms).unwrap_or(u64::MAX))
+    }
+
     /// How long a seat may wait or run; `None` before the first vote.
     fn patience_ms(&self) -> Option<u64> {
-        // Each run is weighted by its length, so that many instant answers hardly lower the mean.
-        let mean_ms = self.sum_of_squares.checked_div(self.sum_ms)?;
-        let mean_ms = u64::try_from(mean_ms).unwrap_or(u64::MAX);
-        let usual_ms = mean_ms.max(self.referee_ms.unwrap_or(0));
+        let usual_ms = self.mean_ms()?.max(self.referee_ms.unwrap_or(0));
         Some(
             usual_ms
                 .saturating_mul(LATE_AFTER_RUNS)

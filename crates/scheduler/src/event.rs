@@ -192,6 +192,8 @@ pub enum Event {
     DevicesJoined { keys: Vec<NodeKey> },
     /// This connection waits for the results of these votes, which its key cast on earlier ones.
     VoterReturned { node: NodeId, votes: Vec<SeatNonce> },
+    /// [`Event::Held`] for the jobs of one submitter, including those that are added later.
+    KeyHeld { key: SubmitterKey, held: bool },
 }
 
 /// The committed result of a task.

@@ -32,7 +32,7 @@ use crate::bounds::{FEW, SAMPLE, SEARCHED};
 use crate::index::{JobIndex, NodeIndex};
 use census::Effort;
 use shared::api::jobs::{Hold, PolicyWait, WaitingReason};
-use shared::ids::JobId;
+use shared::ids::{JobId, SubmitterKey};
 use shared::job::Policy;
 use shared::selection::{Class, Weights};
 use shared::volunteer::protocol::IdleReason;
@@ -47,6 +47,7 @@ impl Scheduler {
         let at = self.jobs.insert(plan, needs);
         if let Some(job) = self.jobs.get_mut(at) {
             self.roster.watch_takers(job);
+            job.is_key_held = self.held_keys.contains(&job.submitter_key);
         }
         if let (Some(job), Some((id, hold))) = (self.jobs.get_mut(at), self.next_hold.take())
             && job.id == id
@@ -147,6 +148,26 @@ impl Scheduler {
                 self.assign_job(at);
             }
             self.say_waiting(at);
+        }
+    }
+
+    /// Holds the new tasks of one submitter back, or stops doing so. On a busy ledger this changes
+    /// with every block, so only ticks report it.
+    pub(super) fn hold_key(&mut self, key: SubmitterKey, held: bool) {
+        if held {
+            self.held_keys.insert(key);
+        } else {
+            self.held_keys.remove(&key);
+        }
+
+        for at in self.jobs.by_priority(self.jobs.indexes()) {
+            if let Some(job) = self.jobs.get_mut(at).filter(|job| job.submitter_key == key) {
+                job.is_key_held = held;
+                self.jobs.enlist(at);
+            }
+        }
+        if !held {
+            self.fill_idle_nodes();
         }
     }
 
@@ -322,6 +343,8 @@ impl Scheduler {
             Some(WaitingReason::all_busy(job.hold()))
         } else if self.held && !job.is_all_open() {
             Some(WaitingReason::storage_quorum(true))
+        } else if job.is_key_held && !job.is_all_open() {
+            Some(WaitingReason::storage_quorum(false))
         } else {
             waiting_reason(job, diversity)
         };

@@ -77,7 +77,7 @@ use reserve::Reserve;
 use saved::Unscheduled;
 use seats::{Assignments, Pauses, ReturnReason};
 use shared::api::jobs::Hold;
-use shared::ids::{JobId, NodeKey, UnixMs};
+use shared::ids::{JobId, NodeKey, SubmitterKey, UnixMs};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::panic::Location;
 use verdicts::OutputRequests;
@@ -119,6 +119,8 @@ pub struct Scheduler {
     counters: Counters,
     /// While true, no new task starts: too many decided ones wait for the storage quorum.
     held: bool,
+    /// Submitters for whose jobs the same holds.
+    held_keys: BTreeSet<SubmitterKey>,
     /// The hold of the job that is added next.
     next_hold: Option<(JobId, Hold)>,
     /// Time of the last [`Event::StoreFailed`].
@@ -155,6 +157,7 @@ impl Scheduler {
             unscheduled: Unscheduled::default(),
             counters: Counters::default(),
             held: false,
+            held_keys: BTreeSet::new(),
             next_hold: None,
             store_failed_at: None,
             may_assign: 0,
@@ -227,6 +230,7 @@ impl Scheduler {
             Event::SetReputation { key, reputation } => self.replace_reputation(&key, reputation),
             Event::Pools { key, pools } => self.regroup(&key, pools),
             Event::Held(held) => self.set_held(held),
+            Event::KeyHeld { key, held } => self.hold_key(key, held),
             Event::JobHeld { job, hold } => self.hold_job(job, hold),
             Event::JobListed { job, is_private } => self.list_job(job, is_private),
             Event::JobPublished {

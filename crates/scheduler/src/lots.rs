@@ -7,7 +7,7 @@ use super::draw::Draw;
 use super::event::NodeId;
 use super::jobs::{Job, Seat, SeatState, Task};
 use super::nodes::Node;
-use super::seats::{Candidates, Search};
+use super::seats::{Candidates, Rules, Search};
 use super::votes::Holder;
 use super::{Scheduler, bug};
 use crate::bounds::{COMPARED, SEARCHED, TRIES};
@@ -85,7 +85,7 @@ impl Scheduler {
         else {
             return bug("a seat is drawn without a node or job");
         };
-        if node.free() > 0 && !rules.keep_last_slot(node, job) {
+        if node.free() > 0 && !rules.must_wait(node, job) {
             return self.assign_seat(at, task_at);
         }
         let seat = job.task_mut(task_at.number).and_then(|task| {
@@ -105,11 +105,18 @@ impl Scheduler {
         true
     }
 
-    /// Assigns a node the seats that wait for it, as far as it has room.
+    /// Assigns a node the seats that wait for it, as far as it has room. Submitters take turns, also
+    /// those whose seats are not drawn: a node always has drawn seats while a large job runs.
     pub(super) fn serve_lots(&mut self, at: NodeIndex) {
-        while let Some(nth) = self.next_lot(at)
-            && let Some(node) = self.roster.get_mut(at)
-        {
+        while let Some((nth, place)) = self.next_lot(at) {
+            let is_ahead = |node: &Node, submitter| node.served.place_of(submitter) < place;
+            if place.is_some() && self.assign_next(at, is_ahead) {
+                continue;
+            }
+
+            let Some(node) = self.roster.get_mut(at) else {
+                return bug("seats wait for an unknown node");
+            };
             let lot = node.lots.remove(nth);
             let id = node.id;
             self.assign_drawn(at, id, lot.task_at);
@@ -141,19 +148,25 @@ impl Scheduler {
         };
         // The reserve never delays a liar that claims many slots, so it must cause no new draw.
         let is_reserved = self.rules().keep_last_slot(node, job) && !node.is_booked();
-        is_worth_waiting_for(self.now, node, job)
+        is_worth_waiting_for(self.rules(), node, job)
             && (is_reserved || !self.is_seat_late(lot.task_at, lot.drawn_at, 0))
     }
 
-    /// The oldest of a node's waiting seats that it can take now.
-    fn next_lot(&self, at: NodeIndex) -> Option<usize> {
+    /// Of the waiting seats that a node can take now, the oldest of the submitter whose turn it is.
+    /// Returns its position, and that submitter's place in the node's line.
+    fn next_lot(&self, at: NodeIndex) -> Option<(usize, Option<usize>)> {
         let node = self
             .roster
             .get(at)
             .filter(|node| !node.lots.is_empty() && node.free() > 0)?;
-        let must_wait = |job: &Job| self.rules().keep_last_slot(node, job);
-        let mut lots = node.lots.iter();
-        lots.position(|lot| !self.jobs.get(lot.task_at.job).is_some_and(must_wait))
+        let rules = self.rules();
+        let lots = node.lots.iter().enumerate();
+        let ready = lots.filter_map(|(nth, lot)| match self.jobs.get(lot.task_at.job) {
+            Some(job) if rules.must_wait(node, job) => None,
+            Some(job) => Some((nth, node.served.place_of(job.submitter))),
+            None => Some((nth, None)),
+        });
+        ready.min_by_key(|(_, place)| *place)
     }
 
     fn assign_drawn(&mut self, at: NodeIndex, id: NodeId, task_at: TaskRef) {
@@ -188,8 +201,9 @@ impl Scheduler {
 }
 
 /// Whether a node is free, or can be expected to become free.
-fn is_worth_waiting_for(now: UnixMs, node: &Node, job: &Job) -> bool {
-    if node.free() > 0 {
+fn is_worth_waiting_for(rules: Rules, node: &Node, job: &Job) -> bool {
+    let now = rules.now;
+    if node.free() > 0 && !rules.keep_queue_short(node, job) {
         return true;
     }
     if !node.may_work() || (node.is_booked() && !job.needs.is_long()) {
@@ -206,7 +220,7 @@ impl Search<'_> {
     /// Draws one of the nodes that may have a seat, busy or not.
     fn draw(self, draw: &mut Draw, among: Candidates) -> Option<NodeIndex> {
         let Self { roster, job, .. } = self;
-        let is_worth_it = |node: &Node| is_worth_waiting_for(self.rules.now, node, job);
+        let is_worth_it = |node: &Node| is_worth_waiting_for(self.rules, node, job);
         let fits = |at: &NodeIndex| {
             self.admits_among(*at, among) && roster.get(*at).is_some_and(is_worth_it)
         };

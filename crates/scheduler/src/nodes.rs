@@ -5,6 +5,7 @@ mod file_voters;
 mod free;
 mod node;
 mod roster;
+mod served;
 mod speed;
 mod takers;
 

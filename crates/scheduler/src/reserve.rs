@@ -1,10 +1,10 @@
-//! Reserve: while short jobs are being posted, long tasks leave a slot free on some nodes
-//! (TRUST.md section 2).
+//! Reserve: while short jobs are being posted, long tasks leave a slot free on some nodes. While
+//! several submitters post them, slow tasks do not queue on nodes (TRUST.md section 2).
 
 use super::Scheduler;
 use super::jobs::Job;
 use crate::index::{JobIndex, NodeIndex};
-use shared::ids::UnixMs;
+use shared::ids::{SubmitterKey, UnixMs};
 
 /// How long slots stay reserved after a short job has had work.
 const KEPT_MS: u64 = 5 * 60_000;
@@ -16,6 +16,10 @@ const LEAST_NODES: usize = 3;
 #[derive(Debug, Default)]
 pub(super) struct Reserve {
     until: UnixMs,
+    /// Whose short job has had work last.
+    last_submitter: Option<SubmitterKey>,
+    /// Until then the volunteers count as shared between submitters.
+    pub(super) shared_until: UnixMs,
     /// Nodes that may be booked with long tasks; `None` if all may.
     pub(super) most_booked: Option<usize>,
     /// The free node with the oldest drawn seat of a long task. It is booked before any other.
@@ -26,8 +30,15 @@ impl Scheduler {
     /// Begins or prolongs the reserve if this job is short and can use it.
     pub(super) fn note_short_work(&mut self, job_at: JobIndex) {
         let is_short = |job: &Job| !job.needs.is_long() && job.census.may_start && job.has_work();
-        if self.jobs.get(job_at).is_some_and(is_short) {
-            self.reserve.until = self.now.plus(KEPT_MS);
+        let Some(job) = self.jobs.get(job_at).filter(|job| is_short(job)) else {
+            return;
+        };
+
+        let reserve = &mut self.reserve;
+        reserve.until = self.now.plus(KEPT_MS);
+        let before = reserve.last_submitter.replace(job.submitter_key);
+        if before.is_some_and(|key| key != job.submitter_key) {
+            reserve.shared_until = reserve.until;
         }
     }
 

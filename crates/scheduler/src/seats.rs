@@ -53,7 +53,7 @@ impl Scheduler {
             self.serve_lots(next);
         }
         self.serve_lots(node);
-        while self.assign_next(node) {
+        while self.assign_next(node, |_, _| true) {
             assigned += 1;
         }
         self.say_idle(node);
@@ -74,15 +74,20 @@ impl Scheduler {
     }
 
     /// Gives the next job its turn, because this node has a free slot. A check uses a turn too,
-    /// although the lot decides who runs it.
-    fn assign_next(&mut self, at: NodeIndex) -> bool {
+    /// although the lot decides who runs it. Only submitters that are `admitted` to the node get one.
+    pub(super) fn assign_next(
+        &mut self,
+        at: NodeIndex,
+        is_admitted: impl Fn(&Node, usize) -> bool,
+    ) -> bool {
         let depth = self.depth();
         let rules = self.rules();
         let Some(node) = self.roster.able(at).filter(|node| node.free() > 0) else {
             return false;
         };
         let draw = &mut self.draw;
-        let found = self.jobs.offer_turn(|job_at, job| {
+        let is_admitted = |submitter| is_admitted(node, submitter);
+        let found = self.jobs.offer_turn(is_admitted, |job_at, job| {
             if !job.has_work() {
                 return Turn::NoWork;
             }
@@ -228,6 +233,7 @@ impl Scheduler {
         Rules {
             may_book: most_booked.is_none_or(|most| self.roster.booked < most),
             holds_new_keys: true,
+            is_shared: self.now < self.reserve.shared_until,
             diversity: self.config.diversity,
             now: self.now,
         }
@@ -301,6 +307,10 @@ impl Scheduler {
             return bug("a seat is assigned without a job");
         };
         job.clock.seat_assigned(self.now);
+        if let Some(node) = self.roster.get_mut(at) {
+            node.served.note(job.submitter);
+        }
+
         let needs = job.needs;
         let length_ms = self.config.lease_ms.saturating_add(needs.resume_ms());
         let until = self.now.plus(length_ms);

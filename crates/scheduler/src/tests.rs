@@ -30,6 +30,7 @@ mod room;
 mod saved_rows;
 mod seat_rules;
 mod settling;
+mod sharing;
 mod stops;
 mod timeouts;
 mod waiting;

@@ -85,6 +85,8 @@ pub(crate) struct Job {
     /// Whether it is in the round of [`super::turns::Turns`].
     pub(crate) enlisted: bool,
     hold: Option<Hold>,
+    /// Whether it opens no tasks, because too many results of its submitter wait for the ledger.
+    pub(crate) is_key_held: bool,
     accepted: u32,
     failed: u32,
     voted: u32,
@@ -166,6 +168,7 @@ impl Job {
             waiting: None,
             enlisted: false,
             hold: None,
+            is_key_held: false,
             accepted: plan.accepted,
             failed: plan.failed,
             voted: 0,
@@ -358,7 +361,7 @@ impl Job {
     }
 
     fn open_next(&mut self, depth: Depth) -> Option<u32> {
-        if !self.may_open() || self.open.len() >= depth.open {
+        if !self.may_open() || self.is_key_held || self.open.len() >= depth.open {
             return None;
         }
         let task = self.unopened.pop_first()?;

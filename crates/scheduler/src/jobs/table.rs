@@ -178,11 +178,12 @@ impl Jobs {
     /// offers its turn to the oldest jobs there that have the same submitter and priority.
     pub(crate) fn offer_turn<T>(
         &mut self,
+        is_admitted: impl Fn(usize) -> bool,
         mut visit: impl FnMut(JobIndex, &mut Job) -> Turn<T>,
     ) -> Option<T> {
         let (slab, batches) = (&mut self.slab, &self.batches);
         let level = |job: &Job| (job.submitter, job.priority);
-        self.turns.offer(|at| {
+        self.turns.offer(is_admitted, |at| {
             let own_level = slab.get(at.0).map(level);
             // An older job without work leaves the turns at its own turn.
             let is_in_line = |older: &JobIndex| {

@@ -106,17 +106,26 @@ impl Turns {
         self.active.is_empty()
     }
 
-    /// Offers the turn to one job after another until one takes it. Removes jobs that answer
-    /// with [`Turn::NoWork`].
-    pub(crate) fn offer<T>(&mut self, mut visit: impl FnMut(JobIndex) -> Turn<T>) -> Option<T> {
+    /// Offers the turn to one job after another until one takes it. Skips submitters that are not
+    /// `admitted`. Removes jobs that answer with [`Turn::NoWork`].
+    pub(crate) fn offer<T>(
+        &mut self,
+        is_admitted: impl Fn(usize) -> bool,
+        mut visit: impl FnMut(JobIndex) -> Turn<T>,
+    ) -> Option<T> {
         let (mut left, mut in_vain) = (self.active.len(), SAMPLE);
         while left > 0 && in_vain > 0 {
             left -= 1;
             if self.next >= self.active.len() {
                 self.next = 0;
             }
-            let round = self.active.get(self.next).copied();
-            let round = round.and_then(|at| self.submitters.get_mut(at))?;
+            let submitter = *self.active.get(self.next)?;
+            if !is_admitted(submitter) {
+                self.next += 1;
+                continue;
+            }
+
+            let round = self.submitters.get_mut(submitter)?;
             let taken = round.offer(&mut visit, &mut in_vain);
             if round.is_empty() {
                 self.active.remove(self.next);
@@ -216,7 +225,7 @@ mod tests {
 
     /// The jobs that get the next turns, if all take them.
     fn next(turns: &mut Turns, count: usize) -> Vec<usize> {
-        let take = |_| turns.offer(|job| Turn::Taken(job.0)).unwrap();
+        let take = |_| turns.offer(|_| true, |job| Turn::Taken(job.0)).unwrap();
         (0..count).map(take).collect()
     }
 
@@ -245,13 +254,13 @@ mod tests {
             0 => Turn::Taken(job),
             _ => Turn::NotForThisNode,
         };
-        assert_eq!(turns(&jobs).offer(visit), Some(0));
+        assert_eq!(turns(&jobs).offer(|_| true, visit), Some(0));
     }
 
     #[test]
     fn a_job_without_work_leaves_the_round() {
         let mut turns = turns(&[(1, 10, High), (1, 11, Low), (2, 20, Normal)]);
-        assert!(turns.offer(|_| Turn::<()>::NoWork).is_none());
+        assert!(turns.offer(|_| true, |_| Turn::<()>::NoWork).is_none());
         assert!(turns.is_empty());
     }
 
@@ -262,7 +271,7 @@ mod tests {
             10 => Turn::NotForThisNode,
             _ => Turn::Taken(job),
         };
-        assert_eq!(turns.offer(visit), Some(20));
+        assert_eq!(turns.offer(|_| true, visit), Some(20));
         assert_eq!(next(&mut turns, 1), [10]);
     }
 }

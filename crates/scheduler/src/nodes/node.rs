@@ -1,6 +1,7 @@
 //! One connected node: what it offers, what it holds, and how much more it may take.
 
 use super::free::{FreeIndex, Load};
+use super::served::Served;
 use super::speed::{Pace, Speeds};
 use crate::devices::Siblings;
 use crate::event::{Network, NodeId};
@@ -57,6 +58,7 @@ pub(crate) struct Node {
     pub(crate) lots: SmallVec<Lot, 2>,
     /// In the order in which the node got them.
     pub(crate) in_flight: SmallVec<HeldSeat, 6>,
+    pub(crate) served: Served,
     pub(super) place: Option<FreeIndex>,
     /// Index of its network in the roster's `crowds`, where `counted_held` of its assignments
     /// count.

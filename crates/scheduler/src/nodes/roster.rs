@@ -4,6 +4,7 @@ use super::facts::first_facts;
 use super::file_voters::FileVoters;
 use super::free::Free;
 use super::node::{HeldSeat, Node};
+use super::served::Served;
 use super::speed::{Pace, Speed, Speeds};
 use super::takers::{Takers, TakersTable};
 use crate::bug;
@@ -117,6 +118,7 @@ impl Roster {
             proven: false,
             trusted: false,
             lots: SmallVec::new(),
+            served: Served::default(),
             moved_at: UnixMs(0),
             streak: 0,
             quota: MAX_WINDOW,

@@ -7,6 +7,9 @@ use shared::ids::UnixMs;
 use shared::job::Policy;
 use shared::vote::tally::majority;
 
+/// Usual length of the longest runs that may queue on a node while submitters share the volunteers.
+const MAX_QUEUED_RUN_MS: u64 = 500;
+
 /// Conditions for taking a seat that depend neither on the node nor on the task.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Rules {
@@ -16,6 +19,8 @@ pub(crate) struct Rules {
     pub(crate) may_book: bool,
     /// Whether new keys wait for a referee that has fallen behind.
     pub(crate) holds_new_keys: bool,
+    /// Whether several submitters have had work lately.
+    pub(crate) is_shared: bool,
 }
 
 impl Rules {
@@ -27,6 +32,7 @@ impl Rules {
             now: UnixMs(u64::MAX),
             may_book: true,
             holds_new_keys: false,
+            is_shared: false,
         }
     }
 
@@ -46,6 +52,19 @@ impl Rules {
     /// Whether this job must leave the node's last slot to short tasks.
     pub(crate) fn keep_last_slot(self, node: &Node, job: &Job) -> bool {
         !self.may_book && job.needs.is_long() && node.long_seats + 1 >= node.usable_slots()
+    }
+
+    /// Whether a seat of this job would have to queue on the node, and may not. A node runs its seats
+    /// in order, so another submitter's would wait for the whole run.
+    pub(crate) fn keep_queue_short(self, node: &Node, job: &Job) -> bool {
+        self.is_shared
+            && node.in_flight.len() >= usize::from(node.usable_slots())
+            && job.clock.mean_ms() > Some(MAX_QUEUED_RUN_MS)
+    }
+
+    /// Whether this job may not use the room that the node has now.
+    pub(crate) fn must_wait(self, node: &Node, job: &Job) -> bool {
+        self.keep_last_slot(node, job) || self.keep_queue_short(node, job)
     }
 
     pub(super) fn begins_with_proven(self, job: &Job, chosen: u8) -> bool {
@@ -121,7 +140,7 @@ pub(crate) fn may_take(rules: Rules, node: &Node, job: &Job, task: &Task) -> boo
         && (!needs_other_network || is_in_other_network(node, task))
         && (!rules.limits(node, job, task.chosen) || admits_newcomer(rules, task))
         // A drawn seat waits for the slot instead.
-        && (task.seating == Seating::ByLot || !rules.keep_last_slot(node, job))
+        && (task.seating == Seating::ByLot || !rules.must_wait(node, job))
         // A stranger may have joined since the job's nodes were counted.
         && (task.seating != Seating::Together || node.trusted || !job.needs_trust)
 }
