@@ -1,7 +1,7 @@
 //! Checks a block against the rules of LEDGER.md section 2, with facts loaded from the database.
 
 use super::checks::Checks;
-use super::db::Db;
+use super::db::{Db, InlineLists};
 use super::error::Result;
 use super::wire::Append;
 use server::signatures::SignatureMemory;
@@ -69,9 +69,10 @@ pub(super) async fn check(
     append: Arc<Append>,
     decoded: Arc<[Entry]>,
     leaf_lists: BTreeMap<Digest, Digest>,
+    inline_lists: &InlineLists,
     checks: Arc<Checks>,
 ) -> Result<Result<Checked, Broken>> {
-    let needs = db.load_facts(&mut facts, &decoded).await?;
+    let needs = db.load_facts(&mut facts, &decoded, inline_lists).await?;
     let checking = tokio::task::spawn_blocking(move || {
         let (block, facts) = checks.check(facts, &append, &decoded)?;
         Ok(Checked {

@@ -30,6 +30,7 @@ pub(super) use block::{BlockRow, NewAccepted, NewCommitted};
 pub(super) use expiry::ExpiringJob;
 pub(super) use facts::leaf_bytes;
 pub(super) use job_entries::{DecisionPlace, JobPlace, PolicyPlace, TakenPlace, VoidPlace};
+pub(super) use leaves::InlineLists;
 pub use objects::{Objects, Spare};
 pub(super) use policy::read as read_policy;
 

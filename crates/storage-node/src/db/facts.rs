@@ -1,6 +1,6 @@
 //! Loads the facts about the committed log that the rules need to check a block.
 
-use super::Db;
+use super::{Db, InlineLists};
 use crate::error::{Result, StorageError};
 use crate::rebuild::is_block;
 use server::query::{Batch, Columns as _, Dialect, bind, sql};
@@ -51,8 +51,13 @@ impl JobCache {
 
 impl Db {
     /// Loads what the check of `entries` looks up into `facts`, in which chain, tip and policy are
-    /// set. The leaf lists of the block's jobs must be recorded already.
-    pub(crate) async fn load_facts(&self, facts: &mut Facts, entries: &[Entry]) -> Result<Needs> {
+    /// set. The leaf lists of the block's jobs must be recorded already, or be `inline`.
+    pub(crate) async fn load_facts(
+        &self,
+        facts: &mut Facts,
+        entries: &[Entry],
+        inline: &InlineLists,
+    ) -> Result<Needs> {
         for index in facts::indexes(entries) {
             if let Some(entry) = self.entry_bytes(index).await? {
                 facts.earlier.insert(index, entry);
@@ -72,7 +77,7 @@ impl Db {
         self.load_programs(facts, &needs).await?;
         self.load_sources(facts, &needs, entries).await?;
         self.load_bans(facts, &needs).await?;
-        self.load_leaves(facts, &needs, entries).await?;
+        self.load_leaves(facts, &needs, entries, inline).await?;
         Ok(needs)
     }
 

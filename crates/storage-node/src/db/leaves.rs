@@ -3,6 +3,7 @@
 use super::facts::leaf_bytes;
 use super::{Db, Tx};
 use crate::error::{Result, StorageError};
+use bytes::Bytes;
 use server::blob_store::Piece;
 use server::query::{Columns as _, sql};
 use shared::crypto::codec::Reader;
@@ -11,10 +12,14 @@ use shared::job::leaf::{Leaf, decode_subset_list};
 use shared::job::{Input, Job};
 use shared::ledger::entry::Entry;
 use shared::ledger::facts::{Facts, Needs};
+use std::collections::BTreeMap;
 
 const GET: &str = "SELECT sha256 FROM leaf_lists WHERE input_root = ?";
 const PUT: &str = "INSERT INTO leaf_lists (input_root, sha256) VALUES (?, ?) \
      ON CONFLICT (input_root) DO NOTHING";
+
+/// Leaf lists that came with a block and may not be stored yet: by root, the hash and the bytes.
+pub(crate) type InlineLists = BTreeMap<Digest, (Digest, Bytes)>;
 
 impl Db {
     /// The blob with the leaves of this root, if this node has computed the root from it.
@@ -29,15 +34,19 @@ impl Db {
         facts: &mut Facts,
         needs: &Needs,
         entries: &[Entry],
+        inline: &InlineLists,
     ) -> Result<()> {
         for id in &needs.subset_lists {
             let Some(job) = job_of(facts, entries, *id) else {
                 continue;
             };
-            let Some(list) = self.leaf_list(job.input_root).await? else {
+            let (list, bytes) = if let Some(came) = inline.get(&job.input_root) {
+                came.clone()
+            } else if let Some(list) = self.leaf_list(job.input_root).await? {
+                (list, self.blob_bytes(list).await?.into())
+            } else {
                 continue;
             };
-            let bytes = self.blob_bytes(list).await?;
             let tasks = decode_subset_list(&bytes);
             let tasks = tasks.map_err(|_| StorageError::BlobGone(list))?;
             facts.subset_lists.insert(*id, tasks);
@@ -49,7 +58,7 @@ impl Db {
             let mut open: Option<(JobId, Option<List>)> = None;
             for (id, task) in missing {
                 if open.as_ref().is_none_or(|(job, _)| *job != id) {
-                    open = Some((id, self.open_list(facts, entries, id).await?));
+                    open = Some((id, self.open_list(facts, entries, id, inline).await?));
                 }
                 let Some((_, Some(list))) = &mut open else {
                     continue;
@@ -62,19 +71,28 @@ impl Db {
         Ok(())
     }
 
-    async fn open_list(&self, facts: &Facts, entries: &[Entry], id: JobId) -> Result<Option<List>> {
+    async fn open_list(
+        &self,
+        facts: &Facts,
+        entries: &[Entry],
+        id: JobId,
+        inline: &InlineLists,
+    ) -> Result<Option<List>> {
         let Some(job) = job_of(facts, entries, id) else {
             return Ok(None);
         };
         let Some(leaf_bytes) = leaf_bytes(job) else {
             return Ok(None);
         };
-        let sha256 = self.leaf_list(job.input_root).await?;
+        let (sha256, piece) = match inline.get(&job.input_root).cloned() {
+            Some((sha256, bytes)) => (Some(sha256), Some(Piece { start: 0, bytes })),
+            None => (self.leaf_list(job.input_root).await?, None),
+        };
         Ok(sha256.map(|sha256| List {
             sha256,
             leaf_bytes,
             is_subset: matches!(job.input, Input::Subset { .. }),
-            piece: None,
+            piece,
         }))
     }
 }

@@ -188,12 +188,14 @@ impl StorageNode {
             BlobCheck::Fine(leaf_lists) => leaf_lists,
             refused => return Ok(Err(refused.into_refusal())),
         };
+        let inline_lists = inline.lists(&leaf_lists);
         let checking = check::check(
             &self.db,
             ledger.facts(),
             append.clone(),
             decoded,
             leaf_lists,
+            &inline_lists,
             self.checks.clone(),
         );
         let checked = checking.await;
@@ -271,6 +273,9 @@ impl StorageNode {
         let mut tx = self.db.tx("accept").await?;
         tx.promise(promised).await?;
         tx.put_small(&small, now).await?;
+        for (root, sha256) in &checked.leaf_lists {
+            tx.put_leaf_list(*root, *sha256).await?;
+        }
         tx.put_gone(&checked.gone).await?;
         let new = NewAccepted {
             height,

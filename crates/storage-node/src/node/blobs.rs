@@ -5,7 +5,7 @@ use super::damage::Damage;
 use crate::asking::Asking;
 use crate::check::{Broken, blobs_of};
 use crate::checks::Checks;
-use crate::db::{Db, leaf_bytes};
+use crate::db::{Db, InlineLists, leaf_bytes};
 use crate::error::{Result, StorageError};
 use crate::link::Link;
 use crate::wire::{AppendAnswer, LeafList, MAX_DIGESTS, Refusal};
@@ -61,6 +61,15 @@ impl<'a> InlineBlobs<'a> {
     pub(super) fn of(blobs: &'a [Vec<u8>]) -> Self {
         let blobs = blobs.iter().map(Vec::as_slice);
         Self(blobs.map(|blob| (Digest::of(blob), blob)).collect())
+    }
+
+    /// Those of these leaf lists that came with the block.
+    pub(super) fn lists(&self, leaf_lists: &LeafListMap) -> InlineLists {
+        let came = leaf_lists.iter().filter_map(|(root, sha256)| {
+            let bytes = Bytes::copy_from_slice(self.0.get(sha256)?);
+            Some((*root, (*sha256, bytes)))
+        });
+        came.collect()
     }
 
     /// Blobs that the entries name, with their hashes. The others are not stored.
@@ -251,12 +260,13 @@ impl Blobs {
             );
             return Ok(BlobCheck::Broken(Broken::new(0, words)));
         }
-        let (came, now) = (came.map(|bytes| (sha256, bytes)), self.clock.now());
-        let small = self.db.put_large(Vec::from_iter(came), now).await?;
-        let mut tx = self.db.tx("note_leaf_list").await?;
-        tx.put_small(&small, now).await?;
-        tx.put_leaf_list(root, sha256).await?;
-        tx.commit().await?;
+
+        // A list that came with the block is recorded in the transaction that accepts the block.
+        if came.is_none() {
+            let mut tx = self.db.tx("note_leaf_list").await?;
+            tx.put_leaf_list(root, sha256).await?;
+            tx.commit().await?;
+        }
         Ok(BlobCheck::Fine(()))
     }
 

@@ -227,7 +227,12 @@ async fn a_leaf_list_whose_block_never_came_is_asked_for_again() {
         sha256: Digest::of(&list),
     };
     world.leaf_lists = vec![name];
-    world.blobs = vec![list];
+    world
+        .first()
+        .blobs
+        .put_all(std::slice::from_ref(&list))
+        .await
+        .unwrap();
     // The list is recorded, and then the block is refused.
     let bad = world.make(1, &[fixture::job_entry(&job), cert(0)]);
     world.append(0, 1, &bad).await;
@@ -235,6 +240,7 @@ async fn a_leaf_list_whose_block_never_came_is_asked_for_again() {
     world.clock.advance(2 * DAY_MS);
     world.first().clean(7).await.unwrap();
     assert!(!has(&world, name.sha256).await);
+    world.blobs = vec![list];
     world.add(1, &[fixture::job_entry(&job)]).await;
     assert!(has(&world, name.sha256).await);
 }
