@@ -321,7 +321,7 @@ impl Hub {
         store.repairs_retry(&lease).await?;
 
         let unsealed = store.ledger_unsealed().await?;
-        let engine_task = Engine::new(context.clone(), scheduler, commits, unsealed, event_file);
+        let engine_task = Engine::new(context.clone(), scheduler, commits, &unsealed, event_file);
         let (engine_task, ended) = tasks::watched(engine_task.run(inbox, committed, stop));
 
         let hub = Self {
@@ -366,10 +366,11 @@ impl Hub {
                 self.pause(id, job.paused).await?;
             }
             match job.stage {
-                JobStage::Running => self.job_ready(id).await?,
+                JobStage::Running => self.job_begun(id).await?,
                 // The last input may have arrived just before the coordinator was stopped.
                 JobStage::Uploading if store.job_has_all_inputs(id).await? => {
                     store.job_begin(lease, id, self.time.now()).await?;
+                    self.job_begun(id).await?;
                 }
                 _ => {}
             }

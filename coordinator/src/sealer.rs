@@ -14,6 +14,7 @@
 //! - While too few storage nodes answer, it waits and reports that.
 //! - A block with a new policy ends the sealer, and `app` starts another one.
 
+mod backlog;
 mod ban_evidence;
 mod block;
 mod catch_up;
@@ -44,6 +45,7 @@ pub use keys::{LedgerKeys, SigningKeys};
 pub use rebuilding::{RebuildError, Rebuilding, Rebuilt, ReputationWithBan};
 
 use crate::store::{Dropped, Lease, Replicas, Store, StoreError, Stored};
+use backlog::Backlog;
 use block::Block;
 use copying::InputCopier;
 use heartbeats::{Head, Heartbeats};
@@ -193,7 +195,8 @@ pub struct Sealer {
     replicators: Vec<Replicator>,
     answers: mpsc::Receiver<NodeAnswer>,
     copying: InputCopier,
-    /// Time since which entries wait for the next block.
+    backlog: Backlog,
+    /// When the first entry was queued that the backlog lacks, if that was during a round.
     pending_since: Option<Instant>,
     /// Counts all blocks, and limits those that are cut before their timeout.
     block_rate: RateLimit,
@@ -270,6 +273,7 @@ impl Sealer {
             replicators,
             answers,
             copying,
+            backlog: Backlog::default(),
             pending_since: None,
             block_rate,
             heartbeats,
@@ -311,6 +315,8 @@ impl Sealer {
         if let Err(error) = self.store.lease_check(&self.lease).await {
             return error.into();
         }
+        // The entries of an unfinished block may come back.
+        self.backlog = Backlog::default();
         let reports = self.reports.clone();
         match report_if_late(&reports, self.take_the_lead()).await {
             Ok(None) => {}
@@ -340,16 +346,6 @@ impl Sealer {
     ) -> Result<(), RoundExit> {
         let reports = self.reports.clone();
         let sealed = report_if_late(&reports, self.round(block.clone(), proof)).await?;
-        let stored = self
-            .store
-            .ledger_stored(
-                &self.lease,
-                block.header.height,
-                &block.indexes(),
-                &sealed.certificate,
-                self.clock.now(),
-            )
-            .await?;
         self.tip = block.tip.clone();
         self.last_proof = Some(sealed.proof);
         if block.holds_policy() {
@@ -358,7 +354,17 @@ impl Sealer {
                 note: sealed.certificate.clone(),
             });
         }
-        self.show_head(Some(sealed.certificate));
+        self.show_head(Some(sealed.certificate.clone()));
+
+        let (height, indexes, now) = (block.header.height, block.indexes(), self.clock.now());
+        let storing =
+            self.store
+                .ledger_stored(&self.lease, height, &indexes, &sealed.certificate, now);
+        let stored = storing.await?;
+        // Readers ask for the proof as soon as they hear that a job has ended.
+        if !stored.ended.is_empty() {
+            self.heartbeats.until_readable(height).await;
+        }
         self.copying.forget(&block.nums);
         tracing::debug!(
             block.height = block.header.height,

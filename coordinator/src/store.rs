@@ -53,6 +53,7 @@ mod target;
 mod team;
 mod token;
 mod usage;
+mod write_turns;
 
 pub use approved_key::ApprovedKeyRecord;
 pub use audit::AuditRecord;
@@ -60,7 +61,9 @@ pub(crate) use blob::objects::{BESIDE as BLOBS_BESIDE, LOCATION as BLOBS_LOCATIO
 pub use blob::repair::Replicas;
 pub use blob::upload::{BlobError, BlobWriter};
 pub use blob::{BlobInfo, Usage};
-pub use commit::{Commit, Committed, Decided, NewDecision, NewEvent, OutputPlace, TaskLogRecord};
+pub use commit::{
+    Commit, Committed, Decided, NewDecision, NewEnd, NewEvent, OutputPlace, TaskLogRecord,
+};
 pub use connection::Timeouts;
 use connection::{Conn, Pool};
 pub use contradiction::ContradictionRecord;
@@ -86,11 +89,12 @@ pub use job::helpers::Helpers;
 pub use job::links::JobLinks;
 pub use job::listing::{ListingRecord, ProjectPlace, PublicFilter};
 pub use job::stage_links::StageLink;
-pub use job::{JobAdded, JobClosed, JobEnd, JobRecord, JobStage, NewJob, SubsetRecord};
+pub use job::{Enclosed, JobAdded, JobClosed, JobEnd, JobRecord, JobStage, NewJob, SubsetRecord};
 pub use lease::Lease;
 pub use ledger::{
     BlockRecord, Contradicted, CutEntry, Dropped, EntryKind, InputsOf, NamedBlob, NewBlock,
-    NextBlock, PolicyRecord, Queued, QueuedFact, Stored, StoredTask, Urgency, Voided,
+    PolicyRecord, Queued, QueuedFact, StoppedJobs, Stored, StoredTask, UnsealedJob, Voided,
+    Waiting, WaitingFact, WaitingJob,
 };
 pub use long_task::{LongTaskChanges, LongTaskRecord};
 pub use node::{NodeDelta, NodeRow};
@@ -125,6 +129,7 @@ pub use token::{NewToken, TokenAdded, TokenRecord};
 use tokio::sync::{Notify, RwLock, watch};
 use tracing::Span;
 pub use usage::BlobBytes;
+use write_turns::WriteTurns;
 
 /// Why the store failed. Results that a caller can act on are return values instead.
 #[derive(Debug, thiserror::Error)]
@@ -217,6 +222,7 @@ pub struct Store {
     writer: Pool,
     reader: Pool,
     reserve: Arc<Reserve>,
+    write_turns: Arc<WriteTurns>,
     dialect: Dialect,
     /// The file of SQLite.
     file: Option<Arc<Path>>,
@@ -311,6 +317,8 @@ const POSTGRES_CONNECTIONS: u32 = 13;
 /// Connections to PostgreSQL for the committer and the sealer. With that of the lease there are 16
 /// in all.
 const POSTGRES_RESERVED: u32 = 2;
+/// Connections to PostgreSQL that the large writes of one key may have.
+const POSTGRES_PER_KEY: usize = 4;
 
 impl Store {
     /// Opens the database and migrates its tables. Creates the file of SQLite if it does not exist.
@@ -391,10 +399,15 @@ impl Store {
                 (pool.clone(), pool, reserve)
             }
         };
+        let writes_per_key = match dialect {
+            Dialect::Sqlite => 1,
+            Dialect::Postgres => POSTGRES_PER_KEY,
+        };
         Ok(Self {
             writer: writer.for_writing(),
             reader,
             reserve: Arc::new(reserve),
+            write_turns: Arc::new(WriteTurns::new(writes_per_key)),
             dialect,
             file,
             blobs: location.as_ref().map(BlobStore::open).transpose()?,

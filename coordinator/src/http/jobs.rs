@@ -125,17 +125,23 @@ pub(super) fn decode(record: &JobRecord) -> Result<Job, ApiError> {
     read_job(&record.job.signed).map_err(ApiError::internal)
 }
 
-/// Queues the Job entries of jobs whose inputs are complete, and wakes their readers. A job that
-/// was begun before or has ended is not changed.
+/// Begins jobs whose inputs are complete. A job that was begun before or has ended is not changed.
 pub(super) async fn start_jobs(api: &Api, jobs: &[JobId]) -> Result<(), ApiError> {
     for job in jobs {
         // A job whose deadline has passed ends for good, so one wrong reading of the clock must not
         // decide.
         let now = api.hub.time().now();
         let moved = api.store.job_begin(&api.lease, *job, now);
-        if moved.await?.is_some() && api.hub.job_changed(*job).await.is_err() {
-            tracing::info!(job.id = %job, "job {job} continues after the restart: the hub has stopped");
+        if moved.await?.is_some() {
+            tell_hub(api, *job).await;
         }
     }
     Ok(())
+}
+
+/// Tells the hub of a job that has begun in the store.
+async fn tell_hub(api: &Api, job: JobId) {
+    if api.hub.job_begun(job).await.is_err() {
+        tracing::info!(job.id = %job, "job {job} continues after the restart: the hub has stopped");
+    }
 }

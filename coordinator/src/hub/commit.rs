@@ -1,17 +1,18 @@
 //! Committer: writes decisions to the store, many in one transaction, before anyone is told about
 //! them (DESIGN.md section 8, rule 10).
 //!
-//! It retries a failed write until it succeeds or another coordinator leads. The ends of jobs
-//! follow in transactions of their own, so a crash can leave a job open whose decisions are stored.
+//! It retries a failed write until it succeeds or another coordinator leads. The end of a job is in a
+//! later batch than its last decision, so a crash can leave a job open whose tasks are all decided.
 
 use super::reputation_record;
 use crate::store::{
-    CaughtKey, Commit, Committed, JobEnd, Lease, NewDecision, NewEvent, NodeDelta, OutputPlace,
-    RefutationChange, ReviewChange, Store, StoreError, TaskLogRecord,
+    CaughtKey, Commit, Committed, JobEnd, Lease, NewDecision, NewEnd, NewEvent, NodeDelta,
+    OutputPlace, RefutationChange, ReviewChange, Store, StoreError, TaskLogRecord,
 };
 use platform::clock::Clock;
 use scheduler::Reputation;
 use shared::api::events::JobEvent;
+use shared::api::jobs::ReuseView;
 use shared::api::nodes::NodeRecord;
 use shared::ids::{JobId, NodeKey, UnixMs};
 use shared::vote::cert::Cert;
@@ -30,7 +31,8 @@ pub(super) struct Batch {
     nodes: HashMap<NodeKey, NodeDelta>,
     /// New reputations of nodes.
     reputations: HashMap<NodeKey, Reputation>,
-    ended: Vec<EndedJob>,
+    /// Whether it has the last decision or the end of a job.
+    finishes_job: bool,
     /// Bans of nodes that the scheduler no longer knows, with their ends.
     banned: Vec<(NodeKey, UnixMs)>,
     /// Notified once the batch is committed.
@@ -46,12 +48,15 @@ pub(super) struct TaskDetails {
     pub(super) dispute: Option<String>,
 }
 
-#[derive(Debug)]
-struct EndedJob {
-    job: JobId,
-    end: JobEnd,
-    reason: Option<String>,
-    at: UnixMs,
+/// How soon a batch should be committed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Haste {
+    /// Nobody waits for it: it has statistics, events and saved seats.
+    Bookkeeping,
+    /// Somebody waits for it, and more of the same may follow.
+    Awaited,
+    /// A job can end once it is committed.
+    Finishing,
 }
 
 /// Result of a committed batch.
@@ -79,9 +84,33 @@ impl Batch {
             && self.commit.long_tasks.is_empty()
             && self.nodes.is_empty()
             && self.reputations.is_empty()
-            && self.ended.is_empty()
+            && self.commit.lookups.is_empty()
+            && self.commit.ends.is_empty()
             && self.waiting.is_empty()
             && !self.has_reviews()
+    }
+
+    /// `None` if it is empty.
+    pub(super) fn haste(&self) -> Option<Haste> {
+        if self.is_empty() {
+            None
+        } else if self.finishes_job {
+            Some(Haste::Finishing)
+        } else if self.decisions() > 0 || !self.waiting.is_empty() {
+            Some(Haste::Awaited)
+        } else {
+            Some(Haste::Bookkeeping)
+        }
+    }
+
+    /// Notes that it has the last decision of a job.
+    pub(super) const fn finish_job(&mut self) {
+        self.finishes_job = true;
+    }
+
+    /// Queues the result of a job's lookup.
+    pub(super) fn lookup(&mut self, job: JobId, view: ReuseView) {
+        self.commit.lookups.push((job, view));
     }
 
     /// Whether it changes which results are in doubt.
@@ -176,8 +205,9 @@ impl Batch {
         reason: Option<String>,
         at: UnixMs,
     ) {
-        self.ended.push(EndedJob {
-            job,
+        self.finishes_job = true;
+        self.commit.ends.push(NewEnd {
+            job_id: job,
             end,
             reason,
             at,
@@ -199,12 +229,12 @@ impl Batch {
         self.reputations.insert(key, reputation);
     }
 
-    fn into_parts(mut self) -> (Commit, Vec<EndedJob>, Vec<oneshot::Sender<()>>) {
+    fn into_parts(mut self) -> (Commit, Vec<oneshot::Sender<()>>) {
         for (key, reputation) in std::mem::take(&mut self.reputations) {
             self.node(key).reputation = Some(reputation_record::write(&reputation));
         }
         self.commit.nodes = self.nodes.into_values().collect();
-        (self.commit, self.ended, self.waiting)
+        (self.commit, self.waiting)
     }
 
     /// Reads the reputations of nodes that the scheduler no longer knows, and adds their bans.
@@ -259,7 +289,7 @@ impl Committer {
     ) -> Result<(), StoreError> {
         while let Some(mut batch) = batches.recv().await {
             batch.read_absent(&self.store).await;
-            let (commit, ended, waiting) = batch.into_parts();
+            let (commit, waiting) = batch.into_parts();
             let committed = self.commit(&commit).await?;
             for answer in waiting {
                 // The caller may have stopped waiting.
@@ -267,10 +297,7 @@ impl Committer {
             }
             let mut touched: BTreeSet<JobId> =
                 commit.events.iter().map(|event| event.job_id).collect();
-            for job in ended {
-                self.end(&job).await?;
-                touched.insert(job.job);
-            }
+            touched.extend(commit.ends.iter().map(|end| end.job_id));
             let tasks: Vec<_> = commit
                 .decisions
                 .iter()
@@ -297,29 +324,6 @@ impl Committer {
                     tokio::time::sleep(RETRY).await;
                 }
                 answered => return answered,
-            }
-        }
-    }
-
-    async fn end(&self, ended: &EndedJob) -> Result<(), StoreError> {
-        let EndedJob {
-            job,
-            end,
-            reason,
-            at,
-        } = ended;
-        loop {
-            match self
-                .store
-                .job_close(&self.lease, *job, end, reason.as_deref(), *at)
-                .await
-            {
-                Ok(_) => return Ok(()),
-                Err(StoreError::Fenced) => return Err(StoreError::Fenced),
-                Err(error) => {
-                    tracing::error!(%error, job.id = %job, "the end of a job cannot be recorded yet; trying again");
-                    tokio::time::sleep(RETRY).await;
-                }
             }
         }
     }

@@ -9,6 +9,7 @@
 //! votes, and tells the nodes. A crash loses the uncommitted batch, and the seats and votes that
 //! were not saved: those tasks run again.
 
+mod commit_times;
 mod contradictions;
 mod effects;
 mod holds;
@@ -39,7 +40,8 @@ use super::referee_run::Judged;
 use super::saved_tasks::SavedConnection;
 use super::verify::Verified;
 use super::{HubContext, Totals};
-use crate::store::Voided;
+use crate::store::{UnsealedJob, Voided};
+use commit_times::CommitTimes;
 use contradictions::Contradictions;
 use holds::Holds;
 use jobs::RunningJob;
@@ -67,9 +69,6 @@ pub(super) const QUEUE: usize = 8192;
 const BATCH: usize = 256;
 /// Number of uncommitted decisions at which the engine stops taking messages.
 const MAX_UNCOMMITTED: usize = 10_000;
-/// Least time from the start of one commit to that of the next. A commit of one decision costs almost
-/// as much as one of twenty.
-const COMMIT_EVERY: Duration = Duration::from_millis(40);
 /// How often leases, deadlines and waiting reasons are checked.
 const TICK: Duration = Duration::from_millis(500);
 /// A commit that takes this long shows an outage of the store.
@@ -170,8 +169,7 @@ pub(super) struct Engine {
     /// Nodes with something in `unsent`.
     to_send: Vec<NodeId>,
     batch: Batch,
-    /// No commit begins before this.
-    next_commit: tokio::time::Instant,
+    commit_times: CommitTimes,
     commits: mpsc::Sender<Batch>,
     /// When the running commit began.
     committing: Option<Instant>,
@@ -203,7 +201,7 @@ impl Engine {
         hub: Arc<HubContext>,
         scheduler: Scheduler,
         commits: mpsc::Sender<Batch>,
-        unsealed: u64,
+        unsealed: &[UnsealedJob],
         event_file: Option<EventFile>,
     ) -> Self {
         Self {
@@ -220,7 +218,7 @@ impl Engine {
             effects: Vec::new(),
             to_send: Vec::new(),
             batch: Batch::default(),
-            next_commit: tokio::time::Instant::now(),
+            commit_times: CommitTimes::default(),
             commits,
             committing: None,
             is_committing_reviews: false,
@@ -248,13 +246,13 @@ impl Engine {
         mut committed: mpsc::Receiver<CommitDone>,
         stop: CancellationToken,
     ) {
-        self.count_unsealed(0);
+        self.hold_new_tasks();
         let mut messages = Vec::with_capacity(BATCH);
         let mut tick = tokio::time::interval(TICK);
         tick.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         while !stop.is_cancelled() {
             let may_take = self.batch.decisions() < MAX_UNCOMMITTED;
-            let may_commit = self.committing.is_none() && !self.batch.is_empty();
+            let commit_at = self.commit_if_due();
             // Biased: a busy inbox must delay neither commits nor ticks.
             tokio::select! {
                 biased;
@@ -264,7 +262,7 @@ impl Engine {
                     None => break,
                 },
                 _ = tick.tick() => self.on_tick(),
-                () = tokio::time::sleep_until(self.next_commit), if may_commit => {}
+                () = tokio::time::sleep_until(commit_at.unwrap_or_else(Instant::now)), if commit_at.is_some() => {}
                 count = inbox.recv_many(&mut messages, BATCH), if may_take => {
                     if count == 0 {
                         break;
@@ -277,9 +275,6 @@ impl Engine {
             }
             self.apply_effects();
             self.send_assignments();
-            if self.next_commit <= tokio::time::Instant::now() {
-                self.start_commit();
-            }
         }
         self.stop(&mut inbox, &mut committed).await;
     }
@@ -400,7 +395,7 @@ impl Engine {
         if self.is_commit_stalled() {
             self.event(Event::StoreFailed);
         }
-        self.count_unsealed(0);
+        self.hold_new_tasks();
         self.event(Event::Tick);
         if let Some(file) = &mut self.event_file {
             file.flush();
@@ -423,14 +418,25 @@ impl Engine {
         nodes::add_fact(self.batch.node(key), fact);
     }
 
-    fn start_commit(&mut self) {
-        if self.committing.is_some() || self.batch.is_empty() {
-            return;
+    /// Starts a commit if it is due and none runs. Otherwise returns the time to wait for, if any.
+    fn commit_if_due(&mut self) -> Option<Instant> {
+        let now = Instant::now();
+        let due_at = self.commit_times.due_at(self.batch.haste()?, now);
+        if due_at > now {
+            return Some(due_at);
         }
+        self.start_commit();
+        None
+    }
+
+    fn start_commit(&mut self) {
+        let (None, Some(haste)) = (self.committing, self.batch.haste()) else {
+            return;
+        };
         self.save_tasks();
         let batch = std::mem::take(&mut self.batch);
         self.is_committing_reviews = batch.has_reviews();
-        self.next_commit = tokio::time::Instant::now() + COMMIT_EVERY;
+        self.commit_times.note_commit(haste, Instant::now());
         match self.commits.try_send(batch) {
             Ok(()) => self.committing = Some(Instant::now()),
             Err(TrySendError::Full(_)) => bug("two batches are committed at once"),

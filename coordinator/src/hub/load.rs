@@ -8,7 +8,7 @@ use super::reuse::Lookup;
 use crate::store::{JobRecord, JobStage, NewJob, ReviewState, Store};
 use anyhow::{Context as _, Result, bail, ensure};
 use server::outage::Outage;
-use shared::api::jobs::Priority;
+use shared::api::jobs::{Priority, ReuseView};
 use shared::ids::{ChainId, JobId, UnixMs};
 use shared::job::leaf::{Leaf, decode_subset_list};
 use shared::job::{Input, Job, ReuseMode, SignedJob};
@@ -24,10 +24,14 @@ pub(super) struct LoadedJob {
     pub(super) failed: u32,
     pub(super) created_at_ms: UnixMs,
     pub(super) deadline_ms: UnixMs,
+    /// False if the deadline counts from the block of its Job, and that is not stored yet.
+    pub(super) is_deadline_final: bool,
     pub(super) priority: Priority,
     /// Whether it is loaded only for disputes and checks. All its tasks then count as decided.
     pub(super) has_ended: bool,
     pub(super) disputes: Vec<StoredDispute>,
+    /// The result of its lookup, if that is still to be recorded.
+    pub(super) lookup: Option<ReuseView>,
 }
 
 /// Why a job is loaded.
@@ -46,8 +50,8 @@ pub(super) enum Purpose {
 #[error("some of its inputs are not stored")]
 pub(super) struct InputsGone;
 
-/// Loads a job whose Job entry is stored. `None` if the job is unknown, not stored yet or ending,
-/// or if it has ended and is not to be repaired.
+/// Loads a running job. `None` if the job is unknown, has not begun or is ending, or if it has ended
+/// and is not to be repaired.
 pub(super) async fn load(
     hub: &HubContext,
     id: JobId,
@@ -73,13 +77,15 @@ pub(super) async fn load(
     }
 
     let context = context(store, hub.config.chain, &record).await?;
+    let mut lookup = None;
     if context.job.reuse == ReuseMode::Full && purpose == Purpose::Run {
         let is_first = record.reuse.is_none();
-        if let Err(error) = Lookup::new(hub, &context).take(is_first).await {
-            if Outage::of(&error).is_some() {
-                return Err(error.into());
+        match Lookup::new(hub, &context).take(is_first).await {
+            Ok(unrecorded) => lookup = unrecorded,
+            Err(error) if Outage::of(&error).is_some() => return Err(error.into()),
+            Err(error) => {
+                tracing::error!(job.id = %id, %error, "the results of earlier jobs cannot be looked up: the job computes everything that it lacks");
             }
-            tracing::error!(job.id = %id, %error, "the results of earlier jobs cannot be looked up: the job computes everything that it lacks");
         }
         // It may have ended meanwhile, and has other counts now.
         let Some(newer) = running(store, id).await? else {
@@ -93,6 +99,9 @@ pub(super) async fn load(
         store.decided_tasks(id).await?
     };
     let work = repair_work::read(hub, id, ReviewState::Disputed, &HashSet::new()).await?;
+    let lasts_from_block = record.job.lasts_ms.filter(|_| record.index.is_none());
+    let estimate = lasts_from_block.map_or_default(|ms| hub.time.now().plus(ms));
+    let deadline_ms = record.job.deadline_ms.max(estimate);
     Ok(Some(LoadedJob {
         context: Arc::new(context),
         decided,
@@ -101,7 +110,9 @@ pub(super) async fn load(
         accepted: record.accepted,
         failed: record.failed,
         created_at_ms: record.job.created_at_ms,
-        deadline_ms: record.job.deadline_ms,
+        deadline_ms,
+        is_deadline_final: lasts_from_block.is_none(),
+        lookup,
         priority: record.job.priority,
     }))
 }

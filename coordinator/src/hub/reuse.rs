@@ -55,9 +55,12 @@ impl<'a> Lookup<'a> {
 
     /// Gives tasks of the job the results of earlier jobs. The first time all tasks are looked up.
     /// Later only those are whose result has become void.
-    pub(super) async fn take(mut self, is_first: bool) -> Result<()> {
+    ///
+    /// If the first lookup takes nothing, the caller must record its result. That can wait for a
+    /// commit, because a second such lookup does no harm.
+    pub(super) async fn take(mut self, is_first: bool) -> Result<Option<ReuseView>> {
         let Some(computation) = self.job.job.computation() else {
-            return Ok(());
+            return Ok(None);
         };
         // No result of a job is taken until that is searched for the votes of caught keys.
         let of = Some((self.job.id, self.store.last_catch().await?));
@@ -66,7 +69,7 @@ impl<'a> Lookup<'a> {
             let lost = self.store.lost_tasks(self.job.id).await?;
             let found = self.find(computation, &lost).await?;
             self.take_found(&found).await?;
-            return Ok(());
+            return Ok(None);
         }
         let decided = self.store.decided_tasks(self.job.id).await?;
         // An interrupted lookup has taken results before.
@@ -82,8 +85,12 @@ impl<'a> Lookup<'a> {
         if before > 0 || !has_all {
             view.taken = self.count_taken().await?;
         }
+        if view.taken == 0 {
+            return Ok(Some(view));
+        }
         let id = self.job.id;
-        self.store.job_set_reuse(self.lease, id, &view).await
+        self.store.job_set_reuse(self.lease, id, &view).await?;
+        Ok(None)
     }
 
     /// For each task the result that it can take, or why there is none.

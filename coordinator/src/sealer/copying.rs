@@ -1,17 +1,16 @@
 //! Copies the inputs of jobs and the chunks of sources to the storage nodes. A Job or Source is cut
-//! only when a quorum holds them, so no task is assigned before that (LEDGER.md section 5). Other
-//! entries do not wait for it.
+//! only when a quorum holds them (LEDGER.md section 5). Only the entries that need it wait for it.
 //!
 //! Each entry is being copied, ready, or blocked by a lost input, which is reported to the sealer.
 //! This state is only in memory. After a failure or a restart, each node is asked which blobs it
 //! lacks, so blobs that have arrived are not sent again.
 
 use super::Member;
-use crate::store::{INLINE_BYTES, InputsOf, Store, StoreError};
+use crate::store::{INLINE_BYTES, InputsOf, Store, StoreError, Waiting};
 use futures_util::stream::FuturesUnordered;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use shared::ids::Digest;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use storage_node::LinkError;
@@ -35,8 +34,6 @@ const BATCH_BYTES: usize = 4 << 20;
 const LARGE_AT_ONCE: usize = 4;
 /// Copied jobs and sources that may wait for the sealer.
 const COPIED: usize = 256;
-/// Maximum number of Jobs and Sources that may be in the next block.
-const READY: usize = 4096;
 
 /// Jobs and sources whose inputs are being copied or are copied.
 #[derive(Debug)]
@@ -49,7 +46,8 @@ pub(super) struct InputCopier {
     running: JoinSet<()>,
     tell: mpsc::Sender<Copied>,
     copied: mpsc::Receiver<Copied>,
-    ready: BTreeMap<i64, Digest>,
+    /// Queue numbers of the entries whose inputs a quorum holds.
+    ready: BTreeSet<i64>,
     /// Inputs that keep an entry from being cut, because they are nowhere.
     lost: BTreeSet<Digest>,
 }
@@ -65,8 +63,8 @@ struct Lane {
 /// Result of copying the inputs of an entry.
 #[derive(Debug, Clone, Copy)]
 enum Copied {
-    /// A quorum holds them. These are the entry's queue number, and the id of its job or version.
-    Ready(i64, Digest),
+    /// A quorum holds them. This is the entry's queue number.
+    Ready(i64),
     /// No quorum can get this input.
     Lost(Digest),
 }
@@ -86,18 +84,19 @@ impl InputCopier {
             running: JoinSet::new(),
             tell,
             copied,
-            ready: BTreeMap::new(),
+            ready: BTreeSet::new(),
             lost: BTreeSet::new(),
         }
     }
 
-    /// Ids of jobs and versions whose entries may be cut, in queue order. Also starts to copy the
-    /// inputs of newly queued ones.
-    pub(super) async fn ready(&mut self) -> Result<Vec<Digest>, StoreError> {
+    /// Starts to copy the inputs of these entries, unless it knows them, and notes finished copies.
+    pub(super) fn update(&mut self, entries: &[Waiting]) {
         while self.running.try_join_next().is_some() {}
-        // The sealer waits for this query, and not for the copies.
-        let reserved = self.store.reserved();
-        for (num, of) in reserved.ledger_queued_with_inputs(self.seen).await? {
+        for entry in entries {
+            let num = entry.num;
+            let Some(of) = entry.inputs().filter(|_| num > self.seen) else {
+                continue;
+            };
             let work = Work {
                 store: self.store.clone(),
                 lanes: self.lanes.clone(),
@@ -113,7 +112,11 @@ impl InputCopier {
         while let Ok(copied) = self.copied.try_recv() {
             self.note(copied);
         }
-        Ok(self.ready.values().take(READY).copied().collect())
+    }
+
+    /// Whether a quorum holds the inputs of the entry with this queue number.
+    pub(super) fn is_ready(&self, num: i64) -> bool {
+        self.ready.contains(&num)
     }
 
     /// Waits until the inputs of another job or source are copied, or one is lost.
@@ -130,7 +133,7 @@ impl InputCopier {
 
     fn note(&mut self, copied: Copied) {
         match copied {
-            Copied::Ready(num, id) => self.ready.extend([(num, id)]),
+            Copied::Ready(num) => self.ready.extend([num]),
             Copied::Lost(sha256) => self.lost.extend([sha256]),
         }
     }
@@ -171,7 +174,7 @@ impl Work {
             copies.next().await;
         }
         // This fails only if the sealer has stopped.
-        let _ = self.tell.send(Copied::Ready(self.num, self.of.id())).await;
+        let _ = self.tell.send(Copied::Ready(self.num)).await;
         let others = copies.for_each(|()| std::future::ready(()));
         if timeout(SLOWER, others).await.is_err() {
             tracing::debug!(of = ?self.of, "a storage node is too slow for these inputs");
@@ -232,6 +235,7 @@ impl Work {
         let Some(last) = blobs.last().copied() else {
             return Ok(None);
         };
+        let has_more = blobs.len() == PAGE as usize;
         let question = WhichMissing { blobs };
         let missing = lane.member.link.which_missing(&question).await?.blobs;
         let large = self.copy_small(lane, &missing).await?;
@@ -240,7 +244,7 @@ impl Work {
             .buffer_unordered(LARGE_AT_ONCE)
             .try_collect::<()>()
             .await?;
-        Ok(Some(last))
+        Ok(has_more.then_some(last))
     }
 
     /// Copies the small ones of these blobs, many in one request. Returns the others.

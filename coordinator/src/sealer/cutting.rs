@@ -1,34 +1,45 @@
-//! Cuts the next block from the queue (LEDGER.md section 4): at 500 entries, at 2 MiB, or when the
-//! first entry has waited for the block timeout. A quiet ledger records the start and the end of a
-//! job at once, and results that nobody is reading wait longer.
+//! Cuts the next block from the queue (LEDGER.md section 4): when it is full, or when one of its
+//! entries has waited long enough. A quiet ledger records the end of a job at once. The Job of a
+//! running job waits for its results, and results that nobody is reading wait for each other.
 
+use super::backlog::{Backlog, NextBlock};
 use super::ban_evidence::BlockEvidence;
 use super::block::{Block, new_block};
 use super::{Report, RoundExit, Sealer, SealerExit};
-use crate::store::{
-    CutEntry, EntryKind, NextBlock, Queued, QueuedFact, Store, StoreError, Urgency,
-};
+use crate::store::{CutEntry, EntryKind, Queued, QueuedFact, StoreError, WaitingFact};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::Digest;
 use shared::job::SignedJob;
 use shared::ledger::entry::done::Done;
 use shared::ledger::entry::policy::PolicyEntry;
-use shared::ledger::rules::MAX_BLOCK_ENTRIES;
 use shared::source::SignedSource;
 use std::sync::Arc;
 use std::time::Duration;
 use storage_node::wire::LeafList;
 use tokio::time::Instant;
 
-/// Size of entries and blobs at which a block is cut.
-const MAX_BLOCK_BYTES: u64 = 2 << 20;
-/// Shortest time between two looks at the queue while a block waits for more entries.
-const PAUSE: Duration = Duration::from_millis(15);
+/// The Job of a running job waits for this many block timeouts, so that a short job needs only one
+/// block.
+const RUNNING_TIMEOUTS: u32 = 4;
 /// Results that nobody is reading wait for this many block timeouts. Each block costs several
 /// kilobytes of disk for ever, so a steady trickle of results must share blocks.
 const UNREAD_TIMEOUTS: u32 = 40;
-/// Limit of that wait. It is well below the time after which the ledger counts as stalled.
-const MAX_UNREAD_WAIT: Duration = Duration::from_secs(10);
+/// Limit of these waits. It is well below the time after which the ledger counts as stalled.
+const MAX_LONG_WAIT: Duration = Duration::from_secs(10);
+/// A Job whose deadline is this near does not wait, because storage nodes refuse it afterwards.
+const NEAR_DEADLINE_MS: u64 = 60_000;
+
+/// How soon an entry should be stored.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Urgency {
+    /// A Cert or Fail of a job that nobody is reading.
+    Unread,
+    /// The Job of a job that runs already.
+    Running,
+    Ordinary,
+    /// A job cannot start or end before the entry is stored.
+    JobWaits,
+}
 
 impl Sealer {
     /// Waits for entries and cuts them into a block. The store has the block when this returns.
@@ -44,32 +55,29 @@ impl Sealer {
                     None => continue,
                 }
             }
-            let ready = self.copying.ready().await?;
+
+            self.read_queue().await?;
             if let Some(sha256) = self.copying.take_lost() {
                 self.drop_entries_needing(sha256).await?;
                 continue;
             }
-            let next = self.next_entries(&ready).await?;
+
             let now = Instant::now();
-            let cut_at = self.cut_at(next, now);
-            if let Some(next) = next
-                && cut_at.is_some_and(|at| at <= now)
-            {
-                let queued = self.store.ledger_until(&ready, next.last).await?;
-                let Some(block) = self.cut(queued).await? else {
-                    continue;
-                };
-                self.block_rate.count(now);
-                // The entries that did not fit are already waiting.
-                self.pending_since = next.is_full.then_some(now);
-                return Ok(block);
+            let next = self.backlog.next_block(|num| self.copying.is_ready(num));
+            let cut_at = self.block_due_at(&next, now);
+            if cut_at.is_some_and(|at| at <= now) {
+                let nums = next.nums();
+                match self.cut_chosen(&nums).await? {
+                    Some(block) => return Ok(block),
+                    None => continue,
+                }
             }
+
             let stop = self.stop.clone();
-            let rest = next.is_some().then_some(PAUSE);
             tokio::select! {
                 () = stop.cancelled() => return Err(RoundExit::Finished(SealerExit::Stopping)),
                 () = pause.cancelled() => {}
-                () = wait_for_entries(&self.store, rest) => {}
+                () = self.store.ledger_wait_for_entries() => {}
                 () = self.copying.progress() => {}
                 Ok(()) = self.approved.changed() => {}
                 () = tokio::time::sleep_until(cut_at.unwrap_or(now)), if cut_at.is_some() => {}
@@ -79,35 +87,81 @@ impl Sealer {
         }
     }
 
-    /// Time for cutting the next block: at once if it is full, otherwise some time after its
-    /// first entry came. If a job waits for it, it is cut as early as `block_rate` allows.
-    pub(super) fn cut_at(&mut self, next: Option<NextBlock>, now: Instant) -> Option<Instant> {
-        let Some(next) = next else {
-            self.pending_since = None;
-            return None;
-        };
-        let since = *self.pending_since.get_or_insert(now);
+    /// Adds newly queued entries to the backlog, and begins to copy their inputs.
+    async fn read_queue(&mut self) -> Result<(), StoreError> {
+        let new = self.store.ledger_waiting(self.backlog.last_num()).await?;
+        self.copying.update(&new);
+        let since = self.pending_since.take().unwrap_or_else(Instant::now);
+        self.backlog.add(new, since);
+        Ok(())
+    }
+
+    /// Forgets all about the queue, because entries have left it or come back.
+    pub(super) fn read_queue_again(&mut self) {
+        self.backlog = Backlog::default();
+        self.copying.begin_again();
+    }
+
+    /// When to cut this block. `None` if it is empty, and before Policy 0, which comes first.
+    fn block_due_at(&self, next: &NextBlock<'_>, now: Instant) -> Option<Instant> {
+        self.tip.head?;
         if next.is_full {
             return Some(now);
         }
-        let timeout = self.config.block_timeout;
-        Some(match next.urgency {
-            Urgency::Unread => {
-                let longer = (timeout * UNREAD_TIMEOUTS).min(MAX_UNREAD_WAIT);
-                since + timeout.max(longer)
-            }
-            Urgency::Ordinary => since + timeout,
-            Urgency::JobWaits => (since + timeout).min(self.block_rate.next_at(now)),
-        })
+        let times = next.entries.iter().map(|entry| {
+            let urgency = self.urgency_of(&entry.waiting.fact);
+            self.due_at(urgency, entry.since, now)
+        });
+        times.min()
     }
 
-    /// The end of the next block in the queue. `None` before Policy 0, which comes first.
-    async fn next_entries(&self, ready: &[Digest]) -> Result<Option<NextBlock>, RoundExit> {
-        if self.tip.head.is_none() {
+    fn urgency_of(&self, fact: &WaitingFact) -> Urgency {
+        match fact {
+            WaitingFact::Job {
+                waits_for_block: false,
+                deadline_ms,
+                ..
+            } if deadline_ms.since(self.clock.now()) > NEAR_DEADLINE_MS => Urgency::Running,
+            WaitingFact::Job { .. } | WaitingFact::OfJob(EntryKind::Done, _) => Urgency::JobWaits,
+            WaitingFact::OfJob(EntryKind::Cert | EntryKind::Fail, job)
+                if !self.store.ledger_has_reader(job.num) =>
+            {
+                Urgency::Unread
+            }
+            _ => Urgency::Ordinary,
+        }
+    }
+
+    /// When an entry that was queued at `since` has waited long enough. If a job waits for it, that
+    /// is as early as `block_rate` allows.
+    pub(super) fn due_at(&self, urgency: Urgency, since: Instant, now: Instant) -> Instant {
+        let timeout = self.config.block_timeout;
+        let after = |timeouts: u32| since + (timeout * timeouts).min(MAX_LONG_WAIT).max(timeout);
+        match urgency {
+            Urgency::Unread => after(UNREAD_TIMEOUTS),
+            Urgency::Running => after(RUNNING_TIMEOUTS),
+            Urgency::Ordinary => since + timeout,
+            Urgency::JobWaits => (since + timeout).min(self.block_rate.next_at(now)),
+        }
+    }
+
+    /// Cuts the entries with these numbers. Returns `None` if some of them have been taken back.
+    async fn cut_chosen(&mut self, nums: &[i64]) -> Result<Option<Arc<Block>>, RoundExit> {
+        let queued = self.store.ledger_entries(nums).await?;
+        if queued.len() < nums.len() {
+            let mut gone = nums.to_vec();
+            gone.retain(|num| queued.iter().all(|one| one.num != *num));
+            self.backlog.remove(&gone);
             return Ok(None);
         }
-        let max = u32::try_from(MAX_BLOCK_ENTRIES).unwrap_or(u32::MAX);
-        Ok(self.store.ledger_next(ready, max, MAX_BLOCK_BYTES).await?)
+
+        let began = Instant::now();
+        let block = self.cut(queued).await?;
+        if block.is_some() {
+            self.backlog.remove(nums);
+            self.block_rate.count(began);
+        }
+        Ok(block)
     }
 
     /// The queued Policy if it may be cut now: Policy 0, or an approved proposal. It is alone in
@@ -130,7 +184,7 @@ impl Sealer {
     }
 
     /// Makes a block and records it in the store. Returns `None` if an entry is no longer queued,
-    /// because a proposed Policy was withdrawn.
+    /// such as a proposed Policy that was withdrawn.
     pub(super) async fn cut(
         &mut self,
         mut queued: Vec<Queued>,
@@ -233,19 +287,10 @@ impl Sealer {
             rule,
             "the storage nodes refuse an entry; it is taken back"
         );
-        self.copying.begin_again();
+        self.read_queue_again();
         if let Some(dropped) = dropped {
             self.report(Report::Dropped(dropped)).await?;
         }
         Ok(())
     }
-}
-
-/// Waits until entries are queued. The `rest` before that collects the entries of many
-/// transactions.
-async fn wait_for_entries(store: &Store, rest: Option<Duration>) {
-    if let Some(rest) = rest {
-        tokio::time::sleep(rest).await;
-    }
-    store.ledger_wait_for_entries().await;
 }

@@ -1,6 +1,7 @@
 //! Health of the storage nodes, for health checks and metrics. It is checked in the background, so
 //! that no request waits for a storage node that does not answer.
 
+use super::backlog::Backlog;
 use super::changing::{ChangeError, StorageMembership};
 use super::features::Without;
 use shared::api::storage::StorageNodeView;
@@ -144,8 +145,11 @@ impl StorageMembership {
             .as_ref()
             .map_or(0, |block| block.height.saturating_add(1));
         // Jobs and sources whose inputs are being copied do not count: that may take long.
-        let entries_wait = self.store.ledger_block(blocks).await?.is_some()
-            || self.store.ledger_next(&[], 1, u64::MAX).await?.is_some();
+        let entries_wait = self.store.ledger_block(blocks).await?.is_some() || {
+            let mut backlog = Backlog::default();
+            backlog.add(self.store.ledger_waiting(0).await?, Instant::now());
+            !backlog.next_block(|_| false).entries.is_empty()
+        };
         Ok(StorageHealth {
             threshold: in_force.policy.threshold(),
             blocks,

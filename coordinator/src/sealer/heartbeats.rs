@@ -26,8 +26,11 @@ const QUIET: Duration = Duration::from_secs(1);
 /// Time for their answers.
 const TIMEOUT: Duration = Duration::from_secs(2);
 /// Average pause between two certificates for one storage node. If many blocks follow each other
-/// closely, it gets only the last one's.
-const REST: Duration = Duration::from_millis(250);
+/// closely, it gets only the last one's. Blocks that are not full come at half this rate by default,
+/// so their certificates do not wait.
+const REST: Duration = Duration::from_millis(125);
+/// Longest time for which the report of a block waits until readers can get its certificate.
+const MAX_READABLE_WAIT: Duration = Duration::from_millis(100);
 /// Retry delay for a storage node that does not answer or lacks the block: the first one, which
 /// doubles each time, and the longest.
 const RETRY: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(2));
@@ -36,6 +39,8 @@ const RETRY: (Duration, Duration) = (Duration::from_millis(100), Duration::from_
 #[derive(Debug)]
 pub(super) struct Heartbeats {
     heads: watch::Sender<Option<Head>>,
+    /// Number of blocks whose certificate the first storage node has. Readers ask that node first.
+    readable: watch::Receiver<u64>,
     _tasks: JoinSet<()>,
 }
 
@@ -81,6 +86,7 @@ struct HeartbeatRound {
 struct Work {
     parts: Parts,
     shown: watch::Sender<Shown>,
+    readable: watch::Sender<u64>,
     head: Option<Head>,
     asked: Option<HeartbeatRound>,
     /// Time of the next request, or of the end of the current one.
@@ -100,9 +106,11 @@ impl Heartbeats {
             };
             tasks.spawn(showing.run(shown.subscribe(), answers.clone()));
         }
+        let (tell_readable, readable) = watch::channel(0);
         let work = Work {
             parts,
             shown,
+            readable: tell_readable,
             head: None,
             asked: None,
             next: Instant::now(),
@@ -110,12 +118,21 @@ impl Heartbeats {
         tasks.spawn(work.run(new_heads, lines));
         Self {
             heads,
+            readable,
             _tasks: tasks,
         }
     }
 
     pub(super) fn show(&self, head: Head) {
         self.heads.send_replace(Some(head));
+    }
+
+    /// Waits briefly until readers can get the certificate of the block that was shown last. A
+    /// storage node that lacks the one before is slow or away, and is not waited for.
+    pub(super) async fn until_readable(&mut self, height: u64) {
+        let is_over = self.readable.wait_for(|blocks| *blocks != height);
+        // Readers try again if they come too early.
+        let _ = tokio::time::timeout(MAX_READABLE_WAIT, is_over).await;
     }
 }
 
@@ -137,6 +154,7 @@ impl Work {
                     self.next = Instant::now() + QUIET;
                 }
                 Some(line) = lines.recv() => {
+                    self.note_readable(&line);
                     if self.is_last(line) {
                         self.renew().await;
                     }
@@ -149,6 +167,16 @@ impl Work {
                     }
                 }
             }
+        }
+    }
+
+    fn note_readable(&self, answer: &Cosignature) {
+        let first = self.parts.members.first();
+        if let Some(head) = &self.head
+            && head.certificate == answer.shown.certificate
+            && first.is_some_and(|first| first.name == answer.member)
+        {
+            self.readable.send_replace(head.height.saturating_add(1));
         }
     }
 

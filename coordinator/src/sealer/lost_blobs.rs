@@ -90,7 +90,7 @@ impl Sealer {
             let dropping = self.store.ledger_drop_lost(&self.lease, num, sha256, now);
             if let Some(dropped) = dropping.await? {
                 tracing::error!(?dropped, %sha256, "an entry is taken back: it needs a lost blob");
-                self.copying.begin_again();
+                self.read_queue_again();
                 self.report(Report::Dropped(dropped)).await?;
             }
         }

@@ -124,18 +124,9 @@ impl Store {
         blobs: &BTreeMap<Digest, &[u8]>,
         now: UnixMs,
     ) -> Result<()> {
-        let blobs: Vec<(Digest, &[u8])> = blobs
-            .iter()
-            .map(|(sha256, bytes)| (*sha256, *bytes))
-            .collect();
-        let info = |&(sha256, bytes): &(Digest, &[u8])| BlobInfo {
-            sha256,
-            len: bytes.len() as u64,
-        };
-        let infos: Vec<BlobInfo> = blobs.iter().map(info).collect();
+        let _turn = self.write_turns.take(owner).await;
         let mut tx = self.tx("blobs_upload").await?;
-        put_inline(&mut tx, &blobs, now).await?;
-        own(&mut tx, owner, &infos, now).await?;
+        put_uploads(&mut tx, owner, blobs, now).await?;
         tx.commit().await
     }
 
@@ -284,6 +275,27 @@ pub(super) async fn put_inline(tx: &mut Tx, blobs: &[(Digest, &[u8])], now: Unix
         put.execute(tx.conn()).await?;
     }
     Ok(())
+}
+
+/// Stores blobs of at most [`INLINE_BYTES`] as uploads of `owner`.
+pub(super) async fn put_uploads(
+    tx: &mut Tx,
+    owner: SubmitterKey,
+    blobs: &BTreeMap<Digest, &[u8]>,
+    now: UnixMs,
+) -> Result<()> {
+    let blobs: Vec<(Digest, &[u8])> = blobs
+        .iter()
+        .map(|(sha256, bytes)| (*sha256, *bytes))
+        .collect();
+    put_inline(tx, &blobs, now).await?;
+
+    let info = |&(sha256, bytes): &(Digest, &[u8])| BlobInfo {
+        sha256,
+        len: bytes.len() as u64,
+    };
+    let infos: Vec<BlobInfo> = blobs.iter().map(info).collect();
+    own(tx, owner, &infos, now).await
 }
 
 /// Records that `owner` has uploaded these blobs.

@@ -7,10 +7,11 @@ mod rows;
 
 use super::ledger::{self, EntryKind};
 use super::{
-    CaughtKey, Lease, LongTaskChanges, NodeDelta, RefutationChange, Result, ReviewChange, Store,
-    dispute, doubt, event, long_task, node,
+    CaughtKey, JobEnd, Lease, LongTaskChanges, NodeDelta, RefutationChange, Result, ReviewChange,
+    Store, dispute, doubt, event, job, long_task, node, reuse,
 };
 use shared::api::events::JobEvent;
+use shared::api::jobs::ReuseView;
 use shared::ids::{JobId, NodeKey, UnixMs};
 use shared::vote::cert::Cert;
 use shared::vote::fail::Fail;
@@ -35,6 +36,18 @@ pub struct Commit {
     pub caught: BTreeSet<CaughtKey>,
     /// They are applied in this order, before the caught keys.
     pub refutations: Vec<RefutationChange>,
+    /// Lookups that found no results to take. See [`Store::job_set_reuse`].
+    pub lookups: Vec<(JobId, ReuseView)>,
+    /// They are applied last, as by [`Store::job_close`].
+    pub ends: Vec<NewEnd>,
+}
+
+#[derive(Debug, Clone)]
+pub struct NewEnd {
+    pub job_id: JobId,
+    pub end: JobEnd,
+    pub reason: Option<String>,
+    pub at: UnixMs,
 }
 
 #[derive(Debug, Clone)]
@@ -241,6 +254,12 @@ impl Store {
         long_task::apply(&mut tx, &commit.long_tasks).await?;
         doubt::refuted::apply(&mut tx, &commit.refutations).await?;
         doubt::caught::add(&mut tx, &commit.caught).await?;
+        for (id, view) in &commit.lookups {
+            reuse::set_view(&mut tx, *id, view).await?;
+        }
+        for new in &commit.ends {
+            job::close(&mut tx, new.job_id, &new.end, new.reason.as_deref(), new.at).await?;
+        }
         self.commit_queued(tx).await?;
         Ok(answers)
     }

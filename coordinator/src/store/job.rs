@@ -2,6 +2,7 @@
 //!
 //! A job has ended once its Done is stored on the ledger.
 
+mod adding;
 pub(super) mod blobs;
 pub(super) mod ends;
 pub(super) mod failures;
@@ -18,14 +19,13 @@ use super::names::named;
 use super::numbers::Pause;
 use super::source::readers::{join_grant, may_read};
 use super::{Lease, Result, Store, StoreError, Tx, event};
-use blobs::{BlobRole, BlobUse};
+pub use adding::{Enclosed, JobAdded};
 pub use read::SubsetRecord;
 use serde::{Deserialize, Serialize};
 use server::query::{Columns as _, sql};
 use shared::api::events::JobEvent;
-use shared::api::jobs::{Hold, JobState, Priority, ReuseView, TaskCounts};
+use shared::api::jobs::{Hold, Priority, ReuseView, TaskCounts};
 use shared::ids::{Digest, JobId, SourceId, StandingJobId, SubmitterKey, UnixMs};
-use shared::job::{read_job, standing_job_of};
 use shared::ledger::entry::done::DoneReason;
 use sqlx::any::AnyRow;
 pub use stage::JobStage;
@@ -71,14 +71,25 @@ macro_rules! ended_state {
          WHEN {DoneReason::Expired} THEN 'expired' ELSE 'stopped' END"
     };
 }
+
+/// The state of a job whose Job is queued. Storage nodes check the rights to shared data, so a job
+/// over it waits for them. That includes all runs of standing jobs.
+macro_rules! queued_state {
+    () => {
+        "CASE WHEN source IS NULL THEN 'running' ELSE 'recording' END"
+    };
+}
 pub(super) use ended_state;
 pub(super) use is_policy_offered;
+pub(super) use queued_state;
 pub(super) use returning_job_state;
 
 /// Storage nodes refuse a Job whose deadline has passed, whose submitter may not read its source,
 /// or whose program or selection policy is withdrawn and not offered under another name.
 const BEGIN: &str = returning_job_state!(
-    "UPDATE jobs SET state = 'recording', waits_for = NULL, last_seq = last_seq + 1 \
+    "UPDATE jobs SET state = ",
+    queued_state!(),
+    ", waits_for = NULL, last_seq = last_seq + 1 \
      WHERE id = $1 AND state = 'uploading' AND deadline_ms > $2 AND ",
     may_read_source!(),
     " AND ",
@@ -206,7 +217,9 @@ impl JobRecord {
     /// Whether its Job is stored or queued. A subset job needs this, as its own Job must come later
     /// on the ledger.
     pub const fn is_recorded(&self) -> bool {
-        self.index.is_some() || self.stage.waits_for_quorum()
+        self.index.is_some()
+            || self.stage.waits_for_quorum()
+            || matches!(self.stage, JobStage::Running)
     }
 
     /// Number of tasks by state. The store does not know which ones run, so all undecided tasks
@@ -223,161 +236,19 @@ impl JobRecord {
     }
 }
 
-/// Result of [`Store::job_add`].
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum JobAdded {
-    New,
-    /// The job was recorded before.
-    Existing(Box<JobRecord>),
-}
-
-/// A job is hidden in state `receiving` while its blobs are listed. After a crash it stays there.
-/// The same submission then continues, and renews the job's age for garbage collection.
-const ADD: &str = "INSERT INTO jobs (id, submitter_key, signed, title, program, state, task_count, leaves_sha256, \
-     parent, source, created_at_ms, deadline_ms, lasts_ms, computation, order_id, priority, policy_module, \
-     policy_manifest, accepted, stored, failed, votes, dissent, last_seq, blobs_deleted) \
-     VALUES ($1, $2, $3, $4, $5, 'receiving', $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, \
-     0, 0, 0, 0, 0, 0, 0) ON CONFLICT (id) DO UPDATE SET created_at_ms = excluded.created_at_ms WHERE jobs.state = 'receiving'";
-const NUM: &str = "SELECT num, state FROM jobs WHERE id = $1";
-const RECEIVED: &str = "UPDATE jobs SET state = 'uploading', last_seq = last_seq + 1 \
-     WHERE num = $1 AND state = 'receiving' RETURNING last_seq";
-/// Blobs listed in one transaction. A job may have a million, and commits of certificates must not
-/// wait for all of them.
-const BLOBS_AT_ONCE: usize = 8192;
-
 impl Store {
-    /// Records a job in state `uploading` with the blobs that it uses. Call
-    /// [`Store::job_has_all_inputs`] next.
-    pub async fn job_add(&self, job: &NewJob, blobs: &[BlobUse]) -> Result<JobAdded> {
-        let id = job.id;
-        // The caller has checked the signed job. Some tests have none.
-        let signed = read_job(&job.signed).ok();
-        if let Some(signed) = &signed {
-            self.note_files_feature(signed).await?;
-            self.note_policies_feature(signed).await?;
-        }
-        let policy = signed.as_ref().and_then(|job| job.policy.program());
-        let policy_module = policy.map(|policy| policy.module_sha256);
-        let policy_manifest = policy.map(|policy| policy.manifest_sha256);
-        let computation = signed.and_then(|job| job.computation());
-        let add = sql!(
-            ADD,
-            id,
-            job.submitter_key,
-            job.signed,
-            text(&job.title),
-            text(&job.program),
-            job.task_count,
-            job.leaves_sha256,
-            job.parent,
-            job.source,
-            job.created_at_ms,
-            job.deadline_ms,
-            job.lasts_ms,
-            computation,
-            standing_job_of(&job.signed),
-            job.priority.as_str(),
-            policy_module,
-            policy_manifest
-        );
-        add.execute(&self.writer).await?;
-        let row = sql!(NUM, id).fetch_one(&self.writer).await?;
-        let num = row.signed("num")?;
-        if row.string("state")? == "receiving" && self.receive(num, job, blobs).await? {
-            return Ok(JobAdded::New);
-        }
-        let existing = self.job_get(id).await?;
-        let existing = existing.ok_or(StoreError::Corrupt("jobs.state"))?;
-        Ok(JobAdded::Existing(Box::new(existing)))
-    }
-
-    /// Lists the blobs and makes the job visible. Returns `false` if another submission of the same
-    /// job did so first.
-    async fn receive(&self, num: i64, job: &NewJob, blobs: &[BlobUse]) -> Result<bool> {
-        use BlobRole::{Common, Input, Leaves, OfSource, Output};
-        // A blob keeps its first role. As `Common` it is shown to those who get the files.
-        for role in [Common, Input, Leaves, Output, OfSource] {
-            let of_role = blobs.iter().filter(|one| one.role == role);
-            let mut digests: Vec<Digest> = of_role.map(|one| one.sha256).collect();
-            digests.sort_unstable();
-            digests.dedup();
-            for chunk in digests.chunks(BLOBS_AT_ONCE) {
-                self.add_blobs(num, job.submitter_key, role, chunk).await?;
-            }
-        }
-        let mut tx = self.tx("job_add").await?;
-        let received = sql!(RECEIVED, num);
-        let Some(row) = received.fetch_optional(tx.conn()).await? else {
-            return Ok(false);
-        };
-        let state = JobEvent::JobState {
-            state: JobState::Uploading,
-            tasks: TaskCounts {
-                waiting: job.task_count,
-                ..TaskCounts::default()
-            },
-            reason: None,
-            program_withdrawn: None,
-            program_newer: None,
-        };
-        let seq = row.number("last_seq")?;
-        event::insert(&mut tx, &[(num, seq, &state)], job.created_at_ms).await?;
-        tx.commit().await?;
-        Ok(true)
-    }
-
-    /// Adds blobs that all tasks can read, for a job that was recorded without its file list.
-    pub(crate) async fn job_add_common(&self, job: &JobRecord, blobs: &[Digest]) -> Result<()> {
-        self.add_blobs(job.num, job.job.submitter_key, BlobRole::Common, blobs)
-            .await
-    }
-
-    /// Lists blobs, and tries again after a deadlock: PostgreSQL aborts one of two transactions if
-    /// jobs of one key list the same blobs at the same time.
-    async fn add_blobs(
-        &self,
-        num: i64,
-        submitter: SubmitterKey,
-        role: BlobRole,
-        digests: &[Digest],
-    ) -> Result<()> {
-        loop {
-            let mut tx = self.tx("job_add_blobs").await?;
-            match blobs::add(&mut tx, num, submitter, role, digests).await {
-                Ok(()) => return tx.commit().await,
-                Err(error) if error.is_deadlock() => tracing::debug!(%error, "again"),
-                Err(error) => return Err(error),
-            }
-        }
-    }
-
-    /// Queues the Job of an uploading job whose inputs are complete. The job runs once that is
-    /// stored. It ends instead if its deadline has passed, its program or selection policy was
-    /// withdrawn, or its submitter may not read its source. So `now` must come from
-    /// [`platform::clock::TrustedTime`].
+    /// Queues the Job of an uploading job whose inputs are complete. The job runs at once, or, if
+    /// it reads shared data, once its Job is stored. It ends instead if its deadline has passed, its
+    /// program or selection policy was withdrawn, or its submitter may not read its source. So `now`
+    /// must come from [`platform::clock::TrustedTime`].
     ///
     /// Returns the number of its `job.state` event, or `None` if the job is not uploading.
     pub async fn job_begin(&self, lease: &Lease, id: JobId, now: UnixMs) -> Result<Option<u64>> {
         let mut tx = self.tx("job_begin").await?;
         lease.check(&mut tx).await?;
-        let begin = sql!(BEGIN, id, now);
-        let mut changed = begin.fetch_optional(tx.conn()).await?;
-        if let Some(row) = &changed {
-            ledger::queue::add_of_job(&mut tx, EntryKind::Job, row.signed("num")?).await?;
-        }
-        // If it cannot begin, it ends for the first of these reasons that applies.
-        for end in [TOO_LATE, UNREADABLE, POLICY_WITHDRAWN, WITHDRAWN] {
-            if changed.is_some() {
-                break;
-            }
-            changed = sql!(end, id, now).fetch_optional(tx.conn()).await?;
-        }
-        let Some(row) = changed else {
-            return Ok(None);
-        };
-        let seq = record_job_state(&mut tx, &row, now).await?;
+        let seq = begin(&mut tx, id, now).await?;
         self.commit_queued(tx).await?;
-        Ok(Some(seq))
+        Ok(seq)
     }
 
     /// Pauses or resumes a job. Returns `false` if it has ended, or only an admin may do that.
@@ -413,30 +284,62 @@ impl Store {
     ) -> Result<Option<JobClosed>> {
         let mut tx = self.tx("job_close").await?;
         lease.check(&mut tx).await?;
-        let cancel = Some(end.cancel()).filter(|cancel| !cancel.is_empty());
-        let close = sql!(CLOSE, id, reason.map(text), end.reason().number(), cancel);
-        if let Some(row) = close.fetch_optional(tx.conn()).await? {
-            let num = row.signed("num")?;
-            let has_done = row.signed_or_null("done_idx")?.is_some();
-            if *end == JobEnd::Stopped || (has_done && *end != JobEnd::Complete) {
-                ends::add(&mut tx, num).await?;
-            }
-
-            if has_done {
-                // The ledger has its Done already, and a job has only one.
-                let ended = ledger::void::end_again(&mut tx, num, now).await?;
-                tx.commit().await?;
-                let closed = ended.map_or(JobClosed::Closing, |(_, seq)| JobClosed::Ended(seq));
-                return Ok(Some(closed));
-            }
-            ledger::queue::add_of_job(&mut tx, EntryKind::Done, num).await?;
-            self.commit_queued(tx).await?;
-            return Ok(Some(JobClosed::Closing));
-        }
-        let closed = end_unrecorded(&mut tx, id, end, reason, now).await?;
-        tx.commit().await?;
-        Ok(closed.map(JobClosed::Ended))
+        let closed = close(&mut tx, id, end, reason, now).await?;
+        self.commit_queued(tx).await?;
+        Ok(closed)
     }
+}
+
+/// See [`Store::job_begin`].
+async fn begin(tx: &mut Tx, id: JobId, now: UnixMs) -> Result<Option<u64>> {
+    let mut changed = sql!(BEGIN, id, now).fetch_optional(tx.conn()).await?;
+    if let Some(row) = &changed {
+        ledger::queue::add_of_job(tx, EntryKind::Job, row.signed("num")?).await?;
+    }
+
+    // If it cannot begin, it ends for the first of these reasons that applies.
+    for end in [TOO_LATE, UNREADABLE, POLICY_WITHDRAWN, WITHDRAWN] {
+        if changed.is_some() {
+            break;
+        }
+        changed = sql!(end, id, now).fetch_optional(tx.conn()).await?;
+    }
+
+    match changed {
+        Some(row) => Ok(Some(record_job_state(tx, &row, now).await?)),
+        None => Ok(None),
+    }
+}
+
+/// See [`Store::job_close`].
+pub(super) async fn close(
+    tx: &mut Tx,
+    id: JobId,
+    end: &JobEnd,
+    reason: Option<&str>,
+    now: UnixMs,
+) -> Result<Option<JobClosed>> {
+    let cancel = Some(end.cancel()).filter(|cancel| !cancel.is_empty());
+    let close = sql!(CLOSE, id, reason.map(text), end.reason().number(), cancel);
+    let Some(row) = close.fetch_optional(tx.conn()).await? else {
+        let ended = end_unrecorded(tx, id, end, reason, now).await?;
+        return Ok(ended.map(JobClosed::Ended));
+    };
+
+    let num = row.signed("num")?;
+    let has_done = row.signed_or_null("done_idx")?.is_some();
+    if *end == JobEnd::Stopped || (has_done && *end != JobEnd::Complete) {
+        ends::add(tx, num).await?;
+    }
+
+    if has_done {
+        // The ledger has its Done already, and a job has only one.
+        let ended = ledger::void::end_again(tx, num, now).await?;
+        let closed = ended.map_or(JobClosed::Closing, |(_, seq)| JobClosed::Ended(seq));
+        return Ok(Some(closed));
+    }
+    ledger::queue::add_of_job(tx, EntryKind::Done, num).await?;
+    Ok(Some(JobClosed::Closing))
 }
 
 /// Writes the `job.state` event for an UPDATE made with `returning_job_state!`. Returns the event's

@@ -1,8 +1,8 @@
 //! Ledger queue. Each fact queues its entry in its own transaction. Once the entry's block has a
 //! storage quorum, the entry is *stored* and leaves the queue.
 //!
-//! The ledger has the entries in queue order. Each follows those that it needs, because only the
-//! holder of the lease writes here, one transaction after the other.
+//! Each entry is queued after those that it needs, because only the holder of the lease writes here,
+//! one transaction after the other. The sealer decides which entries may overtake others.
 
 mod block;
 mod lost;
@@ -16,13 +16,15 @@ mod stored;
 mod taken;
 mod unsealed;
 pub(super) mod void;
+mod waiting;
 
-pub use block::{BlockRecord, CutEntry, InputsOf, NewBlock, NextBlock, Urgency};
+pub use block::{BlockRecord, CutEntry, NewBlock};
 pub use policy::PolicyRecord;
-pub use read::{NamedBlob, Queued, QueuedFact};
-pub use refused::Dropped;
+pub use read::{NamedBlob, Queued, QueuedFact, UnsealedJob};
+pub use refused::{Dropped, StoppedJobs};
 pub use stored::{Stored, StoredTask};
 pub use void::{Contradicted, Voided};
+pub use waiting::{InputsOf, Waiting, WaitingFact, WaitingJob};
 
 /// Kind of a ledger entry (LEDGER.md section 2). Do not reorder: `ledger_queue.kind` has the
 /// positions of the variants.

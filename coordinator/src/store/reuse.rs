@@ -183,10 +183,9 @@ impl Store {
 
     /// Records what [`Store::results_of`] led to, so that it is not looked up again.
     pub async fn job_set_reuse(&self, lease: &Lease, job: JobId, reuse: &ReuseView) -> Result<()> {
-        let body = serde_json::to_string(reuse).expect("it has no map keys or floats");
         let mut tx = self.tx("job_set_reuse").await?;
         lease.check(&mut tx).await?;
-        sql!(SET_REUSE, job, body).execute(tx.conn()).await?;
+        set_view(&mut tx, job, reuse).await?;
         tx.commit().await
     }
 
@@ -283,6 +282,12 @@ impl Store {
         self.commit_queued(tx).await?;
         Ok(true)
     }
+}
+
+pub(super) async fn set_view(tx: &mut Tx, job: JobId, reuse: &ReuseView) -> Result<()> {
+    let body = serde_json::to_string(reuse).expect("it has no map keys or floats");
+    sql!(SET_REUSE, job, body).execute(tx.conn()).await?;
+    Ok(())
 }
 
 fn kept_result(row: &AnyRow) -> Result<KeptResult> {

@@ -1,4 +1,5 @@
-//! No new task begins while more than 10,000 decided ones wait for their storage quorum.
+//! No new task begins while too many decided ones wait for their storage quorum: 2,000 of its key,
+//! or 10,000 of all keys.
 
 use coordinator::hub::{Hub, HubConfig};
 use coordinator::scheduler::SchedulerConfig;
@@ -8,6 +9,7 @@ use coordinator::store::{
 use platform::clock::Clock;
 use shared::api::jobs::{Priority, WaitingReason};
 use shared::api::status::ServerLimits;
+use shared::crypto::SecretKey;
 use shared::ids::JobId;
 use shared::job::leaf::{RangeInput, input_root};
 use shared::job::{Input, Job};
@@ -19,30 +21,31 @@ use tests::temp_dir::temp_dir;
 use tokio_util::sync::CancellationToken;
 
 const TIMEOUT: Duration = Duration::from_mins(1);
-/// One task more than may wait.
-const TASKS: u32 = 10_001;
 
-/// A running job of which all tasks but one are decided and not stored.
-async fn decided(store: &Store, lease: &Lease, clock: &Clock) -> JobId {
+/// A running job of the key number `key` with one open task, and `unsealed` decided ones.
+async fn decided(store: &Store, lease: &Lease, clock: &Clock, key: u8, unsealed: u32) -> JobId {
+    let (key, task_count) = (SecretKey::from_seed(&[key; 32]), unsealed + 1);
     let range = RangeInput {
         start: 0,
-        end: TASKS.into(),
+        end: task_count.into(),
         chunk: 1,
     };
     let job = Job {
         input: Input::Range(range),
         input_root: input_root(range.leaves()),
-        task_count: TASKS,
+        task_count,
+        submitter_key: key.submitter_key(),
         ..fixture::job()
     };
     let now = clock.now();
+    let signed = job.sign(fixture::chain(), &key).expect("it is its key");
     let new = NewJob {
-        id: fixture::id_of(&job),
-        submitter_key: job.submitter_key,
-        signed: fixture::job_entry(&job),
+        id: signed.id(),
+        submitter_key: key.submitter_key(),
+        signed: signed.encode(),
         title: String::new(),
         program: "count@1.0.0".to_owned(),
-        task_count: TASKS,
+        task_count,
         leaves_sha256: None,
         parent: None,
         source: None,
@@ -56,8 +59,7 @@ async fn decided(store: &Store, lease: &Lease, clock: &Clock) -> JobId {
         .job_begin(lease, new.id, now)
         .await
         .expect("the store answers");
-    playing_sealer::store_all(store, lease, now).await;
-    let decisions = (1..TASKS).map(|task| NewDecision {
+    let decisions = (1..task_count).map(|task| NewDecision {
         job_id: new.id,
         task,
         attempt: 1,
@@ -102,14 +104,16 @@ async fn until_held(hub: &Hub, job: JobId, held: bool) {
 }
 
 #[tokio::test]
-async fn beyond_10_000_unsealed_tasks_no_new_one_is_begun_until_a_block_is_stored() {
+async fn unsealed_results_hold_back_their_own_key_and_beyond_10_000_all_keys() {
     let dir = temp_dir();
     let clock = Clock::System;
     let target = StoreTarget::Sqlite(dir.path().join("store.sqlite"));
     let store = Store::open(&target).await.unwrap();
     let lease = store.lease_take("leader", "test", clock.now(), 3_600_000);
     let lease = lease.await.unwrap().unwrap();
-    let job = decided(&store, &lease, &clock).await;
+    let large = decided(&store, &lease, &clock, 1, 2_500).await;
+    decided(&store, &lease, &clock, 2, 7_500).await;
+    let small = decided(&store, &lease, &clock, 3, 0).await;
     let config = HubConfig {
         chain: fixture::chain(),
         origin: ORIGIN.to_owned(),
@@ -133,13 +137,20 @@ async fn beyond_10_000_unsealed_tasks_no_new_one_is_begun_until_a_block_is_store
         stop.clone(),
     );
     let (hub, tasks, _sockets) = started.await.unwrap();
-    until_held(&hub, job, true).await;
+    until_held(&hub, small, true).await;
 
-    let now = clock.now();
-    let (block, entries) = playing_sealer::cut(&store, &lease, now).await.unwrap();
-    let stored = store.ledger_stored(&lease, block.height, &entries, "certificate", now);
-    hub.stored(stored.await.unwrap()).await.unwrap();
-    until_held(&hub, job, false).await;
+    let store_block = async || {
+        let now = clock.now();
+        let (block, entries) = playing_sealer::cut(&store, &lease, now).await.unwrap();
+        let stored = store.ledger_stored(&lease, block.height, &entries, "certificate", now);
+        hub.stored(stored.await.unwrap()).await.unwrap();
+    };
+    store_block().await;
+    until_held(&hub, small, false).await;
+    until_held(&hub, large, true).await;
+
+    store_block().await;
+    until_held(&hub, large, false).await;
     stop.cancel();
     tasks.stopped().await.unwrap();
 }

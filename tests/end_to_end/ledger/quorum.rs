@@ -58,6 +58,36 @@ fn without_a_quorum_results_wait_and_nothing_is_lost_when_it_is_back() {
 }
 
 #[test]
+fn certificates_from_before_a_crash_follow_their_job_onto_the_ledger_and_no_task_runs_again() {
+    let (mut cluster, mut nodes) = cluster();
+    nodes.kill("s1");
+    nodes.kill("s3");
+    let job = cluster.count_words("lines:24KiB", &[]);
+    let decided = cluster.until("all tasks are decided", |cluster| {
+        let job = cluster.job(&job);
+        (job.tasks.accepted == job.task_count).then_some(job)
+    });
+    assert_eq!(
+        (decided.state, decided.tasks.stored),
+        (JobState::Running, 0)
+    );
+
+    cluster.kill_server();
+    cluster.kill_volunteer("ann");
+    cluster.kill_volunteer("bob");
+    nodes.start_again(&cluster.user, "s1");
+    cluster.start_server();
+    is_right(&cluster, &job);
+
+    let kinds = cluster.entries().map(|entry| entry.kind);
+    let kinds = kinds.filter(|kind| ["Job", "Cert", "Done"].contains(&kind.as_str()));
+    let mut expected = vec!["Job"];
+    expected.extend((0..decided.task_count).map(|_| "Cert"));
+    expected.push("Done");
+    assert_eq!(kinds.collect::<Vec<_>>(), expected);
+}
+
+#[test]
 fn a_storage_node_that_was_away_is_brought_up_to_date() {
     let (cluster, mut nodes) = cluster();
     let first = cluster.count_words("lines:24KiB", &[]);

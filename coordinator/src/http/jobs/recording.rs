@@ -10,7 +10,8 @@ use super::correction::check_correction;
 use super::files::check_files;
 use super::manifest_check::{check_against_manifest, check_split};
 use super::subset::{ParentInputs, check_subset};
-use crate::store::{BlobRole, BlobUse, NewJob, ProgramRecord};
+use super::tell_hub;
+use crate::store::{BlobRole, BlobUse, Enclosed, NewJob, ProgramRecord};
 use shared::api::jobs::{CorrectedTasks, EarlierResult, Priority};
 use shared::api::problem::ProblemCode;
 use shared::ids::{Digest, JobId, SourceId, UnixMs};
@@ -18,6 +19,7 @@ use shared::job::leaf::{Leaf, decode_chunk_list};
 use shared::job::{DEFAULT_DEADLINE_MS, Job, ReuseMode, SignedJob};
 use shared::ledger::feature;
 use shared::selection::PolicyManifest;
+use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 
 /// Maximum number of jobs of one key that have not ended.
@@ -31,9 +33,12 @@ pub(in super::super) struct Unsigned<'a> {
     pub(in super::super) input_from: &'a [EarlierResult],
     pub(in super::super) corrects: Option<&'a CorrectedTasks>,
     pub(in super::super) max_failures: Option<NonZeroU32>,
+    /// Small blobs that the submitter uploads with the job. The caller has checked their quotas.
+    pub(in super::super) uploads: &'a BTreeMap<Digest, &'a [u8]>,
 }
 
-/// Records a job, which then waits for its inputs. `list` has its leaves as they were posted.
+/// Records a job. A small one that lacks no input begins at once; any other is left uploading. `list`
+/// has its leaves as they were posted.
 pub(in super::super) async fn record_signed(
     api: &Api,
     signed: &SignedJob,
@@ -79,10 +84,7 @@ pub(in super::super) async fn record_signed(
         check_chunks(api, job.submitter_key, &chunks).await?;
     }
     let now = api.clock.now();
-    let mut leaves_sha256 = None;
-    if !list.is_empty() {
-        leaves_sha256 = Some(api.store.blob_put(list, now).await?.sha256);
-    }
+    let leaves_sha256 = (!list.is_empty()).then(|| Digest::of(list));
     let blobs = blobs(common, leaves, &inherited, leaves_sha256);
     let has_deadline = job.deadline_ms != UnixMs(0);
     let new = NewJob {
@@ -117,7 +119,18 @@ pub(in super::super) async fn record_signed(
     if let Some(max_failures) = unsigned.max_failures {
         api.store.failure_limit_add(new.id, max_failures).await?;
     }
-    api.store.job_add(&new, &blobs).await?;
+
+    let enclosed = Enclosed {
+        leaves: list,
+        uploads: unsigned.uploads,
+    };
+    let trusted_now = api.hub.time().now();
+    let posting = api
+        .store
+        .job_post(&api.lease, &new, &blobs, enclosed, trusted_now);
+    if posting.await? {
+        tell_hub(api, new.id).await;
+    }
     Ok(())
 }
 

@@ -14,6 +14,7 @@ use shared::api::jobs::{EarlierResult, JobSubmitted, MAX_EARLIER_RESULTS, Submit
 use shared::api::problem::{Problem, ProblemCode};
 use shared::api::tokens::Scope;
 use shared::ids::JobId;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Maximum number of missing blobs that an answer names. A file list has fewer chunks.
@@ -63,6 +64,7 @@ pub(in super::super) async fn submit(
             input_from: &body.input_from,
             corrects: body.corrects.as_ref(),
             max_failures: body.max_failures,
+            uploads: &BTreeMap::new(),
         };
         record_signed(&api, &signed, unsigned, &leaves, &body.leaves).await?;
     } else if may_link {

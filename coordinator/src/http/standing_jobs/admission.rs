@@ -15,6 +15,7 @@ use shared::ids::{JobId, SourceId, SubmitterKey};
 use shared::job::SignedJob;
 use shared::job::leaf::{Leaf, encode_list};
 use shared::source::Source;
+use std::collections::BTreeMap;
 
 /// Runs the engine of standing jobs. Never returns.
 pub(in super::super) async fn run_standing_jobs(api: &Api) {
@@ -62,6 +63,7 @@ impl Admission for Api {
             input_from: &[],
             corrects: None,
             max_failures: None,
+            uploads: &BTreeMap::new(),
         };
         let leaves = CheckedLeaves::Source(version);
         record_signed(self, run, unsigned, &leaves, &[]).await

@@ -93,8 +93,7 @@ impl Engine {
             }
             Effect::Checked(checked) => self.on_checked(*checked),
             Effect::Void(contradicted) => self.void_contradicted(*contradicted),
-            Effect::Decided(Decision::Accepted(accepted)) => self.on_accepted(accepted),
-            Effect::Decided(Decision::Failed(failed)) => self.on_failed(failed),
+            Effect::Decided(decision) => self.on_decided(decision),
             Effect::JobWaiting { job, reason } => {
                 self.job_event(job, JobEvent::JobWaiting { reason });
             }
@@ -113,6 +112,22 @@ impl Engine {
                     },
                 );
             }
+        }
+    }
+
+    fn on_decided(&mut self, decision: Decision) {
+        let job = match &decision {
+            Decision::Accepted(accepted) => accepted.job,
+            Decision::Failed(failed) => failed.job,
+        };
+        match decision {
+            Decision::Accepted(accepted) => self.on_accepted(accepted),
+            Decision::Failed(failed) => self.on_failed(failed),
+        }
+
+        let tasks = self.scheduler.job_counts(job);
+        if tasks.is_some_and(|tasks| tasks.waiting == 0 && tasks.running == 0) {
+            self.batch.finish_job();
         }
     }
 

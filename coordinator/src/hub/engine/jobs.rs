@@ -34,6 +34,8 @@ pub(super) struct RunningJob {
     pub(super) accused: HashSet<SeatNonce>,
     created_at_ms: UnixMs,
     deadline_ms: UnixMs,
+    /// False if the deadline counts from a block that was not stored when the job was loaded.
+    is_deadline_final: bool,
     /// Its priority when it was loaded. A repair has another one.
     priority: Priority,
     pub(super) pace: Pace,
@@ -68,6 +70,22 @@ impl RunningJob {
 }
 
 impl Engine {
+    /// Loads a job that has begun in the store, unless that has happened or is under way.
+    pub(super) fn start_job(&mut self, id: JobId) {
+        if !self.loading.contains_key(&id) {
+            self.load_job(id);
+        }
+        self.wake(id);
+    }
+
+    /// Removes a job that no longer runs in the store. A loading may have read it before that.
+    pub(super) fn stop_job(&mut self, id: JobId) {
+        self.loading.remove(&id);
+        self.newer_priorities.remove(&id);
+        self.drop_job(id);
+        self.wake(id);
+    }
+
     /// Loads a job from the store in a separate task, which sends it as [`ToEngine::Loaded`].
     pub(super) fn load_job(&mut self, id: JobId) {
         self.load_job_for(id, Purpose::Run);
@@ -122,10 +140,15 @@ impl Engine {
             failed,
             created_at_ms,
             deadline_ms,
+            is_deadline_final,
             priority,
             has_ended,
             disputes,
+            lookup,
         } = loaded;
+        if let Some(view) = lookup {
+            self.batch.lookup(id, view);
+        }
         let now = self.hub.clock.now();
         let plan = JobPlan::new(id, &context.job, decided).with_failed(failed);
         let needs = context.needs();
@@ -147,6 +170,7 @@ impl Engine {
                 accused: HashSet::new(),
                 created_at_ms,
                 deadline_ms,
+                is_deadline_final,
                 priority,
                 pace: Pace::new(accepted + failed, now),
                 judging: JoinSet::new(),
@@ -210,6 +234,7 @@ impl Engine {
                 }
             }
         }
+        self.hold_new_tasks();
         for job in done.touched {
             self.wake(job);
         }
@@ -351,8 +376,12 @@ impl Engine {
         let late = self.jobs.iter().filter(|(_, job)| {
             !job.has_ended && time.has_passed(job.deadline_ms, job.created_at_ms)
         });
-        for id in late.map(|(id, _)| *id).collect::<Vec<_>>() {
-            if self.is_decided(id) {
+        let late = late.map(|(id, job)| (*id, job.is_deadline_final));
+        for (id, is_deadline_final) in late.collect::<Vec<_>>() {
+            if !is_deadline_final {
+                // Storage nodes refuse a Done before the deadline that the store has by now.
+                self.run_again(&[id]);
+            } else if self.is_decided(id) {
                 // Its disputes and checks continue after its end.
                 self.end_job(id, JobEnd::Complete, None);
             } else {

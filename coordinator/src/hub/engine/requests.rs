@@ -29,9 +29,10 @@ const MAX_WAITING: usize = 100;
 const TOTALS_KEPT: Duration = Duration::from_secs(1);
 
 impl Hub {
-    /// Starts a job whose Job entry is stored.
-    pub(in crate::hub) async fn job_ready(&self, job: JobId) -> Result<(), HubStopped> {
-        self.tell(move |engine| engine.load_job(job)).await
+    /// Call this after a job was begun in the store. If it runs, its tasks are assigned. Its event
+    /// streams wake up.
+    pub async fn job_begun(&self, job: JobId) -> Result<(), HubStopped> {
+        self.tell(move |engine| engine.start_job(job)).await
     }
 
     /// Goes on with certificates that the referee had not compared when the last coordinator
@@ -51,14 +52,10 @@ impl Hub {
         Ok(comparing.await?)
     }
 
-    /// Call this after a job was begun or closed in the store. Its tasks are no longer assigned,
-    /// and its event streams wake up.
+    /// Call this after a job was closed in the store. Its tasks are no longer assigned, and its
+    /// event streams wake up.
     pub async fn job_changed(&self, job: JobId) -> Result<(), HubStopped> {
-        self.tell(move |engine| {
-            engine.drop_job(job);
-            engine.wake(job);
-        })
-        .await
+        self.tell(move |engine| engine.stop_job(job)).await
     }
 
     /// Call this after the disputes of jobs were changed in the store. The scheduler forgets its
@@ -97,8 +94,8 @@ impl Hub {
             .await
     }
 
-    /// Call this when a block is stored. Its new jobs start, ended jobs stop, voters learn the
-    /// index of their certificates, and event streams wake up.
+    /// Call this when a block is stored. Jobs that waited for it start, ended jobs stop, voters
+    /// learn the index of their certificates, and event streams wake up.
     pub async fn stored(&self, stored: Stored) -> Result<(), HubStopped> {
         self.tell(move |engine| engine.on_stored(&stored)).await
     }

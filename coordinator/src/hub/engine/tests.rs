@@ -134,6 +134,8 @@ async fn an_outdated_state_of_a_job_is_not_taken_up() {
         priority: Priority::Normal,
         has_ended: false,
         disputes: Vec::new(),
+        is_deadline_final: true,
+        lookup: None,
     };
     let is_taken_up = world.ask(move |engine| {
         engine.drop_job(id);
@@ -145,6 +147,38 @@ async fn an_outdated_state_of_a_job_is_not_taken_up() {
     world.join(1..=3).await;
     world.ended(id).await;
     assert_eq!(world.runs(id).len(), 20);
+}
+
+#[tokio::test]
+async fn a_job_that_was_loaded_before_its_block_does_not_expire_before_the_deadline_of_the_ledger()
+{
+    let world = World::new().await;
+    let job = sharing(1, 0, 20, ReuseMode::Fresh);
+    let id = world.submit(&job, "").await;
+    world.begun(id).await;
+    let early = LoadedJob {
+        context: Arc::new(context(&job)),
+        decided: Vec::new(),
+        accepted: 0,
+        failed: 0,
+        created_at_ms: BEGAN,
+        deadline_ms: BEGAN,
+        is_deadline_final: false,
+        priority: Priority::Normal,
+        has_ended: false,
+        disputes: Vec::new(),
+        lookup: None,
+    };
+
+    let is_read_again = world.ask(move |engine| {
+        engine.drop_job(id);
+        engine.load_job(id);
+        engine.on_loaded(id, engine.last_load, Some(early));
+        engine.expire_jobs();
+        engine.loading.contains_key(&id)
+    });
+    assert!(is_read_again.await);
+    world.begun(id).await;
 }
 
 #[tokio::test]

@@ -20,7 +20,10 @@ async fn look_up(world: &TestStore, job: &Job, is_first: bool) {
         job: &context,
         differences: without_itself(&context),
     };
-    lookup.take(is_first).await.unwrap();
+    if let Some(view) = lookup.take(is_first).await.unwrap() {
+        let recording = world.store.job_set_reuse(&world.lease, context.id, &view);
+        recording.await.unwrap();
+    }
 }
 
 /// A store with a job whose tasks are all decided and stored.

@@ -1,4 +1,4 @@
-//! Tests that tasks are assigned only when a quorum holds the job's inputs, and that no other entry
+//! Tests that a Job is stored only when a quorum holds its inputs, and that no unrelated entry
 //! waits for that.
 
 use super::world::{AT_ONCE, World, evidence};
@@ -69,17 +69,17 @@ pub(super) fn leaf(chunk: &[u8]) -> Leaf {
 }
 
 #[tokio::test]
-async fn a_job_begins_when_a_quorum_holds_its_inputs() {
-    begins_when_a_quorum_holds_inputs(BlobRole::Input).await;
+async fn a_job_is_stored_when_a_quorum_holds_its_inputs() {
+    is_stored_when_a_quorum_holds_inputs(BlobRole::Input).await;
 }
 
 /// Storage nodes lack them if the version is no longer kept.
 #[tokio::test]
-async fn a_job_begins_when_a_quorum_holds_its_chunks_of_a_source() {
-    begins_when_a_quorum_holds_inputs(BlobRole::OfSource).await;
+async fn a_job_is_stored_when_a_quorum_holds_its_chunks_of_a_source() {
+    is_stored_when_a_quorum_holds_inputs(BlobRole::OfSource).await;
 }
 
-async fn begins_when_a_quorum_holds_inputs(role: BlobRole) {
+async fn is_stored_when_a_quorum_holds_inputs(role: BlobRole) {
     let world = World::new().await;
     let mut sealing = world.seal(AT_ONCE).await;
     let prog = world.publish("count", 100).await;

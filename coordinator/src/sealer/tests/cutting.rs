@@ -1,7 +1,7 @@
 //! Tests when a block is cut and which entries it has (LEDGER.md section 4).
 
 use super::world::{AT_ONCE, NEVER, World, evidence};
-use crate::store::{NextBlock, Urgency};
+use crate::sealer::cutting::Urgency;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -46,22 +46,12 @@ async fn a_few_entries_are_cut_a_time_after_the_first_of_them() {
     drop(sealing);
 
     let timeout = Duration::from_millis(250);
-    let (mut sealer, _reports) = world.sealer(timeout, world.links()).await;
+    let (sealer, _reports) = world.sealer(timeout, world.links()).await;
     let began = Instant::now();
-    let later = began + Duration::from_millis(200);
-    let next = |is_full| {
-        Some(NextBlock {
-            last: 1,
-            is_full,
-            urgency: Urgency::Ordinary,
-        })
-    };
-    assert_eq!(sealer.cut_at(None, began), None);
-    assert_eq!(sealer.cut_at(next(false), began), Some(began + timeout));
-    assert_eq!(sealer.cut_at(next(false), later), Some(began + timeout));
-    assert_eq!(sealer.cut_at(next(true), later), Some(later));
-    assert_eq!(sealer.cut_at(None, later), None);
-    assert_eq!(sealer.cut_at(next(false), later), Some(later + timeout));
+    for now in [began, began + Duration::from_millis(200)] {
+        let due_at = sealer.due_at(Urgency::Ordinary, began, now);
+        assert_eq!(due_at, began + timeout);
+    }
 }
 
 #[tokio::test]
@@ -70,35 +60,23 @@ async fn a_block_that_a_job_waits_for_is_cut_at_once_unless_the_ledger_is_busy()
     let timeout = Duration::from_millis(250);
     let (mut sealer, _reports) = world.sealer(timeout, world.links()).await;
     let now = Instant::now();
-    let next = Some(NextBlock {
-        last: 1,
-        is_full: false,
-        urgency: Urgency::JobWaits,
-    });
-    assert_eq!(sealer.cut_at(next, now), Some(now));
+    assert_eq!(sealer.due_at(Urgency::JobWaits, now, now), now);
     for _ in 0..100 {
         sealer.block_rate.count(now);
     }
-    assert_eq!(sealer.cut_at(next, now), Some(now + timeout));
+    assert_eq!(sealer.due_at(Urgency::JobWaits, now, now), now + timeout);
 }
 
 #[tokio::test]
-async fn unread_results_wait_ten_seconds_unless_a_reader_comes() {
+async fn unread_results_wait_ten_seconds_and_the_job_of_a_running_job_one() {
     let world = World::new().await;
     let timeout = Duration::from_millis(250);
-    let (mut sealer, _reports) = world.sealer(timeout, world.links()).await;
-    let began = Instant::now();
-    let next = |urgency| {
-        Some(NextBlock {
-            last: 1,
-            is_full: false,
-            urgency,
-        })
-    };
-    let unread = sealer.cut_at(next(Urgency::Unread), began);
-    assert_eq!(unread, Some(began + Duration::from_secs(10)));
-    let read = sealer.cut_at(next(Urgency::Ordinary), began + Duration::from_secs(3));
-    assert_eq!(read, Some(began + timeout));
+    let (sealer, _reports) = world.sealer(timeout, world.links()).await;
+    let now = Instant::now();
+    for (urgency, seconds) in [(Urgency::Unread, 10), (Urgency::Running, 1)] {
+        let expected = now + Duration::from_secs(seconds);
+        assert_eq!(sealer.due_at(urgency, now, now), expected);
+    }
 }
 
 #[tokio::test]

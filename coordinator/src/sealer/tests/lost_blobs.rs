@@ -168,7 +168,8 @@ async fn a_job_whose_input_is_lost_stops_with_the_cause_and_an_outage_is_no_loss
 
     fs::remove_file(&copies(folder, sha256)[0]).unwrap();
     let job = begin(&world, &prog, &[leaf(&input)]).await;
-    assert_eq!(sealing.dropped().await, Dropped::Jobs(vec![job]));
+    let dropped = sealing.dropped().await;
+    assert!(matches!(dropped, Dropped::Jobs(stopped) if stopped.jobs == [job]));
     let record = store.job_get(job).await.unwrap().unwrap();
     assert_eq!(record.reason.as_deref(), Some(JobReason::Lost.words()));
     let read = store.blob_bytes(sha256, u64::MAX).await;

@@ -107,6 +107,13 @@ async fn record(
     leaves: &[Leaf],
     chunks: &[Leaf],
 ) -> JobId {
+    let id = begin(world, signed, leaves, chunks).await;
+    assert_eq!(sealing.stored().await.begun, [id]);
+    id
+}
+
+/// The same without waiting for its block.
+async fn begin(world: &World, signed: &SignedJob, leaves: &[Leaf], chunks: &[Leaf]) -> JobId {
     let job = signed.job();
     let list = world.store.blob_put(&encode_list(leaves), BEGAN).await;
     let new = NewJob {
@@ -141,7 +148,6 @@ async fn record(
     world.store.job_add(&new, &chunks).await.unwrap();
     let begun = world.store.job_begin(&world.lease, new.id, BEGAN).await;
     assert!(begun.unwrap().is_some());
-    assert_eq!(sealing.stored().await.begun, [new.id]);
     new.id
 }
 

@@ -126,7 +126,7 @@ const DELETE_BLOB: &str = named!(
     "DELETE FROM blobs WHERE sha256 = $1 AND ",
     is_unneeded!(
         " AND (u.role NOT IN ({BlobRole::UPLOADED}) OR EXISTS (SELECT 1 FROM jobs j WHERE j.num = u.job \
-         AND (j.idx IS NOT NULL OR j.state = 'recording' OR j.submitter_key = $2)))",
+         AND (j.idx IS NOT NULL OR j.state IN ('recording', 'running', 'closing') OR j.submitter_key = $2)))",
         " AND (c.version > 0 OR EXISTS (SELECT 1 FROM sources s WHERE s.num = c.source AND s.owner_key = $2) \
          OR EXISTS (SELECT 1 FROM source_versions v WHERE v.source = c.source AND v.state = {VersionState::Queued}))"
     ),

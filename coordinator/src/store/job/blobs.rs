@@ -168,6 +168,17 @@ impl Store {
     }
 }
 
+/// Makes a new job wait for its first missing input. Returns `false` if none is missing.
+pub(super) async fn wait_for_missing(tx: &mut Tx, job: JobId) -> Result<bool> {
+    let first = sql!(MISSING.missing, job, Vec::<u8>::new(), 1_i64);
+    let Some(row) = first.fetch_optional(tx.conn()).await? else {
+        return Ok(false);
+    };
+    let wait = sql!(MISSING.wait_for, job, row.digest("sha256")?);
+    wait.execute(tx.conn()).await?;
+    Ok(true)
+}
+
 /// The smallest byte string above a digest.
 pub(in crate::store) fn right_after(digest: Digest) -> Vec<u8> {
     [&digest.0[..], &[0]].concat()

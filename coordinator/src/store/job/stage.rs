@@ -7,9 +7,9 @@ use shared::api::jobs::JobState;
 pub enum JobStage {
     /// The submitter has still to upload inputs.
     Uploading,
-    /// Its Job is queued for the ledger. No task is assigned yet.
+    /// It reads shared data, and its Job is queued for the ledger. No task is assigned yet.
     Recording,
-    /// Its Job is stored. Tasks are assigned and decided.
+    /// Tasks are assigned and decided. Its Job is queued or stored.
     Running,
     /// Its Done is queued for the ledger. No more tasks are decided.
     Closing,
@@ -47,7 +47,7 @@ impl JobStage {
         }
     }
 
-    /// Whether the job's Job or Done waits for its storage quorum.
+    /// Whether the job cannot go on before its Job or Done has its storage quorum.
     pub const fn waits_for_quorum(self) -> bool {
         matches!(self, Self::Recording | Self::Closing)
     }

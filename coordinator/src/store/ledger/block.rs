@@ -1,53 +1,18 @@
 //! Blocks that the leader has cut. Each is recorded with its entries before it is sent to the
 //! storage nodes.
 
-use super::read::{Query, select_queued, select_sizes};
-use super::{EntryKind, Queued};
-use crate::store::column::{concat, with_digests};
+use super::Queued;
+use super::read::select_queued;
 use crate::store::names::named;
-use crate::store::numbers::Numbered as _;
 use crate::store::{Lease, Result, Store, StoreError, Tx};
-use server::query::{Batch, Columns as _, big, bind, sql};
-use shared::ids::{Digest, JobId, SourceId, UnixMs};
+use server::query::{Batch, Columns as _, bind, sql};
+use shared::ids::{Digest, UnixMs};
 use sqlx::any::AnyRow;
 use std::sync::LazyLock;
 
-/// Selects entries that need not wait. A Policy is always cut alone. A Job and a Source wait until
-/// a storage quorum holds their inputs (`digests` lists their ids), and a subset job also waits for
-/// the Job of its parent. A Done waits until the job's Job is stored. A Withdraw waits for the
-/// program's Jobs that were queued earlier.
-macro_rules! if_ready {
-    () => {
-        "q.height IS NULL AND q.kind <> {EntryKind::Policy} AND (q.kind <> {EntryKind::Done} OR EXISTS \
-         (SELECT 1 FROM jobs o WHERE o.num = q.job AND o.idx IS NOT NULL)) \
-         AND (q.kind <> {EntryKind::Job} OR j.id IN (SELECT d.sha256 FROM digests d) AND NOT EXISTS \
-         (SELECT 1 FROM jobs o WHERE o.id = j.parent AND o.idx IS NULL AND o.state IN ('recording', 'closing'))) \
-         AND (q.kind <> {EntryKind::Source} OR EXISTS (SELECT 1 \
-         FROM source_versions v JOIN digests d ON d.sha256 = v.id \
-         WHERE v.num = q.source)) \
-         AND (q.kind <> {EntryKind::Withdraw} OR NOT EXISTS (SELECT 1 \
-         FROM ledger_queue e JOIN jobs o ON o.num = e.job \
-         WHERE e.kind = {EntryKind::Job} AND e.height IS NULL AND e.num < q.num \
-         AND o.program = q.name || '@' || q.version))"
-    };
-}
-
-const SIZES: &str = named!(with_digests!(select_sizes!(
-    if_ready!(),
-    " ORDER BY q.num LIMIT $3"
-)));
-const UNTIL: &str = named!(with_digests!(select_queued!(
-    if_ready!(),
-    " AND q.num <= $3"
-)));
 const POLICY: &str = named!(select_queued!(
     "q.height IS NULL AND q.kind = {EntryKind::Policy}"
 ));
-const WITH_INPUTS: &str = named!(
-    "SELECT q.num, j.id AS job, v.id AS source FROM ledger_queue q \
-     LEFT JOIN jobs j ON q.kind = {EntryKind::Job} AND j.num = q.job LEFT JOIN source_versions v ON v.num = q.source \
-     WHERE q.num > $1 AND q.kind IN ({EntryKind::Job}, {EntryKind::Source}) AND q.height IS NULL ORDER BY q.num"
-);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewBlock {
@@ -235,79 +200,10 @@ impl Store {
         row.as_ref().map(record).transpose()
     }
 
-    /// Finds the end of the next block: at most `max_entries` entries, with at most `max_bytes`
-    /// including the blobs that they name, but at least one entry. `ready` are the ids of jobs and
-    /// versions whose inputs a quorum holds. Returns `None` if all entries must wait.
-    pub async fn ledger_next(
-        &self,
-        ready: &[Digest],
-        max_entries: u32,
-        max_bytes: u64,
-    ) -> Result<Option<NextBlock>> {
-        let one_more = i64::from(max_entries).saturating_add(1);
-        let sizes = bind!(with_ready(SIZES, ready), one_more);
-        let (mut last, mut entries, mut bytes) = (None, 0, 0_u64);
-        let mut urgency = Urgency::Unread;
-        for row in sizes.fetch_all(&self.reader).await? {
-            bytes = bytes.saturating_add(row.number("bytes")?);
-            if let Some(last) = last
-                && (entries >= max_entries || bytes > max_bytes)
-            {
-                let is_full = true;
-                return Ok(Some(NextBlock {
-                    last,
-                    is_full,
-                    urgency,
-                }));
-            }
-            last = Some(row.signed("num")?);
-            entries += 1;
-            urgency = urgency.max(self.urgency_of(&row)?);
-        }
-        let is_full = entries >= max_entries || bytes >= max_bytes;
-        Ok(last.map(|last| NextBlock {
-            last,
-            is_full,
-            urgency,
-        }))
-    }
-
-    fn urgency_of(&self, queued: &AnyRow) -> Result<Urgency> {
-        Ok(match EntryKind::from_column(queued.signed("kind")?) {
-            Some(EntryKind::Job | EntryKind::Done) => Urgency::JobWaits,
-            Some(EntryKind::Cert | EntryKind::Fail)
-                if !self.readers.await_job(queued.signed("job")?) =>
-            {
-                Urgency::Unread
-            }
-            _ => Urgency::Ordinary,
-        })
-    }
-
-    /// The entries of the next block: those up to queue number `last`.
-    pub async fn ledger_until(&self, ready: &[Digest], last: i64) -> Result<Vec<Queued>> {
-        self.queued(bind!(with_ready(UNTIL, ready), last)).await
-    }
-
     /// The queued Policy: Policy 0 or a proposal.
     pub async fn ledger_queued_policy(&self) -> Result<Option<Queued>> {
         let queued = self.queued(sqlx::query(POLICY)).await?;
         Ok(queued.into_iter().next())
-    }
-
-    /// Jobs and versions whose entries are queued after the number `after`, with their queue
-    /// numbers.
-    pub async fn ledger_queued_with_inputs(&self, after: i64) -> Result<Vec<(i64, InputsOf)>> {
-        let rows = sql!(WITH_INPUTS, after).fetch_all(&self.reader).await?;
-        let all = rows.iter().map(|row| {
-            let of = if row.bytes_or_null("job")?.is_some() {
-                InputsOf::Job(row.id("job")?)
-            } else {
-                InputsOf::Source(row.id("source")?)
-            };
-            Ok((row.signed("num")?, of))
-        });
-        all.collect()
     }
 }
 
@@ -340,50 +236,4 @@ fn record(row: &AnyRow) -> Result<BlockRecord> {
         },
         certificate: row.string_or_null("certificate")?,
     })
-}
-
-/// Where the next block ends in the queue.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct NextBlock {
-    /// Queue number of the last entry.
-    pub last: i64,
-    /// Whether no other entry fits, so that the block need not wait for more.
-    pub is_full: bool,
-    /// That of its most urgent entry.
-    pub urgency: Urgency,
-}
-
-/// How soon an entry should be stored.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Urgency {
-    /// A Cert or Fail of a job that nobody is reading.
-    Unread,
-    Ordinary,
-    /// A Job or a Done: the job cannot start or end before it is stored.
-    JobWaits,
-}
-
-/// Whose inputs storage nodes must hold before its entry is cut.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum InputsOf {
-    Job(JobId),
-    /// A version of a source, whose inputs are its chunks.
-    Source(SourceId),
-}
-
-impl InputsOf {
-    /// The id of the job or version.
-    pub const fn id(self) -> Digest {
-        match self {
-            Self::Job(id) => Digest(id.0),
-            Self::Source(id) => Digest(id.0),
-        }
-    }
-}
-
-/// Binds a list of ids. An empty one is bound as one empty id, which nothing has, because
-/// `with_digests!` needs at least one.
-fn with_ready(sql: &'static str, ready: &[Digest]) -> Query<'static> {
-    let count = big(ready.len().max(1) as u64);
-    sql!(sql, concat(ready), count)
 }

@@ -5,17 +5,18 @@ use crate::store::job::JobEnd;
 use crate::store::names::named;
 use crate::store::numbers::Numbered as _;
 use crate::store::{Result, Store, StoreError};
-use server::query::{Columns as _, sql};
-use shared::ids::{Digest, JobId, SourceId};
+use server::query::{Batch, Columns as _, bind, sql};
+use shared::ids::{Digest, JobId, SourceId, SubmitterKey};
 use sqlx::Any;
 use sqlx::any::{AnyArguments, AnyRow};
+use std::sync::LazyLock;
 
 pub(super) type Query<'a> = sqlx::query::Query<'a, Any, AnyArguments>;
 
 /// A ledger entry that is not stored yet.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Queued {
-    /// Its number in the queue. Entries have the same order on the ledger.
+    /// Its number in the queue. The entries of a block are in this order.
     pub num: i64,
     pub fact: QueuedFact,
     /// The encoded entry. Empty for a Done in no block, as its counts are known only when it is
@@ -74,8 +75,16 @@ pub struct NamedBlob {
     pub sha256: Digest,
     /// Length in bytes, never 0.
     pub len: u64,
-    /// Set if the bytes are in the row of the decision. Otherwise use [`Store::blob_read`].
+    /// Set for a small output or leaf list, which is sent with the block. Otherwise use [`Store::blob_read`].
     pub bytes: Option<Vec<u8>>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct UnsealedJob {
+    pub id: JobId,
+    pub submitter: SubmitterKey,
+    /// Number of its certificates and failures that are not stored yet.
+    pub decisions: u32,
 }
 
 /// Selects the sizes of entries, so that entries which do not fit into the block are never read. An
@@ -84,9 +93,9 @@ pub struct NamedBlob {
 /// Each task of a Reuse entry (kind 12) counts as 32 bytes more, because storage nodes check and
 /// record it like a certificate. Otherwise one block could have millions of them.
 macro_rules! select_sizes {
-    ($($which:tt)*) => {
+    ($columns:literal, $($which:tt)*) => {
         concat!(
-            "SELECT q.num, q.kind, q.job, COALESCE(length(q.body), length(d.entry), length(j.signed), \
+            "SELECT q.num, ", $columns, "COALESCE(length(q.body), length(d.entry), length(j.signed), \
              length(p.signed), 0) \
              + COALESCE(d.output_len, 0) + CASE q.kind WHEN {EntryKind::Reuse} THEN q.task * 32 ELSE 0 END \
              + COALESCE((SELECT b.len FROM blobs b WHERE b.sha256 = j.leaves_sha256), 0) \
@@ -100,7 +109,7 @@ macro_rules! select_sizes {
              LEFT JOIN decisions d ON q.kind IN ({EntryKind::Cert}, {EntryKind::Fail}) AND d.job = q.job \
              AND d.task = q.task \
              LEFT JOIN jobs j ON q.kind = {EntryKind::Job} AND j.num = q.job \
-             LEFT JOIN programs p ON q.kind = {EntryKind::Prog} AND p.name = q.name AND p.version = q.version WHERE ",
+             LEFT JOIN programs p ON q.kind = {EntryKind::Prog} AND p.name = q.name AND p.version = q.version ",
             $($which)*
         )
     };
@@ -123,9 +132,19 @@ macro_rules! select_queued {
     };
 }
 pub(super) use select_queued;
-const SIZES: &str = named!(select_sizes!("q.height IS NULL ORDER BY q.num LIMIT $1"));
+const SIZES: &str = named!(select_sizes!(
+    "",
+    "WHERE q.height IS NULL ORDER BY q.num LIMIT $1"
+));
 const UNCUT: &str = named!(select_queued!("q.height IS NULL AND q.num <= $1"));
 const CUT: &str = named!(select_queued!("q.height = $1"));
+static CHOSEN: LazyLock<Batch> = LazyLock::new(|| {
+    let tail = named!(
+        ") ",
+        select_queued!("q.height IS NULL AND q.num IN (SELECT num FROM chosen)")
+    );
+    Batch::new("WITH chosen (num) AS (", 1, tail)
+});
 /// Columns that only some entries need. Nearly all entries are certificates, which need none.
 const DETAILS: &str = named!(
     "SELECT q.name, q.version, j.leaves_sha256, j.accepted + (SELECT COUNT(*) FROM lost l \
@@ -138,7 +157,8 @@ const DETAILS: &str = named!(
      WHERE q.num = $1"
 );
 const UNSEALED: &str = named!(
-    "SELECT COUNT(*) AS total FROM ledger_queue WHERE kind IN ({EntryKind::Cert}, {EntryKind::Fail})"
+    "SELECT j.id, j.submitter_key, COUNT(*) AS total FROM ledger_queue q JOIN jobs j ON j.num = q.job \
+     WHERE q.kind IN ({EntryKind::Cert}, {EntryKind::Fail}) GROUP BY j.id, j.submitter_key"
 );
 
 impl Store {
@@ -167,10 +187,30 @@ impl Store {
         self.queued(sql!(CUT, height)).await
     }
 
-    /// Number of certificates and failures that are not stored yet.
-    pub async fn ledger_unsealed(&self) -> Result<u64> {
-        let row = sqlx::query(UNSEALED).fetch_one(&self.reader).await?;
-        row.number("total")
+    /// Those entries with these ascending numbers that are still queued and in no block.
+    pub async fn ledger_entries(&self, nums: &[i64]) -> Result<Vec<Queued>> {
+        let mut entries = Vec::with_capacity(nums.len());
+        for (sql, nums) in CHOSEN.cut(self.dialect, nums) {
+            let mut query = sqlx::query(sql);
+            for num in nums {
+                query = bind!(query, num);
+            }
+            entries.extend(self.queued(query).await?);
+        }
+        Ok(entries)
+    }
+
+    /// The jobs with certificates or failures that are not stored yet.
+    pub async fn ledger_unsealed(&self) -> Result<Vec<UnsealedJob>> {
+        let rows = sqlx::query(UNSEALED).fetch_all(&self.reader).await?;
+        let jobs = rows.iter().map(|row| {
+            Ok(UnsealedJob {
+                id: row.id("id")?,
+                submitter: row.id("submitter_key")?,
+                decisions: row.number("total")?,
+            })
+        });
+        jobs.collect()
     }
 
     /// Reads the entries that a query made with [`select_queued`] finds.
@@ -198,17 +238,22 @@ impl Store {
                         // The outputs are at the storage nodes already.
                         blobs: Vec::new(),
                     },
-                    kind => self.with_details(&row, kind).await?,
+                    kind => match self.with_details(&row, kind).await? {
+                        Some(queued) => queued,
+                        None => continue,
+                    },
                 },
             );
         }
         Ok(all)
     }
 
-    async fn with_details(&self, row: &AnyRow, kind: EntryKind) -> Result<Queued> {
+    /// `None` if the entry has left the queue meanwhile, as a Done does with a void certificate.
+    async fn with_details(&self, row: &AnyRow, kind: EntryKind) -> Result<Option<Queued>> {
         let num = row.signed("num")?;
-        let details = sql!(DETAILS, num).fetch_one(&self.reader);
-        let details = details.await?;
+        let Some(details) = sql!(DETAILS, num).fetch_optional(&self.reader).await? else {
+            return Ok(None);
+        };
         let (fact, named): (_, &[&str]) = match kind {
             EntryKind::Job => {
                 let job = row.id("job")?;
@@ -243,13 +288,18 @@ impl Store {
             EntryKind::Job | EntryKind::Prog => row.bytes("entry")?,
             _ => row.bytes_or_null("entry")?.unwrap_or_default(),
         };
-        let blobs = self.named_blobs(&details, named).await?;
-        Ok(Queued {
+        let mut blobs = self.named_blobs(&details, named).await?;
+        // Storage nodes lack the leaf list of nearly every new job, and would have to ask for it.
+        if let (EntryKind::Job, [list]) = (kind, &mut blobs[..]) {
+            let small = self.blobs_small(&[list.sha256]).await?;
+            list.bytes = small.into_iter().next().map(|(_, bytes)| bytes);
+        }
+        Ok(Some(Queued {
             num,
             fact,
             body,
             blobs,
-        })
+        }))
     }
 
     /// The blobs whose hashes are in these columns, without duplicates.

@@ -20,13 +20,18 @@ impl Readers {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn await_job(&self, job: i64) -> bool {
+    fn await_job(&self, job: i64) -> bool {
         let last_read = self.lock().get(&job).copied();
         last_read.is_some_and(|at| at.elapsed() < READER_STAYS)
     }
 }
 
 impl Store {
+    /// Whether somebody is reading the job with this number.
+    pub fn ledger_has_reader(&self, job: i64) -> bool {
+        self.readers.await_job(job)
+    }
+
     /// Records that somebody is reading this job, so that its results are stored without delay.
     pub fn ledger_note_reader(&self, job: &JobRecord) {
         let is_new = !self.readers.await_job(job.num);

@@ -20,18 +20,25 @@ pub enum Dropped {
     /// The decision on a task. The task runs again if its job still runs.
     Decision { job: JobId, task: u32 },
     /// Stopped jobs. The job of the refused Job or Done is first.
-    Jobs(Vec<JobId>),
+    Jobs(StoppedJobs),
     /// A program that is no longer offered.
     Program {
         name: String,
         version: String,
         /// Jobs that waited to run it, or had it as their selection policy.
-        stopped: Vec<JobId>,
+        stopped: StoppedJobs,
     },
     /// Results that a job may not take. Load it from the store again.
     Taken { job: JobId },
     /// Only the entry.
     Entry(EntryKind),
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct StoppedJobs {
+    pub jobs: Vec<JobId>,
+    /// Tasks whose Cert or Fail was deleted, because the Job before it never reaches the ledger.
+    pub tasks: Vec<(JobId, u32)>,
 }
 
 /// Why an entry is dropped.
@@ -70,6 +77,10 @@ const TAKE: &str = "DELETE FROM ledger_queue WHERE num = $1 AND height IS NULL \
 const TAKE_OF_JOB: &str = named!(
     "DELETE FROM ledger_queue WHERE job = $1 AND kind IN ({EntryKind::Job}, {EntryKind::Done}) AND height IS NULL"
 );
+const TAKE_RESULTS: &str = named!(
+    "DELETE FROM ledger_queue WHERE job = $1 AND height IS NULL \
+     AND kind IN ({EntryKind::Cert}, {EntryKind::Fail}, {EntryKind::Reuse}) RETURNING kind, job, task, body"
+);
 const TAKE_DONE: &str = named!(
     "DELETE FROM ledger_queue WHERE job = $1 AND kind = {EntryKind::Done} AND height IS NULL"
 );
@@ -94,10 +105,10 @@ const REOPEN: &str = named!(
 );
 const STOP: &str = returning_job_state!(
     "UPDATE jobs SET state = 'stopped', reason = $2, ended_at_ms = $3, waits_for = NULL, last_seq = last_seq + 1 \
-     WHERE num = $1 AND state IN ('uploading', 'recording', 'closing')"
+     WHERE num = $1 AND state IN ('uploading', 'recording', 'running', 'closing')"
 );
 const SUBSETS: &str = "SELECT num FROM jobs WHERE parent = (SELECT id FROM jobs WHERE num = $1) \
-     AND idx IS NULL AND state IN ('uploading', 'recording', 'closing') ORDER BY num";
+     AND idx IS NULL AND state IN ('uploading', 'recording', 'running', 'closing') ORDER BY num";
 const REFUSE_PROGRAM: &str = "UPDATE programs SET refused = $3 WHERE name = $1 AND version = $2";
 /// A program takes jobs again if its withdrawal is refused.
 const OFFER_AGAIN: &str = "UPDATE programs SET withdrawn = NULL WHERE name = $1 AND version = $2";
@@ -105,7 +116,7 @@ const OFFER_AGAIN: &str = "UPDATE programs SET withdrawn = NULL WHERE name = $1 
 /// accept them because of that one.
 const JOBS_OF_PROGRAM: &str = "SELECT j.num FROM jobs j JOIN programs p ON p.name = $1 AND p.version = $2 \
      WHERE (j.program = $3 OR (j.policy_module = p.module_sha256 AND j.policy_manifest = p.manifest_sha256)) \
-     AND j.idx IS NULL AND j.state IN ('uploading', 'recording', 'closing') \
+     AND j.idx IS NULL AND j.state IN ('uploading', 'recording', 'running', 'closing') \
      AND NOT EXISTS (SELECT 1 FROM programs o \
      WHERE o.module_sha256 = p.module_sha256 AND o.manifest_sha256 = p.manifest_sha256 AND o.refused IS NULL \
      AND o.withdrawn IS NULL) \
@@ -117,9 +128,9 @@ impl Store {
     ///
     /// - Cert, Fail: the decision is deleted and the task runs again, also if its job was complete.
     /// - Void: its certificate counts again. A newer decision on the task is deleted.
-    /// - Job: the job and its waiting subset jobs are stopped.
+    /// - Job: the job and its waiting subset jobs are stopped, and lose their results.
     /// - Done: the job is stopped without a Done.
-    /// - Prog: the program is not offered, and jobs that wait to run it are stopped.
+    /// - Prog: the program is not offered, and the Jobs that need it are dropped.
     /// - Withdraw: the program is offered again.
     /// - Source, Grant: the version is not published, and the permission does not count.
     /// - Reuse: the tasks are undecided again.
@@ -159,12 +170,18 @@ impl Store {
                 drop_decision(&mut tx, &row, AttemptReason::Refused, now).await?
             }
             EntryKind::Void => void::refused(&mut tx, &row, now).await?,
-            EntryKind::Job | EntryKind::Done => {
+            EntryKind::Job => {
                 let mut nums = vec![row.signed("job")?];
-                if kind == EntryKind::Job {
-                    nums.extend(subsets(&mut tx, &row).await?);
-                }
-                Dropped::Jobs(stop(&mut tx, &nums, &cause.job_reason(kind), now).await?)
+                nums.extend(subsets(&mut tx, &row).await?);
+                Dropped::Jobs(drop_jobs(&mut tx, &nums, &cause.job_reason(kind), now).await?)
+            }
+            EntryKind::Done => {
+                let reason = cause.job_reason(kind);
+                let stopped = stop(&mut tx, row.signed("job")?, &reason, now).await?;
+                Dropped::Jobs(StoppedJobs {
+                    jobs: Vec::from_iter(stopped),
+                    tasks: Vec::new(),
+                })
             }
             EntryKind::Prog => drop_program(&mut tx, &row, cause, now).await?,
             EntryKind::Withdraw => {
@@ -290,18 +307,34 @@ async fn subsets(tx: &mut Tx, row: &AnyRow) -> Result<Vec<i64>> {
     subsets.iter().map(|row| row.signed("num")).collect()
 }
 
-/// Stops jobs that are not on the ledger, or whose Done is not.
-async fn stop(tx: &mut Tx, nums: &[i64], reason: &str, now: UnixMs) -> Result<Vec<JobId>> {
-    let mut stopped = Vec::with_capacity(nums.len());
+/// Stops jobs that are not on the ledger, and takes back their entries and results.
+async fn drop_jobs(tx: &mut Tx, nums: &[i64], reason: &str, now: UnixMs) -> Result<StoppedJobs> {
+    let mut stopped = StoppedJobs::default();
     for num in nums {
-        sql!(TAKE_OF_JOB, num).execute(tx.conn()).await?;
-        let stop = sql!(STOP, num, reason, now);
-        if let Some(row) = stop.fetch_optional(tx.conn()).await? {
-            record_job_state(tx, &row, now).await?;
-            stopped.push(row.id("id")?);
+        for row in sql!(TAKE_RESULTS, num).fetch_all(tx.conn()).await? {
+            if EntryKind::from_column(row.signed("kind")?) == Some(EntryKind::Reuse) {
+                reuse::refused(tx, &row, now).await?;
+            } else if let Dropped::Decision { job, task } =
+                drop_decision(tx, &row, AttemptReason::Refused, now).await?
+            {
+                stopped.tasks.push((job, task));
+            }
         }
+
+        sql!(TAKE_OF_JOB, num).execute(tx.conn()).await?;
+        stopped.jobs.extend(stop(tx, *num, reason, now).await?);
     }
     Ok(stopped)
+}
+
+/// Ends a job without a Done. Returns its id, unless it had ended before.
+async fn stop(tx: &mut Tx, num: i64, reason: &str, now: UnixMs) -> Result<Option<JobId>> {
+    let stop = sql!(STOP, num, reason, now);
+    let Some(row) = stop.fetch_optional(tx.conn()).await? else {
+        return Ok(None);
+    };
+    record_job_state(tx, &row, now).await?;
+    Ok(Some(row.id("id")?))
 }
 
 async fn drop_program(tx: &mut Tx, row: &AnyRow, cause: Cause<'_>, now: UnixMs) -> Result<Dropped> {
@@ -312,7 +345,7 @@ async fn drop_program(tx: &mut Tx, row: &AnyRow, cause: Cause<'_>, now: UnixMs) 
     let jobs = jobs.fetch_all(tx.conn()).await?;
     let nums = jobs.iter().map(|row| row.signed("num"));
     let nums: Vec<i64> = nums.collect::<Result<_>>()?;
-    let stopped = stop(tx, &nums, &cause.job_reason(EntryKind::Prog), now).await?;
+    let stopped = drop_jobs(tx, &nums, &cause.job_reason(EntryKind::Prog), now).await?;
     Ok(Dropped::Program {
         name,
         version,

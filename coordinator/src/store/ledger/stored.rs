@@ -19,7 +19,7 @@ use std::sync::LazyLock;
 pub struct Stored {
     /// Decided tasks, sorted by job and task.
     pub tasks: Vec<StoredTask>,
-    /// Jobs that run now.
+    /// Running jobs whose Job is stored now. Those over shared data have waited for that.
     pub begun: Vec<JobId>,
     /// Jobs that have ended.
     pub ended: Vec<JobId>,

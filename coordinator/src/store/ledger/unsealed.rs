@@ -1,6 +1,7 @@
 //! Discards decisions and entries that no storage quorum has, before the store is rebuilt from the
 //! storage nodes.
 
+use crate::store::job::queued_state;
 use crate::store::names::named;
 use crate::store::{Lease, Result, Store};
 
@@ -73,8 +74,13 @@ const STATEMENTS: [&str; 30] = [
     "UPDATE ledger_queue SET height = NULL",
     "DELETE FROM ledger_policies WHERE idx IS NULL",
     named!("DELETE FROM ledger_blocks WHERE state = {BlockState::Cut}"),
-    "UPDATE jobs SET state = CASE WHEN idx IS NULL THEN 'recording' ELSE 'running' END, \
-     reason = NULL, end_reason = NULL, cancel = NULL WHERE state = 'closing'",
+    // Also for a job that an earlier release let wait: its Job may share a block with its Certs.
+    concat!(
+        "UPDATE jobs SET state = CASE WHEN idx IS NULL THEN ",
+        queued_state!(),
+        " ELSE 'running' END, reason = NULL, end_reason = NULL, cancel = NULL \
+         WHERE state IN ('recording', 'closing')"
+    ),
     "UPDATE orders SET state = CASE WHEN idx IS NULL THEN 'recording' ELSE 'open' END, end_reason = NULL \
      WHERE state = 'closing'",
     named!(

@@ -111,7 +111,7 @@ on_both_databases! {
         let (end, accepted, failed) = (JobEnd::Complete, 2, 1);
         assert_eq!(done.fact, QueuedFact::Done { job, end, accepted, failed });
         assert_eq!(done.body, b"");
-        assert_eq!(db.store.ledger_unsealed().await.unwrap(), 3);
+        assert_eq!(db.store.ledger_unsealed().await.unwrap()[0].decisions, 3);
     }
 
     async fn a_block_takes_entries_until_it_is_full_and_one_at_least(db) {
@@ -143,7 +143,7 @@ on_both_databases! {
         assert_eq!(db.store.ledger_block(8).await.unwrap(), None, "all or nothing");
         let last = db.store.ledger_last_cut().await.unwrap().unwrap();
         assert_eq!((last.block, last.certificate), (seven, None));
-        assert_eq!(db.store.ledger_unsealed().await.unwrap(), 3, "cut is not stored");
+        assert_eq!(db.store.ledger_unsealed().await.unwrap()[0].decisions, 3, "cut is not stored");
     }
 
     async fn a_block_that_is_not_stored_is_taken_apart_or_cut_again(db) {

@@ -3,7 +3,7 @@
 use crate::store::fixture::{
     ANN, Database, NOW, cert, decisions, fail, job, on_both_databases, program, withdrawal,
 };
-use coordinator::store::{Dropped, EntryKind, JobEnd, JobStage, ProgramAdded};
+use coordinator::store::{Dropped, EntryKind, JobEnd, JobStage, ProgramAdded, StoppedJobs};
 use shared::api::events::JobEvent;
 use shared::api::jobs::AttemptReason;
 use shared::ids::{ChainId, Digest, JobId};
@@ -33,6 +33,13 @@ async fn queued(db: &Database) -> usize {
 async fn stage_and_reason(db: &Database, job: JobId) -> (JobStage, Option<String>) {
     let record = db.job_record(job).await;
     (record.stage, record.reason)
+}
+
+fn stopped(jobs: &[JobId]) -> StoppedJobs {
+    StoppedJobs {
+        jobs: jobs.to_vec(),
+        tasks: Vec::new(),
+    }
 }
 
 on_both_databases! {
@@ -79,7 +86,7 @@ on_both_databases! {
             db.store.job_begin(&lease, new.id, NOW).await.unwrap();
         }
         db.store.job_close(&lease, subset.id, &JobEnd::Stopped, None, NOW).await.unwrap();
-        assert_eq!(drop_at(&db, 0).await, Dropped::Jobs(vec![parent.id, subset.id]));
+        assert_eq!(drop_at(&db, 0).await, Dropped::Jobs(stopped(&[parent.id, subset.id])));
         assert_eq!(queued(&db).await, 0);
         for id in [parent.id, subset.id] {
             let (stage, reason) = stage_and_reason(&db, id).await;
@@ -89,10 +96,37 @@ on_both_databases! {
         }
     }
 
+    async fn a_refused_job_loses_its_results_and_a_refused_end_leaves_them_queued(db) {
+        let lease = db.lease().await;
+        let complete = async |name| {
+            let new = job(ANN, name, 1);
+            db.store.job_add(&new, &[]).await.unwrap();
+            db.store.job_begin(&lease, new.id, NOW).await.unwrap();
+            let commit = decisions([cert(new.id, 0, b"x")]);
+            db.store.commit_decisions(&lease, &commit, NOW).await.unwrap();
+            db.close_job(new.id, JobEnd::Complete).await.unwrap();
+            new.id
+        };
+
+        let job = complete("refused").await;
+        let tasks = vec![(job, 0)];
+        assert_eq!(drop_at(&db, 0).await, Dropped::Jobs(StoppedJobs { tasks, ..stopped(&[job]) }));
+        assert_eq!(queued(&db).await, 0);
+        assert_eq!(db.store.decision_get(job, 0).await.unwrap(), None);
+        let record = db.job_record(job).await;
+        assert_eq!((record.stage, record.accepted), (JobStage::Stopped, 0));
+
+        let job = complete("without its end").await;
+        assert_eq!(drop_at(&db, 2).await, Dropped::Jobs(stopped(&[job])));
+        db.store_all().await;
+        let record = db.job_record(job).await;
+        assert_eq!((record.stage, record.index, record.stored), (JobStage::Stopped, Some(0), 1));
+    }
+
     async fn a_job_whose_end_is_refused_is_stopped(db) {
         let (lease, job) = (db.lease().await, db.running_job("job", 1).await);
         db.store.job_close(&lease, job, &JobEnd::Expired, None, NOW).await.unwrap();
-        assert_eq!(drop_at(&db, 0).await, Dropped::Jobs(vec![job]));
+        assert_eq!(drop_at(&db, 0).await, Dropped::Jobs(stopped(&[job])));
         let (stage, reason) = stage_and_reason(&db, job).await;
         assert_eq!(stage, JobStage::Stopped);
         assert_eq!(reason.as_deref(), Some("the storage nodes refused its end: seat used twice"));
@@ -107,7 +141,7 @@ on_both_databases! {
         db.store.job_add(&new, &[]).await.unwrap();
         db.store.job_begin(&lease, new.id, NOW).await.unwrap();
         let (name, version) = ("wordcount".to_owned(), "1.0.0".to_owned());
-        let stopped = vec![new.id];
+        let stopped = stopped(&[new.id]);
         assert_eq!(drop_at(&db, 0).await, Dropped::Program { name, version, stopped });
         assert_eq!(queued(&db).await, 0);
         assert_eq!(stage_and_reason(&db, new.id).await.0, JobStage::Stopped);
@@ -161,8 +195,8 @@ on_both_databases! {
         db.store.job_add(&new, &[]).await.unwrap();
         db.store.job_begin(&lease, new.id, NOW).await.unwrap();
         let dropped = drop_at(&db, 0).await;
-        assert!(matches!(dropped, Dropped::Program { stopped, .. } if stopped.is_empty()));
-        assert_eq!(stage_and_reason(&db, new.id).await.0, JobStage::Recording);
+        assert!(matches!(dropped, Dropped::Program { stopped, .. } if stopped.jobs.is_empty()));
+        assert_eq!(stage_and_reason(&db, new.id).await.0, JobStage::Running);
     }
 
     async fn what_stands_in_a_block_is_taken_out_of_it_first(db) {

@@ -16,20 +16,24 @@ async fn stage(store: &Store, job: JobId) -> JobStage {
 }
 
 on_both_databases! {
-    async fn a_job_takes_decisions_from_when_its_job_entry_is_stored(db) {
+    async fn a_job_takes_decisions_before_its_job_entry_is_stored_and_ends_in_one_block(db) {
         let (lease, new) = (db.lease().await, job(ANN, "job", 1));
         db.store.job_add(&new, &[]).await.unwrap();
-        assert_eq!(db.store.job_begin(&lease, new.id, NOW).await.unwrap(), Some(2));
-        assert_eq!(stage(&db.store, new.id).await, JobStage::Recording);
         let commit = decisions([cert(new.id, 0, b"x")]);
         let early = db.store.commit_decisions(&lease, &commit, NOW).await.unwrap();
         assert_eq!(early, [Committed::JobNotRunning]);
-        let stored = db.store_all().await;
-        assert_eq!(stored, [Stored { begun: vec![new.id], ..Stored::default() }]);
-        let record = db.job_record(new.id).await;
-        assert_eq!((record.stage, record.index), (JobStage::Running, Some(0)));
+
+        db.store.job_begin(&lease, new.id, NOW).await.unwrap().unwrap();
         let answers = db.store.commit_decisions(&lease, &commit, NOW).await.unwrap();
         assert!(matches!(answers[..], [Committed::First { .. }]));
+        db.close_job(new.id, JobEnd::Complete).await.unwrap();
+        let record = db.job_record(new.id).await;
+        assert_eq!((record.stage.state(), record.stored), (JobState::Running, 0));
+
+        assert_eq!(db.store_all().await.len(), 1);
+        let record = db.job_record(new.id).await;
+        assert_eq!((record.stage, record.stored), (JobStage::Complete, 1));
+        assert_eq!((record.index, record.done_index), (Some(0), Some(2)));
     }
 
     async fn decisions_get_their_indexes_and_one_event_for_each_job(db) {
@@ -51,7 +55,7 @@ on_both_databases! {
         let record = db.job_record(a).await;
         let expected = TaskCounts { waiting: 1, stored: 1, failed: 1, ..TaskCounts::default() };
         assert_eq!(record.counts(), expected);
-        assert_eq!(db.store.ledger_unsealed().await.unwrap(), 0);
+        assert_eq!(db.store.ledger_unsealed().await.unwrap(), []);
         assert!(db.store.ledger_uncut(10, 1000).await.unwrap().is_empty());
     }
 

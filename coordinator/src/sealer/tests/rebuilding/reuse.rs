@@ -1,10 +1,10 @@
 //! A lost store learns which results were taken, and the standing jobs.
 
-use super::super::world::{AT_ONCE, Sealing, World};
-use super::{allow, new_store, queue, rebuilding, record, signed};
+use super::super::world::{AT_ONCE, NEVER, Sealing, World};
+use super::{allow, begin, new_store, queue, rebuilding, record, signed};
 use crate::store::{
-    Commit, Committed, Contradicted, JobClosed, JobEnd, JobRecord, NewDecision, NewStandingJob,
-    OutputPlace, StandingJobRecord, StandingJobStage, Store, Voided,
+    Commit, Committed, Contradicted, JobClosed, JobEnd, JobRecord, JobStage, NewDecision,
+    NewStandingJob, OutputPlace, StandingJobRecord, StandingJobStage, Store, Voided,
 };
 use shared::api::jobs::Priority;
 use shared::api::standing_jobs::StandingJobEnd;
@@ -28,6 +28,11 @@ fn sharing(prog: &Prog, number: u8, reuse: ReuseMode) -> Job {
 }
 
 async fn decide(world: &World, sealing: &mut Sealing, certs: &[Cert]) {
+    commit(world, certs).await;
+    sealing.stored().await;
+}
+
+async fn commit(world: &World, certs: &[Cert]) {
     let decision = |cert: &Cert| {
         let encoded = cert.encode(chain());
         NewDecision::of_cert(cert, encoded, OutputPlace::Here(vec![0]))
@@ -40,7 +45,6 @@ async fn decide(world: &World, sealing: &mut Sealing, certs: &[Cert]) {
     for answer in committing.await.unwrap() {
         assert!(matches!(answer, Committed::First { .. }), "{answer:?}");
     }
-    sealing.stored().await;
 }
 
 async fn complete(world: &World, id: JobId) -> Option<JobClosed> {
@@ -58,6 +62,49 @@ async fn decisions(store: &Store, id: JobId) -> Vec<(Vec<u8>, Option<u64>, Optio
     decisions
         .map(|one| (one.entry, one.index, one.of_job))
         .collect()
+}
+
+#[tokio::test]
+async fn a_short_job_has_one_block_with_all_its_entries_and_a_lost_store_learns_it() {
+    let world = World::new().await;
+    let prog = world.publish("count", 100).await;
+    let mut sealing = world.seal(NEVER).await;
+
+    let lender = sharing(&prog, 1, ReuseMode::Fresh);
+    let of_job = begin(&world, &signed(&lender), &[], &[]).await;
+    let certs = [0, 1, 2].map(|task| fixture::cert(&lender, task, &[0, 0, 0]));
+    commit(&world, &certs).await;
+    complete(&world, of_job).await;
+    assert_eq!(sealing.stored().await.ended, [of_job]);
+
+    let job = sharing(&prog, 2, ReuseMode::Full);
+    let id = begin(&world, &signed(&job), &[], &[]).await;
+    let taken = [0, 1].map(|task| Taken {
+        task,
+        of_job,
+        of_task: task,
+    });
+    let taking = world.store.results_take(&world.lease, id, &taken, BEGAN);
+    assert_eq!(taking.await.unwrap(), 2);
+    commit(&world, &[fixture::cert(&job, 2, &[0, 0, 0])]).await;
+    complete(&world, id).await;
+    assert_eq!(sealing.stored().await.ended, [id]);
+    drop(sealing);
+
+    // Policy 0; the Prog with Job, Certs and Done; Job, Reuse, Cert and Done.
+    let sizes: Vec<usize> = world.blocks().await.iter().map(Vec::len).collect();
+    assert_eq!(sizes, [1, 6, 4]);
+
+    let store = new_store(&world, "rebuilt.sqlite").await;
+    rebuilding(&world, &store).await.read().await.unwrap();
+    for id in [of_job, id] {
+        let record = store.job_get(id).await.unwrap().unwrap();
+        assert_eq!((record.stage, record.stored), (JobStage::Complete, 3));
+        assert_eq!(
+            decisions(&store, id).await,
+            decisions(&world.store, id).await
+        );
+    }
 }
 
 #[tokio::test]
