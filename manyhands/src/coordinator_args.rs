@@ -5,18 +5,20 @@ use super::data_args::DataArgs;
 use super::job_page::SharedPage;
 use super::print::Printer;
 use super::read_files::ReadFiles;
+use super::session_memory::SessionMemory;
 use anyhow::{Context as _, Result};
 use clap::Args;
 use platform::remote::address::Address;
+use shared::api::programs::ProgramView;
 use shared::crypto::SecretKey;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 use submitter::connection::{ApiClient, Settings};
+use submitter::error::ClientError;
 use submitter::key_store;
 use submitter::ledger::known::KnownLedgers;
-use submitter::ledger::pinning::check_history;
-use submitter::ledger::source::LogSource;
+use submitter::ledger::session::SessionLedger;
 
 /// File with the admin token in a coordinator's data directory.
 pub(super) const ADMIN_TOKEN: &str = "admin.token";
@@ -71,13 +73,32 @@ pub(super) struct Session {
     pub(super) has_token: bool,
     /// Ledgers whose policy this user has pinned.
     pub(super) known: KnownLedgers,
+    pub(super) memory: SessionMemory,
 }
 
 impl Session {
     /// Fails if the server has lost or changed entries of the ledger that this user has seen.
     pub(super) async fn check_ledger(&self) -> Result<()> {
-        let source = LogSource::of_client_briefly(&self.client)?;
-        Ok(check_history(&source, &self.known, self.client.chain()).await?)
+        Ok(self.ledger().check_history(None).await?)
+    }
+
+    pub(super) fn ledger(&self) -> SessionLedger<'_> {
+        SessionLedger {
+            client: &self.client,
+            known: &self.known,
+            pin: &self.memory.pin,
+        }
+    }
+
+    /// The published program for a new job, by `NAME` or `NAME@VERSION`.
+    pub(super) async fn program(&self, name: &str) -> Result<ProgramView, ClientError> {
+        let name = name.to_owned();
+        if let Some(known) = self.memory.programs.get(&name) {
+            return Ok(known);
+        }
+        let program = self.client.program(&name).await?;
+        self.memory.programs.keep(name, program.clone());
+        Ok(program)
     }
 
     /// Makes calls retry for `retry_time`, so that they survive a restart of the coordinator. Has
@@ -296,16 +317,36 @@ impl CoordinatorArgs {
 
     /// Connects, and fails if the server has lost entries of the ledger that this user has seen.
     async fn open(&self, settings: Settings, console: &Console) -> Result<Session> {
-        let session = self.open_unchecked(settings, console).await?;
-        session.check_ledger().await?;
+        let known = self.known_ledgers()?;
+        let has_token = settings.token.is_some();
+        let connecting =
+            ApiClient::connect_with_checkpoint(settings, &known, self.accept_new_ledger);
+        let (client, newest) = Box::pin(connecting).await?;
+
+        let session = self.session(client, known, has_token, console)?;
+        session.ledger().check_history(newest).await?;
         Ok(session)
     }
 
     async fn open_unchecked(&self, settings: Settings, console: &Console) -> Result<Session> {
-        let known = KnownLedgers::new(self.data.directory()?);
-        let known = known.accepting(self.accept_restored.clone());
+        let known = self.known_ledgers()?;
         let has_token = settings.token.is_some();
         let client = ApiClient::connect(settings, &known, self.accept_new_ledger).await?;
+        self.session(client, known, has_token, console)
+    }
+
+    fn known_ledgers(&self) -> Result<KnownLedgers> {
+        let known = KnownLedgers::new(self.data.directory()?);
+        Ok(known.accepting(self.accept_restored.clone()))
+    }
+
+    fn session(
+        &self,
+        client: ApiClient,
+        known: KnownLedgers,
+        has_token: bool,
+        console: &Console,
+    ) -> Result<Session> {
         Ok(Session {
             client: Arc::new(client),
             print: self.print(),
@@ -314,6 +355,7 @@ impl CoordinatorArgs {
             scratch: self.scratch()?,
             has_token,
             known,
+            memory: SessionMemory::default(),
         })
     }
 }

@@ -1,5 +1,6 @@
 //! Errors of the command line: message, and exit code of DESIGN.md section 7.
 
+use super::job::verdict::listed;
 use super::print::plain_lines;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use serde_json::json;
@@ -13,6 +14,7 @@ use submitter::input_files::InputError;
 use submitter::ledger::error::LedgerError;
 use submitter::program_of::ProgramError;
 use submitter::publication::PublishError;
+use submitter::reader::{Unconfirmed, UnconfirmedCause};
 use submitter::reduction::ReduceError;
 use submitter::submission::SubmitError;
 use submitter_core::input::InputProblem;
@@ -55,11 +57,13 @@ fn tell_json(exit: Exit, words: &str, problem: Option<&Problem>, bad: Option<&Ba
     eprintln!("{}", json!({ "error": error }));
 }
 
+const NO_BLOCK: &str = "no_block";
+
 /// Results that have valid certificates, but must not be used.
 #[derive(Debug, thiserror::Error)]
 #[error("{message}")]
 pub(super) struct BadResults {
-    /// `difference`, `caught_liars`, `revoked`, `input` or `doubt`.
+    /// `difference`, `caught_liars`, `revoked`, `input`, `doubt`, `ledger_differs` or `no_block`.
     pub(super) cause: &'static str,
     /// All affected tasks, in ascending order.
     pub(super) tasks: Vec<u32>,
@@ -80,6 +84,30 @@ impl BadResults {
             tasks,
             verdict: Some(Box::new(verdict.clone())),
             message,
+        }
+    }
+
+    pub(super) fn of_unconfirmed(Unconfirmed { tasks, cause }: Unconfirmed) -> Self {
+        let listed = listed(&tasks.iter().copied().collect());
+        Self {
+            cause: match cause {
+                UnconfirmedCause::Differs => "ledger_differs",
+                UnconfirmedCause::NoBlock => NO_BLOCK,
+            },
+            tasks,
+            verdict: None,
+            message: format!(
+                "{cause}.\nAffected tasks: {listed}\nDiscard them, and read the results again with --wait"
+            ),
+        }
+    }
+
+    /// Evidence that is missing proves nothing against the results.
+    fn exit(&self) -> Exit {
+        if self.cause == NO_BLOCK {
+            Exit::Unreachable
+        } else {
+            Exit::VerificationFailed
         }
     }
 }
@@ -124,7 +152,10 @@ fn of_cause(cause: &(dyn std::error::Error + 'static)) -> Option<Exit> {
     if let Some(error) = cause.downcast_ref::<LedgerError>() {
         return Some(of_ledger(error));
     }
-    if cause.is::<VerifyError>() || cause.is::<BadResults>() {
+    if let Some(bad) = cause.downcast_ref::<BadResults>() {
+        return Some(bad.exit());
+    }
+    if cause.is::<VerifyError>() {
         return Some(Exit::VerificationFailed);
     }
     match (client_error(cause), cause.downcast_ref()) {

@@ -51,6 +51,7 @@ mod screening_args;
 mod selection_policy;
 #[cfg(feature = "server")]
 mod servers;
+mod session_memory;
 mod short_id;
 mod signals;
 mod source;

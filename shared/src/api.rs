@@ -13,6 +13,7 @@ pub mod disputes;
 pub mod doubts;
 pub mod downloads;
 pub mod events;
+pub mod feed;
 pub mod gzip;
 pub mod health;
 pub mod invitations;

@@ -34,6 +34,7 @@ mod errors;
 mod events;
 mod expiry;
 mod failures;
+mod feed;
 mod files;
 mod guards;
 mod held;

@@ -3,6 +3,7 @@
 
 mod answers;
 pub(crate) mod auto_rerun;
+mod before_block;
 pub(crate) mod campaign;
 mod compiling;
 mod compute_here;
@@ -13,6 +14,7 @@ pub(crate) mod job_files;
 mod liars;
 mod reading_doubts;
 pub(crate) mod recompute;
+mod requests;
 mod rerun;
 mod results;
 mod secrets;

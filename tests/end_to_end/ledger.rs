@@ -2,6 +2,7 @@
 
 mod access;
 mod after_restore;
+mod before_block;
 mod bundles;
 mod certificates;
 mod clock;

@@ -11,6 +11,7 @@ pub mod coordinator_process;
 pub mod decided;
 mod documented;
 pub mod downloads;
+pub mod event_reader;
 pub mod files;
 pub mod gates;
 pub mod guest_case;

@@ -74,6 +74,7 @@ impl From<ReadError<PageError>> for ResultError {
             ReadError::Ledger(error) => error.into(),
             ReadError::Malformed { error, .. } => error.into(),
             ReadError::Computing { error, .. } => error.into(),
+            ReadError::Unconfirmed(error) => Self::Broken(Fault::read(&error.to_string())),
         }
     }
 }

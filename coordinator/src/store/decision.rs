@@ -79,6 +79,7 @@ const PAGE_BYTES: usize = 4 << 20;
 
 const PAGE: &str = select_decisions!("NULL AS output", "AND task > $2 ORDER BY task LIMIT $3");
 const PAGE_WITH_OUTPUT: &str = select_decisions!("output", "AND task > $2 ORDER BY task LIMIT $3");
+const SINCE: &str = select_decisions!("output", "AND seq > $2 ORDER BY seq LIMIT $3");
 const GET: &str = select_decisions!("output", "AND task = $2");
 const FAILED: &str = named!(select_decisions!(
     "NULL AS output",
@@ -112,6 +113,30 @@ impl Store {
         limit: u32,
     ) -> Result<Page<DecisionRecord, u32>> {
         self.decisions(FAILED, job, after, limit).await
+    }
+
+    /// All decisions after number `seq`, with their small outputs, in the order of their numbers.
+    /// `None` if they are more than `limit`, or their entries and outputs have more than `room` bytes.
+    pub async fn decisions_since(
+        &self,
+        job: JobId,
+        seq: u64,
+        limit: u32,
+        mut room: usize,
+    ) -> Result<Option<Vec<DecisionRecord>>> {
+        let query = sql!(SINCE, job, seq, one_more(limit));
+        let mut rows = query.fetch(&self.reader);
+        let mut records = Vec::new();
+        while let Some(row) = rows.try_next().await? {
+            let record = record(&row)?;
+            let bytes = record.entry.len() + record.output.as_ref().map_or(0, Vec::len);
+            if bytes > room || records.len() >= limit as usize {
+                return Ok(None);
+            }
+            room -= bytes;
+            records.push(record);
+        }
+        Ok(Some(records))
     }
 
     async fn decisions(

@@ -10,6 +10,7 @@ mod compressed;
 mod entries;
 mod find;
 mod forward;
+mod growth;
 mod head;
 mod notices;
 mod proof;

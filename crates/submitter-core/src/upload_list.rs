@@ -56,6 +56,7 @@ mod tests {
             job_id: JobId([1; 32]),
             missing: missing.iter().map(|bytes| Digest::of(bytes)).collect(),
             missing_total,
+            view: None,
         }
     }
 

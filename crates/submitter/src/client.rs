@@ -4,6 +4,8 @@ mod version;
 
 use crate::call::{Call, Caller};
 use crate::error::ClientError;
+#[cfg(not(target_family = "wasm"))]
+use crate::native::cached_module::KeptModules;
 use crate::request_sender::RequestSender;
 use crate::sources::PublicVersions;
 use crate::transport::{Header, Transport};
@@ -19,6 +21,8 @@ pub struct Client<T> {
     chain: ChainId,
     status: Status,
     pub(crate) public_versions: PublicVersions,
+    #[cfg(not(target_family = "wasm"))]
+    pub(crate) modules: KeptModules,
 }
 
 impl<T: Transport> Client<T> {
@@ -44,6 +48,8 @@ impl<T: Transport> Client<T> {
             transport,
             status,
             public_versions: PublicVersions::default(),
+            #[cfg(not(target_family = "wasm"))]
+            modules: KeptModules::default(),
         })
     }
 
@@ -54,6 +60,8 @@ impl<T: Transport> Client<T> {
             chain: self.chain,
             status: self.status.clone(),
             public_versions: PublicVersions::default(),
+            #[cfg(not(target_family = "wasm"))]
+            modules: self.modules.clone(),
         }
     }
 

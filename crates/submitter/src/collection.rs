@@ -5,6 +5,7 @@
 
 mod entry_checklist;
 mod part;
+mod unsealed;
 
 pub use entry_checklist::EntryChecklist;
 pub(crate) use entry_checklist::{Place, Publication};
@@ -15,6 +16,7 @@ use crate::routes::RESULTS_PAGE;
 use crate::transport::Transport;
 use futures_util::{StreamExt as _, TryStreamExt as _};
 use part::Part;
+use shared::api::feed::Release;
 use shared::api::jobs::{JobView, TaskResult};
 use shared::crypto::codec::Canonical as _;
 use shared::guest::exit_codes::SuccessCodes;
@@ -29,7 +31,7 @@ use shared::job::verified_job::{
 };
 use shared::vote::cert::Cert;
 use shared::vote::outcome::Outcome;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 use std::sync::Arc;
 use submitter_core::equal_runs::Answer;
@@ -38,6 +40,7 @@ use submitter_core::folding::Piece;
 use submitter_core::output_tree::{StoredOutput, is_plain_text};
 use submitter_core::raising::Overruns;
 use submitter_core::reports::Checked;
+use unsealed::may_be_early;
 
 /// Parallel downloads of large outputs.
 const FETCHES_AT_ONCE: usize = 6;
@@ -85,7 +88,7 @@ pub struct CountedResult<'a> {
     pub job: &'a Arc<VerifiedJob>,
     /// The task's number in that job.
     pub task: u32,
-    /// The index of its entry on the ledger. 0 in an export.
+    /// The index of its entry on the ledger. 0 in an export, and before its block.
     pub index: u64,
     pub backing: &'a Backing,
 }
@@ -125,6 +128,7 @@ pub struct Collection<H: Host> {
     /// Merged tasks of all parts and of this machine. `None` if only the job itself has any.
     merged: Option<Vec<TaskFate<H::Piece>>>,
     success: SuccessCodes,
+    release: Release,
     /// Ledger entries that the result depends on.
     used: EntryChecklist,
     publication: Option<Publication>,
@@ -145,6 +149,7 @@ impl<H: Host> Collection<H> {
             corrected: BTreeMap::new(),
             merged: None,
             success: SuccessCodes::default(),
+            release: Release::OnLedger,
             used: EntryChecklist::default(),
             publication: None,
             host,
@@ -515,8 +520,8 @@ impl<H: Host> Collection<H> {
         &mut self,
         client: &Client<T>,
     ) -> Result<(), CollectError> {
-        let open = self.parts.iter().filter(|part| !part.is_complete());
-        let open: Vec<JobId> = open.map(|part| part.job.id()).collect();
+        let is_open = |job: &&Arc<VerifiedJob>| self.sealed(job.id()) < job.job().task_count;
+        let open: Vec<JobId> = self.jobs().filter(is_open).map(|job| job.id()).collect();
         for id in open {
             let mut after = self.asked_after(id);
             let mut has_more = true;
@@ -533,7 +538,11 @@ impl<H: Host> Collection<H> {
     /// The task after which the next new results of a job may come.
     pub(crate) fn asked_after(&self, id: JobId) -> Option<u32> {
         let part = self.parts.iter().find(|part| part.job.id() == id);
-        part.and_then(|part| part.results.asked_after())
+        let decided = part.and_then(|part| part.results.asked_after());
+        match self.unsealed_of(id).next() {
+            Some(first) => decided.min(first.checked_sub(1)),
+            None => decided,
+        }
     }
 
     /// Fetches, verifies and stores the results of one job after the task `after`, which is then
@@ -562,18 +571,36 @@ impl<H: Host> Collection<H> {
         Ok(page.more)
     }
 
-    async fn take_fetched<T: Transport>(
+    /// Verifies and stores results of one job from the coordinator. Call [`merge`](Self::merge)
+    /// after the last ones.
+    pub(crate) async fn take_fetched<T: Transport>(
         &mut self,
         client: &Client<T>,
         id: JobId,
         mut results: Vec<TaskResult>,
     ) -> Result<(), CollectError> {
+        let unsealed: BTreeSet<u32> = self.unsealed_of(id).collect();
+        let is_sealed = |result: &TaskResult| result.index.is_some();
+        let recorded = results.extract_if(.., |one| is_sealed(one) && unsealed.contains(&one.task));
+        self.seal(recorded.collect()).await?;
         let Some((at, part)) = self.find_part(id) else {
             return Ok(());
         };
-        // Skip results that are not on the ledger yet. They may still change.
-        results.retain(|result| result.index.is_some() && part.results.is_open(result.task));
-        let decisions = H::check(&part.job, results).await?;
+
+        // A result that is not on the ledger yet may still change. A feed sends it again then.
+        let is_early = at == 0 && self.takes_unsealed();
+        let sealed = results.iter().filter(|result| is_sealed(result));
+        let sealed: BTreeSet<u32> = sealed.map(|result| result.task).collect();
+        results.retain(|result| {
+            let is_wanted = is_sealed(result) || (is_early && !sealed.contains(&result.task));
+            is_wanted && part.results.is_open(result.task)
+        });
+        if results.is_empty() {
+            return Ok(());
+        }
+        let mut decisions = H::check(&part.job, results).await?;
+        decisions.retain(|(result, decision)| is_sealed(result) || may_be_early(decision));
+
         // A later reader of the record may accept other exit codes, so fetch the outputs of all.
         let wanted = match self.recorder {
             Some(_) => &SuccessCodes::Any,
@@ -596,6 +623,9 @@ impl<H: Host> Collection<H> {
         let mut outputs = std::pin::pin!(outputs);
         while let Some((result, decision, output)) = outputs.try_next().await? {
             self.keep(at, &result, &decision, output.as_deref())?;
+            if !is_sealed(&result) {
+                self.used.unsealed.insert(decision.task());
+            }
         }
         Ok(())
     }

@@ -55,14 +55,18 @@ pub(crate) struct Review {
 }
 
 impl Review {
-    /// Asks about the results that the collection has now.
+    /// Asks about the results that the collection has now. `delivered` is the first page of the job
+    /// itself, if a feed has brought it after these results.
     pub(crate) async fn fetch<T: Transport, H: Host>(
         client: &Client<T>,
         collection: &Collection<H>,
+        mut delivered: Option<DoubtsPage>,
     ) -> Result<Self, CollectError> {
         let mut review = Self::default();
         for job in collection.jobs() {
-            review.add_job(client, collection, job).await?;
+            review
+                .add_job(client, collection, job, delivered.take())
+                .await?;
         }
         Ok(review)
     }
@@ -72,12 +76,17 @@ impl Review {
         client: &Client<T>,
         collection: &Collection<H>,
         job: &VerifiedJob,
+        mut delivered: Option<DoubtsPage>,
     ) -> Result<(), CollectError> {
         let transport = client.transport();
         let end = transport.elapsed() + LIST_TIME;
         let (mut token, mut in_doubt) = (String::new(), BTreeSet::new());
         let last = loop {
-            let page = match client.doubts(job.id(), &token).await {
+            let page = match delivered.take() {
+                Some(page) => Ok(page),
+                None => client.doubts(job.id(), &token).await,
+            };
+            let page = match page {
                 Err(error) if !self.is_known && error.code() == Some(ProblemCode::NotFound) => {
                     return Ok(());
                 }

@@ -28,11 +28,6 @@ impl<'a, T: Transport> JobEvents<'a, T> {
         }
     }
 
-    /// Whether an event has said that the job has ended.
-    pub(crate) const fn has_ended(&self) -> bool {
-        self.has_ended
-    }
-
     /// Waits for events. The list is empty if the server only shows that the stream is open. The
     /// last event is the state in which the job ended; `None` comes after it. Fails if the
     /// coordinator does not answer for longer than the client's retry limit. Nothing is lost if the

@@ -1,24 +1,23 @@
 //! Follows a job and its subset jobs: what the coordinator last said about them, and which of their
 //! results are worth fetching.
 //!
-//! There are two ways to learn of changes: [`Waiting`] listens to the job's events, and [`Polling`]
-//! asks for a short progress report, which suits pages with many visitors. Both give a [`JobView`],
-//! and [`FollowedJobs`] keeps the newest one of each job. If the event stream breaks, `Waiting`
-//! still reads the job every two seconds. A failed read is returned to the caller. Following
-//! changes nothing on the server, so the caller can try again at any time.
+//! There are two ways to learn of changes: a [`Feed`] brings them with the results of a small job,
+//! and [`Polling`] asks for a short progress report, which suits pages with many visitors. Both give
+//! a [`JobView`], and [`FollowedJobs`] keeps the newest one of each job. A failed read is returned
+//! to the caller. Following changes nothing on the server, so the caller can try again at any time.
 
+mod feed;
 mod page_plan;
 mod polling;
 mod sections;
 #[cfg(test)]
 mod tests;
-mod waiting;
 
+pub use feed::{Feed, KnownLog};
 pub use page_plan::MAX_PROOF_TASKS;
 pub(crate) use page_plan::ProofPlan;
 pub use polling::Polling;
 pub(crate) use sections::section_len;
-pub use waiting::Waiting;
 
 use crate::client::Client;
 use crate::collection::{CollectError, Collection, Host};
@@ -149,8 +148,8 @@ impl FollowedJobs {
     }
 }
 
-/// Number of results of a job that the coordinator has and the collection lacks.
+/// Number of results of a job that the coordinator has on the ledger, and the collection has not.
 fn new_results<H: Host>(view: &JobView, collection: &Collection<H>) -> u32 {
     let stored = view.tasks.stored.saturating_add(view.tasks.failed);
-    stored.saturating_sub(collection.decided(view.job_id))
+    stored.saturating_sub(collection.sealed(view.job_id))
 }

@@ -2,7 +2,7 @@
 //! certificate that is not there does not count, even if its signatures are valid.
 
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 
 use crate::client::Client;
 use crate::collection::{Collection, EntryChecklist, Host, Place};
@@ -13,6 +13,7 @@ use crate::log::reader::{self, LogReader};
 use crate::log::{LogPaths, blocks, job_bundle};
 use crate::transport::Transport;
 use bytes::Bytes;
+use shared::api::feed::{FeedProof, LedgerPart};
 use shared::api::problem::ProblemCode;
 use shared::crypto::merkle::leaf_hash;
 use shared::ids::{Digest, JobId};
@@ -53,8 +54,12 @@ pub trait PinnedLog {
     fn policy(&self) -> (&QuorumPolicy, &str);
 
     /// Checks that a certified checkpoint belongs to the log that the reader has seen before, and
-    /// remembers it if it is newer.
-    fn check_head(&self, head: &Note) -> impl Future<Output = Result<(), LedgerError>>;
+    /// remembers it if it is newer. `parts` came with the checkpoint, and need not be asked for.
+    fn check_head(
+        &self,
+        head: &Note,
+        parts: Vec<LedgerPart>,
+    ) -> impl Future<Output = Result<(), LedgerError>>;
 
     /// Does work that may take seconds. Where threads are, other work goes on meanwhile.
     fn run<R: Send + 'static>(work: impl FnOnce() -> R + Send + 'static)
@@ -71,6 +76,8 @@ pub(crate) struct JobProof {
     compared: Option<String>,
     /// Since when the newest checkpoint has been too old.
     behind_since: Option<Duration>,
+    /// The proof of all tasks that a feed has just brought. It takes the place of the next download.
+    pub(crate) delivered: Option<FeedProof>,
 }
 
 /// Finds all entries of a result, page by page. Waits for storage nodes that are behind. Returns
@@ -79,8 +86,9 @@ pub(crate) async fn find_all<T: Transport, L: PinnedLog, H: Host>(
     client: &Client<T>,
     log: &L,
     collection: &mut Collection<H>,
+    delivered: Option<FeedProof>,
 ) -> Result<CertifiedCheckpoint, LedgerError> {
-    let mut proof = JobProof::default();
+    let mut proof = JobProof::new(delivered);
     // If the result depends on no entry, this bundle shows that the job itself is on the ledger.
     let first = collection.used().next(L::PAGE).unwrap_or(0..L::PAGE);
     let finding = proof.until_found(client, log, collection, Some(&first));
@@ -103,12 +111,20 @@ pub(crate) async fn find_in_one<T: Transport, L: PinnedLog, H: Host>(
     client: &Client<T>,
     log: &L,
     collection: &mut Collection<H>,
+    delivered: Option<FeedProof>,
 ) -> Result<Proven, LedgerError> {
-    let mut proof = JobProof::default();
+    let mut proof = JobProof::new(delivered);
     proof.until_found(client, log, collection, None).await
 }
 
 impl JobProof {
+    fn new(delivered: Option<FeedProof>) -> Self {
+        Self {
+            delivered,
+            ..Self::default()
+        }
+    }
+
     /// Whether it waits for a newer checkpoint.
     pub(crate) const fn is_behind(&self) -> bool {
         self.behind_since.is_some()
@@ -124,7 +140,11 @@ impl JobProof {
         collection: &mut Collection<H>,
         tasks: Option<&Range<u32>>,
     ) -> Result<Option<Proven>, LedgerError> {
-        let proven = fetch(client, log, collection, tasks).await;
+        let (bundle, parts) = match self.delivered.take() {
+            Some(FeedProof { bundle, parts }) => (Some(bundle.into()), parts),
+            None => (None, Vec::new()),
+        };
+        let proven = fetch(client, log, collection, tasks, bundle).await;
         let now = client.transport().elapsed();
         let proven = match proven {
             Ok(Some(proven)) => proven,
@@ -148,7 +168,7 @@ impl JobProof {
         let (bundle, verified) = &proven;
         let head = bundle.checkpoint().to_string();
         if self.compared.as_ref() != Some(&head) {
-            log.check_head(bundle.checkpoint()).await?;
+            log.check_head(bundle.checkpoint(), parts).await?;
             self.compared = Some(head);
         }
         let under = &verified.checkpoint.checkpoint;
@@ -171,6 +191,12 @@ impl JobProof {
         collection: &mut Collection<H>,
         tasks: Option<&Range<u32>>,
     ) -> Result<Proven, LedgerError> {
+        if self.delivered.is_some()
+            && let Some(proven) = self.find(client, log, collection, tasks).await?
+        {
+            return Ok(proven);
+        }
+
         let transport = client.transport();
         let began = transport.elapsed();
         let mut is_announced = false;
@@ -203,20 +229,24 @@ impl JobProof {
     }
 }
 
-/// Fetches and verifies the bundle of these tasks, or of all, and checks that it has their entries.
-/// `None` if its checkpoint is older than one of them.
+/// Fetches the bundle of these tasks, or of all, unless one was `delivered`. Verifies it, and checks
+/// that it has their entries. `None` if its checkpoint is older than one of them.
 async fn fetch<T: Transport, L: PinnedLog, H: Host>(
     client: &Client<T>,
     log: &L,
     collection: &Collection<H>,
     tasks: Option<&Range<u32>>,
+    delivered: Option<Bytes>,
 ) -> Result<Option<Proven>, LedgerError> {
     let own = Arc::clone(collection.job());
     let id = bundle_job(collection);
     let (policy, text) = log.policy();
     let policy = policy.clone();
     let sha256 = Digest::of(text.as_bytes());
-    let bytes = download(client, sha256, collection, tasks, L::MAX_BYTES).await?;
+    let bytes = match delivered {
+        Some(bytes) => bytes,
+        None => download(client, sha256, collection, tasks, L::MAX_BYTES).await?,
+    };
     let used = match tasks {
         Some(tasks) => collection.used().open_in(tasks),
         None => collection.used().all_in_bundle(),

@@ -1,6 +1,6 @@
 //! The command line's side of the client: HTTP by reqwest, files, and guests on this machine.
 
-mod cached_module;
+pub(crate) mod cached_module;
 pub mod connection;
 pub mod disproof_files;
 mod entry_query;

@@ -10,7 +10,9 @@
 mod collecting;
 mod computing;
 mod correcting;
+mod delivered;
 mod disproofs;
+mod early;
 mod findings;
 mod interpreting;
 mod opening;
@@ -25,6 +27,7 @@ mod version;
 
 pub use correcting::{Correction, MergeError};
 pub use disproofs::{Disproof, DisproofChanges};
+pub use early::{Unconfirmed, UnconfirmedCause};
 pub use findings::{Findings, SavedFindings};
 pub use opening::{LoadedJob, Setup};
 pub use outputs::{Outputs, Refusal};
@@ -42,7 +45,9 @@ use crate::log::error::LedgerError;
 use crate::transport::Transport;
 use collecting::Collecting;
 use correcting::Corrections;
+use delivered::Delivered;
 use disproofs::Disproofs;
+use early::HandedOut;
 use futures_util::future::{Either, select};
 use interpreting::Interpreting;
 use outage::Outage;
@@ -50,6 +55,7 @@ use proving::Proving;
 use reviewing::Reviewing;
 use runs::RunQueue;
 use sample::Sample;
+use shared::api::feed::Release;
 use shared::api::jobs::JobView;
 use shared::api::public::JobProgress;
 use shared::api::verdict::{Evidence, Verdict};
@@ -125,8 +131,9 @@ pub struct Server<'a, T, L> {
 pub enum Pace<'a> {
     /// In large batches. They are looked up and judged at the end.
     Bulk,
-    /// As soon as they are there.
-    Stream,
+    /// As soon as they are there. Only a reader that waits, and computes nothing for the result,
+    /// releases outputs before their block.
+    Stream(Release),
     /// In the sections that all visitors of a page share. A storage node reports no progress.
     Page(Option<&'a JobProgress>),
 }
@@ -134,7 +141,7 @@ pub enum Pace<'a> {
 /// How far a reader is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Stage {
-    /// It waits for results. The caller passes on news of the job with [`Reader::update`].
+    /// It waits for results. The caller passes on news of the job with [`Reader::receive`].
     Collecting,
     /// The job and its reruns have just ended. The caller may add another rerun.
     Collected,
@@ -148,6 +155,9 @@ pub enum Stage {
     Proving,
     /// It recomputes the sample.
     Recomputing { done: u32, count: u32 },
+    /// Every task has an output that is released, the sample has ended, and the verdict accepts
+    /// them. It waits for their block, as in [`Collecting`](Self::Collecting).
+    Confirming,
     /// A result has just turned out to differ from a run of this machine. The verdict stands, but
     /// further steps would follow the repair.
     Differs,
@@ -171,6 +181,8 @@ pub enum ReadError<E> {
     /// This machine cannot compute a task, and has stopped computing. The reader can go on.
     #[error("task {task} cannot be computed here")]
     Computing { task: u32, error: E },
+    #[error(transparent)]
+    Unconfirmed(#[from] Unconfirmed),
 }
 
 impl<E> From<ClientError> for ReadError<E> {
@@ -187,7 +199,9 @@ pub struct Reader<H: Host, M: Machine> {
     jobs: Option<FollowedJobs>,
     options: Options,
     stage: Stage,
+    delivered: Delivered,
     collecting: Collecting,
+    handed_out: HandedOut,
     reviewing: Reviewing,
     proving: Proving,
     outage: Outage,
@@ -219,7 +233,9 @@ impl<H: Host, M: Machine> Reader<H, M> {
             jobs: view.map(FollowedJobs::new),
             options,
             stage: Stage::Collecting,
+            delivered: Delivered::default(),
             collecting: Collecting::default(),
+            handed_out: HandedOut::default(),
             reviewing: Reviewing::default(),
             proving: Proving::default(),
             outage: Outage::default(),
@@ -302,23 +318,48 @@ impl<H: Host, M: Machine> Reader<H, M> {
         server: Option<&Server<'_, T, L>>,
         on_progress: &mut impl FnMut(&Self),
     ) -> Result<Stage, ReadError<M::Error>> {
+        let was_overdue = self.is_block_overdue();
+        let time = self.time_for_step();
+        let machine = self.runs.shared_machine();
         // After an error nothing is settled.
         self.stage = Stage::Collecting;
+
+        let stepped = {
+            let stepping = Box::pin(self.try_step(server, on_progress));
+            match select(stepping, pin!(wait_for(&*machine, time))).await {
+                Either::Left((stepped, _)) => Some(stepped),
+                Either::Right(_) => None,
+            }
+        };
+        let stage = match stepped {
+            Some(stepped) => stepped.map_err(|error| self.name_unconfirmed(error))?,
+            None => return Err(self.give_up().into()),
+        };
+
+        self.track_released(was_overdue)?;
+        self.stage = stage;
+        Ok(stage)
+    }
+
+    async fn try_step<T: Transport, L: Ledger>(
+        &mut self,
+        server: Option<&Server<'_, T, L>>,
+        on_progress: &mut impl FnMut(&Self),
+    ) -> Result<Stage, ReadError<M::Error>> {
         let advanced = Box::pin(self.advance(server, on_progress)).await;
         self.judge();
         let advanced = self.outlast_outage(server, advanced);
         // Also after an error, and before a restart forgets the results.
         Box::pin(self.save_disproofs()).await;
-        self.stage = match (advanced, server) {
+        match (advanced, server) {
             (Err(ReadError::Ledger(error)), Some(server)) if is_void(&error) => {
-                Box::pin(self.restart(server, error)).await?
+                Box::pin(self.restart(server, error)).await
             }
             (Err(ReadError::Collect(error)), Some(server)) => {
-                Box::pin(self.handle_malformed(server, error)).await?
+                Box::pin(self.handle_malformed(server, error)).await
             }
-            (advanced, _) => advanced?,
-        };
-        Ok(self.stage)
+            (advanced, _) => advanced,
+        }
     }
 
     async fn advance<T: Transport, L: Ledger>(
@@ -334,6 +375,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         let is_early = server.is_some_and(|server| !matches!(server.pace, Pace::Bulk));
         if let Some(server) = server {
             Box::pin(self.collect(server, on_progress)).await?;
+            self.check_withheld()?;
             self.begin_computing_if_due();
             if is_early || self.has_last_results() {
                 // Before the proofs, with which results are released.
@@ -348,7 +390,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         // Other readers finish their sample first, so that they can report all differences.
         let is_watched = match server.map(|server| server.pace) {
             Some(Pace::Page(_)) => true,
-            Some(Pace::Stream) => waiting.is_some(),
+            Some(Pace::Stream(_)) => waiting.is_some(),
             Some(Pace::Bulk) | None => false,
         };
         if is_watched && Box::pin(self.appeal(server)).await && !self.options.computes_here {
@@ -356,6 +398,9 @@ impl<H: Host, M: Machine> Reader<H, M> {
         }
         if is_early && let Some(server) = server {
             Box::pin(self.prove_new(server, on_progress)).await?;
+        }
+        if waiting == Some(Stage::Collecting) && self.has_all_early() {
+            return Box::pin(self.sample_early()).await;
         }
         if let Some(waiting) = waiting {
             return Ok(waiting);
@@ -404,15 +449,18 @@ impl<H: Host, M: Machine> Reader<H, M> {
     /// Time until the next step. `None` if only news of the job or the user can give it work.
     pub fn pause(&self) -> Option<Duration> {
         let now = self.machine().elapsed();
-        match self.stage {
+        let pause = match self.stage {
             Stage::Collected | Stage::Differs => Some(Duration::ZERO),
             Stage::Restarted => Some(self.collecting.restart_pause()),
             Stage::Repairing => Some(self.reviewing.rest(now).max(PAUSE)),
             Stage::Proving if self.outage.lasts() => Some(outage::PAUSE),
             Stage::Computing { .. } | Stage::Proving => Some(PAUSE),
             Stage::Recomputing { .. } => Some(self.sample.time_left().min(PAUSE)),
-            Stage::Collecting | Stage::Settled => self.proving.is_behind().then_some(PAUSE),
-        }
+            Stage::Collecting | Stage::Confirming | Stage::Settled => {
+                self.proving.is_behind().then_some(PAUSE)
+            }
+        };
+        pause.into_iter().chain(self.time_for_block()).min()
     }
 
     /// Runs tasks on this machine until the next step is due. Returns early with the output of
@@ -423,12 +471,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
             return None;
         }
         let machine = self.runs.shared_machine();
-        let paused = async {
-            match pause {
-                Some(pause) => machine.wait(pause).await,
-                None => std::future::pending().await,
-            }
-        };
+        let paused = wait_for(&*machine, pause);
         // In other stages, the end of the runs changes nothing that the caller waits for.
         let needs_runs = matches!(
             self.stage,
@@ -444,6 +487,14 @@ impl<H: Host, M: Machine> Reader<H, M> {
             Either::Left((news, _)) => Some(news),
             Either::Right(_) => None,
         }
+    }
+}
+
+/// Never ends without a `time`.
+async fn wait_for(machine: &impl Machine, time: Option<Duration>) {
+    match time {
+        Some(time) => machine.wait(time).await,
+        None => std::future::pending().await,
     }
 }
 

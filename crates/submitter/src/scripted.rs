@@ -1,5 +1,6 @@
 //! A coordinator for unit tests, which answers what its script says.
 
+pub(crate) mod machine;
 pub(crate) mod results;
 pub(crate) mod sources;
 
@@ -86,6 +87,7 @@ pub(crate) struct Scripted {
     pub(crate) tries: u32,
     /// The time that it has waited.
     waited: Cell<Duration>,
+    wall_clock: Cell<UnixMs>,
 }
 
 impl Scripted {
@@ -117,7 +119,13 @@ impl Scripted {
             asked: RefCell::default(),
             tries: 1,
             waited: Cell::default(),
+            wall_clock: Cell::new(UnixMs(0)),
         }
+    }
+
+    /// Moves only the wall clock, as when the machine sleeps.
+    pub(crate) fn sleep_machine(&self, ms: u64) {
+        self.wall_clock.set(self.wall_clock.get().plus(ms));
     }
 }
 
@@ -167,7 +175,7 @@ impl Transport for Scripted {
     fn notice(&self, _text: &str) {}
 
     fn now(&self) -> UnixMs {
-        UnixMs(0)
+        self.wall_clock.get()
     }
 
     /// Only waiting takes time.

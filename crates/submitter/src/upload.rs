@@ -1,6 +1,7 @@
 //! Submits signed jobs and uploads the inputs that the coordinator is missing.
 
 mod batches;
+mod enclosed;
 
 use crate::client::Client;
 use crate::draft::UnsignedOptions;
@@ -225,11 +226,14 @@ impl JobUpload {
 
     /// Size of all chunks together, 0 for a range.
     pub fn input_bytes(&self) -> u64 {
-        let lengths = self.chunks.iter().map(|leaf| match leaf {
+        self.chunk_lengths().sum()
+    }
+
+    fn chunk_lengths(&self) -> impl ExactSizeIterator<Item = u64> {
+        self.chunks.iter().map(|leaf| match leaf {
             Leaf::Chunk { len, .. } => *len,
             Leaf::Range { .. } | Leaf::Subset { .. } => 0,
-        });
-        lengths.sum()
+        })
     }
 
     /// Records the job on the coordinator. Repeating it changes nothing.
@@ -237,12 +241,17 @@ impl JobUpload {
         &self,
         client: &Client<T>,
     ) -> Result<JobSubmitted, ClientError> {
+        self.put_file_list(client).await?;
+        submit(client, self.id, &self.request).await
+    }
+
+    async fn put_file_list<T: Transport>(&self, client: &Client<T>) -> Result<(), ClientError> {
         if let Some(list) = self.file_list() {
             client
                 .put_blob(self.job().common_sha256, list.clone())
                 .await?;
         }
-        submit(client, self.id, &self.request).await
+        Ok(())
     }
 
     fn file_list(&self) -> Option<&Bytes> {
@@ -262,7 +271,7 @@ impl JobUpload {
     where
         F: Future<Output = Result<Vec<u8>, SubmitError>>,
     {
-        let Some(list) = self.file_list() else {
+        let Some(list) = self.file_list().filter(|_| submitted.missing_total > 0) else {
             return Ok(submitted);
         };
         let list = FileList::decode(list)?;

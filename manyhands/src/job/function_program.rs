@@ -29,7 +29,7 @@ pub(super) async fn prepare(
 ) -> Result<ProgramView> {
     let client = &session.client;
     let usual = async || {
-        let found = client.program(function.program()).await;
+        let found = session.program(function.program()).await;
         found.map_err(|error| function.program_error(error))
     };
     let Some(needs) = function.python.clone() else {

@@ -1,7 +1,6 @@
 //! Opens a job for the [`Reader`], which every command uses that needs results.
 
 mod check_args;
-mod ledger;
 mod sample;
 mod steps;
 mod unfinished;
@@ -15,7 +14,7 @@ use crate::console::Console;
 use crate::coordinator_args::{Session, scratch_in};
 use crate::failure::usage;
 use anyhow::Result;
-use shared::api::jobs::JobView;
+use shared::api::jobs::{JobState, JobView};
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::{ChainId, JobId};
 use shared::job::verified_job::VerifiedJob;
@@ -28,7 +27,7 @@ use submitter::connection::ApiClient;
 use submitter::disproof_files::DisproofFiles;
 use submitter::exported::Exported;
 use submitter::program_of::{JobProgram, ProgramError};
-use submitter::reader::{LoadedJob, Options, Outputs, OwnRuns, Reader, Refusal, Setup, Wait};
+use submitter::reader::{LoadedJob, Options, Outputs, OwnRuns, Pace, Reader, Refusal, Setup, Wait};
 use submitter::spool::Spool;
 use submitter::this_machine::{MachineSetup, Origin, ThisMachine};
 use submitter_core::sample::Recompute;
@@ -120,8 +119,31 @@ impl<'a> Plan<'a> {
 }
 
 impl OpenJob {
+    /// Starts to read the job `id`. That needs no request if this session has just posted it.
+    pub(crate) async fn by_id(session: &Session, id: JobId, plan: Plan<'_>) -> Result<Self> {
+        // Only a reader that waits hears what has happened since.
+        let posted = session.memory.posted.take(&id);
+        let (view, loaded) = match posted.filter(|_| plan.wait != Wait::No) {
+            Some((view, loaded)) if view.state == JobState::Running => (view, Some(loaded)),
+            posted => (
+                session.client.job(id).await?,
+                posted.map(|(_, loaded)| loaded),
+            ),
+        };
+        Box::pin(Self::open(session, view, loaded, plan)).await
+    }
+
     /// Starts to read the job that a server describes with `view`.
     pub(crate) async fn online(session: &Session, view: JobView, plan: Plan<'_>) -> Result<Self> {
+        Box::pin(Self::open(session, view, None, plan)).await
+    }
+
+    async fn open(
+        session: &Session,
+        view: JobView,
+        loaded: Option<LoadedJob>,
+        plan: Plan<'_>,
+    ) -> Result<Self> {
         let client = &session.client;
         refuse_rerun(client, &view)?;
         let checks = plan.checks;
@@ -140,7 +162,10 @@ impl OpenJob {
             setup.options.may_appeal = is_owner || session.has_token;
             anyhow::Ok(setup)
         };
-        let (reader, loaded) = Box::pin(Reader::open(client, view, set_up)).await?;
+        let (reader, loaded) = match loaded {
+            Some(loaded) => Box::pin(Reader::open_loaded(loaded, view, set_up)).await?,
+            None => Box::pin(Reader::open(client, view, set_up)).await?,
+        };
         Ok(Self::new(
             reader,
             loaded,
@@ -207,7 +232,7 @@ impl OpenJob {
 
     /// Reads the job to the end, for a command that has nothing to do in between.
     pub(crate) async fn read(&mut self, session: &Session) -> Result<()> {
-        let mut steps = Steps::online(session, false);
+        let mut steps = Steps::online(session, Pace::Bulk);
         while Box::pin(steps.next(&mut self.reader)).await? {}
         Ok(())
     }

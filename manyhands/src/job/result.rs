@@ -12,12 +12,12 @@ pub(crate) use output_args::OutputArgs;
 pub(super) use stream::TaskStream;
 
 use super::failures::{OwnFiles, tell_failures};
-use super::reading::{OpenJob, SamplePlan, SampleReport, Steps};
+use super::reading::{JobReader, OpenJob, SamplePlan, SampleReport, Steps};
 use super::verdict;
 use crate::console::Console;
 use crate::coordinator_args::Session;
 use crate::failure::{Exit, with_exit};
-use crate::print::{excerpt, plain, plain_lines, size};
+use crate::print::{excerpt, line, plain, plain_lines, size};
 use crate::reduce_warnings::tell_warnings;
 use crate::selection_policy::shown::{self, ShownPolicy};
 use anyhow::Result;
@@ -39,10 +39,10 @@ use std::path::Path;
 use std::sync::Arc;
 use submitter::connection::ApiClient;
 use submitter::exported::Exported;
-use submitter::guest_reducer::{SpooledCollection, SpooledReduction};
+use submitter::guest_reducer::SpooledReduction;
 use submitter::output_file::{Output, Written};
 use submitter::program_of::JobProgram;
-use submitter::reader::{Machine as _, Stage, Wait};
+use submitter::reader::{Machine as _, Pace, Stage, Wait};
 use submitter_core::folding::joining::Joining;
 use submitter_core::time_taken::TimeTaken;
 use terminal::event::Code;
@@ -58,6 +58,7 @@ pub(super) struct ResultCollector<'a> {
     /// Set for an exported job.
     exported: Option<Exported>,
     pub(super) stream: Option<TaskStream>,
+    has_printed_provisional: bool,
     pub(super) reruns: AutoReruns,
     has_read_corrections: bool,
     pub(super) own_files: OwnFiles,
@@ -99,8 +100,7 @@ impl<'a> ResultCollector<'a> {
         sample: SamplePlan,
         wait: Wait,
     ) -> Result<Self> {
-        let view = session.client.job(id).await?;
-        let job = Box::pin(OpenJob::online(session, view, args.plan(sample, wait))).await?;
+        let job = Box::pin(OpenJob::by_id(session, id, args.plan(sample, wait))).await?;
         let mut collector = Self::new(job, args)?;
         collector.reruns.is_enabled = wait != Wait::No && collector.is_owner(session);
         Ok(collector)
@@ -146,6 +146,7 @@ impl<'a> ResultCollector<'a> {
             has_fold_failed: false,
             exported: None,
             stream: None,
+            has_printed_provisional: false,
             reruns: AutoReruns::default(),
             has_read_corrections: false,
             own_files: OwnFiles::default(),
@@ -159,8 +160,10 @@ impl<'a> ResultCollector<'a> {
         session: Option<&Session>,
         console: &Console,
     ) -> Result<()> {
+        let stream = self.stream.as_ref();
+        let pace = stream.map_or(Pace::Bulk, |stream| Pace::Stream(stream.release));
         let mut steps = match session {
-            Some(session) => Steps::online(session, self.stream.is_some()),
+            Some(session) => Steps::online(session, pace),
             None => Steps::offline(console),
         };
         while Box::pin(steps.next(&mut self.job.reader)).await? {
@@ -179,6 +182,10 @@ impl<'a> ResultCollector<'a> {
                 self.has_fold_failed = self.job.reader.fold(&mut self.reduction).await.is_err();
             }
             Box::pin(self.print(session, console)).await?;
+            if stage == Stage::Confirming && session.is_some_and(|session| session.print.is_json())
+            {
+                self.print_provisional(console)?;
+            }
         }
         Ok(())
     }
@@ -188,7 +195,8 @@ impl<'a> ResultCollector<'a> {
         let reader = &self.job.reader;
         let (stage, options) = (reader.stage(), reader.options());
         // The caller wants to know first whether the named tasks are right.
-        let is_early = stage != Stage::Settled && !options.named_tasks.is_empty();
+        let is_sampled = matches!(stage, Stage::Confirming | Stage::Settled);
+        let is_early = !is_sampled && !options.named_tasks.is_empty();
         if self.stream.is_none() || is_early {
             return Ok(());
         }
@@ -206,6 +214,21 @@ impl<'a> ResultCollector<'a> {
         };
         let printing = stream.print(&mut self.job.reader, (session, console), &not_final);
         Box::pin(printing).await
+    }
+
+    /// Tells a stream's reader once that only the ledger is still to confirm its tasks.
+    fn print_provisional(&mut self, console: &Console) -> Result<()> {
+        if std::mem::replace(&mut self.has_printed_provisional, true) {
+            return Ok(());
+        }
+        let recomputed = self.job.check()?;
+        let provisional = json!({ "provisional": {
+            "job_id": self.job.id(),
+            "task_count": self.job.collection().job().job().task_count,
+            "verdict": self.job.reader.verdict(),
+            "recomputed": recomputed,
+        } });
+        console.bars().suspend(|| line(&provisional.to_string()))
     }
 
     /// The policy programs of the job and its reruns.
@@ -236,7 +259,7 @@ impl<'a> ResultCollector<'a> {
         if let Some(session) = session
             && !tell_failures(session, id, &self.own_files).await
         {
-            print_warnings(session, collection, &self.own_files).await;
+            print_warnings(session, reader, &self.own_files).await;
         }
         if let Some((task, stderr)) = reader.failure_here() {
             let stderr = plain_lines(stderr.trim_end());
@@ -325,7 +348,7 @@ impl<'a> ResultCollector<'a> {
             tell_failures(session, id, &self.own_files).await;
         }
         let warned = match session {
-            Some(session) => print_warnings(session, collection, &self.own_files).await,
+            Some(session) => print_warnings(session, reader, &self.own_files).await,
             None => 0,
         };
         verdict::tell_with(reader, &self.destination(&output, written), console);
@@ -435,15 +458,17 @@ impl<'a> ResultCollector<'a> {
 
 /// Prints the warnings of the collected jobs, which are excerpts of what tasks wrote to stderr.
 /// Returns the number of tasks that have any.
-async fn print_warnings(
-    session: &Session,
-    collection: &SpooledCollection,
-    files: &OwnFiles,
-) -> u32 {
+async fn print_warnings(session: &Session, reader: &JobReader, files: &OwnFiles) -> u32 {
+    let collection = reader.collection();
+    let mut delivered = reader.warnings().cloned();
     let mut tasks = 0_u32;
     for job in collection.jobs() {
+        let reported = match delivered.take() {
+            Some(reported) => Ok(reported),
+            None => session.client.job_warnings(job.id()).await,
+        };
         // Storage nodes have no warnings. The result does not need them.
-        let Ok(mut reported) = session.client.job_warnings(job.id()).await else {
+        let Ok(mut reported) = reported else {
             continue;
         };
         // The tasks of a rerun have other numbers.

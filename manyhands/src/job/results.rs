@@ -15,6 +15,7 @@ use crate::verbosity_args::VerbosityArgs;
 use anyhow::Result;
 use clap::Args;
 use serde_json::{Value, json};
+use shared::api::feed::Release;
 use shared::api::jobs::EarlierResult;
 use shared::api::problem::ProblemCode;
 use shared::ids::JobId;
@@ -63,6 +64,10 @@ pub(crate) struct ResultsArgs {
     /// With --stream, also print the input of every task
     #[arg(long, help_heading = "Result", conflicts_with_all = ["from", "link"])]
     with_input: bool,
+    /// With --stream and --wait, print each output before the ledger has it. The command then
+    /// compares it with the ledger, and fails if it differs or is still missing after a minute
+    #[arg(long, help_heading = "Result", requires_all = ["stream", "wait"], conflicts_with_all = ["link", "compute_here"])]
+    before_block: bool,
     /// For tasks without an output, use the outputs of the job's corrections (see: job submit --rerun
     /// JOB --program PROGRAM). The command says which program has computed which tasks
     #[arg(long, help_heading = "Result", conflicts_with_all = ["stream", "link", "proof", "compute_here"])]
@@ -101,6 +106,7 @@ impl ResultsArgs {
             keep_limit: Vec::new(),
             stream: false,
             with_input: false,
+            before_block: false,
             with_corrections: false,
             from: None,
             link: None,
@@ -201,7 +207,13 @@ impl ResultsArgs {
     }
 
     fn task_stream(&self) -> Option<TaskStream> {
-        self.stream.then(|| TaskStream::new(self.with_input))
+        let release = if self.before_block {
+            Release::BeforeBlock
+        } else {
+            Release::OnLedger
+        };
+        self.stream
+            .then(|| TaskStream::new(self.with_input, release))
     }
 
     /// Writes the result. Returns its summary, and what has read it.

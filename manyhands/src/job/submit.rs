@@ -513,7 +513,7 @@ impl SubmitArgs {
         has_files: bool,
     ) -> Result<ProgramView> {
         let Some(local) = local else {
-            return Ok(session.client.program(program).await?);
+            return Ok(session.program(program).await?);
         };
         let limits = job_request::limits(local.manifest.limits, &self.limits);
         let view = if has_files || limits.memory_pages > BASE_MEMORY_PAGES {
@@ -757,8 +757,13 @@ impl SubmitArgs {
                 .console
                 .detail(&times(session, program, &prepared, trial)),
         }
-        let submitted = prepared.submit(client).await.map_err(explain_refusal)?;
+        let mut submitted = prepared.submit(client).await.map_err(explain_refusal)?;
         let id = prepared.id();
+        if let Some(view) = submitted.view.take()
+            && let Some(loaded) = prepared.load(client, &view, program)
+        {
+            session.memory.posted.keep(id, (*view, loaded));
+        }
         session.console.report_posted(id);
         session.console.set(format!(
             "Job {id} was submitted, but some of its inputs are missing. Cancel it with: manyhands job cancel {id}"

@@ -227,7 +227,7 @@ pub(crate) fn renewal(verdict: &Verdict, what: &str) -> String {
 }
 
 /// Ascending numbers as `--tasks` takes them.
-pub(super) fn listed(tasks: &BTreeSet<u32>) -> String {
+pub(crate) fn listed(tasks: &BTreeSet<u32>) -> String {
     groups(&tasks.iter().copied().collect::<Vec<_>>()).join(",")
 }
 

@@ -14,7 +14,7 @@ pub(super) async fn run(coordinator: &CoordinatorArgs, console: &Console) -> Res
     let session = coordinator.connect(console).await?;
     let (known, chain) = (&session.known, session.client.chain());
     let is_first_visit = known.ledger(chain)?.is_none();
-    let source = LogSource::of_client(&session.client)?;
+    let source = LogSource::of_client(&session.client);
     let head = Box::pin(pinned(&source, known, chain)).await?.head;
     let Checkpoint { origin, size, .. } = head.text().parse()?;
     let answer = json!({ "origin": origin, "size": size, "first_visit": is_first_visit });

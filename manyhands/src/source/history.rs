@@ -68,7 +68,7 @@ async fn ids_from(
 /// that this user has seen, until the user accepts that.
 async fn accepted_restore(session: &Session) -> Result<u64> {
     let (known, chain) = (&session.known, session.client.chain());
-    let source = LogSource::of_client(&session.client)?;
+    let source = LogSource::of_client(&session.client);
     let pinned = pinned(&source, known, chain).await?;
     Ok(pinned.newest_restore(&source).await?)
 }

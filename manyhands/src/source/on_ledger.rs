@@ -29,7 +29,7 @@ pub(crate) async fn check_on_ledger(
 ) -> Result<()> {
     let index = index.ok_or(ClientError::from(NOT_COVERED))?;
     let (client, known) = (&session.client, &session.known);
-    let source = LogSource::of_client(client)?;
+    let source = LogSource::of_client(client);
     // Pins the ledger at the first visit, and keeps evidence if the log was rewritten.
     let pinned = pinned(&source, known, client.chain()).await?;
     let kept = known.ledger(client.chain())?;

@@ -18,7 +18,7 @@ pub use lacking::Lacking;
 pub use policy_wait::PolicyWait;
 pub use priority::{Priority, SetPriority};
 pub use reason::JobReason;
-pub use reuse::{Computed, ReuseView};
+pub use reuse::{Computed, ReusableJob, ReusableJobs, ReuseView};
 pub use state::JobState;
 pub use waiting_reason::WaitingReason;
 
@@ -77,6 +77,15 @@ pub struct SubmitJob {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schema(value_type = Option<u32>, minimum = 1))]
     pub max_failures: Option<NonZeroU32>,
+    /// Small inputs, the common file, the file list and chunks of files, in the format of
+    /// `POST blobs`. The job must name each of them. They are stored together with the job, so only
+    /// the first submission counts.
+    #[serde(with = "bytes64", default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "openapi", schema(value_type = String, format = Byte))]
+    pub blobs: Vec<u8>,
+    /// Whether the answer is to describe the job.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub wants_view: bool,
 }
 
 /// The tasks of an earlier job of the same key that a correction runs.
@@ -104,6 +113,9 @@ pub struct JobSubmitted {
     pub missing: Vec<Digest>,
     /// Number of missing blobs in all.
     pub missing_total: u64,
+    /// The job, if the request `wants_view` and its sender may read the job.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub view: Option<Box<JobView>>,
 }
 
 /// Number of tasks in each state. The sum is the number of tasks.

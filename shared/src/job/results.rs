@@ -195,6 +195,13 @@ impl<P> JobResults<P> {
         }
     }
 
+    /// Sets the index of a decision that was added before its block.
+    pub fn set_index(&mut self, task: u32, index: u64) {
+        if let Some(known) = self.indexes.get_mut(task as usize) {
+            *known = index;
+        }
+    }
+
     fn count_votes(&mut self, decision: &Decision) {
         match decision {
             Decision::Accepted(cert) => {

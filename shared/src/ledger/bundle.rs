@@ -25,7 +25,7 @@ use policies::{Policies, check_inclusion};
 use reading::{RecordReader, lenders};
 use std::collections::BTreeMap;
 use std::fmt;
-pub use used::{UsedEntries, VOID_CERT_RULE};
+pub use used::{UNKNOWN_ENTRY_RULE, UsedEntries, VOID_CERT_RULE};
 pub use verified::{BundleJob, CountedTask, VerifiedBundle, VoidedCert};
 
 /// Largest bundle accepted, bytes. A job of 1,048,576 tasks with short certificates fits.

@@ -119,7 +119,13 @@ fn concurrent_commands_keep_the_newest_checkpoint_and_tell_a_lagging_server_from
         let source = LogSource::server(serve(&folder).parse().unwrap(), None, Arc::new(|_| {}));
         let policy = quorum_policy();
         let (text, head) = (policy.to_string(), book.certified(book.size()));
-        (source.unwrap(), Pinned { text, policy, head })
+        let pinned = Pinned {
+            text,
+            policy,
+            head,
+            extends: None,
+        };
+        (source.unwrap(), pinned)
     });
     let runtime = tokio::runtime::Runtime::new().unwrap();
     runtime

@@ -212,12 +212,7 @@ async fn jobs_of_stranger(
         let body = SubmitJob {
             job: job.sign(client.chain, key).unwrap().encode(),
             leaves: encode_list(&leaves),
-            title: String::new(),
-            priority: None,
-            input_from: Vec::new(),
-            accept_doubt: None,
-            corrects: None,
-            max_failures: None,
+            ..SubmitJob::default()
         };
         ask(key, Method::POST, "jobs")
             .json(&body)

@@ -34,7 +34,7 @@ async fn send(user: &TestUser, row: &Row) -> (u16, bool) {
     };
     let answer = ask.begin().await;
     let status = answer.status().as_u16();
-    if status == 200 && row.route.ends_with("/events") {
+    if status == 200 && (row.route.ends_with("/events") || row.route.ends_with("/feed")) {
         return (status, false);
     }
     let body = answer.bytes().await.unwrap();

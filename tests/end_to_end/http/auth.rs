@@ -23,6 +23,7 @@ async fn a_read_of_submitters_wants_credentials() {
         format!("jobs/{job}/results"),
         format!("jobs/{job}/proof"),
         format!("jobs/{job}/events"),
+        format!("jobs/{job}/feed"),
         format!("blobs/{job}"),
         "admin/tokens".to_owned(),
         "admin/keys".to_owned(),

@@ -198,13 +198,7 @@ impl Computation {
         let (id, entry) = (signed.id(), signed.encode());
         let posted = SubmitJob {
             job: entry.clone(),
-            leaves: Vec::new(),
-            title: String::new(),
-            priority: None,
-            input_from: Vec::new(),
-            accept_doubt: None,
-            corrects: None,
-            max_failures: None,
+            ..SubmitJob::default()
         };
         let _: JobSubmitted = user.post("jobs", &posted).await.ok();
         let record = until_complete(server, id).await;

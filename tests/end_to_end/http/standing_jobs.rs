@@ -356,13 +356,7 @@ async fn no_client_posts_a_run_or_what_is_published_for_a_standing_job() {
     };
     let body = SubmitJob {
         job: run.encode(server.chain),
-        leaves: Vec::new(),
-        title: String::new(),
-        priority: None,
-        input_from: Vec::new(),
-        accept_doubt: None,
-        corrects: None,
-        max_failures: None,
+        ..SubmitJob::default()
     };
     let problem = bob.post("jobs", &body).await.problem();
     assert_eq!(problem.code, ProblemCode::JobInvalid);

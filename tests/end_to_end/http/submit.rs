@@ -2,12 +2,15 @@
 //! request gives the same answer.
 
 use reqwest::Method;
-use shared::api::jobs::{JobState, JobSubmitted, JobView, WaitingReason};
+use shared::api::blobs::Batch;
+use shared::api::jobs::{JobState, JobSubmitted, JobView, SubmitJob, WaitingReason};
 use shared::api::problem::{Problem, ProblemCode};
+use shared::api::tokens::Scope;
 use shared::crypto::SecretKey;
 use shared::ids::{ChainId, Digest, UnixMs};
 use shared::job::leaf::Leaf;
 use shared::job::{ArgvMode, Policy};
+use shared::ledger::fixture::file_list;
 use tests::programs;
 use tests::server::TestServer;
 use tests::user::{JobBuilder, TestUser};
@@ -41,6 +44,50 @@ async fn a_job_runs_once_its_last_input_is_uploaded() {
     user.upload(b"two").await;
     let view: JobView = user.get(&path).await.ok();
     assert_eq!(view.state, JobState::Running);
+}
+
+/// The request that submits `job` with these blobs, and asks for its view.
+fn enclosing(user: &TestUser, job: &JobBuilder, blobs: &[&[u8]]) -> SubmitJob {
+    let mut batch = Batch::default();
+    assert!(blobs.iter().all(|blob| batch.push(blob)));
+    SubmitJob {
+        blobs: batch.into_body(),
+        wants_view: true,
+        ..job.body(user)
+    }
+}
+
+#[tokio::test]
+async fn a_job_may_bring_the_blobs_that_it_names_and_no_others() {
+    let server = TestServer::start().await;
+    let (user, program) = server.publisher().await;
+    let list = file_list(&[("model", b"weights")]);
+    let job = JobBuilder::chunks(&program, &[b"one"])
+        .with(|job| (job.files, job.common_sha256) = (true, Digest::of(&list)));
+    let blobs: [&[u8]; 4] = [b"one", &list, b"weights", b"unused"];
+
+    let too_many = enclosing(&user, &job, &blobs);
+    let mut cut_off = enclosing(&user, &job, &blobs[..3]);
+    cut_off.blobs.pop();
+    for (body, code) in [
+        (too_many, ProblemCode::JobInvalid),
+        (cut_off, ProblemCode::InvalidRequest),
+    ] {
+        assert_eq!(user.post("jobs", &body).await.code(), code);
+    }
+    let input = format!("blobs/{}", Digest::of(b"one"));
+    assert_eq!(user.get(&input).await.status, 404, "nothing was stored");
+
+    let body = enclosing(&user, &job, &blobs[..3]);
+    let submitted: JobSubmitted = user.post("jobs", &body).await.ok();
+    assert_eq!(submitted.view.unwrap().state, JobState::Running);
+    assert_eq!(user.get(&input).await.body, b"one");
+    assert_eq!(server.submitter().get(&input).await.status, 404);
+
+    // Anybody with this token can send a signed job again.
+    let poster = server.token(&[Scope::JobsWrite]).await;
+    let again: JobSubmitted = poster.post("jobs", &body).await.ok();
+    assert_eq!((again.missing_total, again.view), (0, None));
 }
 
 #[tokio::test]
@@ -88,6 +135,7 @@ async fn the_same_job_again_is_answered_alike() {
     let done = JobSubmitted {
         missing: Vec::new(),
         missing_total: 0,
+        view: None,
         ..first
     };
     assert_eq!(user.submit(&job).await, done);
@@ -405,7 +453,7 @@ async fn a_job_signed_by_nobody_another_key_or_for_another_ledger_is_refused() {
     let mut other = job.job.clone();
     other.submitter_key = key.submitter_key();
     let other = other.sign(ChainId([1; 32]), &key).unwrap().encode();
-    let body = shared::api::jobs::SubmitJob {
+    let body = SubmitJob {
         job: other,
         ..job.body(&user)
     };
@@ -417,7 +465,7 @@ async fn a_job_signed_by_nobody_another_key_or_for_another_ledger_is_refused() {
     );
 
     for garbage in [Vec::new(), vec![0; 40_000], b"manyhands/jobs/1".to_vec()] {
-        let body = shared::api::jobs::SubmitJob {
+        let body = SubmitJob {
             job: garbage,
             ..job.body(&user)
         };

@@ -2,6 +2,7 @@
 
 use crate::ledger::Routes;
 use crate::submitter::pinned::Pinned;
+use shared::api::feed::LedgerPart;
 use shared::ledger::log::note::Note;
 use shared::ledger::log::policy_text::QuorumPolicy;
 use std::cell::OnceCell;
@@ -78,7 +79,8 @@ impl PinnedLog for PageLog<'_> {
         (self.policy, self.text)
     }
 
-    async fn check_head(&self, head: &Note) -> Result<(), LedgerError> {
+    /// The page reads tiles itself, through the browser's cache.
+    async fn check_head(&self, head: &Note, _: Vec<LedgerPart>) -> Result<(), LedgerError> {
         self.pinned.policies(Some(head.to_string())).await?;
         Ok(())
     }

@@ -87,7 +87,7 @@ pub(in super::super) async fn own(
 }
 
 /// Begins the jobs and versions that waited for one of these uploads, and need no more.
-async fn begin_waiting(
+pub(in super::super) async fn begin_waiting(
     api: &Api,
     owner: SubmitterKey,
     uploaded: &[Digest],
@@ -245,14 +245,8 @@ pub(in super::super) async fn post(
     let blobs = Batch::read(&body.bytes);
     let blobs = blobs.map_err(|reason| ApiError::new(ProblemCode::InvalidRequest, reason))?;
     let count = u32::try_from(blobs.len()).unwrap_or(u32::MAX);
-    let blobs: BTreeMap<Digest, &[u8]> = blobs
-        .into_iter()
-        .map(|blob| (Digest::of(blob), blob))
-        .collect();
-    let lengths = blobs
-        .iter()
-        .map(|(sha256, blob)| (*sha256, blob.len() as u64));
-    let lengths: BTreeMap<Digest, u64> = lengths.collect();
+    let blobs = by_hash(blobs);
+    let lengths = lengths_of(&blobs);
     check_unused(&api, owner, &lengths).await?;
     let reserved = reserve(&api, owner, &lengths).await?;
     api.store
@@ -262,4 +256,16 @@ pub(in super::super) async fn post(
     let uploaded: Vec<Digest> = lengths.into_keys().collect();
     begin_waiting(&api, owner, &uploaded).await?;
     Ok(Json(BatchStored { blobs: count }))
+}
+
+pub(in super::super) fn by_hash(blobs: Vec<&[u8]>) -> BTreeMap<Digest, &[u8]> {
+    let blobs = blobs.into_iter();
+    blobs.map(|blob| (Digest::of(blob), blob)).collect()
+}
+
+pub(in super::super) fn lengths_of(blobs: &BTreeMap<Digest, &[u8]>) -> BTreeMap<Digest, u64> {
+    let blobs = blobs.iter();
+    blobs
+        .map(|(sha256, blob)| (*sha256, blob.len() as u64))
+        .collect()
 }

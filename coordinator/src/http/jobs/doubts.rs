@@ -51,7 +51,7 @@ pub(in super::super) async fn doubts(
     api.shares.send(network, JSON, json.into())
 }
 
-async fn read(
+pub(super) async fn read(
     api: &Api,
     record: &JobRecord,
     query: &PageQuery,

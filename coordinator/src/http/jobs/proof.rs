@@ -120,7 +120,7 @@ async fn for_visitors(
 }
 
 /// Number of entries under the checkpoint of a bundle. `None` if the bundle is malformed.
-fn log_size(bundle: &[u8]) -> Option<u64> {
+pub(super) fn log_size(bundle: &[u8]) -> Option<u64> {
     let bundle = ProofBundle::parse(bundle).ok()?;
     let checkpoint: Checkpoint = bundle.checkpoint_text().parse().ok()?;
     Some(checkpoint.size)

@@ -1,8 +1,9 @@
 //! Records a signed job with the blobs that it uses: one that was posted, or a run of a standing
 //! job. Checks the rules that need the database.
 
+use super::super::blobs::put::lengths_of;
 use super::super::ledger_features::require;
-use super::super::quotas::{admit_job, check_chunks, lengths};
+use super::super::quotas::{admit_job, check_chunks, lengths, reserve};
 use super::super::sources::reading::{chunk_list, for_job};
 use super::super::{Api, ApiError};
 use super::check::{CheckedLeaves, invalid};
@@ -33,7 +34,7 @@ pub(in super::super) struct Unsigned<'a> {
     pub(in super::super) input_from: &'a [EarlierResult],
     pub(in super::super) corrects: Option<&'a CorrectedTasks>,
     pub(in super::super) max_failures: Option<NonZeroU32>,
-    /// Small blobs that the submitter uploads with the job. The caller has checked their quotas.
+    /// Small blobs that the submitter uploads with the job.
     pub(in super::super) uploads: &'a BTreeMap<Digest, &'a [u8]>,
 }
 
@@ -70,7 +71,7 @@ pub(in super::super) async fn record_signed(
         CheckedLeaves::Chunks(chunks) => chunks.as_slice(),
         CheckedLeaves::Range | CheckedLeaves::Subset { .. } | CheckedLeaves::Source(_) => &[],
     };
-    let common = check_files(api, job, inputs).await?;
+    let common = check_files(api, job, inputs, unsigned.uploads).await?;
     if api.store.jobs_open_of(job.submitter_key).await? >= MAX_OPEN_JOBS {
         let detail = format!(
             "this key has {MAX_OPEN_JOBS} jobs that have not ended; wait for some, or cancel them"
@@ -78,11 +79,17 @@ pub(in super::super) async fn record_signed(
         return Err(ApiError::later(ProblemCode::RateLimited, 60, detail));
     }
     let _posting = admit_job(api, job.submitter_key, job.task_count).await?;
+    let uploads = lengths_of(unsigned.uploads);
     if matches!(leaves, CheckedLeaves::Chunks(_)) {
         let mut chunks = lengths(decode_chunk_list(list).map_err(ApiError::internal)?);
         chunks.insert(Digest::of(list), list.len() as u64);
         check_chunks(api, job.submitter_key, &chunks).await?;
     }
+    let _reserved = if uploads.is_empty() {
+        None
+    } else {
+        Some(reserve(api, job.submitter_key, &uploads).await?)
+    };
     let now = api.clock.now();
     let leaves_sha256 = (!list.is_empty()).then(|| Digest::of(list));
     let blobs = blobs(common, leaves, &inherited, leaves_sha256);

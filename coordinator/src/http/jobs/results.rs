@@ -133,7 +133,7 @@ async fn read(api: &Api, id: JobId, key: ResultsKey) -> Result<ResultsPage, ApiE
 }
 
 /// The jobs from which these results were taken, encoded without signatures.
-async fn earlier_jobs(
+pub(super) async fn earlier_jobs(
     api: &Api,
     decisions: &[DecisionRecord],
 ) -> Result<BTreeMap<JobId, Vec<u8>>, ApiError> {
@@ -147,7 +147,8 @@ async fn earlier_jobs(
     jobs.collect()
 }
 
-async fn result(
+/// An output that is a blob is included if it fits into `room`.
+pub(super) async fn result(
     api: &Api,
     decision: DecisionRecord,
     earlier_job: Option<Vec<u8>>,

@@ -2,19 +2,21 @@
 //! job can be submitted again to ask for them.
 
 use super::super::auth::{Caller, Viewer, check_not_stolen};
+use super::super::blobs::put::{begin_waiting, by_hash};
 use super::super::posted::{Posted, PostedBody};
 use super::super::{Api, ApiError, verdict};
 use super::check::{Checked, check};
 use super::recording::{Unsigned, record_signed};
+use super::view::view;
 use super::{Sight, audience, start_jobs};
 use crate::store::JobStage;
 use axum::Json;
 use axum::extract::State;
+use shared::api::blobs::Batch;
 use shared::api::jobs::{EarlierResult, JobSubmitted, MAX_EARLIER_RESULTS, SubmitJob};
 use shared::api::problem::{Problem, ProblemCode};
 use shared::api::tokens::Scope;
-use shared::ids::JobId;
-use std::collections::BTreeMap;
+use shared::ids::{Digest, JobId};
 use std::sync::Arc;
 
 /// Maximum number of missing blobs that an answer names. A file list has fewer chunks.
@@ -30,7 +32,7 @@ impl PostedBody for SubmitJob {
 /// Submits a job.
 ///
 /// The answer has the job's id and the blobs that its key must still upload. The job runs once none
-/// is missing. The file list of a job with files must be uploaded before.
+/// is missing. The file list of a job with files must be among `blobs`, or be uploaded before.
 #[utoipa::path(post, path = "/api/v1/jobs", tag = "jobs", request_body = SubmitJob,
     security(("signature" = []), ("token" = ["jobs:write"])), responses(
     (status = 200, body = JobSubmitted), (status = 401, body = Problem), (status = 403, body = Problem),
@@ -50,6 +52,7 @@ pub(in super::super) async fn submit(
     let is_new = api.store.job_get(id).await?.is_none();
     // Anybody with a token could send a signed job again, and must not add links to it then.
     let may_link = is_new || matches!(caller, Caller::Key(_));
+    let gets_view = body.wants_view && caller.may_see(owner);
     if may_link {
         check_earlier_results(&api, caller, &body.input_from).await?;
     }
@@ -57,20 +60,30 @@ pub(in super::super) async fn submit(
         let source = signed.job().input.source();
         Box::pin(verdict::check_input(&api, owner, source, &body.input_from)).await?;
     }
+    let uploads = Batch::read(&body.blobs)
+        .map_err(|reason| ApiError::field(ProblemCode::InvalidRequest, "/blobs", reason))?;
     if is_new {
+        let uploads = by_hash(uploads);
         let unsigned = Unsigned {
             title: body.title,
             priority: body.priority,
             input_from: &body.input_from,
             corrects: body.corrects.as_ref(),
             max_failures: body.max_failures,
-            uploads: &BTreeMap::new(),
+            uploads: &uploads,
         };
         record_signed(&api, &signed, unsigned, &leaves, &body.leaves).await?;
+        let uploaded: Vec<Digest> = uploads.into_keys().collect();
+        begin_waiting(&api, owner, &uploaded).await?;
     } else if may_link {
         api.store.stage_links_add(id, &body.input_from).await?;
     }
-    Ok(Json(answer(&api, id).await?))
+
+    let mut submitted = answer(&api, id).await?;
+    if gets_view && let Some(record) = api.store.job_get(id).await? {
+        submitted.view = Some(Box::new(view(&api, record).await?));
+    }
+    Ok(Json(submitted))
 }
 
 /// Runs the checks that need no database on a blocking thread, as they hash up to a million leaves.
@@ -136,6 +149,7 @@ async fn answer(api: &Api, job_id: JobId) -> Result<JobSubmitted, ApiError> {
         job_id,
         missing: Vec::new(),
         missing_total: 0,
+        view: None,
     };
     if record.is_none_or(|record| record.stage != JobStage::Uploading) {
         return Ok(submitted);

@@ -4,6 +4,7 @@ use super::super::auth::Reader;
 use super::super::extract::Path;
 use super::super::{Api, ApiError};
 use super::{decode, own_job};
+use crate::store::JobRecord;
 use axum::Json;
 use axum::extract::State;
 use shared::api::jobs::{JobWarnings, Warning};
@@ -29,12 +30,20 @@ pub(in super::super) async fn warnings(
     Path(id): Path<JobId>,
 ) -> Result<Json<JobWarnings>, ApiError> {
     let record = own_job(&api, &caller, id).await?;
+    Ok(Json(read(&api, &record).await?))
+}
+
+pub(super) async fn read(api: &Api, record: &JobRecord) -> Result<JobWarnings, ApiError> {
+    let id = record.job.id;
     // At least this many volunteers agree on each answer. Text from fewer of them may be invented.
-    let voters = majority(decode(&record)?.trust);
+    let voters = majority(decode(record)?.trust);
     let tasks = api.store.tasks_with_logs(id, voters).await?;
+    if tasks == 0 {
+        return Ok(JobWarnings::default());
+    }
     let logs = api.store.first_logs(id).await?;
     let texts = texts(logs, voters.into());
-    Ok(Json(JobWarnings { tasks, texts }))
+    Ok(JobWarnings { tasks, texts })
 }
 
 /// Texts that enough volunteers of a task reported alike, the most frequent first.

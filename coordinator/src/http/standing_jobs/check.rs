@@ -19,6 +19,7 @@ use shared::ids::{SubmitterKey, UnixMs};
 use shared::ledger::feature;
 use shared::standing_job::{MAX_LASTS_MS, PublishedAs, SignedStandingJob, StandingJob};
 use shared::text::plain::hidden_in;
+use std::collections::BTreeMap;
 
 /// Maximum number of standing jobs of one key that have not ended. The coordinator looks at each
 /// every few seconds.
@@ -54,7 +55,7 @@ pub(super) async fn check(
             "the outputs of a job with files cannot be published as shared data",
         ));
     }
-    check_files(api, &standing.job, &[])
+    check_files(api, &standing.job, &[], &BTreeMap::new())
         .await
         .map_err(in_standing_job)?;
     let first = standing.first_version();

@@ -25,8 +25,8 @@ pub enum HttpClientError {
     Client(#[from] reqwest::Error),
 }
 
-/// A client for one server.
-#[derive(Debug)]
+/// A client for one server. Clones share its connections.
+#[derive(Debug, Clone)]
 pub struct HttpClient {
     usual: Client,
     /// Has no read timeout. That runs from the start of a request until its answer begins, also

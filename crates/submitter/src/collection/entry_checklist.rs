@@ -29,6 +29,10 @@ pub struct EntryChecklist {
     others: UsedEntries,
     /// Entries that no bundle contains and that were not found yet.
     alone: Vec<SeparateEntry>,
+    /// Tasks of the job itself whose results were taken before their block.
+    pub(crate) unsealed: BTreeSet<u32>,
+    /// Those of them for which the server has put another outcome on the ledger, or none.
+    pub(crate) contradicted: BTreeSet<u32>,
     found: UsedEntries,
     found_good: usize,
     /// Outcomes that were signed again after a Void, by task, as the bundles show them.
@@ -120,16 +124,16 @@ impl EntryChecklist {
     }
 
     /// Number of entries that were not found yet.
-    pub const fn open(&self) -> usize {
-        let in_bundles = self.good.len().saturating_add(self.others.len());
-        in_bundles.saturating_add(self.alone.len())
+    pub fn open(&self) -> usize {
+        self.good.len() + self.others.len() + self.alone.len() + self.unsealed.len()
     }
 
     /// The tasks with an entry that was not found yet.
     pub(crate) fn open_tasks(&self) -> BTreeSet<u32> {
         let alone = self.alone.iter().filter_map(|one| one.task);
         let in_bundles = self.good.tasks().chain(self.others.tasks());
-        in_bundles.chain(alone).collect()
+        let unsealed = self.unsealed.iter().copied();
+        in_bundles.chain(alone).chain(unsealed).collect()
     }
 
     /// Number of good answers whose entry was found.

@@ -39,10 +39,6 @@ impl<P> Part<P> {
         }
     }
 
-    pub(super) fn is_complete(&self) -> bool {
-        self.results.decided() == self.job.job().task_count
-    }
-
     /// The whole output of each task. Tasks without one are open here.
     pub(super) fn outputs(&self) -> Vec<TaskFate<StoredOutput<P>>>
     where

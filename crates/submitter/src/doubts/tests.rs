@@ -45,7 +45,7 @@ fn review(items: Vec<TaskReview>, obstacle: Option<Obstacle>) -> Result<Review, 
     .unwrap();
     let mut collection = collection();
     at_once(take(&mut collection, &[(0, 0, 5), (1, 0, 6), (2, 0, 7)]));
-    at_once(Review::fetch(&client, &collection))
+    at_once(Review::fetch(&client, &collection, None))
 }
 
 #[test]

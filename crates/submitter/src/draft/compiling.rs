@@ -4,17 +4,14 @@ use crate::call::{Call, Caller};
 use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::Transport;
-use shared::api::Page;
-use shared::api::jobs::JobView;
+use futures_util::future::join;
+use shared::api::jobs::ReusableJobs;
 use shared::api::nodes::Supply;
 use shared::api::routes::percent_encoded;
 use shared::job::{Input, Job, ReuseMode, read_job};
 use shared::program::compiling::{Compile, needs_webassembly};
 use submitter_core::compiling::{NotCompiled, are_too_few};
 use submitter_core::job_request::JobRequest;
-
-/// A job keeps the choice of one that it repeats, if that is among so many of the newest jobs.
-const SEARCHED_JOBS: u32 = 50;
 
 /// Where a job will be listed. Some volunteers take only public jobs, or those of one project.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -39,33 +36,28 @@ impl<T: Transport> Client<T> {
         request: &JobRequest,
         audience: &Audience,
     ) -> CompileChoice {
-        match self.earlier_mode(request).await {
-            Ok(Some(Compile::Never)) => return CompileChoice::Interpreted(NotCompiled::AsBefore),
-            Ok(Some(mode)) => return CompileChoice::Mode(mode),
-            Ok(None) | Err(_) => {}
-        }
-        // Only volunteers that can load code get such a job anyway.
-        if needs_webassembly(&request.args) {
-            return CompileChoice::Mode(Compile::Hot);
-        }
-        match self.lacks_volunteers(request, audience).await {
-            Ok(true) => CompileChoice::Interpreted(NotCompiled::TooFewVolunteers),
-            Ok(false) | Err(_) => CompileChoice::Mode(Compile::Hot),
+        // Only volunteers that can load code get a job with WebAssembly anyway.
+        let lacking = async {
+            !needs_webassembly(&request.args)
+                && matches!(self.lacks_volunteers(request, audience).await, Ok(true))
+        };
+        match join(self.earlier_mode(request), lacking).await {
+            (Ok(Some(Compile::Never)), _) => CompileChoice::Interpreted(NotCompiled::AsBefore),
+            (Ok(Some(mode)), _) => CompileChoice::Mode(mode),
+            (Ok(None) | Err(_), true) => CompileChoice::Interpreted(NotCompiled::TooFewVolunteers),
+            (Ok(None) | Err(_), false) => CompileChoice::Mode(Compile::Hot),
         }
     }
 
     /// The mode of the newest job whose results this one could reuse.
     async fn earlier_mode(&self, request: &JobRequest) -> Result<Option<Compile>, ClientError> {
-        let key = self.submitter_key();
-        if key.is_none() || request.reuse != ReuseMode::Full {
+        let (Some(key), ReuseMode::Full) = (self.submitter_key(), request.reuse) else {
             return Ok(None);
-        }
-        let path = format!("jobs?page_size={SEARCHED_JOBS}");
-        let newest: Page<JobView> = self.json(&Call::get(Caller::Submitter, &path)).await?;
+        };
+        let path = format!("keys/{key}/reusable");
+        let newest: ReusableJobs = self.json(&Call::get(Caller::Submitter, &path)).await?;
 
-        let views = newest.items.iter();
-        let own = views.filter(|view| Some(view.submitter_key) == key && has_results(view));
-        let mut jobs = own.filter_map(|view| read_job(&view.job).ok());
+        let mut jobs = newest.jobs.iter().filter_map(|one| read_job(&one.job).ok());
         let repeated = jobs.find(|job| repeats(request, job));
         Ok(repeated.map(|job| Compile::of(&job.args)))
     }
@@ -91,10 +83,6 @@ impl<T: Transport> Client<T> {
         let all: Supply = self.json(&Call::get(Caller::Anyone, &path)).await?;
         Ok(are_too_few(loading, all, request.trust))
     }
-}
-
-const fn has_results(view: &JobView) -> bool {
-    view.tasks.stored > 0 && !view.outputs_expired && view.deleted_at_ms.is_none()
 }
 
 /// Whether the tasks of both compute the same, and the `earlier` job shares its results. The input

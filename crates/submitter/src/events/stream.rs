@@ -4,6 +4,7 @@ use crate::call::{Call, Caller};
 use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::{Answer as _, Transport};
+use shared::ids::UnixMs;
 use std::time::Duration;
 use submitter_core::event_stream::{EventParser, StreamEvent};
 
@@ -22,6 +23,8 @@ pub(crate) struct EventStream<'a, T: Transport> {
     silent_since: Duration,
     /// The stream is not opened earlier.
     open_at: Duration,
+    /// When the request for the present stream was made.
+    asked_at: UnixMs,
 }
 
 impl<T: Transport> std::fmt::Debug for EventStream<'_, T> {
@@ -41,7 +44,12 @@ impl<'a, T: Transport> EventStream<'a, T> {
             last_id: String::new(),
             silent_since: client.transport().elapsed(),
             open_at: Duration::ZERO,
+            asked_at: UnixMs(0),
         }
+    }
+
+    pub(crate) const fn asked_at(&self) -> UnixMs {
+        self.asked_at
     }
 
     /// Waits for the next events. The list is empty if the server only shows that the stream is
@@ -80,7 +88,7 @@ impl<'a, T: Transport> EventStream<'a, T> {
     }
 
     /// Callers may drop a future while it waits, so the end of the pause is kept as a time.
-    fn close(&mut self) {
+    pub(crate) fn close(&mut self) {
         self.stream = None;
         self.open_at = self.client.transport().elapsed() + PAUSE;
     }
@@ -97,6 +105,7 @@ impl<'a, T: Transport> EventStream<'a, T> {
         if !self.last_id.is_empty() {
             headers.push(("last-event-id", self.last_id.clone()));
         }
+        self.asked_at = transport.now();
         match client.stream(&call, &headers).await {
             Ok(answer) => self.stream = Some((answer, EventParser::default())),
             Err(error) => {

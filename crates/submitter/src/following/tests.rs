@@ -1,10 +1,10 @@
 //! A scripted coordinator that says how far a job is.
 
 use super::*;
-use crate::scripted::results::{collection, take, view};
+use crate::scripted::results::{collection, result, take, view};
 use crate::scripted::{Scripted, ScriptedAnswer, at_once};
-use shared::api::events::JobEvent;
-use shared::api::jobs::{JobState, TaskCounts, WaitingReason};
+use shared::api::feed::{JobUpdate, Release};
+use shared::api::jobs::{JobState, WaitingReason};
 use shared::api::problem::ProblemCode;
 
 async fn client(answers: impl IntoIterator<Item = ScriptedAnswer>) -> Client<Scripted> {
@@ -12,31 +12,50 @@ async fn client(answers: impl IntoIterator<Item = ScriptedAnswer>) -> Client<Scr
 }
 
 #[test]
-fn a_job_is_read_when_its_events_show_a_change_and_also_without_events() {
-    let event = JobEvent::JobState {
-        state: JobState::Running,
-        tasks: TaskCounts::default(),
-        reason: None,
-        program_withdrawn: None,
-        program_newer: None,
-    };
-    let event = serde_json::to_string(&event).unwrap();
+fn updates_that_arrive_together_are_merged_and_without_a_feed_the_job_is_read() {
     let (running, complete) = (view(JobState::Running, 1), view(JobState::Complete, 3));
+    let event = |task| {
+        let mut update = JobUpdate::of(view(JobState::Running, task));
+        update.results.push(result(task, None));
+        format!("data: {}\n\n", serde_json::to_string(&update).unwrap())
+    };
     at_once(async {
         let answers = [
-            ScriptedAnswer::json(&running),
-            ScriptedAnswer::ok([format!("data: {event}\n\n")]),
+            ScriptedAnswer::ok([event(0) + &event(1)]),
             // The stream has ended, and cannot be opened again.
-            ScriptedAnswer::refused(ProblemCode::NotFound),
-            ScriptedAnswer::json(&running),
             ScriptedAnswer::refused(ProblemCode::NotFound),
             ScriptedAnswer::json(&complete),
         ];
         let client = client(answers).await;
-        let mut waiting = Waiting::new(&client, running.job_id);
-        for expected in [&running, &running, &complete] {
-            assert_eq!(waiting.next().await.unwrap(), *expected);
-        }
+        let mut feed = Feed::new(&client, running.job_id, Release::BeforeBlock, None);
+
+        let merged = feed.next().await.unwrap();
+        assert_eq!(merged.job, running);
+        assert_eq!(merged.results, [result(0, None), result(1, None)]);
+        assert_eq!(feed.next().await.unwrap(), JobUpdate::of(complete));
+    });
+}
+
+#[test]
+fn an_update_that_has_waited_in_a_buffer_is_not_used() {
+    let event = |state, after_ms| {
+        let update = JobUpdate {
+            after_ms,
+            ..JobUpdate::of(view(state, 3))
+        };
+        format!("data: {}\n\n", serde_json::to_string(&update).unwrap())
+    };
+    at_once(async {
+        let first = [event(JobState::Running, 0), event(JobState::Complete, 50)];
+        let second = [event(JobState::Running, 0)];
+        let client = client([ScriptedAnswer::ok(first), ScriptedAnswer::ok(second)]).await;
+        let id = collection().job().id();
+        let mut feed = Feed::new(&client, id, Release::OnLedger, None);
+        feed.next().await.unwrap();
+
+        // Meanwhile a repair has begun.
+        client.transport().sleep_machine(60_000);
+        assert_eq!(feed.next().await.unwrap().job.state, JobState::Running);
     });
 }
 

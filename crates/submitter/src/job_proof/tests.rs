@@ -16,7 +16,7 @@ const FIRST_CERT: u64 = 5;
 const RESULTS: [(u32, u32, u64); 3] = [(0, 0, 5), (1, 0, 6), (2, 0, 7)];
 
 /// A reader who has pinned the policy of the test ledger.
-struct Reader {
+pub(crate) struct Reader {
     shown: ShownLedger,
     policy: QuorumPolicy,
     text: String,
@@ -37,7 +37,7 @@ impl PinnedLog for Reader {
         (&self.policy, &self.text)
     }
 
-    async fn check_head(&self, _head: &Note) -> Result<(), LedgerError> {
+    async fn check_head(&self, _head: &Note, _: Vec<LedgerPart>) -> Result<(), LedgerError> {
         self.heads_checked.set(self.heads_checked.get() + 1);
         Ok(())
     }
@@ -47,7 +47,7 @@ impl PinnedLog for Reader {
     }
 }
 
-fn reader(book: &TestLedger) -> Reader {
+pub(crate) fn reader(book: &TestLedger) -> Reader {
     Reader {
         shown: ShownLedger::new(book.clone()),
         policy: quorum_policy(),
@@ -58,7 +58,7 @@ fn reader(book: &TestLedger) -> Reader {
 
 /// The program is entry 2, the job entry 3. A later block has the certificates of tasks 0 to 2,
 /// which ended with these exit codes.
-fn finished(codes: [u32; 3]) -> TestLedger {
+pub(crate) fn finished(codes: [u32; 3]) -> TestLedger {
     let mut book = TestLedger::with_job();
     let certificates = (0..).zip(codes).map(|(task, code)| certificate(task, code));
     book.add(&certificates.collect::<Vec<_>>());
@@ -66,7 +66,7 @@ fn finished(codes: [u32; 3]) -> TestLedger {
 }
 
 /// The bundle of the job with the certificates of these tasks.
-fn bundle(book: &TestLedger, tasks: &[u64]) -> ScriptedAnswer {
+pub(crate) fn bundle(book: &TestLedger, tasks: &[u64]) -> ScriptedAnswer {
     let certificates = tasks.iter().map(|task| FIRST_CERT + task);
     let indexes: Vec<u64> = [0, 3].into_iter().chain(certificates).collect();
     let bundle = ProofBundle::new(BundleParts {
@@ -107,15 +107,17 @@ fn a_result_is_found_page_by_page_and_its_saved_bundle_has_all_of_it() {
         let mut collection = collection();
         take(&mut collection, &RESULTS).await;
         assert_eq!(collection.used().open(), 3);
-        let certified = find_all(&client, &log, &mut collection).await.unwrap();
+        let certified = find_all(&client, &log, &mut collection, None)
+            .await
+            .unwrap();
         assert_eq!(certified.checkpoint.size, book.size());
         let used = collection.used();
         assert_eq!((used.open(), used.found_good()), (0, 3));
         assert_eq!(log.heads_checked.get(), 1, "both have the same checkpoint");
 
-        let saved = find_in_one(&client, &log, &mut collection).await;
+        let saved = find_in_one(&client, &log, &mut collection, None).await;
         assert_eq!(saved.unwrap().1.tasks.len(), 3);
-        let lacking = find_in_one(&client, &log, &mut collection).await;
+        let lacking = find_in_one(&client, &log, &mut collection, None).await;
         assert_eq!(broken_rule(lacking), "bundle_used");
 
         let asked = client.transport().asked.borrow();
@@ -132,7 +134,7 @@ fn a_certificate_that_is_not_in_the_bundle_does_not_count() {
         let client = client([bundle(&book, &[0])]).await;
         let mut collection = collection();
         take(&mut collection, &RESULTS).await;
-        let found = find_all(&client, &reader(&book), &mut collection).await;
+        let found = find_all(&client, &reader(&book), &mut collection, None).await;
         assert_eq!(broken_rule(found), "bundle_used");
         assert_eq!(collection.used().open(), 3);
     });
@@ -180,7 +182,7 @@ fn what_comes_under_no_checkpoint_within_two_minutes_is_missing_evidence() {
         assert_not_covered(unknown);
 
         take(&mut collection, &RESULTS).await;
-        let found = find_all(&client, &log, &mut collection).await;
+        let found = find_all(&client, &log, &mut collection, None).await;
         assert_not_covered(found);
         assert_eq!(
             client.transport().asked.borrow().len(),
@@ -217,7 +219,7 @@ fn an_exit_code_counts_only_if_the_notes_that_list_it_have_a_publisher_on_the_le
             assert_eq!(collection.used().open(), 1, "notes were not needed");
             take(&mut collection, &[(1, 10, 6), (2, 0, 7)]).await;
             assert_eq!(collection.used().open(), 4);
-            let found = find_all(&client, &log, &mut collection).await;
+            let found = find_all(&client, &log, &mut collection, None).await;
             found.map(|_| collection.used().found_good())
         })
     };

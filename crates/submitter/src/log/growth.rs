@@ -39,18 +39,13 @@ pub async fn check_growth<S: LogPaths>(
     Err(HeadError::Contradiction(contradiction))
 }
 
-/// Checks that two checkpoints belong to one log, whichever is older.
-pub async fn check_same_log<S: LogPaths>(
-    source: &S,
-    policy: &QuorumPolicy,
-    one: &Note,
-    other: &Note,
-) -> Result<(), HeadError> {
-    if size_of(one)? <= size_of(other)? {
-        check_growth(source, policy, one, other).await
+/// The checkpoint with fewer entries, and the other one.
+pub fn by_size<'a>(one: &'a Note, other: &'a Note) -> Result<[&'a Note; 2], LedgerError> {
+    Ok(if size_of(one)? <= size_of(other)? {
+        [one, other]
     } else {
-        check_growth(source, policy, other, one).await
-    }
+        [other, one]
+    })
 }
 
 /// Checks with the tiles of a log of `size` entries that it extends the older checkpoint. Returns
@@ -63,6 +58,7 @@ async fn find_contradiction<S: LogPaths>(
     let plans = newer.plans();
     let (root, consistency) = plans.map_err(|error| LedgerError::broken("checkpoint", error))?;
     let mut reader = LogReader::new(source, size);
+    reader.load(&[&root, &consistency]).await?;
     let root = reader.hashes(&root).await?;
     let proof = reader.hashes(&consistency).await?;
     let root = root.first().copied().unwrap_or(Digest::NONE);

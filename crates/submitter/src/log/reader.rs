@@ -3,6 +3,7 @@
 
 use super::LogPaths;
 use super::error::LedgerError;
+use futures_util::future::join_all;
 use shared::crypto::merkle::{Plan, verify_consistency, verify_inclusion};
 use shared::ids::Digest;
 use shared::ledger::bundle::Record;
@@ -13,7 +14,7 @@ use shared::ledger::log::note::{MAX_NOTE_BYTES, Note};
 use shared::ledger::log::policy_text::QuorumPolicy;
 use shared::ledger::log::tiles::{FULL_WIDTH, Tile, TileId, TilePath, decode_bundle};
 use shared::ledger::verify::TilesMismatch;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 const MAX_TILE_BYTES: u64 = 256 * 32;
 const MAX_BUNDLE_BYTES: u64 = 256 * (2 + MAX_ENTRY_BYTES as u64);
@@ -175,22 +176,29 @@ impl<'a, S: LogPaths> LogReader<'a, S> {
 
     /// Computes the hashes of a plan. Reads missing tiles.
     pub async fn hashes(&mut self, plan: &Plan) -> Result<Vec<Digest>, LedgerError> {
-        let nodes: Vec<_> = plan.needs().collect();
-        for node in &nodes {
-            self.load(TileId::of_node(*node)).await?;
-        }
+        self.load(&[plan]).await?;
         let lookup = |node| self.tiles.get(&TileId::of_node(node))?.node(node);
         plan.build(lookup)
             .map_err(|error| LedgerError::broken("tiles", error))
     }
 
-    async fn load(&mut self, id: TileId) -> Result<(), LedgerError> {
-        if self.tiles.contains_key(&id) {
-            return Ok(());
-        }
+    /// Reads the missing tiles of these plans, all at once.
+    pub(super) async fn load(&mut self, plans: &[&Plan]) -> Result<(), LedgerError> {
         if self.tiles.len() >= MAX_TILES {
             self.tiles.clear();
         }
+        let nodes = plans.iter().flat_map(|plan| plan.needs());
+        let mut missing: BTreeSet<TileId> = nodes.map(TileId::of_node).collect();
+        missing.retain(|id| !self.tiles.contains_key(id));
+
+        for tile in join_all(missing.into_iter().map(|id| self.tile(id))).await {
+            let tile = tile?;
+            self.tiles.insert(tile.id, tile);
+        }
+        Ok(())
+    }
+
+    async fn tile(&self, id: TileId) -> Result<Tile, LedgerError> {
         let width = id.width_at(self.size);
         let partial = TilePath::Hashes { tile: id, width };
         let full = TilePath::Hashes {
@@ -199,10 +207,8 @@ impl<'a, S: LogPaths> LogReader<'a, S> {
         };
         for path in [partial, full] {
             if let Some(bytes) = self.source.read(&path.to_string(), MAX_TILE_BYTES).await? {
-                let tile = Tile::from_bytes(id, &bytes)
-                    .map_err(|error| LedgerError::broken("tiles", format!("{path}: {error}")))?;
-                self.tiles.insert(id, tile);
-                return Ok(());
+                return Tile::from_bytes(id, &bytes)
+                    .map_err(|error| LedgerError::broken("tiles", format!("{path}: {error}")));
             }
         }
         Err(self.source.lacks(partial))

@@ -3,7 +3,7 @@
 mod outages;
 
 use super::error::{HeadError, LedgerError};
-use super::growth::{Shortfall, check_same_log, judge_rollback};
+use super::growth::{Shortfall, by_size, check_growth, judge_rollback};
 use super::head::{accept_newest, compare, newest};
 use super::{CatchUp, LogPaths, restored};
 use crate::error::ClientError;
@@ -172,7 +172,8 @@ fn the_head_of_a_proof_belongs_to_the_log_of_the_newest_head_or_is_refused() {
     let [older, newest, forked] = [ledger(&[1]), ledger(&[1, 2]), ledger(&[3])];
     let compared = |one: &ShownLedger, other: &ShownLedger| {
         let [one, other] = [one, other].map(|shown| shown.book.certified(shown.book.size()));
-        at_once(check_same_log(&newest, &quorum_policy(), &one, &other))
+        let [old, new] = by_size(&one, &other).unwrap();
+        at_once(check_growth(&newest, &quorum_policy(), old, new))
     };
     compared(&newest, &older).unwrap();
     compared(&older, &newest).unwrap();

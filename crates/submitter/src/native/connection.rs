@@ -4,9 +4,12 @@ use crate::call::{Call, Caller};
 use crate::client::Client;
 use crate::error::ClientError;
 use crate::ledger::known::KnownLedgers;
+use crate::ledger::source::LogSource;
+use crate::log::reader::newest;
 use crate::request_sender::RequestSender;
 use crate::transport::{Answer, Broken, Header, RetryLimit, Transport, signed_headers};
 use bytes::Bytes;
+use futures_util::future::try_join;
 use http::header::{ACCEPT_ENCODING, CONTENT_ENCODING, CONTENT_TYPE};
 use http::{Method, StatusCode};
 use platform::clock::Clock;
@@ -22,6 +25,7 @@ use shared::api::routes;
 use shared::crypto::SecretKey;
 use shared::crypto::http_auth::{Credentials, Http, token_key};
 use shared::ids::{ChainId, NodeKey, Signature, SubmitterKey, UnixMs};
+use shared::ledger::log::note::Note;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -34,6 +38,7 @@ const OUTAGE: Duration = Duration::from_mins(10);
 pub const LINK_PREFIX: &str = "mhl_";
 
 /// Settings of a client.
+#[derive(Clone)]
 pub struct Settings {
     pub address: Address,
     /// PEM file with additional trusted certificates.
@@ -104,7 +109,37 @@ impl ApiClient {
         known: &KnownLedgers,
         accept_new: bool,
     ) -> Result<Self, ClientError> {
-        let client = Self::open_within(HttpTransport::new(settings)?, OUTAGE).await?;
+        Self::connect_over(HttpTransport::new(settings)?, known, accept_new).await
+    }
+
+    /// Like [`connect`](Self::connect). If the user knows the server's ledger, it reads the newest
+    /// checkpoint at the same time, for [`check_history`](crate::ledger::session::SessionLedger::check_history).
+    pub async fn connect_with_checkpoint(
+        settings: Settings,
+        known: &KnownLedgers,
+        accept_new: bool,
+    ) -> Result<(Self, Option<Note>), ClientError> {
+        let transport = HttpTransport::new(settings)?;
+        let is_known = known.storage_nodes_of(&transport.url())?.is_some();
+        let source = LogSource::over(transport.anonymous(Duration::ZERO));
+        let reading = async {
+            // After an error it is read again, with retries.
+            let newest = if is_known {
+                newest(&source).await.ok()
+            } else {
+                None
+            };
+            Ok(newest.map(|(note, _)| note))
+        };
+        try_join(Self::connect_over(transport, known, accept_new), reading).await
+    }
+
+    async fn connect_over(
+        transport: HttpTransport,
+        known: &KnownLedgers,
+        accept_new: bool,
+    ) -> Result<Self, ClientError> {
+        let client = Self::open_within(transport, OUTAGE).await?;
         let (url, origin) = (client.address().text(), &client.status().origin);
         known.check_server(&url, origin, client.chain(), accept_new)?;
         Ok(client)
@@ -128,6 +163,16 @@ impl ApiClient {
     pub const fn set_retry_time(&mut self, retry_time: Duration) {
         self.transport.settings.retry_time = retry_time;
     }
+
+    /// A client for another command, which shares the connections and modules of this one.
+    #[must_use]
+    pub fn for_command(&self, retry_time: Duration, notice: Notice) -> Self {
+        self.with_transport(self.transport.with_settings(Settings {
+            retry_time,
+            notice,
+            ..self.transport.settings.clone()
+        }))
+    }
 }
 
 impl HttpTransport {
@@ -145,6 +190,28 @@ impl HttpTransport {
             http,
             signs_reads: AtomicBool::new(false),
         })
+    }
+
+    /// A transport on the same connections. The address and the certificates must be the same.
+    fn with_settings(&self, settings: Settings) -> Self {
+        Self {
+            settings,
+            http: self.http.clone(),
+            signs_reads: AtomicBool::new(false),
+        }
+    }
+
+    /// A transport on the same connections that has neither a key nor a token.
+    pub(crate) fn anonymous(&self, retry_time: Duration) -> Self {
+        let Settings {
+            address,
+            ca,
+            notice,
+            ..
+        } = &self.settings;
+        let notice = Arc::clone(notice);
+        let settings = Settings::anonymous(address.clone(), ca.clone(), retry_time, notice);
+        self.with_settings(settings)
     }
 
     /// The credentials that are available. Without a key, the admin's token is used to read jobs.

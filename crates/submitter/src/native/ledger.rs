@@ -3,8 +3,10 @@
 pub mod export;
 pub mod finding;
 mod history;
+mod kept_tiles;
 pub mod known;
 pub mod pinning;
+pub mod session;
 pub mod source;
 pub mod verifying;
 

@@ -17,7 +17,7 @@ use submitter_core::folding::joining::Joining;
 
 impl JobProgram {
     /// Fetches the module and the common file of the job `id`, and checks their hashes. `cache` is
-    /// the directory that keeps large modules.
+    /// the directory that keeps modules.
     pub async fn fetch_files(
         &mut self,
         client: &ApiClient,
@@ -25,7 +25,7 @@ impl JobProgram {
         job: &Job,
         cache: Option<PathBuf>,
     ) -> Result<(), ClientError> {
-        if !common_of(job).is_none() {
+        if self.common.is_none() && !common_of(job).is_none() {
             let max = client.status().limits.chunk_bytes;
             self.common = Some(client.blob(id, job.common_sha256, max).await?);
         }

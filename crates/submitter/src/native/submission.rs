@@ -5,16 +5,20 @@ use crate::draft::UnsignedOptions;
 use crate::input_chunks::{ChunkStream, hash_leaves, read_chunks};
 use crate::input_files::InputFiles;
 use crate::job_files::read_chunk;
+use crate::program_of::JobProgram;
+use crate::reader::LoadedJob;
 use crate::upload::JobUpload;
 use bytes::Bytes;
 use platform::entropy::random_bytes;
-use shared::api::jobs::JobSubmitted;
+use shared::api::jobs::{JobSubmitted, JobView};
+use shared::api::programs::ProgramView;
 use shared::api::standing_jobs::StandingJobPosted;
 use shared::guest::files::JobFiles;
 use shared::ids::{JobId, JobNonce, SourceId, UnixMs};
 use shared::job::Job;
 use shared::job::leaf::RangeInput;
 use shared::job::split::SplitSpec;
+use shared::job::verified_job::VerifiedJob;
 use shared::source::Source;
 use shared::standing_job::StandingJob;
 use std::sync::Arc;
@@ -195,9 +199,46 @@ impl PreparedJob {
         self.job().task_count
     }
 
-    /// Records the job on the coordinator. Repeating it changes nothing.
+    /// Records the job on the coordinator, with its input and files if they are small. Repeating it
+    /// changes nothing.
     pub async fn submit(&self, client: &ApiClient) -> Result<JobSubmitted, SubmitError> {
-        Ok(self.upload.submit(client).await?)
+        let read_input = || Ok(self.read_input());
+        let read_file = |index| read_for_upload(self.files.clone(), index);
+        let submitting = self.upload.submit_enclosing(client, read_input, read_file);
+        submitting.await
+    }
+
+    /// The job as its reader needs it, without a request. `None` unless `view` describes this job
+    /// and names this `program`, and for a job over a source, whose list only the server has.
+    pub fn load(
+        &self,
+        client: &ApiClient,
+        view: &JobView,
+        program: &ProgramView,
+    ) -> Option<LoadedJob> {
+        let name = format!("{}@{}", program.name, program.version);
+        let is_source = self.job().input.source().is_some();
+        if view.job_id != self.id() || view.program != name || is_source {
+            return None;
+        }
+        let request = self.upload.request();
+        let job = VerifiedJob::new(client.chain(), self.id(), &request.job, &request.leaves);
+
+        let mut program = JobProgram::without_files(program.clone());
+        if !self.job().files {
+            program.common = self.upload.common().cloned();
+        }
+        Some(LoadedJob::new(Arc::new(job.ok()?), program))
+    }
+
+    fn read_input(&self) -> ChunkStream {
+        match &self.input {
+            SubmissionInput::Files(files) => read_chunks(files),
+            // There is nothing to upload.
+            SubmissionInput::Range(_) | SubmissionInput::Source { .. } => {
+                ChunkStream::new(mpsc::channel(1).1)
+            }
+        }
     }
 
     /// Uploads what the coordinator is missing. Fails if the input has changed since it was hashed.
@@ -218,13 +259,7 @@ impl PreparedJob {
         let submitted = uploading.await?;
         let read = || {
             progress.to_upload(self.input_bytes());
-            Ok(match &self.input {
-                SubmissionInput::Files(files) => read_chunks(files),
-                // There is nothing to upload.
-                SubmissionInput::Range(_) | SubmissionInput::Source { .. } => {
-                    ChunkStream::new(mpsc::channel(1).1)
-                }
-            })
+            Ok(self.read_input())
         };
         self.upload
             .upload(client, submitted, read, on_uploaded)

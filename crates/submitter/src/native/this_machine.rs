@@ -290,8 +290,8 @@ impl ThisMachine {
         let module = client
             .cached_module(job.module_sha256, engine.cache.clone())
             .await?;
-        if job.files || job.common_sha256.is_none() {
-            return Ok((module, None));
+        if job.files || job.common_sha256.is_none() || program.common.is_some() {
+            return Ok((module, program.common.clone()));
         }
         let common = client.blob(id, job.common_sha256, MAX_CHUNK_LIMIT).await?;
         Ok((module, Some(common)))

@@ -1,6 +1,7 @@
 //! Fetches results as they come, and starts again when a certificate is declared void.
 
 use super::correcting::Corrections;
+use super::delivered::Delivered;
 use super::proving::Proving;
 use super::reviewing::Reviewing;
 use super::{Ledger, Machine, PAUSE, Pace, ReadError, Reader, Server, Stage, Wait};
@@ -11,6 +12,7 @@ use crate::following::FollowedJobs;
 use crate::log::error::LedgerError;
 use crate::transport::Transport;
 use shared::api::doubts::{Appeal, Doubts, Obstacle};
+use shared::api::feed::Release;
 use shared::api::jobs::{JobState, JobView};
 use shared::api::public::JobProgress;
 use std::time::Duration;
@@ -120,7 +122,12 @@ impl<H: Host, M: Machine> Reader<H, M> {
         on_progress: &mut impl FnMut(&Self),
     ) -> Result<(), CollectError> {
         let client = server.client;
-        self.collecting.is_streamed = matches!(server.pace, Pace::Stream);
+        self.collecting.is_streamed = matches!(server.pace, Pace::Stream(_));
+        let may_be_early = self.options.wait != Wait::No && !self.options.computes_here;
+        self.collection.set_release(match server.pace {
+            Pace::Stream(release) if may_be_early => release,
+            Pace::Stream(_) | Pace::Bulk | Pace::Page(_) => Release::OnLedger,
+        });
         let Some(jobs) = &mut self.jobs else {
             return Ok(());
         };
@@ -131,21 +138,28 @@ impl<H: Host, M: Machine> Reader<H, M> {
         if self.runs.beside(updating).await? || jobs.has_ended() != had_ended {
             self.collecting.expect_results();
         }
+        self.take_delivered(client).await?;
+
         let is_last = self.has_last_results() && self.collecting.end == End::Expected;
         match server.pace {
             Pace::Page(_) if is_uploading => {}
             Pace::Page(progress) => self.fetch_sections(client, progress, on_progress).await?,
-            Pace::Bulk | Pace::Stream if is_last || self.has_enough_new() => {
+            Pace::Bulk | Pace::Stream(_)
+                if is_last || self.has_enough_new() || self.is_block_overdue() =>
+            {
                 let began = self.machine().elapsed();
                 self.runs.beside(self.collection.fetch(client)).await?;
                 let now = self.machine().elapsed();
                 self.collecting.stream_due_at =
                     now + now.saturating_sub(began) * STREAM_REST_FACTOR;
             }
-            Pace::Bulk | Pace::Stream => {}
+            Pace::Bulk | Pace::Stream(_) => {}
         }
         if is_last {
             self.collecting.end = End::Fetched;
+            if self.jobs.as_ref().is_some_and(FollowedJobs::has_ended) {
+                self.collection.give_up_unsealed();
+            }
             self.notice_reopening(client).await?;
         }
         Ok(self.redraw_sample_if_outdated()?)
@@ -252,6 +266,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         };
         self.jobs = Some(FollowedJobs::new(view));
         self.collection.clear()?;
+        self.delivered = Delivered::default();
         self.corrections = Corrections::default();
         self.reviewing = Reviewing::default();
         self.proving = Proving::default();

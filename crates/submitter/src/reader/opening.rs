@@ -77,7 +77,16 @@ impl<H: Host, M: Machine> Reader<H, M> {
     ) -> Result<(Self, LoadedJob), E> {
         let job = Arc::new(client.verified_job(&view).await?);
         let program = JobProgram::fetch_notes(client, &view.program, job.job()).await;
-        let mut loaded = LoadedJob::new(job, program.map_err(CollectError::from)?);
+        let loaded = LoadedJob::new(job, program.map_err(CollectError::from)?);
+        Self::open_loaded(loaded, view, set_up).await
+    }
+
+    /// Like [`open`](Self::open), for a caller that has the job already. It makes no request.
+    pub async fn open_loaded<E: From<CollectError>>(
+        mut loaded: LoadedJob,
+        view: JobView,
+        set_up: impl AsyncFnOnce(&mut LoadedJob, &JobView) -> Result<Setup<H, M>, E>,
+    ) -> Result<(Self, LoadedJob), E> {
         let setup = set_up(&mut loaded, &view).await?;
 
         let mut collection = loaded.collection(setup.host, &setup.options);

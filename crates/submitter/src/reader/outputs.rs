@@ -88,7 +88,11 @@ impl<H: Host, M: Machine> Reader<H, M> {
 
     /// The tasks that a stream or a growing picture must not show, or not yet. `None` means all.
     pub fn withheld(&self) -> Option<BTreeSet<u32>> {
+        if self.has_contradiction() {
+            return None;
+        }
         let mut withheld = self.collection.used().open_tasks();
+        withheld.retain(|task| !self.may_release_early(*task));
         match self.options.accept {
             Accept::Nothing if self.verdict.evidence.input_state() != InputState::Sound => {
                 return None;

@@ -61,18 +61,19 @@ impl<H: Host, M: Machine> Reader<H, M> {
         server: &Server<'_, T, L>,
         on_progress: &mut impl FnMut(&Self),
     ) -> Result<(), LedgerError> {
-        if self.collection.used().open() == 0 {
+        if self.collection.used().open() == 0 || !self.is_proof_due() {
             return Ok(());
         }
         let (client, log) = (server.client, server.ledger.open().await?);
         if !matches!(server.pace, Pace::Page(_)) {
             // The last results are found together with all others.
             if !self.is_about_to_prove_all() {
-                let finding = find_all(client, &log, &mut self.collection);
+                let finding = find_all(client, &log, &mut self.collection, None);
                 self.runs.beside(finding).await?;
             }
             return Ok(());
         }
+        self.proving.proof.delivered = self.take_delivered_proof();
         while let Some(jobs) = &self.jobs {
             let now = self.runs.machine().elapsed();
             let Proving { plan, proof, .. } = &mut self.proving;
@@ -87,12 +88,14 @@ impl<H: Host, M: Machine> Reader<H, M> {
             on_progress(self);
             self.machine().wait(Duration::ZERO).await;
         }
+        self.proving.proof.delivered = None;
         Ok(())
     }
 
     /// Whether the reader waits for nothing but its own checks.
     fn is_about_to_prove_all(&self) -> bool {
-        !self.is_computing && self.is_collected() && !self.waits_for_repair()
+        let has_blocks = self.collection.used().unsealed.is_empty();
+        !self.is_computing && self.is_collected() && !self.waits_for_repair() && has_blocks
     }
 
     /// Looks for all results, once they are in. Returns whether it is done.
@@ -103,6 +106,9 @@ impl<H: Host, M: Machine> Reader<H, M> {
         let used = self.collection.used();
         if let Pace::Page(_) = server.pace {
             return Ok(used.open() == 0);
+        }
+        if !used.unsealed.is_empty() {
+            return Ok(false);
         }
         let fails = !self.options.is_partial && self.collection.incomplete().is_some();
         // Without a result, the ledger shows that the job itself is on it.
@@ -118,13 +124,14 @@ impl<H: Host, M: Machine> Reader<H, M> {
         // A result that was streamed may have been declared void since.
         self.collection.used_mut().reopen();
         let (client, log) = (server.client, server.ledger.open().await?);
+        let delivered = self.take_delivered_proof();
         let checkpoint = if self.options.keeps_proof && !fails {
-            let finding = find_in_one(client, &log, &mut self.collection);
+            let finding = find_in_one(client, &log, &mut self.collection, delivered);
             let (bundle, verified) = self.runs.beside(finding).await?;
             self.proving.bundle = Some(bundle);
             verified.checkpoint
         } else {
-            let finding = find_all(client, &log, &mut self.collection);
+            let finding = find_all(client, &log, &mut self.collection, delivered);
             self.runs.beside(finding).await?
         };
         self.proving.checkpoint = Some(checkpoint);

@@ -68,6 +68,7 @@ pub(super) fn has_news(old: &JobView, new: &JobView) -> bool {
 impl<H: Host, M: Machine> Reader<H, M> {
     /// Makes the next step ask the coordinator about doubts, and repeat an appeal that has failed.
     pub fn ask_again(&mut self) {
+        drop(self.take_delivered_doubts());
         self.reviewing.retry_at = Duration::ZERO;
         self.reviewing.outdate();
     }
@@ -102,12 +103,13 @@ impl<H: Host, M: Machine> Reader<H, M> {
         let results = (self.decided(), self.has_last_results());
         if self.is_review_due(server.pace, results) {
             let began = self.machine().elapsed();
-            let fetching = Review::fetch(server.client, &self.collection);
+            let delivered = self.take_delivered_doubts();
+            let fetching = Review::fetch(server.client, &self.collection, delivered);
             self.reviewing.review = self.runs.beside(fetching).await?;
             let now = self.machine().elapsed();
             let least = match server.pace {
                 Pace::Page(_) => PAGE_REVIEW_EVERY,
-                Pace::Bulk | Pace::Stream => PAUSE,
+                Pace::Bulk | Pace::Stream(_) => PAUSE,
             };
             self.reviewing.due_at = now + least.max(now.saturating_sub(began) * REST_FACTOR);
             self.reviewing.reviewed = Some(results);
@@ -138,7 +140,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         match pace {
             // A storage node reports no progress, and does not know who was caught.
             Pace::Page(progress) if count == 0 || (progress.is_none() && !is_doubted) => false,
-            _ if *reviewed != Some(results) => are_last || is_doubted,
+            _ if *reviewed != Some(results) => are_last || is_doubted || self.has_all_early(),
             _ => is_doubted && self.reviewing.rest(self.machine().elapsed()).is_zero(),
         }
     }
@@ -153,6 +155,8 @@ impl<H: Host, M: Machine> Reader<H, M> {
             .known_differences
             .retain(|task| new.contains(task));
         new.retain(|task| !self.reviewing.known_differences.contains(task));
+        // An appeal names the entry on the ledger, so it waits for the block.
+        new.retain(|task| !self.collection.used().unsealed.contains(task));
         if self.holds_back_doubt() {
             // The repair that the reader waits for may replace them.
             new.retain(|task| !self.reviewing.review.repairable.contains(task));
@@ -199,7 +203,11 @@ impl<H: Host, M: Machine> Reader<H, M> {
                 || review.void.contains(task)
                 || self.is_upheld(*task);
             let awaits_repair = self.holds_back_doubt() && review.repairable.contains(task);
-            !is_known && !awaits_repair && !self.reviewing.unconfirmed.contains(task)
+            let awaits_block = self.collection.used().unsealed.contains(task);
+            !is_known
+                && !awaits_repair
+                && !awaits_block
+                && !self.reviewing.unconfirmed.contains(task)
         });
         if tasks.is_empty() {
             return false;

@@ -117,6 +117,18 @@ pub(crate) fn certificate(task: u32, code: u32) -> Vec<u8> {
     cert.encode(chain())
 }
 
+/// The result of a task that ended with 0. `index` is `None` before its block.
+pub(crate) fn result(task: u32, index: Option<u64>) -> TaskResult {
+    TaskResult {
+        task,
+        entry: certificate(task, 0),
+        failed: false,
+        index,
+        earlier_job: None,
+        output: Some(vec![0]),
+    }
+}
+
 /// Takes the results of tasks, each with its exit code and the claimed index of its certificate.
 pub(crate) async fn take(collection: &mut Collection<Memory>, results: &[(u32, u32, u64)]) {
     let received = results.iter().map(|(task, code, index)| Received {

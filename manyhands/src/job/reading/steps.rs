@@ -1,20 +1,20 @@
 //! Drives a reader: listens to the job between its steps, and shows what it waits for.
 
 use super::JobReader;
-use super::ledger::SessionLedger;
 use crate::console::Console;
 use crate::coordinator_args::Session;
-use crate::failure::{Exit, with_exit};
+use crate::failure::{BadResults, Exit, with_exit};
 use crate::job::progress::TaskBar;
 use crate::job::verdict::{self, VerdictLog};
 use anyhow::Result;
 use indicatif::ProgressBar;
+use shared::api::feed::Release;
 use shared::ids::JobId;
 use std::future::pending;
 use submitter::collection::CollectError;
 use submitter::connection::HttpTransport;
 use submitter::error::ClientError;
-use submitter::following::Waiting;
+use submitter::following::Feed;
 use submitter::reader::{Pace, ReadError, Server, Stage};
 use submitter::this_machine::RunError;
 use terminal::progress::task_bar;
@@ -22,7 +22,7 @@ use terminal::progress::task_bar;
 #[derive(Debug)]
 pub(crate) struct Steps<'a> {
     /// `None` for an exported job.
-    server: Option<(&'a Session, SessionLedger<'a>)>,
+    session: Option<&'a Session>,
     console: &'a Console,
     pace: Pace<'static>,
     has_begun: bool,
@@ -40,23 +40,21 @@ pub(crate) struct Steps<'a> {
 #[derive(Debug)]
 struct Followed<'a> {
     id: JobId,
-    waiting: Waiting<'a, HttpTransport>,
+    feed: Feed<'a, HttpTransport>,
     bar: TaskBar,
 }
 
 impl<'a> Steps<'a> {
-    pub(crate) fn online(session: &'a Session, is_streamed: bool) -> Self {
+    pub(crate) fn online(session: &'a Session, pace: Pace<'static>) -> Self {
         let mut steps = Self::offline(&session.console);
-        steps.server = Some((session, SessionLedger::new(session)));
-        if is_streamed {
-            steps.pace = Pace::Stream;
-        }
+        steps.session = Some(session);
+        steps.pace = pace;
         steps
     }
 
     pub(crate) fn offline(console: &'a Console) -> Self {
         Self {
-            server: None,
+            session: None,
             console,
             pace: Pace::Bulk,
             has_begun: false,
@@ -71,16 +69,22 @@ impl<'a> Steps<'a> {
 
     /// Waits until the reader's next step is due, and takes it. Returns `false` once it is done.
     pub(crate) async fn next(&mut self, reader: &mut JobReader) -> Result<bool> {
+        let stepped = Box::pin(self.step(reader)).await;
+        stepped.map_err(|error| name_unconfirmed(reader, error))
+    }
+
+    async fn step(&mut self, reader: &mut JobReader) -> Result<bool> {
         if std::mem::replace(&mut self.has_begun, true) {
             match reader.stage() {
                 Stage::Settled => return Ok(false),
                 Stage::Differs if !reader.options().computes_here => return Ok(false),
-                Stage::Collecting => Box::pin(self.follow(reader)).await?,
+                _ if listens(reader) => Box::pin(self.follow(reader)).await?,
                 _ => drop(reader.idle(pending::<()>()).await),
             }
         }
-        let server = self.server.as_ref().map(|(session, ledger)| Server {
-            client: &*session.client,
+        let ledger = self.session.map(Session::ledger);
+        let server = ledger.as_ref().map(|ledger| Server {
+            client: ledger.client,
             ledger,
             pace: self.pace,
         });
@@ -93,17 +97,21 @@ impl<'a> Steps<'a> {
 
     /// Waits for news of the job or rerun that the reader waits for.
     async fn follow(&mut self, reader: &mut JobReader) -> Result<()> {
-        let (Some((session, _)), Some(view)) = (&self.server, reader.awaited()) else {
+        let (Some(session), Some(view)) = (self.session, reader.awaited()) else {
             return Ok(());
         };
-        let (id, session) = (view.job_id, *session);
+        let id = view.job_id;
         let earlier = self.followed.take().filter(|followed| followed.id == id);
         let followed = self.followed.insert(earlier.unwrap_or_else(|| {
             let is_owner = session.client.submitter_key() == Some(view.submitter_key);
             let advises = is_owner && !reader.options().computes_here;
+            let release = match self.pace {
+                Pace::Stream(release) => release,
+                Pace::Bulk | Pace::Page(_) => Release::OnLedger,
+            };
             Followed {
                 id,
-                waiting: Waiting::new(&session.client, id),
+                feed: Feed::new(&session.client, id, release, session.ledger().known_log()),
                 bar: TaskBar::new(
                     self.console,
                     session.client.address().text(),
@@ -112,20 +120,20 @@ impl<'a> Steps<'a> {
                 ),
             }
         }));
-        if let Some(view) = reader.idle(followed.waiting.next()).await {
-            let view = view?;
-            followed.bar.show(&view);
-            if view.state.has_ended() {
+        if let Some(update) = reader.idle(followed.feed.next()).await {
+            let update = update?;
+            followed.bar.show(&update.job);
+            if update.job.state.has_ended() {
                 followed.bar.say("checking");
             }
-            reader.update(view);
+            reader.receive(update);
         }
         Ok(())
     }
 
     fn show(&mut self, reader: &JobReader) {
         let (job, stage) = (reader.collection().job(), reader.stage());
-        if stage != Stage::Collecting {
+        if !listens(reader) {
             self.followed = None;
         }
         match stage {
@@ -189,6 +197,27 @@ impl Drop for Steps<'_> {
     }
 }
 
+/// Whether the reader waits for news of a job. A sample may begin before the job's last block.
+fn listens(reader: &JobReader) -> bool {
+    match reader.stage() {
+        Stage::Collecting | Stage::Confirming => true,
+        Stage::Recomputing { .. } => reader.awaited().is_some() && !reader.options().computes_here,
+        _ => false,
+    }
+}
+
+/// Adds to an error which outputs were handed out before their block, and stay unconfirmed.
+fn name_unconfirmed(reader: &JobReader, error: anyhow::Error) -> anyhow::Error {
+    let tasks = reader.unconfirmed();
+    if tasks.is_empty() || error.is::<BadResults>() {
+        return error;
+    }
+    let tasks = verdict::listed(&tasks.into_iter().collect());
+    error.context(format!(
+        "these tasks were not found on the ledger yet: {tasks}"
+    ))
+}
+
 /// The cause itself, by whose type the command chooses its exit code and its advice.
 fn explain(reader: &JobReader, error: ReadError<RunError>) -> anyhow::Error {
     match error {
@@ -204,6 +233,7 @@ fn explain(reader: &JobReader, error: ReadError<RunError>) -> anyhow::Error {
             task,
             appealed,
         } => verdict::malformed(reader.collection().job().id(), task, &error, &appealed).into(),
+        ReadError::Unconfirmed(error) => BadResults::of_unconfirmed(error).into(),
         ReadError::Computing { task, error } => with_exit(
             Exit::Failed,
             format!("--compute-here: this machine cannot compute task {task}: {error}"),

@@ -10,6 +10,7 @@ use crate::print::{line, plain_lines};
 use anyhow::Result;
 use serde::Serialize;
 use shared::api::bytes64;
+use shared::api::feed::Release;
 use shared::guest::files::TaskLabel;
 use shared::ids::{Digest, NodeKey};
 use shared::job::Input;
@@ -30,6 +31,7 @@ use submitter_core::raising::{LimitKind, Overrun, options, raise};
 #[derive(Debug)]
 pub(in crate::job) struct TaskStream {
     with_input: bool,
+    pub(super) release: Release,
     /// The hash of each output that was printed, and its certificate if volunteers computed it.
     outputs: BTreeMap<u32, (Digest, Option<Backing>)>,
     failures: BTreeSet<u32>,
@@ -75,9 +77,10 @@ enum Content {
 }
 
 impl TaskStream {
-    pub(in crate::job) fn new(with_input: bool) -> Self {
+    pub(in crate::job) fn new(with_input: bool, release: Release) -> Self {
         Self {
             with_input,
+            release,
             outputs: BTreeMap::new(),
             failures: BTreeSet::new(),
         }

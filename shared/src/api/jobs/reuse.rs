@@ -3,6 +3,24 @@
 use crate::job::NotReused;
 use serde::{Deserialize, Serialize};
 
+/// Answer of `GET keys/{key}/reusable`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct ReusableJobs {
+    /// Newest first.
+    pub jobs: Vec<ReusableJob>,
+}
+
+/// A job with outputs that are on the ledger and still kept.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct ReusableJob {
+    /// LEDGER.md's Job with its signature.
+    #[serde(with = "crate::api::bytes64")]
+    #[cfg_attr(feature = "openapi", schema(value_type = String, format = Byte))]
+    pub job: Vec<u8>,
+}
+
 /// Results that a job took from earlier jobs, and why it computed the others.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]

@@ -8,6 +8,8 @@ use std::ops::Range;
 /// Rule that a result breaks if it was made from a Cert that is now void. Read the results again to
 /// get the present decision.
 pub const VOID_CERT_RULE: &str = "bundle_void";
+/// Rule that a result breaks if it was made from an entry that the ledger does not have for its task.
+pub const UNKNOWN_ENTRY_RULE: &str = "bundle_used";
 
 /// Entries from which a result was made, to be found in a verified bundle. Each takes about 50
 /// bytes.
@@ -96,7 +98,7 @@ impl UsedEntries {
 
     /// Checks that the entries used for `tasks` are in the verified bundle and not void, and that
     /// each task took the result of an earlier job that was used for it. A task whose Cert was
-    /// voided breaks rule [`VOID_CERT_RULE`], any other wrong entry rule `bundle_used`.
+    /// voided breaks rule [`VOID_CERT_RULE`], any other wrong entry rule [`UNKNOWN_ENTRY_RULE`].
     pub fn check(
         &self,
         tasks: &Range<u32>,
@@ -133,7 +135,7 @@ impl UsedEntries {
         } else {
             "the entry that decided it is not on the ledger"
         };
-        place.broken("bundle_used", words)
+        place.broken(UNKNOWN_ENTRY_RULE, words)
     }
 }
 

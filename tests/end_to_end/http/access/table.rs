@@ -153,6 +153,8 @@ impl Table<'_> {
             &[Nobody, Caller::LinkTakenBack, Caller::InputsLinkTakenBack],
         ]
         .concat();
+        let owner = self.world.owner.key();
+        self.row("GET keys/{key}/reusable", OWN).of(owner);
         for (&state, id) in &self.world.jobs {
             state.clone_into(&mut self.state);
             let (result, progress) = match state {
@@ -174,7 +176,7 @@ impl Table<'_> {
             self.row("GET jobs/{id}/progress", progress).of(id);
             self.row("GET jobs/{id}/picture", result).of(id);
             self.row("GET jobs/{id}/proof", result).of(id);
-            for part in ["events", "failures", "tasks", "warnings"] {
+            for part in ["events", "failures", "feed", "tasks", "warnings"] {
                 self.row(&format!("GET jobs/{{id}}/{part}"), OWN).of(id);
             }
             self.row("GET jobs/{id}/tasks/{task}", OWN).of(id).of(0);

@@ -8,9 +8,10 @@ use serde_json::Value;
 use shared::api::sources::SourceView;
 use shared::api::verdict::{Level, UNKNOWN_OFFLINE, VERDICT_HEADER, Verdict};
 use std::cell::Cell;
-use tests::asked::{Answer, Who};
+use tests::asked::{Answer, Ask, Who};
 use tests::cluster::Cluster;
 use tests::command_line::Ran;
+use tests::event_reader::EventReader;
 use tests::running::Running;
 
 pub(crate) struct Scene {
@@ -30,14 +31,17 @@ pub(crate) fn replace_liars(cluster: &mut Cluster) {
 }
 
 pub(crate) fn get(cluster: &Cluster, who: &Who, path: &str) -> Answer {
+    block_on(ask(cluster, who, path).send())
+}
+
+fn ask(cluster: &Cluster, who: &Who, path: &str) -> Ask {
     let (client, target) = (cluster.client(), format!("/api/v1/{path}"));
-    let asking = client.ask(cluster.address(), who, Method::GET, &target);
+    client.ask(cluster.address(), who, Method::GET, &target)
+}
+
+fn block_on<T>(future: impl Future<Output = T>) -> T {
     let mut builder = tokio::runtime::Builder::new_current_thread();
-    builder
-        .enable_all()
-        .build()
-        .unwrap()
-        .block_on(asking.send())
+    builder.enable_all().build().unwrap().block_on(future)
 }
 
 /// The same command of the owner on a second machine. What it proves there does not change what the
@@ -262,14 +266,17 @@ impl Scene {
             // Some answers are kept for a second.
             self.cluster
                 .until(&format!("{path} says {:?}", verdict.message), |_| {
-                    let answer = self.get(&path);
                     let object = match place {
                         Place::Header => {
+                            let answer = self.get(&path);
                             let level = answer.headers.get(VERDICT_HEADER)?;
                             return (level == verdict.level.as_str()).then_some(());
                         }
-                        Place::Body(pointer) => answer.ok::<Value>().pointer(pointer)?.clone(),
-                        Place::List => self.item_of(&answer.ok())?,
+                        Place::Body(pointer) => {
+                            self.get(&path).ok::<Value>().pointer(pointer)?.clone()
+                        }
+                        Place::Event => self.first_event(&path)["job"].clone(),
+                        Place::List => self.item_of(&self.get(&path).ok())?,
                     };
                     (object["verdict"]["message"] == verdict.message).then_some(())
                 });
@@ -299,6 +306,13 @@ impl Scene {
     fn get(&self, path: &str) -> Answer {
         let who = Who::Key(self.cluster.submitter());
         get(&self.cluster, &who, &self.filled(path))
+    }
+
+    /// The stream of a job that is being repaired does not end.
+    fn first_event(&self, path: &str) -> Value {
+        let who = Who::Key(self.cluster.submitter());
+        let asking = ask(&self.cluster, &who, &self.filled(path));
+        block_on(async { EventReader::new(asking.begin().await).next().await }).unwrap()
     }
 
     /// The arguments of the next command. An underscore stands for a space within one.

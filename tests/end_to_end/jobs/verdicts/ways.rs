@@ -43,6 +43,7 @@ pub(crate) const WAYS: &[Way] = &[
     way(Subject::Job, Kind::Reads, "job results --link {link} --output {new}"),
     way(Subject::Job, Kind::Reads, "job results {job} --stream"),
     way(Subject::Job, Kind::ReadsRepaired, "job results {job} --wait --output {new}"),
+    way(Subject::Job, Kind::ReadsRepaired, "job results {job} --wait --stream --before-block"),
     way(Subject::Job, Kind::Reads, "job export {job} --output {new}"),
     way(Subject::Job, Kind::Reads, "source publish {new} --outputs-of {job}"),
     way(Subject::Job, Kind::ReadsRepaired, "job submit --program stage.wasm --input-from {job} --no-trial"),
@@ -66,6 +67,8 @@ pub(crate) enum Place {
     Header,
     /// In the object with this JSON pointer.
     Body(&'static str),
+    /// In the job of the stream's first event.
+    Event,
     /// In the item of the list that has the job's id or the source's name.
     List,
 }
@@ -78,6 +81,7 @@ pub(crate) const ROUTES: &[(Subject, Place, &str, &str)] = &[
     (Subject::Job, Place::Body(""), "jobs/{id}", ""),
     (Subject::Job, Place::Body("/job"), "jobs/{id}/progress", ""),
     (Subject::Job, Place::Body(""), "jobs/{id}/doubts", ""),
+    (Subject::Job, Place::Event, "jobs/{id}/feed", "?results=before_block"),
     (Subject::Job, Place::Header, "jobs/{id}/results", ""),
     (Subject::Job, Place::Header, "jobs/{id}/proof", ""),
     (Subject::Job, Place::Header, "jobs/{id}/tasks/{task}", ""),
@@ -119,8 +123,8 @@ const OTHER_COMMANDS: &str = "
 /// Routes with `GET` that serve no outputs of a job. Those of the ledger have only their hashes.
 const OTHER_ROUTES: &str = "
     /downloads/{name}, /livez, /metrics, /readyz,
-    accounts/{id}, deletions/{id}, downloads, helpers, keys/{key}/usage, operator, posting, preload,
-    status, supply, teams/{id},
+    accounts/{id}, deletions/{id}, downloads, helpers, keys/{key}/reusable, keys/{key}/usage,
+    operator, posting, preload, status, supply, teams/{id},
     admin/audit, admin/health, admin/history, admin/invitations, admin/keys, admin/nodes/connected,
     admin/nodes/pairs, admin/pools, admin/projects, admin/requests, admin/storage, admin/tokens,
     jobs/{id}/events, jobs/{id}/failures, jobs/{id}/inputs, jobs/{id}/link, jobs/{id}/tasks,

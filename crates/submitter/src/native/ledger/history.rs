@@ -7,7 +7,7 @@ use super::source::LogSource;
 use crate::error::MissingEvidence;
 use crate::log::LogPaths as _;
 use crate::log::error::{HeadError, LedgerError};
-use crate::log::growth::{Shortfall, check_growth, judge_rollback, size_of};
+use crate::log::growth::{Shortfall, judge_rollback, size_of};
 use crate::log::restored;
 use platform::clock::Clock;
 use shared::ids::ChainId;
@@ -32,7 +32,7 @@ pub(super) async fn check(
     found: &Note,
 ) -> Result<Option<PinnedLedger>, LedgerError> {
     let (old, _) = parse(kept)?;
-    let mut contradiction = match check_growth(source, policy, &old, found).await {
+    let mut contradiction = match known.tiles.check_growth(source, policy, &old, found).await {
         Ok(()) => return Ok(None),
         Err(HeadError::Contradiction(contradiction)) => contradiction,
         Err(error) => return Err(error.into()),

@@ -4,6 +4,7 @@
 #[cfg(test)]
 mod tests;
 
+use super::kept_tiles::KeptTiles;
 use crate::error::{ClientError, OtherLedger};
 use platform::known_ledgers::{AcceptError, FileError, LedgersFile, ServerLedger, StoredLedger};
 use platform::private_file;
@@ -17,6 +18,8 @@ use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 const FOLDER: &str = "ledgers";
+/// One file serves all ledgers, because tiles of another one only cost a second comparison.
+const TILES: &str = "tiles.json";
 
 /// Known ledgers, stored in the data directory.
 #[derive(Debug, Clone)]
@@ -24,6 +27,7 @@ pub struct KnownLedgers {
     file: LedgersFile,
     /// Name of the restoration that the user accepts.
     accepts: Option<String>,
+    pub(super) tiles: KeptTiles,
 }
 
 impl From<FileError> for ClientError {
@@ -34,8 +38,9 @@ impl From<FileError> for ClientError {
 
 impl KnownLedgers {
     /// `data` is the data directory, which need not exist.
-    pub const fn new(data: PathBuf) -> Self {
+    pub fn new(data: PathBuf) -> Self {
         Self {
+            tiles: KeptTiles::new(data.join(FOLDER).join(TILES)),
             file: LedgersFile::new(data),
             accepts: None,
         }

@@ -5,14 +5,12 @@ use super::history;
 use super::known::KnownLedgers;
 use super::source::LogSource;
 use crate::error::ClientError;
-use crate::job_proof::PinnedLog;
 use crate::log::LogPaths as _;
 use crate::log::error::{HeadError, LedgerError};
-use crate::log::growth::{check_same_log, size_of};
+use crate::log::growth::size_of;
 use crate::log::{head, restored};
 use platform::clock::Clock;
 use shared::ids::ChainId;
-use shared::ledger::bundle::MAX_BUNDLE_BYTES;
 use shared::ledger::log::checkpoint::Checkpoint;
 use shared::ledger::log::note::Note;
 use shared::ledger::log::pinned::PinnedLedger;
@@ -27,6 +25,8 @@ pub struct Pinned {
     pub policy: QuorumPolicy,
     /// The server's newest checkpoint at that time. It belongs to the log that was seen before.
     pub head: Note,
+    /// The text of a kept checkpoint that `head` is proved to extend.
+    pub extends: Option<String>,
 }
 
 /// Returns the pinned policy of the ledger `chain`. At the first visit that is the policy that
@@ -47,6 +47,7 @@ pub async fn pinned(
             return Ok(Pinned {
                 text: accepted.pinned.first_policy().to_owned(),
                 policy: accepted.policy,
+                extends: Some(found.to_string()),
                 head: found,
             });
         }
@@ -55,15 +56,17 @@ pub async fn pinned(
     let (_, policy) = parse(&kept)?;
     let (found, checkpoint) = head::newest(source, Some(&kept)).await?;
     check_origin(&checkpoint, chain)?;
-    match history::check(source, known, &policy, &kept, &found).await {
+    let extends = match history::check(source, known, &policy, &kept, &found).await {
+        Ok(None) => Some(kept.certificate.clone()),
         // The pinned policy is enough here. Callers that need newer entries wait for them.
         Err(error) if !error.is_behind() => return Err(error),
-        Ok(_) | Err(_) => {}
-    }
+        Ok(Some(_)) | Err(_) => None,
+    };
     Ok(Pinned {
         text: kept.first_policy().to_owned(),
         policy,
         head: found,
+        extends,
     })
 }
 
@@ -76,7 +79,11 @@ impl Pinned {
         known: &KnownLedgers,
         found: &Note,
     ) -> Result<(), LedgerError> {
-        match check_same_log(source, &self.policy, &self.head, found).await {
+        match known
+            .tiles
+            .check_same_log(source, &self.policy, &self.head, found)
+            .await
+        {
             Err(HeadError::Contradiction(found)) => {
                 Err(history::refusal(known, self.chain(), found))
             }
@@ -99,9 +106,14 @@ impl Pinned {
             if size_of(found)? <= size_of(&old)? {
                 return self.check_older(source, known, &kept, found).await;
             }
-            let restored = history::check(source, known, &self.policy, &kept, found).await?;
-            if restored.is_some() {
-                break;
+            // `found` and the head are of one log, so what the head extends needs no second proof.
+            let is_proved = self.extends.as_ref() == Some(&kept.certificate)
+                && size_of(&self.head)? <= size_of(found)?;
+            if !is_proved {
+                let restored = history::check(source, known, &self.policy, &kept, found).await?;
+                if restored.is_some() {
+                    break;
+                }
             }
             let (text, now) = (self.text.clone(), Clock::System.now());
             let newer = head::keep_verified(source, Some(kept.clone()), text, found, now).await?;
@@ -134,7 +146,11 @@ impl Pinned {
         found: &Note,
     ) -> Result<(), LedgerError> {
         let (newer, _) = parse(kept)?;
-        match check_same_log(source, &self.policy, &newer, found).await {
+        match known
+            .tiles
+            .check_same_log(source, &self.policy, &newer, found)
+            .await
+        {
             Ok(()) => Ok(()),
             Err(HeadError::Ledger(LedgerError::Client(error)))
                 if !matches!(error, ClientError::Missing(_)) =>
@@ -153,25 +169,6 @@ impl Pinned {
 
     fn chain(&self) -> ChainId {
         ChainId::of_origin(self.policy.origin())
-    }
-}
-
-/// Fails if the user knows this ledger, and the server has lost or changed entries of it. Commands
-/// call this before they send or ask for anything.
-///
-/// A ledger that cannot be read now is no error. The command may not need it, and results are
-/// compared with the ledger in any case.
-pub async fn check_history(
-    source: &LogSource,
-    known: &KnownLedgers,
-    chain: ChainId,
-) -> Result<(), LedgerError> {
-    if known.ledger(chain)?.is_none() {
-        return Ok(());
-    }
-    match Box::pin(pinned(source, known, chain)).await {
-        Ok(_) | Err(LedgerError::Client(_) | LedgerError::NoLedger { .. }) => Ok(()),
-        Err(error) => Err(error),
     }
 }
 
@@ -218,39 +215,4 @@ pub(super) fn parse(kept: &PinnedLedger) -> Result<(Note, QuorumPolicy), LedgerE
     checkpoint.map_err(|error| damaged(&error))?;
     let policy = QuorumPolicy::parse(kept.first_policy()).map_err(|error| damaged(&error))?;
     Ok((note, policy))
-}
-
-/// A ledger and its pinned policy.
-#[derive(Debug, Clone, Copy)]
-pub struct PinnedSource<'a> {
-    pub source: &'a LogSource,
-    /// The policy that says whose signatures count.
-    pub pinned: &'a Pinned,
-    /// Where checkpoints and evidence are saved.
-    pub known: &'a KnownLedgers,
-}
-
-impl PinnedLog for PinnedSource<'_> {
-    type Paths = LogSource;
-
-    /// The proof of a task takes some 8 KiB of memory.
-    const PAGE: u32 = 16_384;
-    const MAX_BYTES: u64 = MAX_BUNDLE_BYTES as u64;
-
-    fn paths(&self) -> &LogSource {
-        self.source
-    }
-
-    fn policy(&self) -> (&QuorumPolicy, &str) {
-        (&self.pinned.policy, &self.pinned.text)
-    }
-
-    async fn check_head(&self, head: &Note) -> Result<(), LedgerError> {
-        Box::pin(self.pinned.remember(self.source, self.known, head)).await
-    }
-
-    async fn run<R: Send + 'static>(work: impl FnOnce() -> R + Send + 'static) -> R {
-        let working = tokio::task::spawn_blocking(work);
-        working.await.expect("verifying a bundle does not panic")
-    }
 }

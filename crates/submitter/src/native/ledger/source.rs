@@ -8,12 +8,13 @@ use crate::log::{CatchUp, LogPaths, read_route};
 use crate::request_sender::RequestSender;
 use bytes::Bytes;
 use platform::remote::address::Address;
+use shared::api::feed::LedgerPart;
 use shared::api::status::Status;
 use shared::ids::{DAY_MS, UnixMs};
 use shared::text::shell;
 use std::io::{ErrorKind, Read as _};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 /// How long to retry while the server does not answer.
@@ -37,7 +38,20 @@ pub enum LogSource {
 
 /// A server that is read without credentials.
 #[derive(Debug)]
-pub struct ServerLog(HttpTransport);
+pub struct ServerLog {
+    transport: HttpTransport,
+    /// Answers that the server has sent in advance. Each serves one read.
+    parts: Mutex<Vec<LedgerPart>>,
+}
+
+impl ServerLog {
+    fn take_part(&self, path: &str, max: u64) -> Option<Bytes> {
+        let mut parts = self.parts.lock().unwrap_or_else(PoisonError::into_inner);
+        let fits = |part: &LedgerPart| part.path == path && part.bytes.len() as u64 <= max;
+        let at = parts.iter().position(fits)?;
+        Some(parts.swap_remove(at).bytes.into())
+    }
+}
 
 impl LogSource {
     /// The ledger of a server. `ca` is a PEM file with additional trusted certificates.
@@ -47,30 +61,33 @@ impl LogSource {
         notice: Notice,
     ) -> Result<Self, ClientError> {
         let settings = Settings::anonymous(address, ca, RETRY_TIME, notice);
-        let transport = HttpTransport::new(settings)?;
-        Ok(Self::Server(Box::new(ServerLog(transport))))
+        Ok(Self::over(HttpTransport::new(settings)?))
     }
 
-    /// The ledger of a client's server. Requests are repeated for as long as those of the client.
-    pub fn of_client(client: &ApiClient) -> Result<Self, ClientError> {
-        let Settings {
-            address,
-            ca,
-            retry_time,
-            notice,
-            ..
-        } = &client.transport().settings;
-        let settings =
-            Settings::anonymous(address.clone(), ca.clone(), *retry_time, notice.clone());
-        let transport = HttpTransport::new(settings)?;
-        Ok(Self::Server(Box::new(ServerLog(transport))))
+    pub(crate) fn over(transport: HttpTransport) -> Self {
+        let parts = Mutex::default();
+        Self::Server(Box::new(ServerLog { transport, parts }))
+    }
+
+    /// The ledger of a client's server, on its connections. Requests are repeated for as long as
+    /// those of the client.
+    pub fn of_client(client: &ApiClient) -> Self {
+        let transport = client.transport();
+        Self::over(transport.anonymous(transport.settings.retry_time))
     }
 
     /// The same, but requests are repeated only for a moment.
-    pub fn of_client_briefly(client: &ApiClient) -> Result<Self, ClientError> {
-        let settings = &client.transport().settings;
-        let (address, ca) = (settings.address.clone(), settings.ca.clone());
-        Self::server(address, ca, settings.notice.clone())
+    pub(super) fn of_client_briefly(client: &ApiClient) -> Self {
+        Self::over(client.transport().anonymous(RETRY_TIME))
+    }
+
+    /// Answers the first read of each of these paths without a request.
+    #[must_use]
+    pub(super) fn with_parts(mut self, parts: Vec<LedgerPart>) -> Self {
+        if let Self::Server(server) = &mut self {
+            server.parts = Mutex::new(parts);
+        }
+        self
     }
 
     /// The ledger of another server, with the same settings but without messages to the user.
@@ -80,7 +97,12 @@ impl LogSource {
             return None;
         };
         let notice: Notice = Arc::new(|_| {});
-        Self::server(address.parse().ok()?, server.0.settings.ca.clone(), notice).ok()
+        Self::server(
+            address.parse().ok()?,
+            server.transport.settings.ca.clone(),
+            notice,
+        )
+        .ok()
     }
 
     /// A command line that compares this source with what the user has kept.
@@ -88,7 +110,7 @@ impl LogSource {
         let quoted = |path: &Path| shell::quoted(&path.to_string_lossy());
         match self {
             Self::Server(server) => {
-                let Settings { address, ca, .. } = &server.0.settings;
+                let Settings { address, ca, .. } = &server.transport.settings;
                 let url = shell::quoted(&address.text());
                 let ca = ca.as_deref().map(|ca| format!(" --ca {}", quoted(ca)));
                 format!(
@@ -103,7 +125,7 @@ impl LogSource {
     /// Shows a message to the user.
     pub(super) fn say(&self, words: &str) {
         if let Self::Server(server) = self {
-            (server.0.settings.notice)(words);
+            (server.transport.settings.notice)(words);
         }
     }
 
@@ -114,7 +136,7 @@ impl LogSource {
             return None;
         };
         let call = Call::get(Caller::Anyone, "status");
-        let sender = RequestSender::without_ledger(&server.0);
+        let sender = RequestSender::without_ledger(&server.transport);
         let status = sender.bytes(&call, MAX_STATUS_BYTES).await.ok()?;
         let status: Status = serde_json::from_slice(&status).ok()?;
         let keep_days = status.limits.keep_days;
@@ -127,14 +149,17 @@ impl LogSource {
 impl LogPaths for LogSource {
     async fn read(&self, path: &str, max: u64) -> Result<Option<Bytes>, ClientError> {
         match self {
-            Self::Server(server) => read_route(&server.0, path, max).await,
+            Self::Server(server) => match server.take_part(path, max) {
+                Some(part) => Ok(Some(part)),
+                None => read_route(&server.transport, path, max).await,
+            },
             Self::Folder(folder) => read_file(&folder.join(path), max),
         }
     }
 
     fn name(&self) -> String {
         match self {
-            Self::Server(server) => server.0.settings.address.text(),
+            Self::Server(server) => server.transport.settings.address.text(),
             Self::Folder(folder) => folder.display().to_string(),
         }
     }

@@ -4,60 +4,15 @@
 use super::*;
 use crate::client::Client;
 use crate::doubts::Review;
-use crate::reader::{Accept, Options, OwnRuns, Run, RunMode, Wait};
+use crate::reader::{Accept, Options, OwnRuns, Wait};
+use crate::scripted::machine::TestMachine;
 use crate::scripted::results::{Memory, collection, take};
 use crate::scripted::{Scripted, ScriptedAnswer, at_once};
 use shared::api::doubts::Doubts;
 use shared::api::problem::ProblemCode;
 use shared::api::verdict::Reason;
 use shared::ledger::fixture::{job, outcome};
-use std::cell::RefCell;
-use std::rc::Rc;
-use std::time::Duration;
 use submitter_core::sample::Recompute;
-
-/// Clones share the storage.
-#[derive(Debug, Clone, Default)]
-struct TestMachine {
-    stored: Rc<RefCell<Vec<Disproof>>>,
-}
-
-impl Machine for TestMachine {
-    type Error = ();
-
-    async fn run(&self, _: u32, _: Limits, _: RunMode, _: bool) -> Result<Option<Run>, ()> {
-        Err(())
-    }
-
-    fn cores(&self) -> usize {
-        1
-    }
-
-    fn elapsed(&self) -> Duration {
-        Duration::ZERO
-    }
-
-    async fn wait(&self, _: Duration) {}
-
-    fn secret(&self) -> Result<[u8; 32], ClientError> {
-        Ok([0; 32])
-    }
-
-    async fn load_disproofs(&self, _: Digest) -> Result<Vec<Disproof>, ClientError> {
-        Ok(self.stored.borrow().clone())
-    }
-
-    async fn save_disproofs(
-        &self,
-        _: Digest,
-        changes: &DisproofChanges,
-    ) -> Result<(), ClientError> {
-        let mut stored = self.stored.borrow_mut();
-        stored.retain(|disproof| !changes.removed.contains(disproof));
-        stored.extend(&changes.added);
-        Ok(())
-    }
-}
 
 type TestReader = Reader<Memory, TestMachine>;
 
