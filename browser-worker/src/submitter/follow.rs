@@ -10,6 +10,7 @@ mod ending;
 mod followed_job;
 mod logs;
 mod open_job;
+mod own_feed;
 mod page_ledger;
 mod result_builder;
 mod rights;
@@ -29,6 +30,8 @@ use crate::clock;
 use crate::transport::FetchTransport;
 use followed_job::FollowedJob;
 use futures_channel::oneshot::Sender;
+use futures_util::future::{Either, select};
+use own_feed::OwnFeed;
 use page_ledger::PageLedger;
 use page_protocol::call::{Attachment, ByteProgress};
 use page_protocol::requests::job::{JobEvent, Proof};
@@ -39,6 +42,7 @@ use shared::api::public::JobProgress;
 use shared::api::verdict::Level;
 use shared::ids::UnixMs;
 use shared::job::ReuseMode;
+use std::pin::pin;
 use std::rc::Rc;
 use submitter::following::Polling;
 use submitter::reader::{Accept, Pace, ReadError, Reader, Server, Stage};
@@ -60,7 +64,8 @@ pub(super) async fn follow(api: Rc<Api>, pinned: Rc<Pinned>, open: Rc<OpenJob>) 
         // Storage nodes never lead.
         polling: Polling::new(open.id, api.status().leading),
         answered_at: UnixMs(0),
-        api,
+        feed: OwnFeed::new(&api),
+        api: Rc::clone(&api),
         ledger: PageLedger::new(pinned),
         open: Rc::clone(&open),
         known: None,
@@ -94,8 +99,9 @@ fn answer_rechecks(open: &OpenJob, questions: Vec<Sender<bool>>, still_holds: bo
     }
 }
 
-struct JobWatcher {
+struct JobWatcher<'a> {
     polling: Polling,
+    feed: OwnFeed<'a>,
     /// When the coordinator last said how far the job is, by this machine's clock.
     answered_at: UnixMs,
     api: Rc<Api>,
@@ -107,7 +113,7 @@ struct JobWatcher {
     reuse_reads_left: u32,
 }
 
-impl JobWatcher {
+impl JobWatcher<'_> {
     /// Polls, and answers the page's questions whether its result still holds.
     async fn step(&mut self) -> Result<(), ResultError> {
         let rechecks = self.open.rechecks.take();
@@ -202,21 +208,37 @@ impl JobWatcher {
         }
     }
 
-    /// Waits until the next poll is due, or the user asks for something. Runs go on meanwhile.
+    /// Waits until the next poll is due, the feed has an update, or the user asks for something. Runs
+    /// go on meanwhile.
     async fn idle(&mut self) {
         let pause_ms = self.pause_ms();
-        let notified = self.open.notifier.wait(pause_ms);
         let Some(known) = &mut self.known else {
-            return notified.await;
+            return self.open.notifier.wait(pause_ms).await;
         };
+        self.feed.adjust(&self.open, known, &self.ledger).await;
+        let notified = self.open.notifier.wait(pause_ms);
+        let news = async {
+            match select(pin!(self.feed.next()), pin!(notified)).await {
+                Either::Left((update, _)) => Some(update),
+                Either::Right(_) => None,
+            }
+        };
+
         let busy = known
             .corrections
             .readers()
             .find(|reader| reader.pause().is_some());
-        match busy {
-            Some(correction) if known.reader.pause().is_none() => correction.idle(notified).await,
-            _ => known.reader.idle(notified).await,
+        let news = match busy {
+            Some(correction) if known.reader.pause().is_none() => correction.idle(news).await,
+            _ => known.reader.idle(news).await,
         };
+        if let Some(update) = news.flatten() {
+            if update.job.state.has_ended() {
+                // The progress on the page ends together with the result.
+                self.polling.restart(None);
+            }
+            known.reader.receive(update);
+        }
     }
 
     /// Time until the next poll. `None` if nothing will change unless the user asks for it.
@@ -368,7 +390,8 @@ impl JobWatcher {
     async fn read(&mut self) -> Result<Option<FollowedJob>, ResultError> {
         if !self.polling.is_outdated() && !self.expects_reuse() {
             let mut known = self.known.take();
-            if let Some(known) = &mut known {
+            // The numbers of a feed are newer than those of the last poll.
+            if let Some(known) = known.as_mut().filter(|_| !self.feed.is_open()) {
                 let mut view = known.jobs().view.clone();
                 self.polling.update(&mut view);
                 known.reader.update(view);

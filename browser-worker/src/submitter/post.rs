@@ -88,9 +88,13 @@ impl Posting {
         })
     }
 
-    /// Records the job. Returns what the coordinator is missing.
+    /// Records the job, with its input and files if they are small. Returns what the coordinator is
+    /// missing.
     pub(super) async fn record(&self, api: &Api) -> Result<JobSubmitted, PageError> {
-        let submitted = self.upload.submit(api).await?;
+        let read_input = || read_chunks(self.files.as_ref(), api.status().limits.chunk_bytes);
+        let read_file = |chunk| self.read_file(chunk);
+        let submitting = self.upload.submit_enclosing(api, read_input, read_file);
+        let submitted = submitting.await?;
         if submitted.missing_total > 0 {
             draft::upload::keep(self.upload.id(), self).await;
         }
@@ -115,15 +119,7 @@ impl Posting {
         let file_bytes: u64 = self.file_chunks.iter().map(chunks::len).sum();
         let progress = Progress::new(file_bytes + self.upload.input_bytes(), on_progress);
         let on_uploaded = |len| progress.add(len);
-        let read_file = |chunk: usize| async move {
-            let blob = self
-                .file_chunks
-                .get(chunk)
-                .ok_or(SubmitError::FilesChanged)?;
-            Ok(chunks::whole(blob, chunks::len(blob))
-                .await
-                .map_err(ClientError::from)?)
-        };
+        let read_file = |chunk| self.read_file(chunk);
         let submitted = self
             .upload
             .upload_files(api, submitted, read_file, on_uploaded)
@@ -138,5 +134,13 @@ impl Posting {
             .await?;
         draft::upload::forget(self.upload.id()).await;
         Ok(())
+    }
+
+    /// Reads a chunk of the files for every task.
+    async fn read_file(&self, chunk: usize) -> Result<Vec<u8>, SubmitError> {
+        let blob = self.file_chunks.get(chunk);
+        let blob = blob.ok_or(SubmitError::FilesChanged)?;
+        let bytes = chunks::whole(blob, chunks::len(blob)).await;
+        Ok(bytes.map_err(ClientError::from)?)
     }
 }

@@ -196,8 +196,10 @@ fn an_unfinished_upload_leaves_with_its_job() {
         }
     });
     let browser = Browser::start();
-    let input = cluster.user.file("input.txt", "gonemarkerinput\n");
-    browser.drafts_word_count(&url, &input, "lines:1KiB");
+    // A smaller input would be posted together with the job.
+    let text = "gonemarkerinput\n".repeat(5_000);
+    let input = cluster.user.file("input.txt", text);
+    browser.drafts_word_count(&url, &input, "lines:128KiB");
     browser.click("#understood");
     browser.click("#submit-job");
     let job = browser.until("the upload is stored", |browser| {

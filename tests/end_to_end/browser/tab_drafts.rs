@@ -19,7 +19,10 @@ const WORDS_FILE: &str =
 /// Drafts a word count of `NAME.txt` with the title `NAME` in the open form, and waits until the
 /// draft is saved.
 fn fills_in(browser: &Browser, cluster: &Cluster, name: &str) {
-    let text = format!("markerofthe{name}\n");
+    fills_in_with(browser, cluster, name, &format!("markerofthe{name}\n"));
+}
+
+fn fills_in_with(browser: &Browser, cluster: &Cluster, name: &str, text: &str) {
     browser.choose("#program", "wordcount");
     browser.upload("#files", &cluster.user.file(&format!("{name}.txt"), text));
     browser.fill("#job-title", name);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
-use tests::between::{Deed, between, tamper_with};
+use tests::between::{Deed, between, recording, tamper_with};
 use tests::browser::Browser;
 use tests::cluster::Cluster;
 
@@ -60,6 +60,25 @@ fn words_that_the_submitter_has_not_signed_turn_the_page_red() {
     *deed.lock().expect("nobody panics with it") = Deed::Honest;
     visitor.reload();
     assert!(visitor.result_of(&job) == result, "honest again");
+}
+
+#[test]
+fn a_small_job_is_posted_in_one_request_and_its_results_come_with_its_feed() {
+    let mut cluster = Cluster::start(&[]);
+    let (url, requests) = recording(&cluster);
+    let browser = Browser::start();
+    let input = cluster.user.file("input.txt", "one two two\n");
+    let job = browser.posts_word_count(&url, &input, "lines:16KiB");
+    let mut asked = Vec::new();
+    browser.until("the page listens", |_| {
+        asked.extend(requests.try_iter().map(|one| one.what()));
+        asked.iter().any(|one| one.contains("/feed")).then_some(())
+    });
+
+    cluster.add_volunteers(&["ann", "bob"]);
+    assert!(browser.result_of(&job) == cluster.local("wordcount", "input.txt"));
+    asked.retain(|one| !one.starts_with("GET "));
+    assert_eq!(asked, ["POST /api/v1/jobs"]);
 }
 
 #[test]

@@ -20,7 +20,7 @@ pub(in crate::submitter) enum Loss {
     StolenKey(PageError),
 }
 
-impl JobWatcher {
+impl JobWatcher<'_> {
     /// Tells the page of the error, and answers its questions until it closes the job. Returns at
     /// once when the job is lost.
     pub(super) async fn end(&self, mut error: ResultError) -> Option<Loss> {

@@ -3,11 +3,12 @@
 use crate::ledger::Routes;
 use crate::submitter::pinned::Pinned;
 use shared::api::feed::LedgerPart;
+use shared::ids::Digest;
 use shared::ledger::log::note::Note;
 use shared::ledger::log::policy_text::QuorumPolicy;
 use std::cell::OnceCell;
 use std::rc::Rc;
-use submitter::following::MAX_PROOF_TASKS;
+use submitter::following::{KnownLog, MAX_PROOF_TASKS};
 use submitter::job_proof::PinnedLog;
 use submitter::log::error::LedgerError;
 use submitter::reader::Ledger;
@@ -30,6 +31,16 @@ impl PageLedger {
     /// Empty until the ledger was opened.
     pub(super) fn policy_text(&self) -> &str {
         self.policy.get().map_or("", |(_, text)| text)
+    }
+
+    /// What a feed needs to bring the proof. `None` if the ledger cannot be opened now; the reader
+    /// then finds out why.
+    pub(super) async fn known_log(&self) -> Option<KnownLog> {
+        self.open().await.ok()?;
+        Some(KnownLog {
+            policy: Digest::of(self.policy_text().as_bytes()),
+            size: None,
+        })
     }
 
     async fn read_policy(&self) -> Result<(QuorumPolicy, String), LedgerError> {

@@ -1,6 +1,8 @@
 //! What happens between pressing Post and the end of the upload.
 
-use super::{POEM, SALARIES, assert_is_empty, drafts, fills_in, has, records, until_shows};
+use super::{
+    POEM, SALARIES, assert_is_empty, drafts, fills_in, fills_in_with, has, records, until_shows,
+};
 use serde_json::json;
 use std::sync::mpsc::channel;
 use std::sync::{Arc, Mutex};
@@ -86,7 +88,11 @@ fn the_interrupted_uploads_of_several_tabs_go_on_each_with_its_own_files() {
     let mut jobs: Vec<String> = Vec::new();
     for name in names {
         browser.new_tab();
-        drafts(&browser, &cluster, &url, name);
+        browser.open(&format!("{url}/jobs/new"));
+        assert_is_empty(&browser);
+        // A smaller input would be posted together with the job.
+        let text = format!("markerofthe{name} ").repeat(5_000);
+        fills_in_with(&browser, &cluster, name, &text);
         browser.click("#understood");
         browser.click("#submit-job");
         browser.until("the upload has begun", |browser| {
