@@ -3,6 +3,7 @@
 use super::console::Console;
 use super::data_args::DataArgs;
 use super::job_page::SharedPage;
+use super::pool::context::Context;
 use super::print::Printer;
 use super::read_files::ReadFiles;
 use super::session_memory::SessionMemory;
@@ -11,6 +12,7 @@ use clap::Args;
 use platform::remote::address::Address;
 use shared::api::programs::ProgramView;
 use shared::crypto::SecretKey;
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -60,7 +62,7 @@ pub(super) struct CoordinatorArgs {
 }
 
 /// A connection to a coordinator, with what else a command needs.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(super) struct Session {
     pub(super) client: Arc<ApiClient>,
     pub(super) print: Printer,
@@ -114,6 +116,31 @@ impl CoordinatorArgs {
     /// Prints text, or JSON with `--json`.
     pub(super) const fn print(&self) -> Printer {
         Printer::new(self.json)
+    }
+
+    /// The flags that give another command these options, in any working directory, and `--json`.
+    pub(super) fn to_flags(&self) -> Result<Vec<OsString>> {
+        let mut flags: Vec<OsString> =
+            vec!["--json".into(), "--url".into(), self.url.text().into()];
+        let paths = [
+            ("--ca", &self.ca),
+            ("--key", &self.key),
+            ("--token-file", &self.token_file),
+            ("--data", &Some(self.data.directory()?)),
+        ];
+        for (flag, path) in paths {
+            if let Some(path) = path {
+                flags.extend([flag.into(), std::path::absolute(path)?.into()]);
+            }
+        }
+
+        if self.accept_new_ledger {
+            flags.push("--accept-new-ledger".into());
+        }
+        if let Some(name) = &self.accept_restored {
+            flags.push(format!("--accept-restored={name}").into());
+        }
+        Ok(flags)
     }
 
     /// Whether the user named a token, which is then used instead of the key.
@@ -231,7 +258,7 @@ impl CoordinatorArgs {
 
     /// Connects with the submitter key, created on first use, to post something signed.
     pub(super) async fn connect_to_post(&self, console: &Console) -> Result<Session> {
-        self.connect_with(Some(self.own_key()?), SHORT_RETRY_TIME, console)
+        self.connect_for_jobs(self.own_key()?, SHORT_RETRY_TIME, console)
             .await
     }
 
@@ -248,8 +275,13 @@ impl CoordinatorArgs {
         retry_time: Duration,
         console: &Console,
     ) -> Result<Session> {
-        self.connect_with(self.key_to_read()?, retry_time, console)
-            .await
+        match self.key_to_read()? {
+            // A quick look must not get a pool's session, which outlasts a restart.
+            Some(key) if retry_time > SHORT_RETRY_TIME => {
+                self.connect_for_jobs(key, retry_time, console).await
+            }
+            key => self.connect_with(key, retry_time, console).await,
+        }
     }
 
     /// Connects to the server of a link, with that link instead of a key. Retries for `retry_time`.
@@ -273,6 +305,21 @@ impl CoordinatorArgs {
             has_token: false,
             ..self.open(settings, console).await?
         })
+    }
+
+    /// In a pool, the commands that post or wait for jobs share one session.
+    async fn connect_for_jobs(
+        &self,
+        key: SecretKey,
+        retry_time: Duration,
+        console: &Console,
+    ) -> Result<Session> {
+        let connect =
+            async |console: &Console| self.connect_with(Some(key), retry_time, console).await;
+        match Context::current() {
+            Some(request) => Box::pin(request.kept.session(connect, console)).await,
+            None => connect(console).await,
+        }
     }
 
     async fn connect_with(

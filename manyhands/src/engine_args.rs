@@ -1,5 +1,6 @@
 //! `--engine` and `--cache`: what runs programs on this machine.
 
+use crate::pool::context::Context;
 use clap::{Args, ValueEnum};
 use guest_runner::{Engine, EngineChoice, GuestError, ProcessSettings};
 use platform::own_program;
@@ -21,6 +22,9 @@ pub(super) struct EngineArgs {
     // Not a path, because clap refuses an empty one.
     #[arg(long, env = "XDG_CACHE_HOME", hide = true, hide_env = true)]
     xdg_cache_home: Option<OsString>,
+    /// Whether the command is a request of a pool, whose engines serve many jobs.
+    #[arg(skip = Context::current().is_some())]
+    is_in_pool: bool,
 }
 
 // Without help for each value, which would add blank lines to the help of whole commands.
@@ -66,7 +70,7 @@ impl EngineArgs {
 
     /// Runs the trial of a job, with the memory limit that volunteers have.
     pub(super) fn for_trial(&self) -> Result<Engine, GuestError> {
-        Engine::in_processes(ProcessSettings {
+        Engine::kept(ProcessSettings {
             is_memory_limited: true,
             ..self.settings()
         })
@@ -84,7 +88,7 @@ impl EngineArgs {
 
     /// Runs the reduce stage of a job, away from the submitter's key and files.
     pub(super) fn for_reducing(&self) -> Result<Engine, GuestError> {
-        Engine::in_processes(self.settings())
+        Engine::kept(self.settings())
     }
 
     /// Runs both stages of a job, on all cores.
@@ -109,6 +113,7 @@ impl EngineArgs {
             },
             slots: cores,
             compiler_threads: cores,
+            is_long_lived: self.is_in_pool,
             is_memory_limited: false,
             cache: self.cache(),
             ..ProcessSettings::default()

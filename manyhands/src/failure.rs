@@ -3,7 +3,7 @@
 use super::job::verdict::listed;
 use super::print::plain_lines;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
-use serde_json::json;
+use serde_json::{Map, Value, json};
 use shared::api::problem::{Problem, ProblemCode};
 use shared::api::verdict::{Reason, Verdict};
 use shared::job::verified_job::VerifyError;
@@ -20,6 +20,7 @@ use submitter::submission::SubmitError;
 use submitter_core::input::InputProblem;
 use terminal::failure::CliError;
 pub(super) use terminal::failure::{Exit, in_words, unreadable, usage, with_exit};
+use terminal::remedy::remedies_in;
 
 /// How errors are printed. `--json` asks for JSON.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -31,30 +32,40 @@ pub(super) enum Form {
 /// Prints the error of a command to stderr and returns the exit code.
 pub(super) fn tell(error: &anyhow::Error, form: Form) -> ExitCode {
     let exit = exit_of(error);
-    // Parts of the message may come from coordinators and guests.
-    let words = plain_lines(&in_words(error));
+    let words = words_of(error);
     match form {
-        Form::Json => tell_json(exit, &words, problem_of(error), error.downcast_ref()),
+        Form::Json => eprintln!("{}", json!({ "error": to_json(error, &words) })),
         Form::Text if exit == Exit::VerificationFailed => eprintln!("VERIFICATION FAILED: {words}"),
         Form::Text => eprintln!("error: {words}"),
     }
     ExitCode::from(exit as u8)
 }
 
-/// Prints an error as one line of JSON.
-fn tell_json(exit: Exit, words: &str, problem: Option<&Problem>, bad: Option<&BadResults>) {
-    let mut error = json!({
-        "kind": exit.kind(),
-        "exit_code": exit as u8,
-        "message": words,
-        "problem": problem,
-    });
-    if let (Some(bad), Some(fields)) = (bad, error.as_object_mut()) {
-        fields.insert("cause".to_owned(), json!(bad.cause));
-        fields.insert("tasks".to_owned(), json!(bad.tasks));
-        fields.insert("verdict".to_owned(), json!(bad.verdict));
+/// The message of an error. Parts of it may come from coordinators and guests.
+pub(super) fn words_of(error: &anyhow::Error) -> String {
+    plain_lines(&in_words(error))
+}
+
+/// An error for programs, with `words` as its message.
+pub(super) fn to_json(error: &anyhow::Error, words: &str) -> Value {
+    let exit = exit_of(error);
+    let mut described = Map::new();
+    let mut add = |name: &str, value| described.insert(name.to_owned(), value);
+    add("kind", json!(exit.kind()));
+    add("exit_code", json!(exit as u8));
+    add("message", json!(words));
+    add("problem", json!(problem_of(error)));
+
+    if let Some(bad) = error.downcast_ref::<BadResults>() {
+        add("cause", json!(bad.cause));
+        add("tasks", json!(bad.tasks));
+        add("verdict", json!(bad.verdict));
     }
-    eprintln!("{}", json!({ "error": error }));
+    let remedies = remedies_in(words);
+    if !remedies.is_empty() {
+        add("remedies", json!(remedies));
+    }
+    described.into()
 }
 
 const NO_BLOCK: &str = "no_block";
@@ -298,19 +309,18 @@ pub(super) fn tell_usage_error(
         );
     }
     if form == Form::Json && error.use_stderr() {
-        let text = error.render().to_string();
-        let words = text.split("\n\nUsage:").next().unwrap_or(&text);
-        tell_json(
-            Exit::Usage,
-            words.trim_start_matches("error: ").trim(),
-            None,
-            None,
-        );
-    } else {
-        // A closed stdout or stderr is no error.
-        let _ = error.print();
+        return tell(&usage(usage_words(&error)), form);
     }
+    // A closed stdout or stderr is no error.
+    let _ = error.print();
     ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(1))
+}
+
+/// What is wrong with a command line, without the summary of its usage.
+pub(super) fn usage_words(error: &clap::Error) -> String {
+    let text = error.render().to_string();
+    let words = text.split("\n\nUsage:").next().unwrap_or(&text);
+    words.trim_start_matches("error: ").trim().to_owned()
 }
 
 /// Commands called `word` in any group, such as `job submit` for `submit`.

@@ -42,7 +42,7 @@ pub(super) fn move_behind_command(root: &Command, args: Vec<OsString>) -> Vec<Os
 }
 
 /// Number of words of the global option that begins with `word`. `None` if there is none.
-fn words_of_option(options: &Command, word: &OsStr) -> Option<usize> {
+pub(super) fn words_of_option(options: &Command, word: &OsStr) -> Option<usize> {
     let text = word.to_string_lossy();
     let flag = text.strip_prefix("--")?;
     let name = flag.split_once('=').map_or(flag, |(name, _)| name);

@@ -44,7 +44,7 @@ const GROUPS: [(&str, &[&str]); 5] = [
         "For server operators",
         &["serve", "storage", "backup", "restore"],
     ),
-    ("Other commands", &["completions", "man"]),
+    ("Other commands", &["pool", "completions", "man"]),
 ];
 
 /// With `is_brief`, the commands parse as usual but their help is that of `-h`. clap's own

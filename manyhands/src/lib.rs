@@ -39,6 +39,7 @@ mod output_check;
 mod output_dir;
 mod own_function;
 mod owners;
+mod pool;
 mod print;
 mod program;
 mod program_input;
@@ -119,6 +120,9 @@ enum Command {
     /// Run tasks for a coordinator on this machine
     #[command(before_help = volunteer::EXAMPLES)]
     Volunteer(Box<volunteer::VolunteerArgs>),
+    /// Post and read jobs for a client library, which sends requests as lines of JSON
+    #[command(before_help = pool::EXAMPLES)]
+    Pool(Box<pool::PoolArgs>),
     /// Run programs for the process that started this one
     #[command(hide = true, before_help = guest::EXAMPLES)]
     Guest(guest::GuestArgs),
@@ -266,6 +270,7 @@ pub fn run(mut args: Vec<OsString>) -> ExitCode {
     let done = runtime.block_on(perform(cli.command));
     // Do not wait for blocked threads, such as one that reads a file: their results are not needed.
     runtime.shutdown_background();
+    guest_runner::Engine::end_kept();
     match done {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => failure::tell(&error, form),
@@ -277,6 +282,7 @@ async fn perform(command: Command) -> Result<()> {
         // These commands handle stop signals themselves and shut down cleanly.
         Command::Server(command) => return command.run().await,
         Command::Volunteer(args) => return args.run().await,
+        Command::Pool(args) => return args.run().await,
         Command::Guest(args) => return guest::run(&args),
         #[cfg(target_os = "linux")]
         Command::Confine(args) => return confine::run(&args),

@@ -47,6 +47,17 @@ pub(super) struct FunctionArgs {
     /// Name of the function that tasks call, so that the script need not be loaded to find it
     #[arg(long, hide = true, value_name = "NAME", requires = "function")]
     entry_point: Option<EntryPoint>,
+    /// One of the script's own modules, which a snapshot of native packages imports too. It must
+    /// need only its own package and the standard library
+    #[arg(long, hide = true, value_name = "MODULE", requires = "function")]
+    preload: Option<String>,
+    /// Folder with the Python files of that module's innermost package. They are the client's own,
+    /// so they are not searched for secrets or for the user's modules
+    #[arg(long, hide = true, value_name = "DIR", requires = "preload")]
+    preload_from: Option<PathBuf>,
+    /// Take a snapshot for it even without native packages, unless a pool's trial finds slow calls
+    #[arg(long, hide = true, requires = "preload")]
+    pub(crate) preload_alone: bool,
 }
 
 /// Endings of files in each language.
@@ -108,6 +119,9 @@ impl FunctionArgs {
             return Err(usage(
                 "--with, --requirements and --python are for Python; a function in JavaScript imports from node_modules",
             ));
+        }
+        if !is_python && self.preload.is_some() {
+            return Err(usage("--preload is for Python"));
         }
         let (source, notes) = read_script(path)?;
         for line in notes.lines() {
@@ -189,7 +203,7 @@ impl OwnFunction {
         let has_packages = self
             .python
             .as_ref()
-            .is_some_and(PythonNeeds::has_requirements);
+            .is_some_and(|needs| needs.has_requirements() || !needs.client_files().is_empty());
         (has_packages || !self.files.is_empty()).then_some(&self.files)
     }
 

@@ -1,5 +1,6 @@
 //! stdout: lines and tables for people, JSON for programs.
 
+use crate::pool::context::Context;
 use anyhow::Result;
 use serde::Serialize;
 pub(super) use shared::text::plain::{plain, plain_lines};
@@ -44,6 +45,10 @@ impl Printer {
 
 /// Prints one line. If its reader has closed the pipe, exits silently, as other tools do.
 pub(super) fn line(text: &str) -> Result<()> {
+    if let Some(request) = Context::current() {
+        request.print(text);
+        return Ok(());
+    }
     match write_line(text) {
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => std::process::exit(0),
         written => Ok(written?),

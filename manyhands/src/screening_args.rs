@@ -1,6 +1,7 @@
 //! The options that say what happens to likely secrets, for all commands that read the user's files.
 
 use crate::console::Console;
+use crate::pool::context::Context;
 use crate::wildcards;
 use anyhow::Result;
 use clap::Args;
@@ -48,6 +49,9 @@ impl ScreeningArgs {
             self.destination,
         )?;
         screening.add_unnamed(wildcards::matched_paths());
+        if let Some(request) = Context::current() {
+            screening.set_working_folder(request.folder);
+        }
         Ok(screening)
     }
 

@@ -12,6 +12,7 @@ mod guests;
 mod input_from;
 pub(crate) mod job_files;
 mod liars;
+mod pool;
 mod reading_doubts;
 pub(crate) mod recompute;
 mod requests;

@@ -20,6 +20,7 @@ from eager import counts
 from manyhands import _command, multiprocessing
 from manyhands._auto import offer, placing, worker
 from test_executor import until
+from test_process import session_of
 
 Pool = multiprocessing.get_context("fork").Pool
 NUMBERS = list(range(8))
@@ -144,7 +145,7 @@ eager.install()
 pool = multiprocessing.get_context("fork").Pool(1)
 pool.map_async(endless, range(8), 1)
 until(lambda: pool.jobs)
-print(pool.jobs[0].id, flush=True)
+print(pool.jobs[0].id, pool.jobs[0]._server.process.connections[-1].process.pid, flush=True)
 input()
 """
 
@@ -169,11 +170,11 @@ def test_no_job_or_process_outlives_a_killed_script(ending, tmp_path):
     pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
     env = {**os.environ, "PYTHONPATH": paths}
     with subprocess.Popen([sys.executable, script], env=env, **pipes) as process:
-        job = process.stdout.readline().strip()
-        until(lambda: commands_with(job))
+        job, helper = process.stdout.readline().split()
+        assert session_of(int(helper))
         process.send_signal(ending)
     until(lambda: state() == "cancelled")
-    until(lambda: not commands_with(job) and not commands_with(str(script)))
+    until(lambda: not session_of(int(helper)) and not commands_with(str(script)))
 
 
 def test_a_chunk_is_cut_unless_its_calls_share_state(monkeypatch):

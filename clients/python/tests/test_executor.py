@@ -16,7 +16,7 @@ import pytest
 
 import manyhands
 import travelling
-from manyhands._command import Command, Event
+from manyhands._command import Command
 
 # Tasks wait, because this needs three volunteers.
 UNMET_TRUST = 5
@@ -100,14 +100,6 @@ def test_each_call_has_its_own_exception_and_a_limit_ends_only_its_task():
     assert calls[0].value == 0.25 and "its task has failed" in str(calls[3].error)
     kinds = [float, ZeroDivisionError, TypeError, manyhands.Error]
     assert list(map(type, elsewhere.values(errors="return"))) == kinds
-
-
-def test_the_warnings_of_an_older_command_are_events_but_not_those_of_its_trial():
-    text = "<fit 0>:2: RuntimeWarning: did not converge"
-    of_tasks = f"Warnings in 1 of 2 tasks: {text}"
-    lines = [f"Warning: {text}", f"  {text}", of_tasks]
-    events = map(Event.of_line, lines)
-    assert [one.message for one in events if one.code == "warning"] == [text, of_tasks]
 
 
 @pytest.mark.server

@@ -19,6 +19,7 @@ from manyhands._command import Command
 from manyhands._guest import wire
 from manyhands._results import finished
 from test_executor import UNMET_TRUST
+from test_trust import remedy
 
 GUIDE = Path(__file__).parents[3] / "docs/python-client.md"
 
@@ -82,8 +83,9 @@ def test_the_simulation_of_the_guide_catches_up_after_a_restart(tmp_path):
         command = [sys.executable, tmp_path / "walk.py"]
         return subprocess.check_output(command, input=rounds, text=True).splitlines()
 
+    # The two calls of a round are quick, so they share a task.
     first, second = run("2"), run("3")
-    assert (first[-1], second[-1]) == ("[0, 0]", "[2, 2, 0]")
+    assert (first[-1], second[-1]) == ("[0, 0]", "[1, 1, 0]")
     assert first[:2] == second[:2]
 
 
@@ -95,10 +97,10 @@ def test_a_trial_groups_quick_calls_and_its_estimate_is_accepted():
         job = executor.start(abs, range(300))
         sizes = [len(task.lines) for task in job._all_tasks(["--with-input"])]
         job.cancel()
-        assert sizes[:16] == [1] * 16 and len(sizes) < 30
-        assert set(firsts) <= set(itertools.accumulate(sizes, initial=0))
+        assert sizes[0] == 16 and len(sizes) < 15
+        assert set(firsts[16:]) <= set(itertools.accumulate(sizes))
     (estimate,) = executor._settings.estimates.values()
-    assert estimate.result()[1] == 300
+    assert estimate.result().calls == 300
 
 
 class Script:
@@ -209,7 +211,7 @@ def test_another_process_cancels_single_calls_but_posts_none(script):
         other.cancel()
     assert len(script.jobs) == 1 and job.values()
     other.cancel()
-    assert script.commands[-1] == ["job", "cancel", "--json", "--", "2"]
+    assert script.commands[-1] == ["job", "cancel", "--", "2"]
 
 
 def test_an_error_names_the_end_that_the_status_does_not_show_yet(script):
@@ -250,8 +252,9 @@ def test_a_final_error_names_the_call_and_the_option(script, option):
 def test_advice_names_only_what_the_user_can_do():
     limit = dict(name="output", task=0, suggested={})
     assert "server allows no higher" in finished.advice(limit, 0, 1, has_flags=False)
-    said = "run them again with other limits: manyhands job submit --rerun a --limit wall=3h"
-    assert 'limits={"wall": "3h"}' in _hints.in_message(said, has_flags=False)
+    said = "manyhands job submit --rerun a --limit wall=3h"
+    remedies = [remedy("command", said, limit="wall=3h")]
+    assert 'limits={"wall": "3h"}' in _hints.respelled(said, remedies, has_flags=False)
 
 
 def test_a_pool_remembers_the_fuel_of_each_function(script):
@@ -262,11 +265,14 @@ def test_a_pool_remembers_the_fuel_of_each_function(script):
 
     pool, script.call_fuel = manyhands.Pool(check=False), 7 * 10**9
     single = "--split=lines:count=1 --no-trial"
-    assert flags(abs, 16) == flags(abs, 100, 1) == single
-    assert [flags(abs, 100) for _ in range(3)] == ["--pool=16", single, single]
+    tried = "--pool=16 --pool-shared=16"
+    assert flags(abs, 100, 1) == single
+    assert [flags(abs, 100) for _ in range(3)] == [tried, single, single]
     script.call_fuel = 5
-    assert flags(int, 100) == flags(abs, 201) == "--pool=16"
-    assert flags(int, 100) == "--pool=16 --pool-fuel=5"
+    assert flags(int, 100) == flags(abs, 201) == tried
+    assert flags(int, 100) == f"{tried} --pool-fuel=5"
+    # This command never finds the first calls quick, so few small maps are tried again.
+    assert [flags(round, 16) for _ in range(9)] == [tried, *[single] * 7, tried]
     batch = manyhands.Pool(maxtasksperchild=7)._executor._batch_of(
         abs, [[0]] * 99, None
     )
@@ -274,14 +280,14 @@ def test_a_pool_remembers_the_fuel_of_each_function(script):
 
 
 def test_the_remedy_for_few_proven_volunteers_is_shown_once_without_a_bar(capsys):
-    server, bar = _job.Server((), False), tqdm(disable=True)
+    server, bar = _job.Server(None, False), tqdm(disable=True)
     for state in ["being recorded", "1 s left; node trust-room", "node trust-room"]:
         server.show_state(state, bar, is_urgent="trust-room" in state)
     assert capsys.readouterr().err == "manyhands: 1 s left; node trust-room\n"
 
 
 def test_a_state_that_the_bar_would_cut_gets_its_own_line(capsys):
-    server, long = _job.Server((), True), "waiting " * 9
+    server, long = _job.Server(None, True), "waiting " * 9
     with tqdm(file=io.StringIO(), ncols=80) as bar:
         for state in [f"{long}1", f"{long}2", "2 volunteers answering"]:
             server.show_state(state, bar)

@@ -2,11 +2,11 @@
 
 import ast
 import inspect
+import json
 import pickle
 import pkgutil
 import random
 import re
-import types
 from fractions import Fraction
 from pathlib import Path
 
@@ -14,6 +14,7 @@ import pytest
 
 import manyhands
 import manyhands.multiprocessing
+import without_server
 from manyhands.__main__ import make_parser
 from manyhands._capture.pickling import Pickles
 from manyhands._guest import science_inputs, wire
@@ -103,10 +104,7 @@ def test_objects_have_their_attributes():
 
 def test_a_job_of_version_0_4_can_be_fetched(monkeypatch, tmp_path, capsys):
     printed = (RELEASED / "python-job-4.jsonl").read_text().splitlines(True)
-    command = types.SimpleNamespace(
-        lines=lambda: (one for one in printed), check=lambda: None
-    )
-    monkeypatch.setattr(manyhands._job.Server, "command", lambda *_, **__: command)
+    without_server.play_lines(list(map(json.loads, printed)), monkeypatch)
     monkeypatch.chdir(tmp_path)
     half, failed = manyhands.Executor(outputs=["results"]).job("0" * 64).finished()
     assert (half.input, half.value) == (2, Fraction(1, 2))

@@ -5,7 +5,6 @@ import importlib
 import json
 import pickle
 import sys
-import types
 from pathlib import Path
 
 import joblib
@@ -331,7 +330,7 @@ def study(tmp_path, monkeypatch):
 def job_of(function, folder, **options):
     """The flags for Python, and the modules that the job's script names."""
     batch = manyhands.Executor(**options)._poster._batch_of(function, [()], None)
-    flags = _job_files.write(batch, folder)
+    flags = _job_files.write_for_command(batch, folder)
     lines = (folder / "manyhands_job.py").read_text().splitlines()
     return (
         [one for one in flags if one.startswith(("--with", "--python", "--wheels"))],
@@ -381,14 +380,8 @@ def test_options_and_pins_of_the_user_reach_the_command(study, tmp_path):
 
 
 def test_a_refused_package_is_named_with_its_import(study, monkeypatch):
-    def refuse():
-        raise manyhands.Error("Pillow has no wheel for volunteers.")
-
-    process = types.SimpleNamespace(returncode=2)
-    command = types.SimpleNamespace(
-        answer=refuse, events=[], process=process, interrupt=id
-    )
-    monkeypatch.setattr(manyhands._job.Server, "command", lambda *_: command)
+    refusal = {"kind": "usage", "message": "Pillow has no wheel for volunteers."}
+    without_server.play_lines([refusal], monkeypatch)
     with pytest.raises(
         manyhands.Error, match=r'use pillow \(File ".*study.py", line 15\)'
     ):

@@ -390,10 +390,7 @@ def test_the_inputs_of_other_jobs_are_not_unpickled(monkeypatch):
     line = "0 " + values.text(pickle.dumps((None, (1,), {})))
     printed = dict(task=0, task_count=1, state="failed", name=None, stdout=None)
     printed.update(error="trapped", log=None, input={"text": line})
-    command = types.SimpleNamespace(
-        lines=lambda: (json.dumps(one) + "\n" for one in [printed]), check=lambda: None
-    )
-    monkeypatch.setattr(manyhands._job.Server, "command", lambda *_, **__: command)
+    without_server.play_lines([printed], monkeypatch)
     with pytest.raises(manyhands.Error, match="did not run a Python map"):
         manyhands.Executor().job("0" * 64).finished()
 

@@ -19,12 +19,26 @@ import without_server
 from manyhands import _batch, _hints, _job, _processes, _report
 from manyhands.__main__ import make_parser
 from manyhands._check import comparison
-from manyhands._command import Command, Event
+from manyhands._command import Command
 from manyhands._guest import wire
 from manyhands._results import sample
 from test_executor import until
 
-REMEDY = f"To finish the job on this machine: manyhands job results {'0' * 64} --compute-here"
+
+def remedy(form, text, **options):
+    """As crates/terminal/src/remedy.rs describes the options in `text`."""
+    named = [
+        dict(name=name.replace("_", "-"), value=one) for name, one in options.items()
+    ]
+    return dict(form=form, text=text, options=named)
+
+
+def with_remedy(code, before, job_id=None):
+    """An event that recommends `--compute-here`."""
+    command = f"manyhands job results {'0' * 64} --compute-here"
+    message = f"{before}To finish the job on this machine: {command}"
+    remedies = [remedy("command", command, compute_here=None)]
+    return dict(code=code, job_id=job_id, message=message, remedies=remedies)
 
 
 @pytest.fixture(autouse=True)
@@ -147,7 +161,7 @@ def test_sample_and_doubt(capsys):
     ],
 )
 def test_the_whole_verdict_is_shown(message, count, postfix, has_line, capsys):
-    job = manyhands.Job(_job.Server((), True), "ab")
+    job = manyhands.Job(_job.Server(None, True), "ab")
     job.summary = dict(verdict={"message": message}, recomputed={"tasks": count})
     with tqdm(file=io.StringIO(), ncols=80) as bar:
         job._show_verdict(bar)
@@ -385,23 +399,23 @@ def test_compute_here_is_refused_where_calls_run_at_home(where):
 )
 @pytest.mark.parametrize("option", ["compute_here=True", "--compute-here", None])
 def test_a_standstill_names_its_remedy_once(script, before, start, option, capsys):
-    script.said = [Event("standstill", before + REMEDY, before and "0" * 64)] * 2
+    script.said = [with_remedy("standstill", before, before and "0" * 64)] * 2
     base = manyhands.Executor(check=False, progress=False, compute_here=not option)
     base._settings.outputs.has_flags = option == "--compute-here"
     manyhands.Pool(executor=base).map(abs, [0])
     lines = capsys.readouterr().err.splitlines()
-    said = f"manyhands: {start} To finish the job on this machine, pass {option} to "
+    said = f"manyhands: {start} To finish the job on this machine: pass {option} to "
     assert [line.startswith(said) for line in lines] == [True] * bool(option)
 
 
 def test_warnings_and_errors_spell_the_options_for_python(script):
-    script.said = [Event("warning", f"In doubt. {REMEDY}")]
+    script.said = [with_remedy("warning", "In doubt. ")]
     with pytest.warns(UserWarning, match=r"^In doubt\..*pass compute_here=True"):
         six_calls()
-    said = f"{REMEDY}\nTo use the result anyway, add --accept-doubt --recompute 0."
-    assert _hints.in_message(said, has_flags=False).endswith(
-        "to the Pool or Executor.\n"
-        "To use the result anyway, add accept_doubt=True, recompute=0."
+    text = "add --accept-doubt --recompute 0"
+    remedies = [remedy("add", text, accept_doubt=None, recompute="0")]
+    assert _hints.respelled(f"Or {text}.", remedies, has_flags=False) == (
+        "Or pass accept_doubt=True, recompute=0 to the Pool or Executor."
     )
 
 
@@ -409,6 +423,7 @@ def test_a_wrong_source_is_used_only_with_accept_doubt(script, tmp_path):
     def run(args, _):
         if "--accept-doubt" not in args:
             error = dict(message="add --accept-doubt", verdict={"level": "wrong"})
+            error["remedies"] = [remedy("add", error["message"], accept_doubt=None)]
             yield {"kind": "verification_failed", **error}
         yield {"job_id": "0" * 64, "task_count": 1}
 

@@ -1,17 +1,17 @@
 """Computes the jobs of executors in this machine's Python, with a process for each job."""
 
-import contextlib
 import itertools
-import json
 import subprocess
 import sys
 import tempfile
+import threading
+import types
 import warnings
 from pathlib import Path
 
 from manyhands import _job, _job_files, _sizing
-from manyhands._command import Command, Event
-from manyhands._results import answers, finished, suspects
+from manyhands._pool_process import PoolProcess, Request
+from manyhands._results import answers, finished
 
 # Like the program python, it seeds `random` with each line.
 TASK = """
@@ -46,9 +46,6 @@ class Job(_job.Job):
             own, records = finished.split(dict(itertools.islice(pairs, calls)))
             yield finished.Task(number, own, [], records=records)
 
-    def _cancelled_if_killed(self):
-        return contextlib.nullcontext()
-
     def _why_unfinished(self):
         return "the process of the job has failed"
 
@@ -61,25 +58,29 @@ def post(batch, _):
 def play(script, monkeypatch):
     """Each command prints what `script.run` yields.
 
-    An object with `kind` is its error, and an `Event` is a message.
+    An object with `kind` is its error, and one with `code` is an event.
     """
 
-    class Scripted(Command):
-        def __init__(self, args, folder=None, on_event=None):
-            self.printed = script.run(args, folder)
-            self.process, self.returncode = self, 0
-            self.interrupt, self.on_event = script.interrupted.set, on_event
+    def replies(args, folder):
+        for one in script.run(args, folder):
+            yield {
+                "event" if "code" in one else "error" if "kind" in one else "value": one
+            }
+        yield {"done": True}
 
-        def lines(self):
-            for one in self.printed:
-                if isinstance(one, Event):
-                    self.on_event(one)
-                    continue
-                if "kind" in one:
-                    self.error, self.returncode = one, 7
-                    return
-                yield json.dumps(one) + "\n"
+    def request(_, args, folder=None, on_event=id, *, has_flags=False, owns_job=False):
+        receive = replies(args, folder).__next__
+        return Request(receive, script.interrupted.set, on_event, has_flags=has_flags)
 
-    for module in (_job, suspects):
-        monkeypatch.setattr(module, "Command", Scripted)
+    def command(server, args, *, has_flags=False):
+        return server.request(args, has_flags=has_flags)
+
+    monkeypatch.setattr(PoolProcess, "request", request)
+    monkeypatch.setattr(_job.Server, "command", command)
     return script
+
+
+def play_lines(lines, monkeypatch):
+    """Each command prints these objects."""
+    script = types.SimpleNamespace(run=lambda *_: lines, interrupted=threading.Event())
+    play(script, monkeypatch)

@@ -1,6 +1,6 @@
-"""Prints the seconds that warm workers need for a small and a large map of trivial calls.
+"""Prints the median seconds that warm workers need for a small and a large map of trivial calls.
 
-trivial.py SMALL LARGE dask | URL [RECOMPUTE]
+trivial.py SMALL ROUNDS LARGE ROUNDS dask | URL [RECOMPUTE]
 """
 
 import statistics
@@ -10,15 +10,17 @@ from collections.abc import Callable
 
 # Calls of a first map, after which the volunteers have compiled Python.
 WARM_UP = 500
-# The small map counts with its median time.
-ROUNDS = 5
 
 
 def count_words(line: str) -> int:
     return len(line.split())
 
 
-def measure(run: Callable[[list[str]], list[int]], small: int, large: int) -> None:
+def measure(
+    run: Callable[[list[str]], list[int]], loops: list[tuple[int, int]]
+) -> None:
+    """Each loop has the calls of a map, and the number of maps."""
+
     def seconds(calls: int) -> float:
         lines = [str(number) for number in range(calls)]
         began = time.monotonic()
@@ -27,10 +29,10 @@ def measure(run: Callable[[list[str]], list[int]], small: int, large: int) -> No
         return time.monotonic() - began
 
     seconds(WARM_UP)
-    print(statistics.median(seconds(small) for _ in range(ROUNDS)), seconds(large))
+    print(*(statistics.median(map(seconds, [calls] * maps)) for calls, maps in loops))
 
 
-def main(small: int, large: int, way: str, recompute: int | None) -> None:
+def main(loops: list[tuple[int, int]], way: str, recompute: int | None) -> None:
     if way == "dask":
         from dask.distributed import Client, LocalCluster
 
@@ -39,16 +41,17 @@ def main(small: int, large: int, way: str, recompute: int | None) -> None:
             def run(lines: list[str]) -> list[int]:
                 return list(client.gather(client.map(count_words, lines, pure=False)))
 
-            measure(run, small, large)
+            measure(run, loops)
     else:
         import manyhands
 
         with manyhands.Pool(
             url=way, fresh=True, progress=False, recompute=recompute
         ) as pool:
-            measure(lambda lines: pool.map(count_words, lines), small, large)
+            measure(lambda lines: pool.map(count_words, lines), loops)
 
 
 if __name__ == "__main__":
-    recompute = int(sys.argv[4]) if sys.argv[4:] else None
-    main(int(sys.argv[1]), int(sys.argv[2]), sys.argv[3], recompute)
+    small, small_maps, large, large_maps = map(int, sys.argv[1:5])
+    recompute = int(sys.argv[6]) if sys.argv[6:] else None
+    main([(small, small_maps), (large, large_maps)], sys.argv[5], recompute)

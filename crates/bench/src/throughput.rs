@@ -1,5 +1,8 @@
-//! Trivial tasks a second, from `job submit` to the verified file with real volunteers, and
-//! the time of a small and a large `map` of the Python client, beside Dask's local cluster.
+//! Trivial tasks a second, from `job submit` to the verified file with real volunteers, and the
+//! times of a tiny job and of a small and a large `map` in Python, beside Dask's local cluster.
+
+mod distance;
+mod tiny_jobs;
 
 use crate::process::{Server, empty_folder};
 use crate::table::{row, write_rows};
@@ -13,6 +16,7 @@ use std::ops::Range;
 use std::path::Path;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
+use tiny_jobs::{ROUND_TRIP, TinyJobs};
 
 /// Tasks of a first job, after which the volunteers have compiled the program.
 const WARM_UP: u32 = 500;
@@ -29,6 +33,12 @@ pub(crate) struct Options {
     /// Use the default settings, instead of volunteers that an admin trusts and `--recompute 0`
     #[arg(long)]
     defaults: bool,
+    /// Small maps and tiny jobs in a loop. Their median time counts
+    #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..))]
+    rounds: u32,
+    /// The same for the large map
+    #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u32).range(1..))]
+    large_rounds: u32,
 }
 
 #[derive(Debug, Serialize)]
@@ -41,9 +51,10 @@ pub(crate) struct Figures {
     coordinator_cpu_us_per_task: f64,
     maps: MapSeconds,
     dask_maps: MapSeconds,
+    tiny_jobs: TinyJobs,
 }
 
-/// Times of `map` with a trivial Python function.
+/// Median times of `map` with a trivial Python function.
 #[derive(Debug, Clone, Copy, Serialize)]
 struct MapSeconds {
     small: f64,
@@ -67,26 +78,54 @@ impl Display for Figures {
             row("coordinator CPU for a task", cpu, "µs"),
         ];
         write_rows(f, &rows)?;
-        let maps = [
-            (FEW_CALLS, self.maps.small, self.dask_maps.small),
-            (self.tasks, self.maps.large, self.dask_maps.large),
+
+        let dask_ms = self.dask_maps.small * 1e3;
+        writeln!(f, "a map of {FEW_CALLS} calls in Python")?;
+        let rows = [
+            row(
+                "Pool, up to the verified values",
+                self.maps.small * 1e3,
+                "ms",
+            ),
+            row("Dask", dask_ms, "ms"),
+            row("times as long as Dask", self.maps.small * 1e3 / dask_ms, ""),
         ];
-        for (calls, own, dask) in maps {
-            writeln!(f, "a map of {calls} calls in Python")?;
-            let rows = [
-                row("Pool, up to the verified values", own * 1e3, "ms"),
-                row("Dask", dask * 1e3, "ms"),
-                row("speed, as a percentage of Dask's", dask / own * 100.0, "%"),
-            ];
-            write_rows(f, &rows)?;
-        }
-        Ok(())
+        write_rows(f, &rows)?;
+
+        let jobs = self.tiny_jobs;
+        writeln!(f, "job submit --wait of one tiny task")?;
+        let rows = [
+            row("the first 8 jobs", jobs.first, "ms"),
+            row("times as long as Dask's map", jobs.first / dask_ms, ""),
+            row("all jobs of the loop", jobs.all, "ms"),
+            row("times as long as Dask's map", jobs.all / dask_ms, ""),
+        ];
+        write_rows(f, &rows)?;
+
+        writeln!(f, "the same with {ROUND_TRIP:?} to the server and back")?;
+        let rows = [
+            row("a job", jobs.distant, "ms"),
+            row("in round trips", jobs.round_trips(), ""),
+        ];
+        write_rows(f, &rows)?;
+
+        let (own, dask) = (self.maps.large, self.dask_maps.large);
+        writeln!(f, "a map of {} calls in Python", self.tasks)?;
+        let rows = [
+            row("Pool, up to the verified values", own * 1e3, "ms"),
+            row("Dask", dask * 1e3, "ms"),
+            row("times as fast as Dask", dask / own, ""),
+        ];
+        write_rows(f, &rows)
     }
 }
 
-pub(crate) async fn run(&Options { tasks, defaults }: &Options) -> Result<Figures> {
+pub(crate) async fn run(options: &Options) -> Result<Figures> {
+    let Options {
+        tasks, defaults, ..
+    } = *options;
     let data = empty_folder("bench-throughput")?.join("data");
-    let dask_maps = time_maps(tasks, "dask", &data, None)?;
+    let dask_maps = time_maps(options, "dask", &data, None)?;
 
     let server = Server::serve(&data, &[]).await?;
     let (user, url) = (
@@ -117,6 +156,10 @@ pub(crate) async fn run(&Options { tasks, defaults }: &Options) -> Result<Figure
     let cpu_before = server.cpu()?;
     let seconds = count_words(&user, &url, flags, 0..tasks)?;
     let cpu = server.cpu()?.saturating_sub(cpu_before);
+    let unused = tasks + WARM_UP;
+    let tiny_jobs =
+        TinyJobs::measure(&user, server.address(), flags, unused, options.rounds).await?;
+
     let mut add = user.command(&["program", "add", "--url", &url, "--data"]);
     add.arg(&data).arg(python_program()).arg("--notes");
     let added = add
@@ -126,7 +169,7 @@ pub(crate) async fn run(&Options { tasks, defaults }: &Options) -> Result<Figure
         added.status()?.success(),
         "cannot publish the program python"
     );
-    let maps = time_maps(tasks, &url, &data, (!defaults).then_some("0"))?;
+    let maps = time_maps(options, &url, &data, (!defaults).then_some("0"))?;
     drop(volunteers);
     server.stop().await?;
     Ok(Figures {
@@ -137,6 +180,7 @@ pub(crate) async fn run(&Options { tasks, defaults }: &Options) -> Result<Figure
         coordinator_cpu_us_per_task: cpu.as_secs_f64() * 1e6 / f64::from(tasks),
         maps,
         dask_maps,
+        tiny_jobs,
     })
 }
 
@@ -160,10 +204,24 @@ async fn trust_all(user: &CommandLine, url: &str, data: &Path, count: usize) -> 
 }
 
 /// `way` is `dask`, or the address of the server whose data directory is `data`.
-fn time_maps(calls: u32, way: &str, data: &Path, recompute: Option<&str>) -> Result<MapSeconds> {
+fn time_maps(
+    options: &Options,
+    way: &str,
+    data: &Path,
+    recompute: Option<&str>,
+) -> Result<MapSeconds> {
     let ran = with_client()
         .arg(concat!(env!("CARGO_MANIFEST_DIR"), "/python/trivial.py"))
-        .args([FEW_CALLS.to_string(), calls.to_string(), way.to_owned()])
+        .args(
+            [
+                FEW_CALLS,
+                options.rounds,
+                options.tasks,
+                options.large_rounds,
+            ]
+            .map(|one| one.to_string()),
+        )
+        .arg(way)
         .args(recompute)
         .env("MANYHANDS_DATA", data)
         .stderr(Stdio::inherit())

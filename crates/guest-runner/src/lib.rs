@@ -10,6 +10,7 @@ mod host;
 mod instance;
 mod interpreter;
 mod jit;
+mod kept;
 pub mod local_run;
 mod processes;
 mod run;
@@ -25,6 +26,7 @@ pub use run::{RunEnd, RunPhase, RunSpec, Trace};
 
 use interpreter::InterpretedInstance;
 use jit::{CompiledInstance, Jit};
+use kept::KeptPrograms;
 use processes::Processes;
 use shared::guest::rewrite::{RunnableModule, RunnableModuleError};
 use std::sync::Arc;
@@ -65,6 +67,8 @@ pub struct Engine {
     choice: EngineChoice,
     /// `None` if guests run in this process.
     processes: Option<Arc<Processes>>,
+    /// `None` unless it is [kept](Self::kept).
+    programs: Option<Arc<KeptPrograms>>,
 }
 
 /// A program that is ready to run. It can run many times, and on many threads at once.
@@ -134,6 +138,7 @@ impl Engine {
         Self {
             choice: EngineChoice::Interpreter,
             processes: None,
+            programs: None,
         }
     }
 
@@ -146,6 +151,7 @@ impl Engine {
         Ok(Self {
             choice,
             processes: None,
+            programs: None,
         })
     }
 
@@ -195,6 +201,13 @@ impl Engine {
     /// Checks and compiles a whole rewritten module, so that an unusable module fails here and not
     /// during a task.
     pub fn compile(&self, bytes: &[u8]) -> Result<CompiledProgram, GuestError> {
+        match &self.programs {
+            Some(programs) => programs.get_or_load(bytes, || self.load(bytes)),
+            None => self.load(bytes),
+        }
+    }
+
+    fn load(&self, bytes: &[u8]) -> Result<CompiledProgram, GuestError> {
         let runnable = Arc::new(RunnableModule::read(bytes)?);
         let code = if let Some(processes) = &self.processes {
             let program = processes::Program::new(processes, bytes, Arc::clone(&runnable))?;

@@ -9,6 +9,7 @@
 //! run, and `compilation` gets the machine code. This process never runs that code.
 
 mod channel;
+mod chunk_cache;
 mod code_cache;
 mod compilation;
 mod demand;
@@ -97,6 +98,14 @@ impl Processes {
             compilers: Arc::default(),
             idle: Mutex::new(vec![first]),
         })
+    }
+
+    /// Whether these settings differ from its own only in how quickly runs are done.
+    pub(crate) fn runs_like(&self, other: &ProcessSettings) -> bool {
+        let own = &self.settings;
+        own.choice == other.choice
+            && own.is_memory_limited == other.is_memory_limited
+            && own.cache == other.cache
     }
 
     /// Takes the newest idle process that is `wanted`.

@@ -7,22 +7,20 @@ use anyhow::Result;
 use bytes::Bytes;
 use guest_runner::{Engine, ProcessSettings};
 use shared::ids::Digest;
-use std::collections::BTreeSet;
 use std::path::Path;
 use terminal::console::Console;
 use terminal::event::Code;
 
 /// `programs/python/runtime/start.c` looks for it.
-const SNAPSHOT: &str = "site-packages/.snapshot";
+pub const SNAPSHOT: &str = "site-packages/.snapshot";
 
 /// Takes it with this rewritten module and these files of packages. Blocks.
 pub fn take(
     module: &[u8],
-    (imports, packages): (&BTreeSet<&str>, &[(String, Bytes)]),
+    (imports, packages): (&[&str], &[(String, Bytes)]),
     (cache, engine): (&Path, &ProcessSettings),
     console: &Console,
 ) -> Result<(String, Bytes)> {
-    let imports: Vec<&str> = imports.iter().copied().collect();
     let imports = format!("modules={}", imports.join(" "));
     let files = packages
         .iter()

@@ -12,7 +12,7 @@ mod tests;
 pub use task_units::TaskUnits;
 
 use crate::time_estimate::{USUAL_FUEL_PER_SECOND, scaled};
-use sampling::{LIGHT_FUEL, Sample, WARM_FUEL};
+use sampling::{FUEL_PER_BYTE, LIGHT_FUEL, Sample, WARM_FUEL};
 use serde::{Deserialize, Serialize};
 use shared::guest::argv::Stage;
 use shared::guest::files::TaskOutput;
@@ -33,6 +33,9 @@ const TASK_FUEL: u64 = 10 * USUAL_FUEL_PER_SECOND;
 const UNIT_FUEL: u64 = TASK_FUEL / 2;
 /// Work that an early sample may use. After a sample that needs more, each unit is a task.
 const SAMPLE_FUEL: u64 = USUAL_FUEL_PER_SECOND;
+/// A pool's first calls are quick if one task runs them all with this fuel, including its start.
+/// Spreading them would save less time than it takes to start and to vote on their tasks.
+const SHARED_FUEL: u64 = USUAL_FUEL_PER_SECOND / 8;
 
 /// How a trial run has ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -114,8 +117,10 @@ pub struct Choice {
 /// The lines are the calls of a pool, which are independent of each other.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PoolCalls {
-    /// So many of the first calls are tasks of their own.
+    /// So many of the first calls are tasks of their own, unless they are quick.
     pub single: u64,
+    /// Calls of a task among those first ones, if they are quick.
+    pub shared: u64,
     /// Most calls of a task.
     pub most: u64,
     /// Fuel of a call in an earlier map. If the first sample confirms it, no other is taken.
@@ -246,9 +251,20 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
     /// Spreads the calls of a pool over tasks, however light they are.
     pub async fn spread(mut self, pool: PoolCalls, max_tasks: u32) -> Choice {
         (self.pool, self.fuel_limit) = (Some(pool), u64::MAX);
+        let size = TaskSize::Smaller { is_checked: true };
+        let first = self.first_count(pool).await;
+        let mut steps = vec![(0, first)];
+        if self.units <= pool.single {
+            let counts = self.counts(&steps, max_tasks);
+            return Choice {
+                size,
+                counts,
+                ..Choice::default()
+            };
+        }
+
         let has_started = self.run_empty().await;
         let samples = self.samples(has_started, false).await;
-        let mut steps = vec![(0, 1)];
         for sample in samples.iter().filter(|one| one.position >= pool.single) {
             // Tasks grow with the calls before them, so that a map of any length fills a room.
             // Those of less than a second grow sooner, because each one starts Python.
@@ -261,13 +277,25 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
             }
             steps.push((sample.position, count));
         }
-        let size = TaskSize::Smaller { is_checked: true };
         // One slow call early in this map must not make each call of the next a task.
         let fuels = samples.iter().map(|sample| sample.assumed);
         let highest = fuels.reduce(|before, fuel| before.min(SAMPLE_FUEL).max(fuel));
         Choice {
             call_fuel: highest.filter(|fuel| *fuel > 0),
             ..self.estimate(&samples, size, self.counts(&steps, max_tasks))
+        }
+    }
+
+    /// How many of a pool's first calls share a task. The trial runs these very calls, so a function
+    /// that is slow only for some inputs misleads nobody.
+    async fn first_count(&mut self, pool: PoolCalls) -> u64 {
+        let (task, calls) = (self.first(), pool.single.min(self.units));
+        if pool.shared <= 1 || task.units() < calls {
+            return 1;
+        }
+        match self.map(task.input(0..calls), SHARED_FUEL).await {
+            TrialEnd::Done(output) if output.bytes <= SHARED_FUEL / FUEL_PER_BYTE => pool.shared,
+            _ => 1,
         }
     }
 

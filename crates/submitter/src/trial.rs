@@ -121,6 +121,13 @@ impl<S: Sandbox> Trial<'_, S> {
         self.run_first(self.input.data(), self.fuel_limit).await
     }
 
+    /// Runs `map` on the first line alone, with so much fuel.
+    pub async fn run_first_line(&self, fuel: u64) -> Result<Run, S::Error> {
+        let mut lines = self.input.data().split_inclusive(|byte| *byte == b'\n');
+        let (run, _) = self.map(0, lines.next().unwrap_or_default(), fuel).await?;
+        Ok(run)
+    }
+
     /// The fuel for a quick check. It gets a script past loading its WebAssembly.
     fn quick_fuel(&self) -> u64 {
         if needs_webassembly(self.args) {

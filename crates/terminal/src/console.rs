@@ -1,6 +1,6 @@
 //! Messages on stderr, above progress bars, and what Ctrl-C prints when it ends a command.
 
-use crate::event::{Code, Event};
+use crate::event::{Code, Event, TaskProgress};
 use indicatif::{MultiProgress, ProgressDrawTarget};
 use platform::signals::Signals;
 use shared::ids::JobId;
@@ -33,20 +33,37 @@ pub struct Console {
     bars: MultiProgress,
     /// Temporary files and folders, each folder before what is in it.
     temporaries: Arc<Mutex<Vec<PathBuf>>>,
-    /// Whether messages are lines of JSON.
-    has_client: bool,
+    /// Takes the messages in place of a person.
+    listener: Option<Listener>,
     /// A command without options for it says everything.
     verbosity: Arc<OnceLock<Verbosity>>,
 }
 
+#[derive(Clone)]
+struct Listener(Arc<dyn Fn(&Event<'_>) + Send + Sync>);
+
+impl std::fmt::Debug for Listener {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Listener")
+    }
+}
+
 impl Console {
+    /// Passes each line of a message to `listen`, and draws no bars.
+    pub fn with_listener(listen: impl Fn(&Event<'_>) + Send + Sync + 'static) -> Self {
+        Self {
+            listener: Some(Listener(Arc::new(listen))),
+            bars: MultiProgress::with_draw_target(ProgressDrawTarget::hidden()),
+            ..Self::default()
+        }
+    }
+
     /// For a command that a client program has started. It prints events, and on Unix it ends when
     /// its standard input closes, so that it never outlives the client.
     pub fn for_client() -> Self {
-        let console = Self {
-            has_client: true,
-            ..Self::default()
-        };
+        let console = Self::with_listener(|event| {
+            eprintln!("{}", serde_json::json!({ "event": event.to_value() }));
+        });
         // On Windows, a waiting read blocks every other use of the pipe's handle.
         if cfg!(unix) {
             let orphan = console.clone();
@@ -62,7 +79,7 @@ impl Console {
 
     /// Only the first call counts. A client gets all messages, and chooses by itself.
     pub fn set_verbosity(&self, verbosity: Verbosity) {
-        if self.has_client || self.verbosity.set(verbosity).is_err() {
+        if self.listener.is_some() || self.verbosity.set(verbosity).is_err() {
             return;
         }
         if verbosity == Verbosity::Quiet {
@@ -121,11 +138,19 @@ impl Console {
         self.print(code, Some(job), words);
     }
 
+    /// Tells a client of a job before the coordinator has answered.
+    pub fn report_posting(&self, job: JobId) {
+        self.tell_listener(Code::Posting, Some(job), "posting", None);
+    }
+
     /// Lets a client cancel the job, whatever becomes of this command.
     pub fn report_posted(&self, job: JobId) {
-        if self.has_client {
-            self.report_on(job, Code::Posted, "posted");
-        }
+        self.tell_listener(Code::Posted, Some(job), "posted", None);
+    }
+
+    /// Lets a client draw its own bar.
+    pub fn report_progress(&self, job: JobId, progress: TaskProgress) {
+        self.tell_listener(Code::Progress, Some(job), "progress", Some(progress));
     }
 
     fn print(&self, code: Code, job_id: Option<JobId>, words: &str) {
@@ -133,20 +158,31 @@ impl Console {
             return;
         }
         let words = plain_lines(words);
-        self.bars.suspend(|| match job_id {
-            _ if self.has_client => {
-                for message in words.lines() {
-                    let event = Event {
-                        code,
-                        job_id,
-                        message,
-                    };
-                    eprintln!("{}", event.to_json());
-                }
+        if self.listener.is_some() {
+            for message in words.lines() {
+                self.tell_listener(code, job_id, message, None);
             }
-            Some(job) => eprintln!("Job {job}: {words}"),
-            None => eprintln!("{words}"),
-        });
+            return;
+        }
+        let about = job_id.map_or_default(|job| format!("Job {job}: "));
+        self.bars.suspend(|| eprintln!("{about}{words}"));
+    }
+
+    fn tell_listener(
+        &self,
+        code: Code,
+        job_id: Option<JobId>,
+        message: &str,
+        progress: Option<TaskProgress>,
+    ) {
+        if let Some(Listener(listen)) = &self.listener {
+            listen(&Event {
+                code,
+                job_id,
+                message,
+                progress,
+            });
+        }
     }
 
     /// Does `work` on this thread, and prints a message if it takes long.
@@ -210,7 +246,8 @@ impl Console {
         std::process::exit(INTERRUPTED)
     }
 
-    fn remove_temporaries(&self) {
+    /// Call it when a command is given up.
+    pub fn remove_temporaries(&self) {
         let paths = self.temporaries.lock();
         let paths = paths.unwrap_or_else(PoisonError::into_inner);
         for path in paths.iter().rev() {

@@ -8,4 +8,5 @@ pub mod console;
 pub mod event;
 pub mod failure;
 pub mod progress;
+pub mod remedy;
 pub mod small_file;

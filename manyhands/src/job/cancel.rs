@@ -36,7 +36,7 @@ impl JobArgs {
 }
 
 /// If the job itself has ended, returns a job that has continued it.
-async fn cancel_with_reruns(
+pub(crate) async fn cancel_with_reruns(
     client: &ApiClient,
     id: JobId,
     coordinator: &CoordinatorArgs,

@@ -8,7 +8,7 @@ use shared::api::jobs::{Activity, JobView, WaitingReason};
 use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 use submitter::submission::Progress;
-use terminal::event::Code;
+use terminal::event::{Code, TaskProgress};
 use terminal::progress::{byte_bar, task_bar};
 
 /// Without a terminal, new numbers are printed after a tenth of the wait so far, within these bounds.
@@ -78,6 +78,8 @@ pub(super) struct TaskBar {
     advises: bool,
     verdicts: VerdictLog,
     stands_still_since: Option<Instant>,
+    /// What a client has last been told.
+    reported: Option<TaskProgress>,
 }
 
 impl TaskBar {
@@ -93,6 +95,7 @@ impl TaskBar {
             advises,
             verdicts: VerdictLog::default(),
             stands_still_since: None,
+            reported: None,
         }
     }
 
@@ -100,6 +103,13 @@ impl TaskBar {
         let tasks = &job.tasks;
         let done = tasks.stored.saturating_add(tasks.failed);
         self.bar.set_position(done.into());
+        let progress = TaskProgress {
+            done: done.saturating_add(tasks.accepted),
+            total: job.task_count,
+        };
+        if self.reported.replace(progress) != Some(progress) {
+            self.console.report_progress(job.job_id, progress);
+        }
         if !self.has_told_reuse {
             self.has_told_reuse = say_reuse(job, &self.console);
         }

@@ -44,7 +44,7 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
 
 /// Retry an unreachable coordinator this long while the user waits for a job. Long enough to
 /// restart it.
-pub(super) const RETRY_TIME: Duration = Duration::from_mins(10);
+pub(crate) const RETRY_TIME: Duration = Duration::from_mins(10);
 
 #[derive(Debug, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent flags")]

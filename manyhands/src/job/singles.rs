@@ -86,7 +86,9 @@ impl SinglesArgs {
         if !self.post || !has_completed(client, &view).await? {
             return Ok(None);
         }
+        session.console.report_posting(upload.id());
         let submitted = upload.submit(client).await?;
+        session.console.report_posted(upload.id());
         join_project(session, &view, upload.id()).await?;
         let read = || Ok(stream::iter(chunks.clone().into_iter().map(Ok)));
         upload.upload(client, submitted, read, |_| {}).await?;

@@ -24,6 +24,7 @@ use crate::coordinator_args::{CoordinatorArgs, Session};
 use crate::failure::{unreadable, usage};
 use crate::module_file::{is_module_path, read_module};
 use crate::own_function::{FunctionArgs, OwnFunction, program_name};
+use crate::pool::context::known_chunks;
 use crate::print::size;
 use crate::program_input::{
     CommandDraft, FilesPlan, InputArgs, InputForm, PreparedCommand, ToolArgs, check_common_file,
@@ -409,9 +410,9 @@ impl SubmitArgs {
             None => return None,
         };
         let words = "Reading the inputs that this machine will recompute";
-        let kept = session
-            .console
-            .say_if_slow(words, || KeptSample::write(file?, job, tasks));
+        let kept = session.console.say_if_slow(words, || {
+            KeptSample::write(file?, job, tasks, known_chunks())
+        });
         kept_or_say(kept, &session.console)
     }
 
@@ -757,6 +758,7 @@ impl SubmitArgs {
                 .console
                 .detail(&times(session, program, &prepared, trial)),
         }
+        session.console.report_posting(prepared.id());
         let mut submitted = prepared.submit(client).await.map_err(explain_refusal)?;
         let id = prepared.id();
         if let Some(view) = submitted.view.take()

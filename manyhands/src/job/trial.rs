@@ -2,6 +2,7 @@
 
 mod function;
 
+use super::pool_snapshot;
 use super::submit::SubmitArgs;
 use crate::compiling::interpret_if_miscompiled;
 use crate::console::Console;
@@ -21,6 +22,7 @@ use shared::api::programs::ProgramView;
 use shared::guest::exit_codes::SuccessCodes;
 use shared::ids::Digest;
 use shared::job::split::Counts;
+use shared::program::PYTHON;
 use shared::program::compiling::Compile;
 use shared::program::local::LocalProgram;
 use shared::program::manifest::{Manifest, Reduce};
@@ -46,6 +48,9 @@ pub(super) struct TrialArgs {
     /// The lines are the independent calls of a pool; the first N get a task each
     #[arg(long, hide = true, value_name = "N", requires = "function", conflicts_with_all = ["no_trial", "split", "range", "source"])]
     pool: Option<u64>,
+    /// If those first calls are quick, so many share a task
+    #[arg(long, hide = true, value_name = "N", requires = "pool")]
+    pool_shared: Option<NonZeroU64>,
     /// Most calls of a task
     #[arg(long, hide = true, value_name = "N", requires = "pool")]
     pool_most: Option<NonZeroU64>,
@@ -61,6 +66,8 @@ impl TrialArgs {
             json!({ "job_id": job.id(), "task_count": job.task_count(), "program": program });
         if let Some(fields) = summary.as_object_mut().filter(|_| self.pool.is_some()) {
             fields.insert("call_fuel".into(), json!(trial.call_fuel));
+            fields.insert("preloaded".into(), json!(trial.has_pool_snapshot));
+            fields.insert("first_count".into(), json!(trial.first_count));
             fields.insert("split".into(), json!(job.input().split()));
         }
         summary
@@ -69,6 +76,7 @@ impl TrialArgs {
     fn pool(&self) -> Option<PoolCalls> {
         Some(PoolCalls {
             single: self.pool?,
+            shared: self.pool_shared.map_or(1, NonZeroU64::get),
             most: self.pool_most.map_or(u64::MAX, NonZeroU64::get),
             known_fuel: self.pool_fuel,
         })
@@ -84,12 +92,18 @@ pub(super) struct TrialReport {
     pub(super) size: TaskSize,
     /// See [`Choice::call_fuel`].
     pub(super) call_fuel: Option<u64>,
+    /// The units of the first task, if the trial has chosen them.
+    first_count: Option<u64>,
+    /// Whether the job keeps the snapshot of `--preload-alone`.
+    has_pool_snapshot: bool,
 }
 
 const NOT_TRIED: TrialReport = TrialReport {
     task: None,
     size: TaskSize::Default,
     call_fuel: None,
+    first_count: None,
+    has_pool_snapshot: false,
 };
 
 /// What the options of the command mean for its trial.
@@ -160,6 +174,8 @@ pub(super) async fn try_job(
         } = submission.clone();
         let original = original_reader(session, program, args);
         let read_tasks = task_reader(session, submission.input.clone());
+        let has_pool_snapshot =
+            args.function.preload_alone && options.pool.is_some() && program.name == PYTHON;
         let running = tokio::task::spawn_blocking(move || {
             let engine = engine.for_trial()?;
             let compiled = engine.compile(&module)?;
@@ -181,10 +197,20 @@ pub(super) async fn try_job(
             };
             let trial = LocalTrial::of_job(&job, &input);
             let choice = options.run(&trial, &debuggee, measures, read_tasks)?;
-            anyhow::Ok((choice, job.args.clone()))
+            let is_shared = choice
+                .counts
+                .as_ref()
+                .is_some_and(|counts| counts.first() > 1);
+            let is_slow =
+                has_pool_snapshot && !is_shared && !pool_snapshot::is_first_call_quick(&trial);
+            anyhow::Ok((choice, job.args.clone(), is_slow))
         });
-        let (choice, tried_args) = running.await.context("the trial has panicked")??;
+        let (choice, tried_args, is_slow) = running.await.context("the trial has panicked")??;
         submission.request.args = tried_args;
+        if is_slow {
+            pool_snapshot::remove(submission)?;
+        }
+        let first_count = choice.counts.as_ref().map(Counts::first);
         if let Some(units) = choice.counts {
             cut(&mut submission.input, units)?;
         }
@@ -192,9 +218,22 @@ pub(super) async fn try_job(
             task: choice.fuel,
             size: choice.size,
             call_fuel: choice.call_fuel,
+            first_count,
+            has_pool_snapshot: has_pool_snapshot && !is_slow,
         })
     };
-    match Box::pin(trying).await {
+    let tried = Box::pin(trying).await;
+    judge_failure(tried, session, submission, function)
+}
+
+/// A job of a program is posted even if its trial could not run.
+fn judge_failure(
+    tried: Result<TrialReport>,
+    session: &Session,
+    submission: &Submission,
+    function: Option<&OwnFunction>,
+) -> Result<TrialReport> {
+    match tried {
         Err(error) if error.is::<UncheckedCut>() => Err(usage(error.to_string())),
         Err(error) if function.is_none() => {
             session.console.say(&format!(

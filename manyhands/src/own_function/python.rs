@@ -4,7 +4,7 @@
 use super::FunctionArgs;
 use crate::console::Console;
 use crate::engine_args::EngineArgs;
-use crate::failure::{in_words, usage};
+use crate::failure::{in_words, unreadable, usage};
 use crate::python_args::PythonArgs;
 use anyhow::Result;
 use bytes::Bytes;
@@ -14,6 +14,7 @@ use python_build::packages::{FOLDER, Packages, Requirements};
 use python_build::release::Release;
 use python_build::snapshot;
 use shared::guest::files::COMMON_PATH;
+use shared::ids::Digest;
 use shared::program::manifest::Manifest;
 use shared::program::notes::PythonSet;
 use shared::program::python::imported_modules;
@@ -28,6 +29,18 @@ pub(crate) struct PythonNeeds {
     requirements: Requirements,
     /// The user's own modules, each with the path that tasks see.
     pub(super) modules: Vec<(String, PathBuf)>,
+    preloaded: Option<Preloaded>,
+}
+
+/// The module of `--preload`, with the files of its package.
+#[derive(Debug, Clone)]
+struct Preloaded {
+    module: String,
+    /// Whether it needs a snapshot even in the program `python`.
+    is_alone: bool,
+    /// Those beside the script, and those of `--preload-from`.
+    files: Vec<(String, Bytes)>,
+    client_files: Vec<(String, Bytes)>,
 }
 
 /// The packages of a function, once its program is chosen.
@@ -49,9 +62,13 @@ impl PythonNeeds {
         let modules = own_modules(path, script)?;
         let inline = metadata(path, script)?;
         let mut imports = imported_modules(script);
-        for file in modules.values() {
+        let mut preloaded = Preloaded::of(args)?;
+        for (name, file) in &modules {
             let source = crate::small_file::read(file)?;
             imports.extend(imported_modules(&String::from_utf8_lossy(&source)));
+            if let Some(preloaded) = preloaded.as_mut().filter(|one| one.needs(name)) {
+                preloaded.files.push((name.clone(), source.into()));
+            }
         }
         let requirements = Requirements {
             // The script may be a stranger's.
@@ -76,7 +93,45 @@ impl PythonNeeds {
             modules: modules
                 .map(|(name, file)| (task_path(name), file))
                 .collect(),
+            preloaded,
         })
+    }
+
+    /// The files of `--preload-from`, each with the path that tasks see.
+    pub(crate) fn client_files(&self) -> &[(String, Bytes)] {
+        self.preloaded.as_ref().map_or(&[], |one| &one.client_files)
+    }
+
+    /// Equal for functions that get the same program and packages. `None` if these come from files
+    /// of the user, which may have changed.
+    pub(crate) fn key(&self) -> Option<Digest> {
+        let Requirements {
+            packages, files, ..
+        } = &self.requirements;
+        let is_path =
+            |package: &String| package.contains(['/', '\\']) || Path::new(package).exists();
+        if !files.is_empty() || packages.iter().any(is_path) {
+            return None;
+        }
+
+        let mut key = format!(
+            "{:?} {:?} {:?}",
+            self.options, self.inline, self.requirements
+        );
+        if let Some(Preloaded {
+            module,
+            is_alone,
+            files,
+            client_files,
+        }) = &self.preloaded
+        {
+            let hashes = files
+                .iter()
+                .chain(client_files)
+                .map(|(name, source)| (name, Digest::of(source)));
+            key = format!("{key} {module} {is_alone} {:?}", hashes.collect::<Vec<_>>());
+        }
+        Some(Digest::of(key.as_bytes()))
     }
 
     pub(super) fn has_requirements(&self) -> bool {
@@ -95,18 +150,23 @@ impl PythonNeeds {
         engine: &EngineArgs,
         console: &Console,
     ) -> Result<(Choice, ChosenPackages)> {
+        let mut needs = self.clone();
         let (choice, beside) = if self.is_plain() {
             (Choice::Plain, None)
         } else {
+            // Only now, because a pool remembers the choice, and searching takes time.
+            for (_, source) in self.client_files() {
+                let imported = imported_modules(&String::from_utf8_lossy(source));
+                needs.requirements.imports.extend(imported);
+            }
             let sources = self.options.sources(engine, console)?;
-            choose(self.options.python, &self.requirements, sets, &sources)?
+            choose(self.options.python, &needs.requirements, sets, &sources)?
         };
         let inside = match &choice {
             Choice::Plain => None,
             Choice::Existing(index) => sets.get(*index).cloned(),
             Choice::Linked(set, _) => Some(set.contents()),
         };
-        let needs = self.clone();
         let packages = ChosenPackages {
             needs,
             inside,
@@ -138,7 +198,14 @@ impl ChosenPackages {
     }
 
     pub(crate) fn has_files(&self) -> bool {
-        self.needs.has_requirements() && (self.inside.is_some() || self.beside.is_some())
+        let has_packages = self.inside.is_some() || self.beside.is_some();
+        (self.needs.has_requirements() && has_packages) || self.preloaded().is_some()
+    }
+
+    /// The module of `--preload`, if the job gets a snapshot with it.
+    fn preloaded(&self) -> Option<&Preloaded> {
+        let preloaded = self.needs.preloaded.as_ref();
+        preloaded.filter(|preloaded| preloaded.is_alone || self.inside.is_some())
     }
 
     /// The job's files for the program with this rewritten module. Blocks.
@@ -151,21 +218,23 @@ impl ChosenPackages {
         let (beside, engine) = (self.beside.as_ref(), &engine.settings());
         let files = beside.map(|packages| packages.compile(module, engine, console));
         let mut files = files.transpose()?.unwrap_or_default();
-        let (Some(set), Some(cache)) = (&self.inside, engine.cache.clone()) else {
+        let mut imports = self.native_imports(&files);
+        let mut imported_files = files.clone();
+        if let Some(preloaded) = self.preloaded() {
+            imports.push(&preloaded.module);
+            imported_files.extend_from_slice(&preloaded.files);
+            imported_files.extend_from_slice(&preloaded.client_files);
+        }
+        let Some(cache) = engine.cache.as_ref().filter(|_| !imports.is_empty()) else {
             return Ok(files);
         };
-        let tops = files
-            .iter()
-            .filter_map(|(path, _)| path.split(['/', '.']).nth(1));
-        let tops: BTreeSet<&str> = tops.chain(set.modules.iter().map(String::as_str)).collect();
-        let imports = self.needs.requirements.imports.iter().map(String::as_str);
-        let imports =
-            imports.filter(|name| name.split('.').next().is_some_and(|top| tops.contains(top)));
-        let imports: BTreeSet<&str> = imports.collect();
-        if imports.is_empty() {
-            return Ok(files);
-        }
-        match snapshot::take(module, (&imports, &files), (&cache, engine), console) {
+
+        match snapshot::take(
+            module,
+            (&imports, &imported_files),
+            (cache, engine),
+            console,
+        ) {
             Ok(snapshot) => files.push(snapshot),
             Err(error) => console.say(&format!(
                 "Warning: each task must import the packages itself, which is slower: {}",
@@ -174,6 +243,68 @@ impl ChosenPackages {
         }
         Ok(files)
     }
+
+    /// The modules of packages that the function imports, if its program has native packages.
+    /// `files` are those of the pure ones.
+    fn native_imports(&self, files: &[(String, Bytes)]) -> Vec<&str> {
+        let Some(set) = &self.inside else {
+            return Vec::new();
+        };
+        let tops = files
+            .iter()
+            .filter_map(|(path, _)| path.split(['/', '.']).nth(1));
+        let tops: BTreeSet<&str> = tops.chain(set.modules.iter().map(String::as_str)).collect();
+
+        let imports = self.needs.requirements.imports.iter().map(String::as_str);
+        let is_of_package =
+            |name: &&str| name.split('.').next().is_some_and(|top| tops.contains(top));
+        imports.filter(is_of_package).collect()
+    }
+}
+
+impl Preloaded {
+    fn of(args: &FunctionArgs) -> Result<Option<Self>> {
+        let Some(module) = args.preload.clone() else {
+            return Ok(None);
+        };
+        let mut client_files = Vec::new();
+        if let Some(folder) = &args.preload_from {
+            let (package, _) = module
+                .rsplit_once('.')
+                .ok_or_else(|| usage("--preload-from needs a module of a package"))?;
+            client_files = sources_in(folder, &package.replace('.', "/"))?;
+        }
+        Ok(Some(Self {
+            module,
+            is_alone: args.preload_alone,
+            files: Vec::new(),
+            client_files,
+        }))
+    }
+
+    /// Whether the file with this name belongs to its package.
+    fn needs(&self, name: &str) -> bool {
+        name.split(['/', '.']).next() == self.module.split('.').next()
+    }
+}
+
+/// The Python files of a folder, sorted, by their paths in the folder `seen_as`.
+fn sources_in(folder: &Path, seen_as: &str) -> Result<Vec<(String, Bytes)>> {
+    let failed = |error| unreadable(folder, &error);
+    let mut sources = Vec::new();
+    for entry in std::fs::read_dir(folder).map_err(failed)? {
+        let entry = entry.map_err(failed)?;
+        if entry
+            .path()
+            .extension()
+            .is_some_and(|ending| ending == "py")
+        {
+            let name = format!("{seen_as}/{}", entry.file_name().display());
+            sources.push((name, crate::small_file::read(&entry.path())?.into()));
+        }
+    }
+    sources.sort();
+    Ok(sources)
 }
 
 /// A module lies beside the files of `--files`, as at home, unless tasks use its folder's name.

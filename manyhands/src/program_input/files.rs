@@ -5,6 +5,7 @@ use crate::console::Console;
 use crate::failure::{unreadable, usage};
 use crate::output_dir::check_spares_input;
 use crate::own_function::OwnFunction;
+use crate::own_function::python::PythonNeeds;
 use crate::print::size;
 use anyhow::Result;
 use bytes::Bytes;
@@ -22,7 +23,7 @@ use std::fs::File;
 use std::io::Cursor;
 use std::path::{Component, Path, PathBuf};
 use submitter::input::Labels;
-use submitter::input_files::{InputEncoding, InputFiles, LocalFiles, WorkbookFile};
+use submitter::input_files::{InputEncoding, InputFiles, KnownChunks, LocalFiles, WorkbookFile};
 use submitter_core::input::{ColumnReport, LegacyEncoding};
 use submitter_core::placeholders::foreign_placeholder;
 use submitter_core::sweep::{Axis, Sweep, SweepError};
@@ -78,14 +79,18 @@ impl InputArgs {
                 local.add_file(name.clone(), path.clone())?;
             }
         }
-        if function.is_some_and(|function| function.python.is_some())
+        let python = function.and_then(|function| function.python.as_ref());
+        for (name, bytes) in python.map_or_default(PythonNeeds::client_files) {
+            local.add_bytes(name.clone(), bytes.clone());
+        }
+        if python.is_some()
             && let Some(package) = local.names().find_map(native_package)
         {
             return Err(usage(format!(
                 "--files: tasks cannot load the native code in the wheel of {package}; use --with {package}"
             )));
         }
-        for path in &self.files {
+        for path in self.files.iter().map(|path| screening.as_given(path)) {
             if path.is_absolute() || path.components().any(|part| part == Component::ParentDir) {
                 let given = path.display();
                 let seen = task_path(&without_drive(&path.to_string_lossy()));
@@ -140,6 +145,11 @@ impl FilesPlan {
         for (name, bytes) in files {
             self.local.add_bytes(name, bytes);
         }
+    }
+
+    /// Spares [`hash`](Self::hash) these chunks.
+    pub(crate) fn know(&mut self, chunks: &KnownChunks) {
+        self.local.know(chunks);
     }
 
     /// Keeps the files of `--output-dir` out of the input.

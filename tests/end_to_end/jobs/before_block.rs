@@ -100,6 +100,7 @@ impl Replay {
 fn lines(ran: &Ran) -> Vec<Value> {
     let lines = ran.text().lines();
     lines
+        .filter(|line| !line.starts_with(r#"{"confirmed":"#))
         .map(|line| serde_json::from_str(line).unwrap())
         .collect()
 }
@@ -113,6 +114,7 @@ fn a_value_is_compared_with_the_certificate_that_the_coordinator_records() {
     let ran = replay.read(&[replay.before_block(lie.clone())]);
     let printed = lines(&ran);
     assert_eq!(printed[2]["stdout"]["text"], "seven\n");
+    assert_eq!(printed[2]["on_ledger"], false);
     assert_eq!(printed[4]["provisional"]["verdict"]["level"], "agreed");
     assert_eq!(printed.len(), 5, "there is no summary");
     assert_refused(ran, "ledger_differs", &[2]);

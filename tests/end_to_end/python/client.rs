@@ -1,9 +1,11 @@
 //! Runs the tests of `clients/python`. Those with the mark `server` get a cluster.
 
 use std::collections::BTreeSet;
-use std::process::Command;
+use std::io::{BufRead as _, BufReader, Write as _};
+use std::process::{Command, Stdio};
 use tests::browser::Browser;
 use tests::cluster::Cluster;
+use tests::gates::Step;
 use tests::python_program::{
     ENVIRONMENT, client_folder, python_program, with_client, with_client_in,
 };
@@ -84,6 +86,51 @@ fn every_file_with_a_test_that_needs_a_server_gets_one() {
 #[test]
 fn the_executor_does_what_its_guide_says() {
     pytest("test_executor.py", &cluster(&["ann", "bob"]));
+}
+
+#[test]
+fn one_process_serves_a_pool_and_leaves_nothing_behind() {
+    pytest("test_process.py", &cluster(&["ann", "bob"]));
+}
+
+/// It maps for each line of its input, and then closes its pool.
+const PROMPTED: &str = "
+import sys, manyhands
+with manyhands.Pool(check=False, recompute=0) as pool:
+    for line in sys.stdin:
+        print(pool.map(abs, [int(line), 0]), flush=True)
+print([job.summary['verified'] for job in pool.jobs])
+";
+
+#[test]
+fn a_pool_outlasts_a_restart_and_hands_out_values_before_their_block() {
+    let (cluster, _nodes, gates) = Cluster::start_with_gates();
+    let mut cluster = with_python(cluster, &["ann", "bob"]);
+    let mut python = with_client();
+    python.args(["-c", PROMPTED]);
+    python.env("MANYHANDS_URL", cluster.url());
+    python.env("MANYHANDS_DATA", cluster.user.data());
+    let python = python.stdin(Stdio::piped()).stdout(Stdio::piped());
+    let mut script = python.spawn().unwrap();
+    let mut input = script.stdin.take().unwrap();
+    let mut lines = BufReader::new(script.stdout.take().unwrap()).lines();
+    let mut map = |number: i32| {
+        writeln!(input, "{number}").unwrap();
+        lines.next().unwrap().unwrap()
+    };
+
+    assert_eq!(map(-1), "[1, 0]");
+    cluster.restart_server();
+    assert_eq!(map(-2), "[2, 0]");
+    gates.stop_next_at(Step::Persisted);
+    assert_eq!(map(-3), "[3, 0]");
+
+    drop(input);
+    gates.wait_until_stopped();
+    assert!(script.try_wait().unwrap().is_none());
+    gates.open();
+    assert_eq!(lines.next().unwrap().unwrap(), "[True, True, True]");
+    assert!(script.wait().unwrap().success());
 }
 
 #[test]

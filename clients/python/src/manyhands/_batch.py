@@ -20,6 +20,9 @@ from ._capture.changes import Changes
 from ._capture.pickling import PROTOCOL, Outdated, SentGenerator, Store
 from ._capture.snapshot import Rules, Snapshot
 from ._check.comparison import Check
+from ._check.runners import Runners
+from ._command import Failure
+from ._confirmation import Confirmation
 from ._dry_run import running
 from ._dry_run.listing import Listing
 from ._errors import CannotTravel, Error, ResultDiffers, VerificationFailed
@@ -28,6 +31,7 @@ from ._guest.loading import call_all
 from ._guest.values import text
 from ._job import CANCELLED, Job, Server
 from ._paths import Outputs
+from ._pool_process import ProcessEnded
 from ._report import report
 from ._results.answers import Call
 from ._results.finished import FinishedCall, Task, fail, finish
@@ -40,8 +44,6 @@ T = TypeVar("T")
 MOST_CHANGED_BYTES = 8 << 20
 # The modules of the standard library that are there to draw random numbers.
 RANDOM_MODULES = {"random", "secrets", "uuid"}
-# The command's exit code for a request that it cannot follow, such as one for a native package.
-REFUSED = 2
 LOST_WRITES = (
     "volunteers get a copy of an array in shared memory or in a mapped file, so anything that "
     "calls write to it is lost: return the values instead. If calls only read the array, make "
@@ -84,6 +86,12 @@ class Settings:
     is_dry_run: bool = False
     budget: Budget = field(default_factory=Budget)
     estimates: Estimates = field(default_factory=dict)
+    runners: Runners = field(default_factory=Runners)
+
+    def retire(self) -> None:
+        """Ends the executor's processes as soon as they are idle."""
+        self.server.process.retire()
+        self.runners.retire()
 
 
 @dataclass
@@ -97,12 +105,25 @@ class History:
     generators: dict[tuple[str, int], tuple[object, str]] = field(default_factory=dict)
 
 
+class Waiters(list[Any]):
+    """`wait` and `as_completed` add themselves to a future's `_waiters` (futures/_base.py)."""
+
+    __slots__ = ("batch",)
+    batch: "Batch"
+
+    def append(self, waiter: object) -> None:
+        super().append(waiter)
+        self.batch.is_awaited.set()
+
+
 class Future(concurrent.futures.Future[T]):
     """It can be cancelled until it has its answer. Ctrl-C cancels its whole job."""
 
     def __init__(self, batch: "Batch") -> None:
         super().__init__()
         self._batch = batch
+        self._waiters = waiters = Waiters()
+        waiters.batch = batch
 
     def cancel(self) -> bool:
         with self._condition:
@@ -115,12 +136,22 @@ class Future(concurrent.futures.Future[T]):
         return is_cancelled
 
     def result(self, timeout: float | None = None) -> T:
+        self._hurry(timeout)
         try:
             return super().result(timeout)
         except KeyboardInterrupt:
             self._batch.cancel()
             self._batch.ended.wait()
             raise
+
+    def exception(self, timeout: float | None = None) -> BaseException | None:
+        self._hurry(timeout)
+        return super().exception(timeout)
+
+    def _hurry(self, timeout: float | None) -> None:
+        """A script that waits adds no more calls to the job."""
+        if timeout != 0 and not self._batch.is_closed:
+            self._batch.is_awaited.set()
 
     def resolve(self, value: T | None, error: Exception | None) -> bool:
         """Returns False if it has been cancelled."""
@@ -135,6 +166,9 @@ class Future(concurrent.futures.Future[T]):
 
 
 class Batch:
+    # Whether futures get their values before the ledger has them.
+    is_early = True
+
     def __init__(
         self,
         settings: Settings,
@@ -167,7 +201,9 @@ class Batch:
         self.written: dict[str, tuple[Path, bytes]] = {}
         self.setup = b""
         self.job: Job | None = None
-        self.ended = threading.Event()
+        # Set when it need not wait for more calls, and when all futures are settled.
+        self.is_awaited, self.ended = threading.Event(), threading.Event()
+        self.confirmation = Confirmation()
         self.lock = threading.Lock()
         # The futures that are cancelled or have their answers.
         self.settled = 0
@@ -372,7 +408,45 @@ class Batch:
             interrupt()
 
     def run(self) -> None:
-        """Posts the job, and resolves the futures of each task as it arrives."""
+        """Settles all futures, and then has the ledger confirm their values."""
+        self.confirmation.thread = threading.current_thread()
+        try:
+            with self.settings.server.process.held():
+                self.confirm(self.settle_all())
+        finally:
+            self.confirmation.thread = None
+            self.confirmation.has_ended.set()
+
+    def confirm(self, task_of: dict[int, int]) -> None:
+        """`task_of` has the task of each delivered call that the user still relies on."""
+        if not self.job:
+            return
+        if not task_of:
+            self.confirmation.unconfirmed.clear()
+        try:
+            self.job._confirm()
+        except VerificationFailed as error:
+            self.blame(error, task_of)
+            self.job._finished = None
+            if error.calls:
+                positions = _hints.ranges(error.calls)
+                error.args = (
+                    f"{error}\nThe values of job {self.job.id} at the positions {positions} "
+                    "have been handed out already.",
+                )
+                self.confirmation.failure = error.with_traceback(None)
+
+        # Only the final summary has the job's time.
+        if self.job._confirming and (time := (self.job._summary or {}).get("time")):
+            self.count_time(self.job)
+            if self.settings.server.shows_progress:
+                _progress.say(time["message"])
+
+    def settle_all(self) -> dict[int, int]:
+        """Posts the job, and resolves the futures of each task as it arrives.
+
+        Returns the argument of `confirm`.
+        """
         problem: Exception = Error(CANCELLED)
         try:
             if not self.is_closed:
@@ -389,11 +463,12 @@ class Batch:
             problem = Error(f"{error!r} has ended the delivery of the job's results")
         if self.sizing:
             self.sizing.close()
-        if self.job and self.is_unwanted() and not self.job.summary and self.pending:
+        if self.job and self.is_unwanted() and not self.job._summary and self.pending:
             # The command may have posted a rerun just before it was interrupted.
             cancel_quietly(self.job)
         self.check.stop()
         problem = self.failure or problem
+        task_of = self.delivered_calls() if self.job else {}
         if isinstance(problem, VerificationFailed):
             self.withdraw(problem)
         elif self.job and isinstance(problem, ResultDiffers):
@@ -404,29 +479,42 @@ class Batch:
         if self.job and returned == len(self.calls):
             # The caller has all values. Keeping them would fill the memory of a long loop.
             self.job._finished = None
-        for _, _, future in self.calls:
-            if not future.done():
-                future.resolve(None, problem)
+
+        self.confirmation.is_due = True
+        waiting = [future for _, _, future in self.calls if not future.done()]
+        is_told = [future.resolve(None, problem) for future in waiting]
         self.calls, self.pending, self.finished, self.task_of = [], {}, [], {}
         self.ended.set()
+        is_withdrawn = isinstance(problem, (VerificationFailed, ResultDiffers))
+        return {} if is_withdrawn and any(is_told) else task_of
 
     def run_on_volunteers(self) -> None:
+        self.sizing = self.sizing or Sizing(self)
         self.check.start(self)
         with _progress.bar(is_shown=self.settings.server.shows_progress) as bar:
             job = self.post(bar)
             last = job and self.follow(job, bar)
         if job and last:
+            # The script may call `close` as soon as it has the last value.
+            self.confirmation.is_due = True
             self.deliver(job, last)
         if job and self.pending and not self.is_unwanted():
             raise Error(job._why_unfinished())
 
     def withdraw(self, error: VerificationFailed) -> None:
-        """Tells the error which of the delivered calls it affects."""
-        tasks, delivered = set(error.tasks), sorted(one.index for one in self.finished)
-        error.calls = tuple(
-            n for n in delivered if not tasks or self.task_of[n] in tasks
-        )
+        self.blame(error, self.delivered_calls())
         self.finished.clear()
+
+    def delivered_calls(self) -> dict[int, int]:
+        """The task of each, by its position."""
+        return {one.index: self.task_of[one.index] for one in self.finished}
+
+    def blame(self, error: VerificationFailed, task_of: dict[int, int]) -> None:
+        """Tells the error which of the delivered calls it affects."""
+        tasks = set(error.tasks)
+        error.calls = tuple(
+            n for n in sorted(task_of) if not tasks or task_of[n] in tasks
+        )
         self.settings.budget.renew()
         if self.job:
             self.job._withdraw(error)
@@ -522,12 +610,16 @@ class Batch:
             self.delivered += count
             report.count("volunteers", count)
             report.count("untimed", count)
-        time = (job.summary or {}).get("time") or {}
-        if time.get("alone_ms") is not None and not self.pending:
-            report.count("untimed", -self.delivered)
-            report.count("sandbox_saved_s", (time["alone_ms"] - time["took_ms"]) / 1000)
+        if not self.pending:
+            self.count_time(job)
         for future, finished in arrived:
             self.settle(future, finished)
+
+    def count_time(self, job: Job) -> None:
+        time = (job._summary or {}).get("time") or {}
+        if time.get("alone_ms") is not None:
+            report.count("untimed", -self.delivered)
+            report.count("sandbox_saved_s", (time["alone_ms"] - time["took_ms"]) / 1000)
 
     def settle(self, future: Future[Any], finished: FinishedCall) -> None:
         if future.resolve(finished.value, finished.error):
@@ -539,7 +631,7 @@ class Batch:
         server = self.settings.server
         sizing = self.sizing or Sizing(self)
         with contextlib.closing(sizing), tempfile.TemporaryDirectory() as folder:
-            named = _job_files.write(self, Path(folder))
+            named = _job_files.write_for_command(self, Path(folder))
             args = ["job", "submit", *self.settings.flags, *named]
             budget = self.settings.budget if self.is_followed else Budget()
             sample = Sample(server.recompute, budget)
@@ -549,22 +641,34 @@ class Batch:
             with self.lock:
                 if self.is_unwanted():
                     return None
-                posting = server.command(args, Path(folder), bar)
+                posting = server.request(
+                    args,
+                    Path(folder),
+                    bar,
+                    has_flags=self.settings.outputs.has_flags,
+                    owns_job=self.is_followed,
+                )
                 self.interrupt = posting.interrupt
             try:
                 posted = posting.answer()
-                sizing.close(posted.get("call_fuel"))
-                job = Job(server, posted["job_id"], self.settings.outputs)
-                job._sample, sample.task_count = sample, posted["task_count"]
-                bar.total = posted["task_count"]
-            except BaseException as error:
-                # It may have been posted before the command was ended.
-                ids = (one.job_id for one in posting.events if one.code == "posted")
-                if job_id := next(ids, None):
-                    cancel_quietly(Job(server, job_id))
-                elif type(error) is Error and posting.process.returncode == REFUSED:
-                    error.args = (self.explain_refusal(str(error)),)
+            except ProcessEnded:
+                # Otherwise the process cancels a job that it has not posted completely.
+                if posting.job_id:
+                    cancel_quietly(Job(server, posting.job_id))
                 raise
+            except Error as error:
+                if posting.error and posting.error["kind"] == "usage":
+                    error.args = (self.explain_refusal(posting.error),)
+                raise
+            sizing.close(posted)
+
+        job = Job(server, posted["job_id"], self.settings.outputs)
+        job._sample, job._confirmation = sample, self.confirmation
+        job._is_owned, job._is_early = (
+            self.is_followed,
+            self.is_followed and self.is_early,
+        )
+        bar.total = sample.task_count = posted["task_count"]
         with self.lock:
             self.job, job._finished = job, self.finished
             if not self.is_unwanted():
@@ -572,10 +676,10 @@ class Batch:
         cancel_quietly(job)
         return None
 
-    def explain_refusal(self, message: str) -> str:
+    def explain_refusal(self, refusal: Failure) -> str:
         code, has_flags = _job_files.Code(self), self.settings.outputs.has_flags
         places = {**code.links(), **self.settings.files}
-        message = _secrets.respelled(message, places, has_flags=has_flags)
+        message = _secrets.respelled(refusal, places, has_flags=has_flags)
         return package_plan.explain_refusal(message, code.used)
 
 

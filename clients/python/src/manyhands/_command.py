@@ -10,38 +10,49 @@ import subprocess
 import sys
 import sysconfig
 import threading
-from collections.abc import Callable, Generator, Iterable, Iterator
+from collections.abc import Callable, Generator, Iterable, Sequence
 from dataclasses import dataclass
-from pathlib import Path
 from typing import IO, Any
 
+from . import _hints
 from ._errors import Error, ServerUnavailable, VerificationFailed
 from ._forking import NO_FORK, keep_from_children
 
-# Waits until its input ends, and then gives the command in its arguments five seconds.
-GUARD = """import subprocess, sys
-sys.stdin.read()
-subprocess.run(sys.argv[1:], timeout=5)
-"""
+# The field `error` of a command's last line.
+Failure = dict[str, Any]
 
 
 @dataclass(frozen=True)
 class Event:
-    """A message of the command. crates/terminal/src/event.rs has the codes."""
+    """A message of the command. docs/reference/pool.md has the codes."""
 
     code: str
     message: str
     job_id: str | None = None
+    remedies: Sequence[_hints.Remedy] = ()
+    # `done` and `total`.
+    progress: dict[str, int] | None = None
 
     @staticmethod
-    def of_line(line: str) -> "Event":
-        if line.startswith('{"event":'):
-            fields = json.loads(line)["event"]
-            return Event(fields["code"], fields["message"], fields["job_id"])
-        # Commands up to version 0.5.0 print only sentences.
-        is_warning = line.startswith(("Warning: ", "Warnings in "))
-        text = line.rstrip().removeprefix("Warning: ")
-        return Event("warning" if is_warning else "note", text)
+    def of(fields: dict[str, Any]) -> "Event":
+        remedies, progress = fields.get("remedies", ()), fields.get("progress")
+        return Event(
+            fields["code"], fields["message"], fields["job_id"], remedies, progress
+        )
+
+
+def error_of(failure: Failure, *, has_flags: bool) -> Error:
+    """Its message spells options as the user has to give them."""
+    remedies = failure.get("remedies", ())
+    message = _hints.respelled(failure["message"], remedies, has_flags=has_flags)
+    # Unlike other outages, a missing block concerns values that the script has already.
+    if failure["kind"] != "verification_failed" and failure.get("cause") != "no_block":
+        is_outage = failure["kind"] == "unreachable"
+        return ServerUnavailable(message) if is_outage else Error(message)
+
+    error = VerificationFailed(message)
+    error.tasks, error.verdict = tuple(failure.get("tasks", ())), failure.get("verdict")
+    return error
 
 
 def binary() -> str:
@@ -61,7 +72,6 @@ def binary() -> str:
 
 def start(
     args: Iterable[str],
-    folder: Path | None = None,
     wrapper: Iterable[str] = (),
     variables: dict[str, str] | None = None,
     **streams: Any,
@@ -74,7 +84,6 @@ def start(
     with NO_FORK:
         return subprocess.Popen(  # noqa: S603
             [*wrapper, binary(), *args],
-            cwd=folder,
             env={**os.environ, "PATH": path, **(variables or {})},
             start_new_session=True,
             encoding="utf-8",
@@ -83,46 +92,30 @@ def start(
         )
 
 
-@contextlib.contextmanager
-def run_if_killed(args: Iterable[str]) -> Iterator[None]:
-    """Runs a command if this process ends within the block, even by a signal."""
-    # The executable of a frozen application would start that application again.
-    if not sys.executable or getattr(sys, "frozen", False):
-        yield
-        return
-    python, nowhere = [sys.executable, "-ISc", GUARD], subprocess.DEVNULL
-    with NO_FORK:
-        guard = start(
-            args, None, python, stdin=subprocess.PIPE, stdout=nowhere, stderr=nowhere
-        )
-        keep_from_children(piped(guard.stdin))
-    with guard:
-        try:
-            yield
-        finally:
-            guard.kill()
-
-
 class Command:
-    """A running command with `--json`. It ends with this process, which holds its input."""
+    """A command with `--json` in its own process, for work other than an executor's jobs.
+
+    It ends with this process, which holds its input.
+    """
 
     def __init__(
         self,
         args: Iterable[str],
-        folder: Path | None = None,
         on_event: Callable[[Event], object] = lambda _: None,
+        *,
+        has_flags: bool = False,
     ) -> None:
         pipe, variables = subprocess.PIPE, {"MANYHANDS_CLIENT": "1"}
         with NO_FORK:
             self.process = start(
-                args, folder, (), variables, stdin=pipe, stdout=pipe, stderr=pipe
+                args, (), variables, stdin=pipe, stdout=pipe, stderr=pipe
             )
             # `communicate` would close it at once.
             self.input, self.process.stdin = piped(self.process.stdin), None
             keep_from_children(self.input)
         self.events: list[Event] = []
-        self.error: dict[str, Any] | None = None
-        self.on_event = on_event
+        self.error: Failure | None = None
+        self.on_event, self.has_flags = on_event, has_flags
         self.reader = threading.Thread(target=self.read, daemon=True)
         # Python 3.12 starts no thread in an exit handler (see `atexit.register`).
         with contextlib.suppress(RuntimeError):
@@ -140,9 +133,12 @@ class Command:
         for line in lines:
             if line.startswith('{"error":'):
                 self.error = json.loads(line)["error"]
-            else:
-                self.events.append(event := Event.of_line(line))
-                self.on_event(event)
+                continue
+            event = Event("note", line.rstrip())
+            if line.startswith('{"event":'):
+                event = Event.of(json.loads(line)["event"])
+            self.events.append(event)
+            self.on_event(event)
 
     def interrupt(self) -> None:
         if sys.platform == "win32":
@@ -180,15 +176,8 @@ class Command:
     def check(self) -> None:
         """Raises the error of a command that has ended, if it has failed."""
         if self.process.returncode != 0:
-            error = self.error or {"kind": "", "message": "\n".join(self.messages)}
-            if error["kind"] == "unreachable":
-                raise ServerUnavailable(error["message"])
-            if error["kind"] != "verification_failed":
-                raise Error(error["message"])
-            failure = VerificationFailed(error["message"])
-            failure.tasks = tuple(error.get("tasks", ()))
-            failure.verdict = error.get("verdict")
-            raise failure
+            failure = self.error or {"kind": "", "message": "\n".join(self.messages)}
+            raise error_of(failure, has_flags=self.has_flags)
 
 
 def piped(stream: IO[str] | None) -> IO[str]:

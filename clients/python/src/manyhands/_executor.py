@@ -11,13 +11,14 @@ from pathlib import Path
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, Literal, ParamSpec, TypeVar
 
-from . import _dry_run, _hints, _progress, _secrets, _windows
+from . import _dry_run, _progress, _secrets, _windows
 from ._auto.dispatcher import check_where
 from ._batch import Settings
-from ._errors import Error, VerificationFailed
+from ._errors import VerificationFailed
 from ._guest.obstacles import TOPICS
 from ._job import Job, Priority, Server
 from ._paths import Outputs
+from ._pool_process import PoolProcess
 from ._poster import Poster, check_count
 from ._processes import ProcessExecutor
 from ._results.sample import Budget, Recompute, Sample, check_recompute
@@ -231,7 +232,7 @@ class Executor(concurrent.futures.Executor):
         needed = [one for one in (requirements, *paths.values()) if one is not None]
         settings = Settings(
             Server(
-                tuple(flags),
+                PoolProcess(flags),
                 _progress.is_wanted(progress),
                 recompute,
                 accept_doubt,
@@ -430,6 +431,7 @@ class Executor(concurrent.futures.Executor):
         self._poster.shutdown(wait=False, cancel_futures=cancel_futures)
         if self._home:
             self._home.shutdown(wait, cancel_futures=cancel_futures)
+        self._settings.retire()
         self._poster.shutdown(wait, cancel_futures=cancel_futures)
 
     def terminate_workers(self) -> None:
@@ -501,13 +503,5 @@ class Executor(concurrent.futures.Executor):
             return answer
 
     def _answer(self, args: list[str]) -> Any:
-        """Runs a command. A refusal of its input names the options as Python spells them."""
         has_flags = self._settings.outputs.has_flags
-        try:
-            return self._server().command(args, has_flags=has_flags).answer()
-        except VerificationFailed as error:
-            error.args = (_hints.in_message(str(error), has_flags=has_flags),)
-            raise
-        except Error as error:
-            error.args = (_secrets.respelled(str(error), {}, has_flags=has_flags),)
-            raise
+        return self._server().command(args, has_flags=has_flags).answer()

@@ -2,7 +2,6 @@
 
 import contextlib
 import functools
-import json
 import re
 import tempfile
 import threading
@@ -14,16 +13,18 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from . import _hints, _progress
 from ._capture.pickling import Pickles
-from ._command import Command, Event, run_if_killed
+from ._command import Command, Event
+from ._confirmation import Confirmation, wait_for
 from ._errors import Error, VerificationFailed
 from ._paths import Outputs
-from ._results import finished, singles
+from ._pool_process import PoolProcess, ProcessEnded, Request
+from ._results import finished, singles, unconfirmed
 from ._results.answers import Call
 from ._results.console import printable
 from ._results.delivery import Delivery
 from ._results.finished import CALLS, FinishedCall, Task
 from ._results.sample import Recompute, Sample
-from ._results.suspects import Suspects
+from ._results.suspects import Suspects, digest_of, revoked
 
 if TYPE_CHECKING:
     from tqdm import tqdm
@@ -31,14 +32,16 @@ if TYPE_CHECKING:
 Priority = Literal["low", "normal", "high"]
 
 CANCELLED = "the job was cancelled"
+# A reading starts again so often if the executor's process is killed.
+RESTARTS = 2
 NO_MAP = "this job did not run a Python map: call result()"
 
 
 @dataclass(frozen=True)
 class Server:
-    """The flags that every command needs for one server."""
+    """The process for one server, and how its jobs are read."""
 
-    flags: tuple[str, ...]
+    process: PoolProcess
     shows_progress: bool
     recompute: Recompute = None
     accepts_doubt: bool = False
@@ -60,40 +63,46 @@ class Server:
             flags.append("--compute-here")
         return flags
 
-    def command(
+    def request(
         self,
         args: Iterable[str],
         folder: Path | None = None,
         bar: "tqdm[Any] | None" = None,
         *,
         has_flags: bool = False,
-    ) -> Command:
-        """The first two of `args` name the command."""
+        owns_job: bool = False,
+    ) -> Request:
+        """Has the executor's process run a command. See `PoolProcess.request`."""
+        show = functools.partial(self.show, bar=bar, has_flags=has_flags)
+        return self.process.request(
+            args, folder, show, has_flags=has_flags, owns_job=owns_job
+        )
 
-        def on_event(event: Event) -> None:
-            code, text = (
-                event.code,
-                _hints.in_remedy(event.message, has_flags=has_flags),
-            )
-            # The tasks of a job of calls report lost files themselves, with other advice.
-            if code == "warning" or (code == "lost_files" and not folder):
-                warnings.warn(text, stacklevel=1)
-            elif code == "standstill":
-                self.show_standstill(
-                    text if event.job_id else f"A job stands still. {text}"
-                )
-            elif code == "rerun":
-                _progress.say(text)
-            elif bar is not None and code in ("state", "few_proven"):
-                self.show_state(text, bar, is_urgent=code == "few_proven")
-
+    def command(self, args: Iterable[str], *, has_flags: bool = False) -> Command:
+        """Runs a command on the user's own files, in the present working directory."""
         noun, verb, *rest = args
-        return Command([noun, verb, "--json", *self.flags, *rest], folder, on_event)
+        show = functools.partial(self.show, bar=None, has_flags=has_flags)
+        args = [noun, verb, "--json", *self.process.flags, *rest]
+        return Command(args, show, has_flags=has_flags)
+
+    def show(self, event: Event, bar: "tqdm[Any] | None", *, has_flags: bool) -> None:
+        code = event.code
+        text = _hints.respelled(event.message, event.remedies, has_flags=has_flags)
+        if code in ("warning", "lost_files"):
+            warnings.warn(text, stacklevel=1)
+        elif code == "standstill":
+            self.show_standstill(
+                text if event.job_id else f"A job stands still. {text}"
+            )
+        elif code == "rerun":
+            _progress.say(text)
+        elif bar is not None and code in ("state", "few_proven"):
+            self.show_state(text, bar, is_urgent=code == "few_proven")
 
     def count_volunteers(self, job_flags: Iterable[str]) -> int:
         """Those that would take a job with these flags now."""
         project = [one for one in job_flags if one.startswith("--project=")]
-        return int(self.command(["node", "count", *project]).answer()["able"])
+        return int(self.request(["node", "count", *project]).answer()["able"])
 
     def show_state(
         self, state: str, bar: "tqdm[Any]", *, is_urgent: bool = False
@@ -120,26 +129,45 @@ class Job:
         self._server, self._delivery = server, Delivery(outputs or Outputs())
         #: With this, `Executor.job` returns to the job, from anywhere with the same key.
         self.id = id
-        #: Once there is a result: its `verdict`, `recomputed`, `time` and more. A verdict has
-        #: `level`, `reason`, `remedy`, `message` and `evidence`.
-        self.summary: dict[str, Any] | None = None
+        # Until the ledger has confirmed all values, it has only a few fields.
+        self._summary: dict[str, Any] | None = None
+        # Whether the job ends with this Python, and whether its values may precede their block.
+        self._is_owned = self._is_early = False
+        # A reading that has handed out all values, and now waits for the ledger.
+        self._confirming: Request | None = None
+        self._confirmation = Confirmation()
         # The calls that this process has received, unless all of them have succeeded.
         self._finished: list[FinishedCall] | None = None
         # Set if this process has posted the job, until it first waits for the results.
         self._sample: Sample | None = None
-        self._suspects = Suspects(server.flags, id)
+        self._suspects = Suspects(server.process, id)
         # The command of that first wait.
-        self._follower: Command | None = None
+        self._follower: Request | None = None
         # Guards the three attributes below it.
         self._lock = threading.Lock()
         self._is_cancelled = False
         # The running commands that may compute tasks here.
-        self._computing: set[Command] = set()
+        self._computing: set[Request] = set()
         # The latest job with single calls of this one.
         self._singles: Job | None = None
 
     def __repr__(self) -> str:
         return f"<manyhands.Job {self.id}>"
+
+    @property
+    def summary(self) -> dict[str, Any] | None:
+        """Once there is a result: its `verdict`, `recomputed`, `time` and more.
+
+        A verdict has `level`, `reason`, `remedy`, `message` and `evidence`. After a `map`, this
+        waits until the ledger has confirmed its values.
+        """
+        if self._confirming:
+            wait_for([self._confirmation])
+        return self._summary
+
+    @summary.setter
+    def summary(self, summary: dict[str, Any] | None) -> None:
+        self._summary = summary
 
     def status(self) -> dict[str, Any]:
         """The server's unverified view of it, with `state`, `tasks` and `verdict`.
@@ -147,7 +175,7 @@ class Job:
         `selection_policies` lists the policy programs that its submitter has signed, and
         `time_line` says where its time goes. The view may be a second old.
         """
-        shown = self._server.command(["job", "show", "--", self.id]).answer()
+        shown = self._server.request(["job", "show", "--", self.id]).answer()
         names: tuple[str, ...] = ("reason", "waiting", "selection_policies")
         names += ("activity", "took_ms", "time_line")
         return {**shown["job"], **{name: shown.get(name) for name in names}}
@@ -203,15 +231,12 @@ class Job:
         tasks = self._all_tasks(["--with-input"])
         return list(finished.calls_of(tasks, self._value, with_input=True))
 
-    def _cancelled_if_killed(self) -> contextlib.AbstractContextManager[None]:
-        return run_if_killed(["job", "cancel", *self._server.flags, "--", self.id])
-
     def _give_up(self) -> None:
         """Ends the commands that would compute the rest of a cancelled job here."""
         with self._lock:
             self._is_cancelled = True
-            for command in self._computing:
-                command.interrupt()
+            for request in self._computing:
+                request.interrupt()
             if self._singles:
                 self._singles._give_up()
 
@@ -219,11 +244,11 @@ class Job:
         """Once this job has ended, the command goes to the job of its single calls."""
         running = self._singles or self
         try:
-            self._server.command(["job", verb, "--", running.id, *args]).answer()
+            self._server.request(["job", verb, "--", running.id, *args]).answer()
         except Error:
             if not (latest := self._find_singles()) or latest.id == running.id:
                 raise
-            self._server.command(["job", verb, "--", latest.id, *args]).answer()
+            self._server.request(["job", verb, "--", latest.id, *args]).answer()
 
     def _find_singles(self) -> "Job | None":
         """Another process may have posted them, and only the results lead to them."""
@@ -244,7 +269,7 @@ class Job:
         job = self._singles or self
         status = job.status()
         # The status may be older than the job's end.
-        state = (job.summary or {}).get("state") or status["state"]
+        state = (job._summary or {}).get("state") or status["state"]
         reason = f" ({status['reason']})" if status["reason"] else ""
         why = f"not all calls have a result: the job is {state}{reason}"
         return printable(why)
@@ -271,18 +296,14 @@ class Job:
         """Calls that have exceeded a limit together go to `calls` instead."""
         # The task that has answered each call, by the call's key.
         owners: dict[bytes, int] = {}
-        with (
-            self._reading(["--stream", "--partial", *flags], bar) as command,
-            contextlib.closing(command.lines()) as lines,
-        ):
-            for line in lines:
-                if not line.endswith("\n"):
-                    continue  # The command was killed, which `check` reports.
-                printed = json.loads(line)
-                if "summary" in printed:
-                    self.summary = printed["summary"]
-                    continue
-                task = self._task_of(printed, owners)
+        lines = self._task_lines(bar, ["--stream", "--partial", *flags])
+        with contextlib.closing(lines):
+            for printed in lines:
+                try:
+                    task = self._task_of(printed, owners)
+                except VerificationFailed as error:
+                    self._withdraw(error)
+                    raise
                 bar.total = printed["task_count"]
                 if task.is_computed_here:
                     bar.set_postfix_str("computing here", refresh=False)
@@ -291,7 +312,72 @@ class Job:
                     calls += singles.separate(task, finished.bytes_of(printed["input"]))
                 else:
                     yield task
-            command.check()
+
+    def _task_lines(
+        self, bar: "tqdm[Any]", flags: list[str]
+    ) -> Generator[dict[str, Any], None, None]:
+        """Continues in a new process if the present one is killed."""
+        # The outputs that have been yielded, as in `Suspects`.
+        seen: dict[int, bytes] = {}
+        for restarts_left in range(RESTARTS, -1, -1):
+            earlier = dict(seen)
+            try:
+                with self._reading(flags, bar) as request:
+                    for printed in self._note_lines(request):
+                        number, digest = printed["task"], digest_of(printed)
+                        if printed["state"] != "undecided":
+                            seen[number] = digest
+                        if number not in earlier:
+                            yield printed
+                        elif earlier[number] != digest:
+                            raise revoked([number])
+                return
+            except ProcessEnded:
+                if not restarts_left:
+                    raise
+
+    def _note_lines(self, request: Request) -> Iterator[dict[str, Any]]:
+        """Yields the lines of tasks, until only the ledger is still to come."""
+        is_follower = request is self._follower
+        for printed in request.values():
+            if "task" in printed:
+                if is_follower and not printed.get("on_ledger", True):
+                    self._confirmation.unconfirmed[printed["task"]] = digest_of(printed)
+                yield printed
+            elif "confirmed" in printed:
+                for task in printed["confirmed"]:
+                    self._confirmation.unconfirmed.pop(task, None)
+            elif "provisional" in printed:
+                self._summary, self._confirming = printed["provisional"], request
+                return
+            elif "summary" in printed:
+                self._summary = printed["summary"]
+                if is_follower:
+                    self._confirmation.unconfirmed.clear()
+
+    def _confirm(self) -> None:
+        """Raises `VerificationFailed` unless the ledger has all values that were handed out."""
+
+        def read(flags: Iterable[str]) -> Request:
+            return self._server.process.request(
+                ["job", "results", *flags, "--", self.id]
+            )
+
+        is_interrupted = False
+        if self._confirming:
+            try:
+                for _ in self._note_lines(self._confirming):
+                    pass
+            except VerificationFailed:
+                raise
+            except (Error, Warning):
+                self._confirming.close()
+                is_interrupted = True
+
+        if is_interrupted or self._confirmation.unconfirmed:
+            summary = unconfirmed.compare(read, self._confirmation.unconfirmed)
+            if is_interrupted:
+                self._summary = {**summary, **(self._summary or {})}
 
     def _task_of(self, printed: dict[str, Any], owners: dict[bytes, int]) -> Task:
         self._suspects.note(printed)
@@ -324,7 +410,7 @@ class Job:
             raise
 
     @contextlib.contextmanager
-    def _reading(self, flags: list[str], bar: "tqdm[Any]") -> Iterator[Command]:
+    def _reading(self, flags: list[str], bar: "tqdm[Any]") -> Iterator[Request]:
         """Starts `job results`. The block sets `summary`."""
         sample, waits = None, "--wait" in flags
         if waits:
@@ -333,35 +419,47 @@ class Job:
                 *flags,
                 *(f"--keep-limit={one}" for one in self._server.kept_limits),
             ]
+        if sample and self._is_early:
+            flags.append("--before-block")
+
         with contextlib.ExitStack() as stack:
             if sample:
-                flags += stack.enter_context(sample.flags(lambda: self.summary))
-            command = stack.enter_context(self._results(flags, bar, waits=waits))
-            if sample:
-                self._follower, self.summary = command, None
+                flags += stack.enter_context(sample.flags(lambda: self._summary))
+            results = self._results(flags, bar, waits=waits, is_follower=bool(sample))
+            request = stack.enter_context(results)
             try:
-                yield command
+                yield request
             except VerificationFailed as error:
                 self._withdraw(error)
                 raise
-            except Error as error:
-                self._respell(error)
+            except ProcessEnded:
+                if sample:
+                    # The reading may have revealed the sample, so the next one draws its own.
+                    self._sample = sample.redrawn()
                 raise
+            finally:
+                if request is not self._confirming:
+                    request.close()
 
     @contextlib.contextmanager
     def _results(
-        self, flags: list[str], bar: "tqdm[Any]", *, waits: bool
-    ) -> Iterator[Command]:
+        self, flags: list[str], bar: "tqdm[Any]", *, waits: bool, is_follower: bool
+    ) -> Iterator[Request]:
         """Starts the command, and lets `cancel` end it if it may compute tasks here."""
         has_flags = self._delivery.outputs.has_flags
         with self._lock:
             reading = self._server.reading_flags(waits=waits and not self._is_cancelled)
             args = ["job", "results", *flags, *reading, "--", self.id]
-            command = self._server.command(args, bar=bar, has_flags=has_flags)
+            owns_job = self._is_owned and is_follower
+            request = self._server.request(
+                args, bar=bar, has_flags=has_flags, owns_job=owns_job
+            )
             if may_compute := "--compute-here" in reading:
-                self._computing.add(command)
+                self._computing.add(request)
+            if is_follower:
+                self._follower, self._summary = request, None
         try:
-            yield command
+            yield request
         except VerificationFailed:
             raise
         except Error:
@@ -371,58 +469,45 @@ class Job:
         finally:
             if may_compute:
                 with self._lock:
-                    self._computing.remove(command)
-
-    def _respell(self, error: Error) -> None:
-        has_flags = self._delivery.outputs.has_flags
-        error.args = (_hints.in_message(str(error), has_flags=has_flags),)
+                    self._computing.remove(request)
 
     def _withdraw(self, error: VerificationFailed) -> None:
         """Drops the claim that the job is verified, and completes the error."""
-        self._respell(error)
-        error.job_id, self.summary = self.id, None
+        error.job_id, self._summary = self.id, None
+        if confirming := self._confirming:
+            self._confirming = None
+            confirming.close()
+        # The user is told to read it again.
+        if self._is_owned:
+            self._server.process.disown(self.id)
 
     def _stop_following(self) -> None:
         if follower := (self._singles or self)._follower:
             follower.interrupt()
 
     def _collect(self, bar: "tqdm[Any]", file: Path) -> None:
-        watch = None
-        if not bar.disable:
-            watch = self._server.command(["job", "watch", "--", self.id])
-            counter = threading.Thread(target=count, args=[watch, bar], daemon=True)
-            counter.start()
-        try:
-            with self._reading(["--wait", f"--output={file}"], bar) as command:
-                self.summary = summary = command.answer()
-        finally:
-            if watch:
-                watch.interrupt()
-                counter.join()
+        with self._reading(["--wait", f"--output={file}"], bar) as request:
+            show = request.on_event
+
+            def count(event: Event) -> None:
+                if event.progress and event.job_id == self.id:
+                    bar.total = event.progress["total"]
+                    bar.update(event.progress["done"] - bar.n)
+                show(event)
+
+            request.on_event = count
+            self._summary = summary = request.answer()
         bar.total, bar.n = summary["task_count"], summary["accepted"]
         self._show_verdict(bar)
 
     def _show_verdict(self, bar: "tqdm[Any]") -> None:
-        if not self.summary or bar.disable:
+        if not self._summary or bar.disable:
             return
-        count = self.summary["recomputed"]["tasks"]
-        message = self.summary["verdict"]["message"]
+        count = self._summary["recomputed"]["tasks"]
+        message = self._summary["verdict"]["message"]
         counted = f"{message} Recomputed tasks: {count}."
         has_room = count and _progress.fits(bar, counted)
         self._server.show_state(counted if has_room else message, bar)
-        if time := self.summary.get("time"):
+        if time := self._summary.get("time"):
             bar.close()
             _progress.say(time["message"])
-
-
-def count(watch: Command, bar: "tqdm[Any]") -> None:
-    """Shows how many tasks have an answer. docs/reference/api.md lists the events."""
-    for line in watch.lines():
-        event = json.loads(line)
-        if event["event"] == "job.state":
-            tasks = event["tasks"]
-            bar.total = sum(tasks.values())
-            bar.update(tasks["accepted"] + tasks["stored"] + tasks["failed"] - bar.n)
-            bar.refresh()
-        elif event["event"] == "task.accepted" and bar.n < (bar.total or 0):
-            bar.update()

@@ -46,6 +46,7 @@ state.observed = {observed!a}
 task.start({layout!a}, {places!a}, {has_all_modules!a})
 map = task.run
 """
+GUEST = Path(_guest.__file__).absolute().parent
 # Folder of the packages that are copied from this machine.
 COPIED = "manyhands-packages"
 # The command takes a folder for a package only if it has a Python file at its top.
@@ -113,8 +114,21 @@ def layout_of(batch: "Batch") -> large_arguments.Layout:
     return large_arguments.Layout([line for line, _, _ in batch.calls], stored)
 
 
-def write(batch: "Batch", folder: Path) -> list[str]:
-    """Writes the job's files, and returns the flags that name them."""
+def write(batch: "Batch", folder: Path, guest: Path = GUEST) -> None:
+    """Writes all files that a task sees, for a run on this machine.
+
+    `guest` is the folder `_guest` or a copy of it.
+    """
+    write_for_command(batch, folder)
+    link = folder / "manyhands" / "_guest"
+    if _windows.IS_WINDOWS:
+        _windows.copy(guest, link)
+    else:
+        link.symlink_to(guest)
+
+
+def write_for_command(batch: "Batch", folder: Path) -> list[str]:
+    """Writes the job's files, and returns the flags that name them. The command adds `_guest`."""
     settings, package = batch.settings, folder / "manyhands"
     code = Code(batch)
     own, plan = code.own, code.plan
@@ -122,9 +136,6 @@ def write(batch: "Batch", folder: Path) -> list[str]:
     (folder / CALLS).mkdir(parents=True)
     (package / "__init__.py").write_text(PACKAGE, newline="\n")
     (package / "multiprocessing.py").write_text(MULTIPROCESSING, newline="\n")
-    (package / "_guest").mkdir()
-    for file in Path(_guest.__file__).parent.glob("*.py"):
-        shutil.copyfile(file, package / "_guest" / file.name)
     # A pickle may be the first to need one of these modules.
     for module, name in _guest.PICKLED_NAMES.items():
         (package / f"{name}.py").write_text(f"from ._guest import {module}")
@@ -201,6 +212,8 @@ def write(batch: "Batch", folder: Path) -> list[str]:
     return [
         "--function=manyhands_job.py",
         "--entry-point=map",
+        "--preload=manyhands._guest.task",
+        f"--preload-from={GUEST}",
         f"--input={CALLS}",
         *(
             f"--files={name}"

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 import joblib  # type: ignore[import-untyped]
 from joblib.parallel import ParallelBackendBase  # type: ignore[import-untyped]
 
+from . import _batch
 from ._auto.backend import backend_for
 from ._guest.loading import call_all
 from ._joblib_calls import ORIGINALS, SCORING, sklearn_name, without_idle_callbacks
@@ -84,6 +85,9 @@ class Backend(ParallelBackendBase):  # type: ignore[misc]
                 kept[index][2].set_result(values)
                 report.count("home", len(values))
         self.stop_call()
+        # joblib has dispatched its calls, and asks for their results without waiting on a future.
+        if isinstance(last := self.futures and self.futures[-1], _batch.Future):
+            last._hurry(None)
         yield
 
     def stop_call(self) -> None:
@@ -143,6 +147,8 @@ class ProcessBackend(Backend):
     def configure(self, n_jobs: int = 1, parallel: Any = None, **options: Any) -> int:
         if self.effective_n_jobs(n_jobs) == n_jobs == 1:
             return 1
+        # Nothing closes the executors of earlier calls of `Parallel`.
+        self.base._poster._confirmations.raise_failure()
         given = {**self.options, **options}
         self.executor = ProcessExecutor(
             self.base,

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ._command import Command, Event, piped, start
-from ._errors import Error
+from ._errors import Error, VerificationFailed
 from ._executor import Executor, flags_of, wheels_of
 
 # Ends a process when its standard input closes, so also when this Python is killed.
@@ -36,8 +36,16 @@ class LocalExecutor(Executor):
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
         """Also ends the server. Without `wait` that happens when Python ends."""
-        super().shutdown(wait, cancel_futures=cancel_futures)
-        if wait and self._stop:
+        try:
+            super().shutdown(wait, cancel_futures=cancel_futures)
+        except VerificationFailed:
+            self._stop_server()
+            raise
+        if wait:
+            self._stop_server()
+
+    def _stop_server(self) -> None:
+        if self._stop:
             self._stop()
 
 
@@ -101,7 +109,7 @@ def local(volunteers: int = 2, *, numpy: bool = False, **options: Any) -> Execut
         args = ["serve", data, "--listen=127.0.0.1:0"]
         with open(folder / "log", "w") as log:
             processes.append(
-                start(args, None, UNTIL_CLOSED, stdin=pipe, stdout=pipe, stderr=log)
+                start(args, UNTIL_CLOSED, stdin=pipe, stdout=pipe, stderr=log)
             )
         url = address_of(processes[0], folder / "log")
         slots = max(1, (os.cpu_count() or 1) // volunteers)
@@ -114,9 +122,7 @@ def local(volunteers: int = 2, *, numpy: bool = False, **options: Any) -> Execut
                 "--priority=normal",
             ]
             processes.append(
-                start(
-                    args, None, UNTIL_CLOSED, stdin=pipe, stdout=nowhere, stderr=nowhere
-                )
+                start(args, UNTIL_CLOSED, stdin=pipe, stdout=nowhere, stderr=nowhere)
             )
         for file in programs:
             Command(["program", "add", "--json", f"--url={url}", data, file]).answer()

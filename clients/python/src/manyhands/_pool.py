@@ -72,6 +72,7 @@ class Pool:
         if executor and options:
             raise TypeError(f"give {', '.join(options)} to the executor, not the pool")
         self._base = executor or Executor(**options)
+        self._owns_base = executor is None
         self._executor = ProcessExecutor(
             self._base,
             processes,
@@ -193,20 +194,40 @@ class Pool:
         return self._imap(func, iterable, chunksize, is_ordered=False)
 
     def close(self) -> None:
-        """Takes no more work. Work that the pool already has continues."""
+        """Takes no more work. Work that the pool already has continues.
+
+        It waits until the ledger has confirmed the values of finished jobs.
+        """
         with self._changed:
             if self._state is State.RUNNING:
                 self._state = State.CLOSED
                 self._changed.notify_all()
+        self._executor._hurry()
+        self._retire()
+        self._executor._confirmations.wait_for_finished_jobs()
+        self._executor._confirmations.raise_failure()
 
     def terminate(self) -> None:
-        """Cancels all jobs. Results that have not arrived raise `manyhands.Error`."""
+        """Cancels all jobs. Results that have not arrived raise `manyhands.Error`.
+
+        It waits until the ledger has confirmed the values that have arrived.
+        """
+        self._terminate()
+        self._executor._confirmations.wait_for_all_values()
+        self._executor._confirmations.raise_failure()
+
+    def _terminate(self) -> None:
         with self._changed:
             self._state = State.TERMINATED
             # In this state nothing else would limit how far `imap` reads.
             self._reading.clear()
         self._executor.shutdown(wait=False)
         self._cancel()
+        self._retire()
+
+    def _retire(self) -> None:
+        if self._owns_base:
+            self._base._settings.retire()
 
     def join(self) -> None:
         """Waits for all jobs and callbacks, after `close` or `terminate`."""
@@ -228,6 +249,7 @@ class Pool:
     def _check_running(self) -> None:
         if self._state is not State.RUNNING:
             raise ValueError("Pool not running")
+        self._executor._confirmations.raise_failure()
 
     def _imap(
         self,
@@ -270,8 +292,10 @@ def place_of(options: dict[str, Any]) -> str:
 def end_pools() -> None:
     """Like multiprocessing, leaves no work behind that nobody has waited for."""
     for pool in list(pools):
-        pool.terminate()
-        pool.join()
+        pool._terminate()
+        # `_confirmation` reports failures after this.
+        for batch in pool._executor._batches:
+            batch.ended.wait()
 
 
 # A forked process must not end the jobs of its parent.

@@ -46,7 +46,7 @@ class AsyncResult(Generic[T]):
     def __init__(
         self,
         pool: "Pool",
-        futures: list[Future[Any]],
+        futures: list[Any],
         combine: Callable[[Iterator[Any]], Any],
         callback: Callable[[T], object] | None,
         error_callback: Callable[[BaseException], object] | None,
@@ -71,11 +71,14 @@ class AsyncResult(Generic[T]):
         return self._error is None
 
     def wait(self, timeout: float | None = None) -> None:
+        for future in self._futures[:1]:
+            future._hurry(timeout)
         self._pool._wait_for(self.ready, timeout)
 
     def get(self, timeout: float | None = None) -> T:
         """Raises the exception of the first call that has failed."""
-        if not self._pool._wait_for(self.ready, timeout):
+        self.wait(timeout)
+        if not self._is_ready:
             raise multiprocessing.TimeoutError
         if self._error is not None:
             raise self._error
@@ -177,6 +180,7 @@ class IMapIterator(Generic[T]):
                     return
         except BaseException as error:  # noqa: BLE001
             self._follow(failed(error))
+        pool._executor._hurry()
         with pool._changed:
             self._is_exhausted = self in pool._reading
             pool._reading.discard(self)
@@ -211,6 +215,7 @@ class IMapIterator(Generic[T]):
         with pool._changed:
             limit = max(fewest, min(self._read - ahead(), MOST_AHEAD))
             if ahead() >= limit:
+                pool._executor._hurry()
                 # Waiting for half of them keeps the next job from being tiny.
                 pool._changed.wait_for(
                     lambda: ahead() <= limit // 2 or self not in pool._reading

@@ -15,6 +15,7 @@ from typing import Any, ParamSpec, TypeVar
 from . import _progress
 from ._batch import Batch, History, Settings
 from ._capture.pickling import Outdated
+from ._confirmation import OF_SCRIPT, Confirmations, check_at_exit
 from ._errors import Error
 from ._job import Job
 from ._results.answers import Call
@@ -25,8 +26,8 @@ T = TypeVar("T")
 
 # The default of the command's flag `--url`.
 DEFAULT_URL = "http://127.0.0.1:8080"
-# Calls of `submit` become one job until none has come for so long, or until the first
-# has waited so long. Seconds.
+# Calls of `submit` become one job until the script waits for one of them. A script that does not
+# gets its job when no call has come for so long, or when the first has waited so long. Seconds.
 QUIET, LONGEST_WAIT = 0.05, 2.0
 
 
@@ -68,7 +69,7 @@ class Poster(concurrent.futures.Executor):
         self._settings = settings
         # Scripts read this attribute of `ProcessPoolExecutor`, for lack of a public one.
         self._max_workers = max_workers or os.cpu_count() or 1
-        self._changed = threading.Condition()
+        self._changed = threading.RLock()
         self._batches: list[Batch] = []
         # The batches that take more calls, by the argument `template` of `_add`.
         self._open: dict[Batch | None, Batch] = {}
@@ -78,6 +79,8 @@ class Poster(concurrent.futures.Executor):
         self._has_started = self._is_shut_down = False
         # Whether Python may exit before the jobs end. None is as for the calling thread.
         self._is_daemon: bool | None = None
+        self._confirmations = Confirmations(OF_SCRIPT)
+        check_at_exit()
 
     @property
     def jobs(self) -> list[Job]:
@@ -88,6 +91,7 @@ class Poster(concurrent.futures.Executor):
     ) -> "concurrent.futures.Future[T]":
         if isinstance(fn, concurrent.futures.Future):
             return fn  # See `_observed`.
+        self._confirmations.raise_failure()
         return self._add(Call(fn, args, kwargs), None)
 
     def map(  # type: ignore[override, unused-ignore]
@@ -98,6 +102,7 @@ class Poster(concurrent.futures.Executor):
         chunksize: int | None = None,
         buffersize: int | None = None,
     ) -> Iterator[T]:
+        self._confirmations.raise_failure()
         end = None if timeout is None else time.monotonic() + timeout
         if buffersize is not None:
             check_buffersize(buffersize, chunksize)
@@ -120,6 +125,7 @@ class Poster(concurrent.futures.Executor):
         *iterables: Iterable[Any],
         chunksize: int | None = None,
     ) -> Job:
+        self._confirmations.raise_failure()
         batch = self._batch_of(fn, zip(*iterables), chunksize)
         if batch.settings.is_dry_run:
             batch.listing.show(batch)
@@ -136,7 +142,7 @@ class Poster(concurrent.futures.Executor):
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
         with self._changed:
             self._is_shut_down = True
-            self._changed.notify_all()
+        self._hurry()
         for batch in self._batches if cancel_futures else []:
             batch.cancel()
         try:
@@ -146,6 +152,9 @@ class Poster(concurrent.futures.Executor):
             if not cancel_futures:
                 self.shutdown(cancel_futures=True)
             raise
+        if wait:
+            self._confirmations.wait_for_finished_jobs()
+            self._confirmations.raise_failure()
 
     def terminate_workers(self) -> None:
         self.shutdown(wait=False, cancel_futures=True)
@@ -166,6 +175,11 @@ class Poster(concurrent.futures.Executor):
         if getattr(submit, "__module__", None) == "tqdm.contrib.concurrent":
             submit(future)
         return future
+
+    def _hurry(self) -> None:
+        """Posts the calls of `submit` now, because the script is about to wait."""
+        for batch in list(self._open.values()):
+            batch.is_awaited.set()
 
     def _check_running(self) -> None:
         if self._is_shut_down:
@@ -189,6 +203,7 @@ class Poster(concurrent.futures.Executor):
             if template in self._open:
                 with contextlib.suppress(Outdated):
                     return self._open[template].add(call)
+                self._open[template].is_awaited.set()
             batch = (
                 template.sibling() if template else Batch(self._start(), self._history)
             )
@@ -224,6 +239,7 @@ class Poster(concurrent.futures.Executor):
 
     def _begin(self, batch: Batch, work: Callable[[Batch], None]) -> None:
         self._batches.append(batch)
+        self._confirmations.add(batch.confirmation)
         threading.Thread(
             target=work, args=[batch], name="manyhands", daemon=self._is_daemon
         ).start()
@@ -231,12 +247,16 @@ class Poster(concurrent.futures.Executor):
     def _gather(self, batch: Batch, template: Batch | None) -> None:
         """Waits for more calls of `_add`, and then runs them."""
         end, count = time.monotonic() + LONGEST_WAIT, 0
-        with self._changed:
-            while count < len(batch.calls) and time.monotonic() < end:
+        while True:
+            # `_add` holds this lock, so the time that a call takes to pickle is no pause.
+            with self._changed:
+                is_growing = count < len(batch.calls) and time.monotonic() < end
+                if batch.is_awaited.is_set() or not is_growing:
+                    if self._open.get(template) is batch:
+                        del self._open[template]
+                    break
                 count = len(batch.calls)
-                self._changed.wait_for(lambda: self._is_shut_down, QUIET)
-            if self._open.get(template) is batch:
-                del self._open[template]
+            batch.is_awaited.wait(QUIET)
         batch.run()
 
     def _batch_of(

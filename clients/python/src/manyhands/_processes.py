@@ -50,6 +50,7 @@ class ProcessExecutor(Poster):
         )
         super().__init__(settings, max_workers)
         self._history, self._base = HISTORY, base._poster
+        self._confirmations.outer = self._base._confirmations
 
     def _check_running(self) -> None:
         super()._check_running()

@@ -3,15 +3,14 @@
 The command has the rule for files, and `_capture.credentials` has the one for values.
 """
 
+import functools
 import os
-import re
-import shlex
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
 from . import _hints
-from ._command import Command
+from ._command import Command, Failure
 from ._errors import Error
 
 CREDENTIALS = (
@@ -19,10 +18,6 @@ CREDENTIALS = (
     "credential: {found}. To leave it out, keep it out of the data and the modules that the "
     "function uses. To send it anyway, pass {option} to {receiver}."
 )
-# Parts of the command's refusals (crates/submitter/src/native/input_files/screening.rs).
-FINDING = re.compile(r"^  (.+) has ", re.MULTILINE)
-PATH_ADVICE = re.compile(r"add --(exclude|include-secret) (.+)")
-CELLS_ADVICE = re.compile(r"add --hidden-cells (\w+)")
 
 
 @dataclass(frozen=True)
@@ -87,33 +82,31 @@ def refusal_of_files(
     if not files:
         return None
     try:
-        Command(["job", "screen", "--json", *files, *choices.flags()]).answer()
+        args = ["job", "screen", "--json", *files, *choices.flags()]
+        Command(args, has_flags=has_flags).answer()
     except Error as error:
-        return respelled(str(error), {}, has_flags=has_flags)
+        return str(error)
     return None
 
 
-def respelled(message: str, places: Mapping[str, Path], *, has_flags: bool) -> str:
+def respelled(refusal: Failure, places: Mapping[str, Path], *, has_flags: bool) -> str:
     """Writes the paths and options in a refusal of the command as the user has to give them.
 
     `places` is as for `Choices.flags_in_job`.
     """
+    rename = functools.partial(users_path, places=places)
+    remedies = refusal.get("remedies", ())
+    message = _hints.respelled(
+        refusal["message"], remedies, rename, has_flags=has_flags
+    )
 
-    def finding(found: re.Match[str]) -> str:
-        return f"  {users_path(found[1], places)} has "
-
-    def advice(found: re.Match[str]) -> str:
-        name = "exclude" if found[1] == "exclude" else "include_secrets"
-        try:
-            (path,) = shlex.split(found[2])
-        except ValueError:  # The path has a line break.
-            return found[0]
-        option = _hints.option(name, users_path(path, places), has_flags=has_flags)
-        return f"pass {option} to {_hints.receiver(has_flags=has_flags)}"
-
-    if PATH_ADVICE.search(message):
-        message = PATH_ADVICE.sub(advice, FINDING.sub(finding, message))
-    return CELLS_ADVICE.sub(r'pass hidden_cells="\1"', message)
+    # A list of files has an indented line for each, which begins with its path.
+    lines = message.split("\n")
+    for index, line in enumerate(lines):
+        for name in places:
+            if line.startswith((f"  {name} ", f"  {name}{os.sep}")):
+                lines[index] = f"  {rename(name)}{line.removeprefix(f'  {name}')}"
+    return "\n".join(lines)
 
 
 def users_path(path: str, places: Mapping[str, Path]) -> str:

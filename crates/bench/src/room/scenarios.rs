@@ -28,7 +28,7 @@ pub(super) const SCENARIOS: &[(&str, &str)] = &[
     ("submit", "1000 8 --command"),
     ("submit-wall", "120 30 --command --wall 1h --minutes 5"),
     ("late", "50 90 --crowd late --program cold --trusted --target 0.6"),
-    ("optimiser", "100 1 --maps 30 --trusted --target 0.5"),
+    ("optimiser", "100 1 --maps 30 --trusted --target 0.75"),
     ("between", "100 1 --behind 300 --earlier-maps 1"),
     ("map-1000", "1000 1"),
     ("map-100", "100 8 --trusted --target 0.6"),

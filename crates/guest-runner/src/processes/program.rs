@@ -68,6 +68,14 @@ impl Program {
         self.compilation.code().is_some()
     }
 
+    pub(crate) fn module(&self) -> &[u8] {
+        &self.compilation.module
+    }
+
+    pub(crate) fn cancel_compilation(&self) {
+        self.compilation.cancel();
+    }
+
     pub(crate) fn compile_ahead(&self) -> bool {
         self.compilation.begin();
         !self.compilation.is_compiling()
@@ -232,7 +240,7 @@ impl Program {
 
 impl Drop for Program {
     fn drop(&mut self) {
-        self.compilation.cancel();
+        self.cancel_compilation();
     }
 }
 

@@ -2,12 +2,13 @@
 //!
 //! One thread reads requests from the channel, so that `Stop` and file data arrive during a
 //! run. The main thread handles `Compile`, `Load` and `Run` in order, and reports the result of
-//! each. Between runs the process keeps its program, and the last common file and file list. It
+//! each. Between runs the process keeps its program, and the last common file and files. It
 //! exits as soon as the channel closes or a request cannot be read, even during a run. Nothing needs
 //! cleaning up: the parent reports that it was unable to finish the run, and uses another process
 //! next time.
 
 use super::channel::{GuestEnd, inherited_code, inherited_end};
+use super::chunk_cache::cached_files;
 use super::messages::{
     Form, Kept, LoadRequest, Purpose, Report, Request, read_bytes, receive, send,
 };
@@ -15,7 +16,7 @@ use crate::jit::{self, Jit};
 use crate::{Code, CompiledProgram, Engine, RunEnd, RunSpec, confinement, interpreter};
 use platform::files::FileExt as _;
 use rayon_core::ThreadPool;
-use shared::guest::files::{ChunkReader, FileList, JobFiles, Unreadable};
+use shared::guest::files::{ChunkReader, FileList, Unreadable};
 use shared::volunteer::protocol::UnableReason;
 use std::fs::File;
 use std::io::{self, Read as _, Write as _};
@@ -99,6 +100,7 @@ fn pass_on(channel: &Arc<GuestEnd>, work: &SyncSender<Work>) -> io::Result<()> {
         channel: Arc::clone(channel),
         answers: Mutex::new(answers),
     });
+    let cache = Arc::default();
     let channel = &mut &**channel;
     let (mut common, mut file_list) = (None, None);
     // The stop flag of the newest run.
@@ -140,10 +142,7 @@ fn pass_on(channel: &Arc<GuestEnd>, work: &SyncSender<Work>) -> io::Result<()> {
                     argv: request.argv,
                     stdin: read_bytes(channel, request.stdin_bytes)?.into(),
                     common: common.clone(),
-                    files: file_list.clone().map(|list| JobFiles {
-                        list,
-                        chunks: Arc::clone(&chunks),
-                    }),
+                    files: cached_files(&cache, file_list.clone(), &chunks),
                     seed: request.seed,
                     random_task: request.random_task,
                     fuel: request.fuel,

@@ -21,7 +21,7 @@ const FIRST_POOL_POSITION: u64 = 16;
 /// From here on, a pool has enough calls to pay for measuring what a first call prepares.
 const LARGE_POOL_POSITION: u64 = 1024;
 /// A call costs at least this for each byte that it returns, which keeps a task's output small.
-const FUEL_PER_BYTE: u64 = 4_000;
+pub(super) const FUEL_PER_BYTE: u64 = 4_000;
 
 /// What is known about the units from `position` to `next`.
 #[derive(Debug, Clone, Copy, Default)]

@@ -43,6 +43,7 @@ const CALLS: Program = Program {
 };
 const POOL: PoolCalls = PoolCalls {
     single: 16,
+    shared: 1,
     most: u64::MAX,
     known_fuel: None,
 };
@@ -237,6 +238,25 @@ fn one_sample_confirms_a_known_fuel_unless_the_calls_have_become_heavier() {
     assert_eq!(second.tasks, first.tasks);
     assert_eq!(second.spent, 2 * CALLS.start + LAPTOP / 10);
     assert_eq!(CALLS.mapped(&[8 * LAPTOP; 500], pool).tasks.len(), 500);
+}
+
+#[test]
+fn the_first_calls_of_a_pool_share_a_task_only_if_all_of_them_are_quick() {
+    let pool = PoolCalls { shared: 16, ..POOL };
+    let sizes = |program: Program, calls: &[u64]| -> Vec<usize> {
+        let tasks = program.mapped(calls, pool).tasks;
+        tasks.iter().map(Vec::len).collect()
+    };
+    assert_eq!(sizes(CALLS, &[1; 10]), [10]);
+    assert_eq!(sizes(CALLS, &[1; 40]), [16, 8, 8, 8]);
+    assert_eq!(sizes(CALLS, &[1, 1, LAPTOP]), [1, 1, 1]);
+    assert!(CALLS.mapped(&[60 * LAPTOP; 10], pool).spent <= SHARED_FUEL);
+
+    let large = Program {
+        map: |calls| vec![u64::MAX; 30_000 * calls.len()],
+        ..CALLS
+    };
+    assert_eq!(sizes(large, &[1; 3]), [1, 1, 1]);
 }
 
 #[test]

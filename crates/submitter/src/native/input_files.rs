@@ -2,6 +2,7 @@
 
 mod collecting;
 mod encoding;
+mod known_chunks;
 mod local_files;
 mod pipe;
 mod screening;
@@ -12,6 +13,7 @@ mod tests;
 mod workbook_file;
 
 pub use encoding::InputEncoding;
+pub use known_chunks::KnownChunks;
 pub use local_files::LocalFiles;
 pub use screening::{Destination, Screening};
 pub use workbook_file::{WorkbookFile, reads_sheets};

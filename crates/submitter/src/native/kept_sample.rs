@@ -3,8 +3,10 @@
 //! The file has the sample's secret, and then blobs: SHA-256, length as a big-endian u32, bytes.
 //! Blobs are found by their hashes, so an input that has changed since it was posted is missing.
 
+use crate::input_files::KnownChunks;
 use crate::job_files::read_chunk;
 use crate::submission::{PreparedJob, SubmissionInput};
+use bytes::Bytes;
 use platform::entropy::random_bytes;
 use platform::files::FileExt as _;
 use shared::guest::files::{ChunkReader, FileList, JobFiles, Unreadable};
@@ -21,12 +23,19 @@ pub struct KeptSample {
     file: Arc<File>,
     /// Offset and length of each blob.
     places: BTreeMap<Digest, (u64, u32)>,
+    /// The chunks of files that are not in the file.
+    known: KnownChunks,
 }
 
 impl KeptSample {
     /// Draws a sample, and writes the job's files and the inputs of the first `tasks` to an empty
     /// file. It keeps at most 300 inputs, to spare the disk. Blocks.
-    pub fn write(mut file: File, job: &PreparedJob, tasks: u32) -> io::Result<Self> {
+    pub fn write(
+        mut file: File,
+        job: &PreparedJob,
+        tasks: u32,
+        known: KnownChunks,
+    ) -> io::Result<Self> {
         let secret: [u8; 32] = random_bytes();
         file.write_all(&secret)?;
         let mut append = |blob: &[u8]| {
@@ -47,14 +56,16 @@ impl KeptSample {
         }
         if let Some(files) = job.files() {
             append(&files.list.encode())?;
-            for chunk in (0..files.list.chunks().len()).map_while(|at| read_chunk(files, at).ok()) {
+            let chunks = files.list.chunks().iter().enumerate();
+            let others = chunks.filter(|(_, chunk)| known.get(Digest(chunk.sha256)).is_none());
+            for chunk in others.map_while(|(at, _)| read_chunk(files, at).ok()) {
                 append(&chunk)?;
             }
         }
-        Self::read(file)
+        Self::read(file, known)
     }
 
-    pub fn read(file: File) -> io::Result<Self> {
+    pub fn read(file: File, known: KnownChunks) -> io::Result<Self> {
         let mut secret = [0; 32];
         file.read_exact_at(&mut secret, 0)?;
         let (mut at, end, mut places) = (32, file.metadata()?.len(), BTreeMap::new());
@@ -71,6 +82,7 @@ impl KeptSample {
             secret,
             file: Arc::new(file),
             places,
+            known,
         })
     }
 
@@ -84,13 +96,17 @@ impl KeptSample {
     /// The files of the list with this hash, if all are there.
     pub(crate) fn files(&self, sha256: Digest) -> Option<JobFiles> {
         let list = FileList::decode(&self.blob(sha256)?).ok()?;
-        let starts = list
+        let place_of = |sha256| match self.places.get(&sha256) {
+            Some((start, _)) => Some(Place::File(*start)),
+            None => self.known.get(sha256).cloned().map(Place::Memory),
+        };
+        let places = list
             .chunks()
             .iter()
-            .map(|chunk| Some(self.places.get(&Digest(chunk.sha256))?.0));
+            .map(|chunk| place_of(Digest(chunk.sha256)));
         let chunks = KeptChunks {
             file: Arc::clone(&self.file),
-            starts: starts.collect::<Option<_>>()?,
+            places: places.collect::<Option<_>>()?,
         };
         Some(JobFiles {
             list: Arc::new(list),
@@ -102,12 +118,28 @@ impl KeptSample {
 #[derive(Debug)]
 struct KeptChunks {
     file: Arc<File>,
-    starts: Vec<u64>,
+    places: Vec<Place>,
+}
+
+#[derive(Debug)]
+enum Place {
+    /// From this offset on.
+    File(u64),
+    Memory(Bytes),
 }
 
 impl ChunkReader for KeptChunks {
     fn read(&self, chunk: usize, offset: u32, into: &mut [u8]) -> Result<(), Unreadable> {
-        let at = self.starts.get(chunk).ok_or(Unreadable)? + u64::from(offset);
-        self.file.read_exact_at(into, at).map_err(|_| Unreadable)
+        match self.places.get(chunk).ok_or(Unreadable)? {
+            Place::File(start) => {
+                let read = self.file.read_exact_at(into, start + u64::from(offset));
+                read.map_err(|_| Unreadable)
+            }
+            Place::Memory(bytes) => {
+                let start = offset as usize;
+                into.copy_from_slice(bytes.get(start..start + into.len()).ok_or(Unreadable)?);
+                Ok(())
+            }
+        }
     }
 }

@@ -260,7 +260,7 @@ impl ThisMachine {
         let common = common.map(|bytes| Arc::from(&*bytes));
         let (files, settings) = (self.files().await?, self.setup.engine.clone());
         let loading = spawn_blocking(move || {
-            let engine = Engine::in_processes(settings)?;
+            let engine = Engine::kept(settings)?;
             let program = engine.compile(&module)?;
             Ok(Arc::new(Sandbox {
                 engine,

@@ -3,6 +3,7 @@
 use super::JobReader;
 use crate::console::Console;
 use crate::failure::{Exit, of_client, with_exit};
+use crate::pool::context::known_chunks;
 use anyhow::Result;
 use clap::Args;
 use serde::Serialize;
@@ -101,9 +102,10 @@ impl SamplePlan {
 
     pub(crate) fn of_reader(client: &ClientSampleArgs, console: &Console) -> Self {
         let file = client.sample.as_ref().map(std::fs::File::open);
+        let read = |file| KeptSample::read(file, known_chunks());
         Self {
             is_poster: file.is_some(),
-            kept: file.and_then(|file| kept_or_say(file.and_then(KeptSample::read), console)),
+            kept: file.and_then(|file| kept_or_say(file.and_then(read), console)),
             client: client.clone(),
         }
     }

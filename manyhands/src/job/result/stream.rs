@@ -35,6 +35,8 @@ pub(in crate::job) struct TaskStream {
     /// The hash of each output that was printed, and its certificate if volunteers computed it.
     outputs: BTreeMap<u32, (Digest, Option<Backing>)>,
     failures: BTreeSet<u32>,
+    /// The tasks that were printed before their block, and have not been named as confirmed.
+    early: BTreeSet<u32>,
 }
 
 /// docs/reference/results.md describes the fields.
@@ -44,6 +46,9 @@ struct TaskLine {
     task_count: u32,
     state: TaskState,
     computed_here: bool,
+    /// Only `false` is printed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    on_ledger: Option<bool>,
     name: Option<String>,
     parameters: BTreeMap<String, String>,
     stdout: Option<Content>,
@@ -83,6 +88,7 @@ impl TaskStream {
             release,
             outputs: BTreeMap::new(),
             failures: BTreeSet::new(),
+            early: BTreeSet::new(),
         }
     }
 
@@ -111,6 +117,15 @@ impl TaskStream {
         withheld.extend(not_final);
         let job = Arc::clone(reader.collection().job());
         let show = |text: &str| console.bars().suspend(|| line(text));
+        let unconfirmed: BTreeSet<u32> = reader.unconfirmed().into_iter().collect();
+        let confirmed = self
+            .early
+            .extract_if(.., |task| !unconfirmed.contains(task));
+        let confirmed: Vec<u32> = confirmed.collect();
+        if !confirmed.is_empty() && session.is_some_and(|session| session.print.is_json()) {
+            show(&serde_json::json!({ "confirmed": confirmed }).to_string())?;
+        }
+
         for output in reader.released() {
             let task = output.task;
             if self.outputs.contains_key(&task) {
@@ -119,6 +134,10 @@ impl TaskStream {
             let mut described = TaskLine::of_output(&job, output, reader.host())?;
             let collection = reader.collection();
             described.computed_here = collection.is_computed_here(task);
+            if unconfirmed.contains(&task) {
+                described.on_ledger = Some(false);
+                self.early.insert(task);
+            }
             if let Some(session) = session.filter(|_| self.with_input) {
                 described.add_input(&session.client, &job).await?;
             }
@@ -234,6 +253,7 @@ impl TaskLine {
             task_count: job.job().task_count,
             state,
             computed_here: false,
+            on_ledger: None,
             name: None,
             parameters: BTreeMap::new(),
             stdout: None,

@@ -89,6 +89,9 @@ class Answer:
 class PieceBatch(Batch):
     """Each of its calls is a piece. It reports its events to `Offer`."""
 
+    # `Offer` holds back only the last value until the job's final check.
+    is_early = False
+
     def __init__(
         self, settings: Settings, mapped: object, notify: Callable[..., object]
     ) -> None:
@@ -138,10 +141,8 @@ class PieceBatch(Batch):
     def follow(self, job: Job, bar: Any) -> None:
         job._finished = None
         try:
-            with job._cancelled_if_killed():
-                self.on_post(job)
-                last = super().follow(job, bar)
-            if last:
+            self.on_post(job)
+            if last := super().follow(job, bar):
                 self.deliver(job, last)
         except Exception:
             self.is_finishing = False

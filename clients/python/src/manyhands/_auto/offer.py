@@ -11,6 +11,7 @@ import secrets
 import time
 from typing import TYPE_CHECKING, Any
 
+from .. import _hints
 from .._errors import Error, RemoteTraceback, ResultDiffers, VerificationFailed
 from .._guest import pieces as guest
 from .._guest import settings
@@ -19,7 +20,7 @@ from .._poster import DEFAULT_URL
 from .._report import report, say
 from .._results.answers import Call
 from .._results.console import printable
-from . import packing, placing, remote_calls, worker_state
+from . import packing, placing, worker_state
 from .answers import Answer, PieceBatch, Stateful, Unusable, cancel, in_background
 from .placing import Piece, Share
 from .probes import Probe
@@ -380,7 +381,7 @@ class Offer:
                 printable(
                     f"values of {self.profile.name} that your script has received from "
                     f"volunteers may be wrong: {why}\nTheir positions are "
-                    f"{remote_calls.spelled(positions)}. Compute them again with {option}."
+                    f"{_hints.ranges(positions)}. Compute them again with {option}."
                 )
             )
             self.difference.calls = positions

@@ -11,7 +11,6 @@ from .placing import Piece
 
 # The positions of a piece's calls, and the piece for as long as its map has not returned.
 Record = tuple[range, "weakref.ref[Piece]"]
-MOST_NAMED = 20
 
 
 class RemoteCalls:
@@ -35,15 +34,3 @@ class RemoteCalls:
         with self.lock:
             self.differing.add(key)
             return self.delivered.pop(key, [])
-
-
-def spelled(positions: tuple[int, ...]) -> str:
-    """Such as "3, 7 to 9". They are sorted."""
-    runs: list[list[int]] = []
-    for position in positions:
-        if runs and runs[-1][1] + 1 == position:
-            runs[-1][1] = position
-        else:
-            runs.append([position, position])
-    names = [str(a) if a == b else f"{a} to {b}" for a, b in runs[:MOST_NAMED]]
-    return ", ".join(names) + " and more" * (len(runs) > MOST_NAMED)

@@ -1,24 +1,33 @@
-"""The process that runs one call on the user's machine for `comparison`.
+"""The processes that run calls on the user's machine for `runners`.
 
-It prints the path of an empty folder, in which the client writes the job's files and
-`REQUEST`. The first byte on its input starts a child, which prints the call's answer. The
-next byte, or the end of the input, ends all children and removes the folder.
+The first makes a folder and starts the second, which is confined to that folder if possible.
+When its input ends, it ends all other processes and removes the folder.
 
-Python starts up to four times for each job, beside its tasks, so modules are imported late.
+The second prints the folder's path. The client writes a job's files and `REQUEST` there, and
+sends `START`. A new child then prints the call's answer. So each call has a Python that has
+run nothing of the user's, but Python starts only once.
 """
 
 import marshal
 import os
 import sys
 
-# The request has the arguments of `run`, and the binary that confines it, if any.
+# The request has the arguments of `run`.
 JOB, REQUEST = "job", "request"
 START = b"\1"
+# Each report ends with one of these. The second says that no further call can run.
+CLEAN, SPENT = b"\2", b"\3"
+# Folders that belong to one call.
+SCRATCH, COPY = "scratch", "copy"
+# See prctl(2).
+PR_SET_CHILD_SUBREAPER = 36
 
 
 def main() -> None:
-    if len(sys.argv) > 2:
-        run_child(sys.argv[2], is_confined=True)
+    """The arguments are the pipe for `START`, and the binary that confines calls, if any."""
+    requests, confiner, *inside = sys.argv[2:]
+    if inside:
+        serve(inside[0], int(requests), is_confined=True)
     import contextlib
     import signal
     import tempfile
@@ -27,15 +36,13 @@ def main() -> None:
     # each session its own share of the processor, whatever its priority (sched(7)).
     os.setpgid(0, 0)
     with tempfile.TemporaryDirectory(prefix="manyhands-check-") as folder:
-        os.write(1, os.fsencode(folder) + b"\n")
-        if os.read(0, 1) != START:
-            return
         if not (child := os.fork()):
-            run_child(folder, is_confined=False)
+            start_server(folder, int(requests), confiner)
         # Either process may be the first to run.
         with contextlib.suppress(OSError):
             os.setpgid(child, child)
         os.close(1)
+        os.close(int(requests))
         os.read(0, 1)
         with contextlib.suppress(OSError):
             os.killpg(child, signal.SIGKILL)
@@ -51,18 +58,75 @@ def give_way() -> None:
         file.write("1000")
 
 
-def run_child(folder: str, *, is_confined: bool) -> None:
+def start_server(folder: str, requests: int, confiner: str) -> None:
     """Never returns. To be confined, it has the binary restart it with the folder's path."""
+    try:
+        os.setpgid(0, 0)
+        give_way()
+        if confiner:
+            command = [confiner, "confine", folder, "--", *sys.orig_argv, folder]
+            os.execv(confiner, command)  # noqa: S606
+        serve(folder, requests, is_confined=False)
+    finally:
+        os._exit(0)
+
+
+def serve(folder: str, requests: int, *, is_confined: bool) -> None:
+    """Never returns."""
+    try:
+        # What an unconfined call has left behind, nobody knows.
+        is_reusable = is_confined and adopt_orphans()
+        # Each call needs these, and the modules that they import.
+        from . import seeding  # noqa: F401
+
+        os.write(1, os.fsencode(folder) + CLEAN)
+        while os.read(requests, 1) == START:
+            if not (child := os.fork()):
+                os.close(requests)
+                run_child(folder, is_confined=is_confined)
+            os.waitpid(child, 0)
+            is_clean = is_reusable and not has_children() and empty(folder)
+            os.write(1, CLEAN if is_clean else SPENT)
+    finally:
+        os._exit(0)
+
+
+def adopt_orphans() -> bool:
+    """Makes the processes that a call leaves behind our children, so that we notice them."""
+    try:
+        import ctypes
+    except ImportError:
+        return False
+    on, unused = ctypes.c_ulong(1), ctypes.c_ulong(0)
+    prctl = ctypes.CDLL(None).prctl
+    return bool(prctl(PR_SET_CHILD_SUBREAPER, on, unused, unused, unused) == 0)
+
+
+def has_children() -> bool:
+    try:
+        os.waitpid(-1, os.WNOHANG)
+    except ChildProcessError:
+        return False
+    return True
+
+
+def empty(folder: str) -> bool:
+    """Removes the files of a call. Returns whether it could."""
+    import shutil
+
+    try:
+        for name in (JOB, SCRATCH):
+            shutil.rmtree(f"{folder}/{name}")
+    except OSError:
+        return False
+    return True
+
+
+def run_child(folder: str, *, is_confined: bool) -> None:
+    """Never returns."""
     try:
         with open(f"{folder}/{REQUEST}", "rb") as file:
             request = marshal.load(file)  # noqa: S302
-        binary = request.pop("confiner")
-        if not is_confined:
-            os.setpgid(0, 0)
-            give_way()
-            if binary:
-                command = [binary, "confine", folder, "--", *sys.orig_argv, folder]
-                os.execv(binary, command)  # noqa: S606
         run(folder, is_confined=is_confined, **request)
     finally:
         os._exit(0)
@@ -76,7 +140,7 @@ def run(
     seed: str | None,
     outputs: dict[str, str],
 ) -> None:
-    """With a `seed`, random numbers are those of volunteers."""
+    """Prints the answer of the last call. With a `seed`, random numbers are those of volunteers."""
     answer = os.dup(1)
     for stream in (0, 1):
         os.dup2(os.open(os.devnull, os.O_RDWR), stream)
@@ -85,10 +149,12 @@ def run(
         import shutil
 
         # The job's folder has links to the user's files, and the call may write to them.
-        job = shutil.copytree(job, f"{folder}/copy")
+        job = shutil.copytree(job, f"{folder}/{COPY}")
     with open(f"{job}/manyhands/calls/all") as file:
-        line = file.read().rstrip("\n")
-    scratch = os.environ["TMPDIR"] = f"{folder}/scratch"
+        lines = file.read().splitlines()
+    # Later calls use the bytecode of `_guest`. Confinement keeps it out of the user's folders.
+    sys.dont_write_bytecode = not is_confined
+    scratch = os.environ["TMPDIR"] = f"{folder}/{SCRATCH}"
     os.mkdir(scratch)
     if tempfile := sys.modules.get("tempfile"):
         vars(tempfile)["tempdir"] = scratch
@@ -109,8 +175,9 @@ def run(
     if outputs:
         redirection.redirect(outputs, job, state.WRITING)
     script = __import__("manyhands_job")
-    if numbers:
-        numbers.begin(line)
-    output = script.map(line)
+    for line in lines:
+        if numbers:
+            numbers.begin(line)
+        output = script.map(line)
     with open(answer, "w", encoding="utf-8") as file:
         print(output, file=file)

@@ -4,7 +4,6 @@ import contextlib
 import copy
 import functools
 import json
-import marshal
 import os
 import secrets
 import subprocess
@@ -12,7 +11,6 @@ import sys
 import threading
 import warnings
 from collections.abc import Callable
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from .. import _command, _job_files, _sizing, _windows
@@ -24,14 +22,6 @@ from .differences import Difference, brief, cut, first_difference, order, shown
 if TYPE_CHECKING:
     from .._batch import Batch
 
-# Imports `call_process` without the rest of the client. The name `manyhands` stays free
-# for the package among the job's files.
-BOOTSTRAP = """import sys
-package = sys.modules["manyhands_check"] = type(sys)("manyhands_check")
-package.__path__ = [sys.argv[1]]
-from manyhands_check import call_process
-call_process.main()
-"""
 # The confinement, the scratch folder or a package that only volunteers have may cause these.
 # `shutil.copytree` keeps only the text of a `PermissionError`.
 EXCUSED = ("PermissionError", "[Errno 13]", "FileNotFoundError", "ModuleNotFoundError")
@@ -73,10 +63,9 @@ class Check:
         self.name = self.line = self.off_option = ""
         self.code: object = None
         self.on_difference: OnDifference | None = None
-        # Guards the four attributes below it.
+        # Guards the three attributes below it.
         self.lock = threading.RLock()
         self.is_stopped = False
-        self.process: subprocess.Popen[bytes] | None = None
         # The answers of the runs on this machine, and that of the volunteers.
         self.ours: list[bytes] = []
         self.theirs: bytes | None = None
@@ -90,7 +79,8 @@ class Check:
             return
         has_flags = batch.settings.outputs.has_flags
         self.off_option = "--no-check" if has_flags else "check=False"
-        chosen = self.line, call, _ = batch.calls[index_of_call(batch)]
+        self.index = index_of_call(batch)
+        chosen = self.line, call, _ = batch.calls[self.index]
         function = call.unwrapped(batch.mapped).function
         self.name = str(getattr(function, "__qualname__", type(function).__qualname__))
         self.code, self.input = getattr(function, "__code__", None), call.input
@@ -98,6 +88,7 @@ class Check:
             # The job's thread empties the batch when it ends.
             self.batch = copy.copy(batch)
             self.batch.calls = [chosen]
+            self.first_calls = batch.calls[: _sizing.TASKS]
             # Python 3.12 starts no thread while it exits.
             with contextlib.suppress(RuntimeError):
                 self.thread.start()
@@ -120,18 +111,15 @@ class Check:
                 del claims[key]
             self.is_stopped, self.ours, self.theirs = True, [], None
             self.input = self.on_difference = None
-            # Closing the pipe would not do, because a forked process may have it too.
-            self.send(b"\0")
-
-    def send(self, byte: bytes) -> None:
-        if self.process and self.process.stdin:
-            with contextlib.suppress(BrokenPipeError):
-                self.process.stdin.write(byte)
 
     def run(self) -> None:
         """The second run cannot wait for a difference: the job may end with that answer."""
         is_demanded = True  # a binary that is too old is always reported
         try:
+            # The function's last check is about to return its processes.
+            runners = self.batch.settings.runners
+            if earlier := runners.exchange((self.name, self.code), self.thread):
+                earlier.join()
             if not can_confine() and not self.batch.settings.check:
                 return
             is_demanded = bool(self.batch.settings.check)
@@ -151,51 +139,35 @@ class Check:
                 if is_demanded and not self.is_stopped:
                     self.warn(f"{self.name} was not checked on this machine: {error}")
         finally:
-            del self.batch
+            del self.batch, self.first_calls
 
     def call(self, seed: str | None, hash_seed: str) -> bytes:
-        path = [str(os.path.abspath(one)) for one in sys.path]
+        settings = self.batch.settings
         request: dict[str, object] = {
-            "path": path,
+            "path": [str(os.path.abspath(one)) for one in sys.path],
             "argv": list(map(str, sys.argv)),
             "seed": seed,
-            "outputs": self.batch.settings.outputs.aliases(),
-            "confiner": _command.binary() if can_confine() else None,
+            "outputs": settings.outputs.aliases(),
         }
-        package = str(Path(__file__).absolute().parent)
-        with subprocess.Popen(  # noqa: S603
-            [sys.executable, "-B", "-c", BOOTSTRAP, package],
-            bufsize=0,
-            stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.DEVNULL,
-            # Python looks for modules in this folder first.
-            cwd=package,
-            env={"PYTHONHASHSEED": hash_seed, **os.environ, "MPLBACKEND": "agg"},
-        ) as process:
-            try:
-                return self.talk_to(process, marshal.dumps(request))
-            finally:
-                with self.lock:
-                    self.process = process
-                    self.send(b"\0")
-                    self.process = None
+        confiner = _command.binary() if can_confine() else None
+        variables = {"PYTHONHASHSEED": hash_seed, **os.environ, "MPLBACKEND": "agg"}
+        with settings.runners.lend(confiner, variables) as runner:
+            if not self.is_stopped:
+                self.add_earlier_calls()
+            if self.is_stopped:
+                runner.is_reusable = bool(confiner)
+                return b""
+            _job_files.write(self.batch, runner.folder / call_process.JOB, runner.guest)
+            line = runner.call(request, lambda: self.is_stopped)
+        return line.partition(b" ")[2].partition(b"\t")[0]
 
-    def talk_to(self, process: "subprocess.Popen[Any]", request: bytes) -> bytes:
-        """See `call_process`."""
-        with open(process.stdout.fileno(), "rb", closefd=False) as output:  # type: ignore[union-attr]
-            if not (place := output.readline()[:-1]):
-                raise ChildProcessError("its process has not started")
-            folder = Path(os.fsdecode(place))
-            _job_files.write(self.batch, folder / call_process.JOB)
-            (folder / call_process.REQUEST).write_bytes(request)
-            with self.lock:
-                self.process = process
-                self.send(b"\0" if self.is_stopped else call_process.START)
-            answer = output.readline()
-        if not answer.endswith(b"\n"):
-            raise ChildProcessError("its process has ended without a result")
-        return answer[:-1].partition(b" ")[2].partition(b"\t")[0]
+    def add_earlier_calls(self) -> None:
+        """The checked call must find what the earlier calls of its task have left in variables."""
+        if self.batch.sizing:
+            start = self.batch.sizing.first_of_task(self.index)
+            self.batch.calls = (
+                self.first_calls[start : self.index] + self.batch.calls[-1:]
+            )
 
     def judge(self) -> None:
         """Reports a difference or stops as soon as the answers so far allow it."""
@@ -243,7 +215,7 @@ class Check:
 def index_of_call(batch: "Batch") -> int:
     """A call that volunteers cannot predict.
 
-    It is the first of its task, so it sees nothing that other calls have left in variables.
+    It is the first of its task, unless it is among the first calls and these are quick.
     """
     return secrets.choice(_sizing.first_calls(batch))
 

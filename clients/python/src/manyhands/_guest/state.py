@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import builtins
 import os
-import sys
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -82,7 +81,7 @@ has_used_files = False
 # The real paths of output files that were created by appending, and so may be longer at home.
 partial_files: set[str] = set()
 # The program runs the top level of a job while it handles this unrelated exception.
-outer_error = sys.exc_info()[1]
+outer_error: BaseException | None = None
 real_import = builtins.__import__
 real_stat = os.stat
 

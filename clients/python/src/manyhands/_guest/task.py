@@ -88,6 +88,7 @@ def start(
     layout: tuple[Any, ...] | None, places: dict[str, str], has_all_modules: bool
 ) -> None:
     global setup_trace
+    state.outer_error = sys.exc_info()[1]
     with open(SETUP, "rb") as file:
         snapshots[:], indexes, shared, machine = loads(file.read())
     snapshot_of.update(indexes)

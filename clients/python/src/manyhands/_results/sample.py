@@ -85,6 +85,12 @@ class Sample:
         self.task_count = 0
         self.inputs: Scratch | None = None
 
+    def redrawn(self) -> "Sample":
+        """For another reading of the job."""
+        sample = Sample(self.recompute, self.budget)
+        sample.task_count = self.task_count
+        return sample
+
     def keep_inputs(self) -> list[str]:
         """Flags of `job submit`. To download inputs during the job would reveal the sample."""
         if self.recompute == 0:

@@ -70,8 +70,8 @@ def run(
             error.tasks = tuple(sorted({tried[n][0].number for n in affected}))
             job._withdraw(error)
             raise
-        if job.summary and single.summary:
-            add_summary(job.summary, single.summary)
+        if job._summary and single._summary:
+            add_summary(job._summary, single._summary)
     for failed, _ in calls:
         yield dataclasses.replace(failed, is_decided=is_decided)
 
@@ -85,7 +85,8 @@ def find(job: "Job", calls: list[tuple[Task, bytes]], *, waits: bool) -> "Job | 
         if waits and not job._is_cancelled:
             args.append("--post")
         try:
-            found = job._server.command([*args, "--", job.id]).answer()["job_id"]
+            request = job._server.request([*args, "--", job.id], owns_job=job._is_owned)
+            found = request.answer()["job_id"]
         except VerificationFailed:
             raise
         except Error as error:
@@ -94,6 +95,7 @@ def find(job: "Job", calls: list[tuple[Task, bytes]], *, waits: bool) -> "Job | 
         if not found:
             return None
         single = type(job)(job._server, found, job._delivery.outputs)
+        single._is_owned = job._is_owned
         # A look at partial results must not hide the job that another thread follows.
         if waits or not job._follower:
             job._singles = single

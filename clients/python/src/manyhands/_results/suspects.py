@@ -2,13 +2,12 @@
 
 import contextlib
 import hashlib
-import json
 import threading
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from .._command import Command
 from .._errors import Error, RemoteTraceback, VerificationFailed
+from .._pool_process import PoolProcess, Request
 from .answers import MALFORMED
 from .finished import bytes_of
 
@@ -16,8 +15,8 @@ from .finished import bytes_of
 class Suspects:
     """The suspicious tasks of one job."""
 
-    def __init__(self, server_flags: Iterable[str], job_id: str) -> None:
-        self.server_flags, self.job_id = server_flags, job_id
+    def __init__(self, process: PoolProcess, job_id: str) -> None:
+        self.process, self.job_id = process, job_id
         # The hash of each task's output, as this process has received it.
         self.received: dict[int, bytes] = {}
         # The tasks that this machine has computed in place of volunteers.
@@ -26,7 +25,7 @@ class Suspects:
         self.remarks: dict[str, str] = {}
         # Guards the three attributes below it.
         self.lock = threading.Lock()
-        self.commands: list[Command] = []
+        self.requests: list[Request] = []
         self.is_stopped = False
         # For each failed task, the tasks of other jobs that have run its calls (`singles`).
         self.singles: dict[int, dict[Suspects, set[int]]] = {}
@@ -76,8 +75,8 @@ class Suspects:
     def stop(self) -> None:
         with self.lock:
             self.is_stopped = True
-            for command in self.commands:
-                command.interrupt()
+            for request in self.requests:
+                request.interrupt()
             for other in set().union(*self.singles.values()):
                 other.stop()
 
@@ -97,32 +96,35 @@ class Suspects:
         # The server does not have their outputs, and another run would give the same.
         if not (tasks := tasks - self.computed_here):
             return
-        args = ["job", "results", "--json", *self.server_flags, "--stream", "--partial"]
+        args = ["job", "results", "--stream", "--partial"]
         # Doubt about other tasks is left to the command that follows the job.
         args += ["--accept-doubt", "--recompute=0"]
         args.append(f"--recompute-task={','.join(map(str, sorted(tasks)))}")
         with self.lock:
             if self.is_stopped:
                 raise Error("the job was cancelled")
-            self.commands.append(command := Command([*args, "--", self.job_id]))
+            request = self.process.request([*args, "--", self.job_id])
+            self.requests.append(request)
         current, recomputed = {}, {}
-        with contextlib.closing(command.lines()) as lines:
-            for printed in (json.loads(one) for one in lines if one.endswith("\n")):
+        with contextlib.closing(request):
+            for printed in request.values():
                 if "summary" in printed:
                     recomputed = printed["summary"]["recomputed"]
                 elif printed["task"] in tasks:
                     current[printed["task"]] = digest_of(printed)
-        command.check()
         # The command has compared the server's present results, which may be newer.
-        if revoked := [n for n in sorted(tasks) if current.get(n) != self.received[n]]:
-            error = VerificationFailed(
-                f"the server has revoked the results of the tasks {revoked}: "
-                "read the results again"
-            )
-            error.tasks = tuple(revoked)
-            raise error
+        if changed := [n for n in sorted(tasks) if current.get(n) != self.received[n]]:
+            raise revoked(changed)
         if not tasks <= set(recomputed["named"]):
             raise Error(recomputed["problem"])
+
+
+def revoked(tasks: list[int]) -> VerificationFailed:
+    error = VerificationFailed(
+        f"the server has revoked the results of the tasks {tasks}: read the results again"
+    )
+    error.tasks = tuple(tasks)
+    return error
 
 
 def digest_of(printed: dict[str, Any]) -> bytes:

@@ -2,7 +2,7 @@
 //! from them when it is needed.
 
 use super::collecting::FoundFiles;
-use super::{InputError, Screening, check_same, path_for_tasks, unreadable};
+use super::{InputError, KnownChunks, Screening, check_same, path_for_tasks, unreadable};
 use bytes::Bytes;
 use platform::files::FileExt as _;
 use shared::guest::files::{
@@ -23,6 +23,8 @@ pub struct LocalFiles {
     /// By the paths that tasks see.
     files: BTreeMap<String, Content>,
     notes: InputNotes,
+    pub(super) screening: Screening,
+    known: KnownChunks,
 }
 
 #[derive(Debug, Clone)]
@@ -43,7 +45,10 @@ impl LocalFiles {
         results: &[&Path],
         screening: &Screening,
     ) -> Result<Self, InputError> {
-        let mut local = Self::default();
+        let mut local = Self {
+            screening: screening.clone(),
+            ..Self::default()
+        };
         for given in paths.iter().filter(|path| !screening.excludes(path)) {
             let FoundFiles {
                 mut files,
@@ -58,7 +63,8 @@ impl LocalFiles {
                 )));
             }
             for file in files {
-                local.add_file(path_for_tasks(&file.path)?, file.path)?;
+                let name = path_for_tasks(screening.as_given(&file.path))?;
+                local.add_file(name, file.path)?;
             }
         }
         FileList::check_files(&local.entries()).map_err(|error| refused(&error))?;
@@ -81,6 +87,11 @@ impl LocalFiles {
     /// Adds a file that is not on the disk. One of the user with this name stays.
     pub fn add_bytes(&mut self, name: String, bytes: Bytes) {
         self.files.entry(name).or_insert(Content::Memory(bytes));
+    }
+
+    /// Spares [`hash`](Self::hash) these chunks of files in memory.
+    pub fn know(&mut self, chunks: &KnownChunks) {
+        self.known.extend(chunks);
     }
 
     /// The paths that tasks see.
@@ -142,10 +153,16 @@ impl LocalFiles {
         }
         let (mut chunks, mut buffer, mut start) = (Vec::new(), Vec::new(), 0);
         for len in chunk_lengths(&entries) {
-            buffer.resize(len as usize, 0);
-            reader.read_joined(start, &mut buffer)?;
+            let in_memory = reader.in_memory(start, len as usize);
+            let known = in_memory.and_then(|bytes| self.known.hash_of(bytes));
+            let Digest(sha256) = if let Some(known) = known {
+                known
+            } else {
+                buffer.resize(len as usize, 0);
+                reader.read_joined(start, &mut buffer)?;
+                Digest::of(&buffer)
+            };
             reader.starts.push(start);
-            let sha256 = Digest::of(&buffer).0;
             chunks.push(FileChunk { sha256, len });
             start += u64::from(len);
             on_hashed(len.into());
@@ -202,6 +219,16 @@ struct LocalChunks {
 }
 
 impl LocalChunks {
+    /// These bytes of the joined contents, if they all belong to one file in memory.
+    fn in_memory(&self, at: u64, len: usize) -> Option<&[u8]> {
+        let index = self.files.partition_point(|(end, _)| *end <= at);
+        let (end, Content::Memory(bytes)) = self.files.get(index)? else {
+            return None;
+        };
+        let start = bytes.len() - usize::try_from(end - at).ok()?;
+        bytes.get(start..start + len)
+    }
+
     fn read_joined(&self, mut at: u64, mut into: &mut [u8]) -> Result<(), InputError> {
         while !into.is_empty() {
             let index = self.files.partition_point(|(end, _)| *end <= at);
@@ -231,6 +258,28 @@ mod tests {
     use super::*;
     use shared::guest::files::MAX_CHUNK_BYTES;
     use std::fs;
+
+    #[test]
+    fn known_chunks_give_the_same_list() {
+        let large: Vec<u8> = (0..=250)
+            .cycle()
+            .take(MAX_CHUNK_BYTES as usize + 9)
+            .collect();
+        let files = [("b".to_owned(), Bytes::from(large))];
+        let known = KnownChunks::of(&files);
+        let [(name, bytes)] = files;
+        assert!(known.hash_of(&bytes[MAX_CHUNK_BYTES as usize..]).is_some());
+
+        let mut local = LocalFiles::default();
+        local.add_bytes("a".to_owned(), Bytes::from("small"));
+        local.add_bytes(name, bytes);
+        let expected = local.hash(false, |_| {}).unwrap().list;
+        local.know(&known);
+        assert_eq!(
+            local.hash(false, |_| {}).unwrap().list.encode(),
+            expected.encode()
+        );
+    }
 
     #[test]
     fn chunks_are_the_joined_files_without_earlier_results() {

@@ -34,6 +34,8 @@ pub struct Screening {
     unnamed: BTreeSet<PathBuf>,
     hidden_cells: Option<HiddenCells>,
     destination: Destination,
+    /// Stands for the working directory. Empty if that is the process's own.
+    working_folder: PathBuf,
 }
 
 struct Finding {
@@ -56,12 +58,23 @@ impl Screening {
             unnamed: BTreeSet::new(),
             hidden_cells,
             destination,
+            working_folder: PathBuf::new(),
         })
     }
 
     /// Treats these files like those in a folder. A pattern or an import has found them.
     pub fn add_unnamed(&mut self, paths: impl IntoIterator<Item = PathBuf>) {
         self.unnamed.extend(paths);
+    }
+
+    /// Files below this folder get the names that they would have if it were the working directory.
+    pub fn set_working_folder(&mut self, folder: PathBuf) {
+        self.working_folder = folder;
+    }
+
+    /// The path as the user has given it.
+    pub fn as_given<'a>(&self, path: &'a Path) -> &'a Path {
+        path.strip_prefix(&self.working_folder).unwrap_or(path)
     }
 
     /// `None` refuses a sheet that has hidden cells.
@@ -84,7 +97,10 @@ impl Screening {
         for file in self.undecided(paths)? {
             let path = &file.path;
             let head = read_start(path, HEAD_BYTES).map_err(|why| unreadable(path, &why))?;
-            let name = path.to_string_lossy().replace(MAIN_SEPARATOR, "/");
+            let name = self
+                .as_given(path)
+                .to_string_lossy()
+                .replace(MAIN_SEPARATOR, "/");
             let Some(secret) = credentials_in(&name, &head) else {
                 continue;
             };
@@ -173,7 +189,7 @@ fn warnings(found: &[Finding]) -> Vec<String> {
     lines(found).into_iter().map(warning).collect()
 }
 
-/// The Python client respells the options in this message (`_hints.py`).
+/// Clients respell the options in this message (`terminal::remedy`).
 fn refusal(first: &Finding, found: &[Finding]) -> InputError {
     let (list, path) = (lines(found).join("\n  "), quoted(&first.path));
     let others = match found {

@@ -45,8 +45,9 @@ impl FoundFile {
     /// A path that is absolute or has `..` begins at the last name that the user gave, so that
     /// results are not named after the user's home. One of the job's files keeps its path.
     fn name_in_task(&self, beside: &LocalFiles) -> Result<String, InputError> {
-        let whole = path_for_tasks(&self.path)?;
-        let parts = || self.path.components();
+        let given = beside.screening.as_given(&self.path);
+        let whole = path_for_tasks(given)?;
+        let parts = || given.components();
         let leaves = parts().any(|part| matches!(part, Component::RootDir | Component::ParentDir));
         let other = beside.source_of(&whole);
         if !leaves || other.is_some_and(|other| is_same_file(other, &self.path)) {
