@@ -276,9 +276,10 @@ async fn every_storage_node_gets_the_chunks_and_no_stranger_does_by_any_route() 
     let refused = CommandLine::default().run(&submit).ended(4).stderr;
     assert!(refused.contains("source ask"), "{refused}");
 
-    // The same search finds them where the owner gets them. An owner's stream of events goes on.
+    // The same search finds them where the owner gets them. An owner's streams go on.
     let owner = Who::Key(cluster.submitter());
-    let ending = targets.iter().filter(|target| !target.contains("/events"));
+    let is_stream = |target: &str| target.contains("/events") || target.contains("/feed");
+    let ending = targets.iter().filter(|target| !is_stream(target));
     let found = revealing(&client, cluster.address(), &owner, ending).await;
     let list = Digest::of(&list());
     for part in [

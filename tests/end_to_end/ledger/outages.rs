@@ -65,6 +65,10 @@ fn nothing_fails_verification_while_only_a_lagging_storage_node_answers() {
     let old = finished(&cluster, "whale 1\nwhale 2\n", "--project owls");
     until_all_have_it(&cluster, &nodes);
     nodes.kill("s3");
+    // The coordinator itself could give the node the newest blocks.
+    for lines in ["shark\n", "seal\n"] {
+        finished(&cluster, lines, "");
+    }
     let new = finished(&cluster, "whale 3\n", "");
     assert_eq!(cluster.result(&new), b"whale 3\n");
     nodes.kill("s1");
@@ -171,10 +175,10 @@ fn a_reader_that_starts_before_the_program_is_on_the_ledger_gets_the_result() {
     let solver = Program::from_text("solver", "1.0.0", SOLVER);
     cluster.user.file("solver.wasm", solver.module);
     cluster.user.file("lines.txt", "a\nb\n");
-    // A reader listens for events once it has opened the job.
+    // A reader listens to the feed once it has opened the job.
     let (sender, listening) = mpsc::channel();
     let url = between(&cluster, move |asked| {
-        if asked.contains("/events") {
+        if asked.contains("/feed") {
             let _ = sender.send(());
         }
         Deed::Honest

@@ -58,14 +58,8 @@ mod tests {
     fn a_submission_names_a_priority_only_if_one_was_chosen() {
         let sent = |priority| {
             let request = SubmitJob {
-                job: Vec::new(),
-                leaves: Vec::new(),
-                title: String::new(),
                 priority,
-                input_from: Vec::new(),
-                accept_doubt: None,
-                corrects: None,
-                max_failures: None,
+                ..SubmitJob::default()
             };
             let body = serde_json::to_value(request).unwrap();
             body.get("priority").cloned()
