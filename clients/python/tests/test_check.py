@@ -193,7 +193,7 @@ def test_only_pools_check_by_default_and_only_if_the_call_is_confined(monkeypatc
     assert not finished(abs).ours
 
 
-GROWING = [*range(17), 24, 32, 48, 64, 96, 128, 192]
+GROWING = [*range(17), 32, 64, 128]
 
 
 @pytest.mark.parametrize(
@@ -204,7 +204,7 @@ GROWING = [*range(17), 24, 32, 48, 64, 96, 128, 192]
         (None, 3, int, GROWING),
         (None, None, lambda _: bytes(60_000), GROWING),
         # Sixteen of these exceed the input of a task.
-        (None, None, lambda n: bytes(60_000 + n), GROWING[:-5]),
+        (None, None, lambda n: bytes(60_000 + n), GROWING[:-3]),
     ],
 )
 def test_the_checked_call_is_the_first_of_any_task(

@@ -3,6 +3,7 @@
 trivial.py SMALL ROUNDS LARGE ROUNDS dask | URL [RECOMPUTE]
 """
 
+import functools
 import statistics
 import sys
 import time
@@ -45,9 +46,13 @@ def main(loops: list[tuple[int, int]], way: str, recompute: int | None) -> None:
     else:
         import manyhands
 
-        with manyhands.Pool(
-            url=way, fresh=True, progress=False, recompute=recompute
-        ) as pool:
+        base = functools.partial(
+            manyhands.Pool, url=way, fresh=True, progress=False, recompute=recompute
+        )
+        # The volunteers leave Python's machine code in the cache, where a new pool finds it.
+        with base() as first:
+            first.map(count_words, ["first"])
+        with base() as pool:
             measure(lambda lines: pool.map(count_words, lines), loops)
 
 

@@ -272,6 +272,10 @@ impl<'a, R: AsyncFnMut(Stage, Vec<u8>, u64) -> TrialEnd> Sizer<'a, R> {
                 .count_for(sample.good_work / 10)
                 .min(sample.position / 2);
             let mut count = short.max(sample.position / 64);
+            if first > 1 {
+                // Calls that are quick together need not be spread at all.
+                count = count.max(sample.count_for(SHARED_FUEL).min(sample.position));
+            }
             if sample.assumed > 0 {
                 count = count.min(sample.count());
             }

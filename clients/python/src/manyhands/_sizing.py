@@ -73,9 +73,11 @@ def first_calls(batch: "Batch") -> list[int]:
         return list(range(count))
     starts, position = list(range(start + 1)), 1 << (start - 1).bit_length()
     input_line = layout_of(batch).input_line
-    # After a power of two, the size of tasks divides half of it (`Sizer::spread`).
+    # After a power of two, the size of tasks divides half of it. If the first calls share a
+    # task, it may also be all of it (`Sizer::spread`).
+    parts = 1 if shared_calls(batch) > 1 else 2
     most = TASK_BYTES // max(len(input_line(line)) for line, _, _ in batch.calls)
-    while position < count and (step := position // 2) < most:
+    while position < count and (step := position // parts) < most:
         starts += range(position + step, min(2 * position + 1, count), step)
         position *= 2
     return starts

@@ -248,7 +248,7 @@ fn the_first_calls_of_a_pool_share_a_task_only_if_all_of_them_are_quick() {
         tasks.iter().map(Vec::len).collect()
     };
     assert_eq!(sizes(CALLS, &[1; 10]), [10]);
-    assert_eq!(sizes(CALLS, &[1; 40]), [16, 8, 8, 8]);
+    assert_eq!(sizes(CALLS, &[1; 100]), [16, 16, 32, 36]);
     assert_eq!(sizes(CALLS, &[1, 1, LAPTOP]), [1, 1, 1]);
     assert!(CALLS.mapped(&[60 * LAPTOP; 10], pool).spent <= SHARED_FUEL);
 
