@@ -16,8 +16,8 @@ use shared::crypto::auth::Auth;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{Digest, SeatNonce};
 use shared::volunteer::protocol::{
-    Assignment, Capabilities, Capacity, EXTENDED_QUERY, MAX_INLINE_BYTES, NODE_PATH,
-    OUTPUT_PIECE_BYTES, SHORT_WALL_MS, Settlement, ToCoordinator, UnableReason, decode, encode,
+    Assignment, Capabilities, Capacity, MAX_INLINE_BYTES, OUTPUT_PIECE_BYTES, SHORT_WALL_MS,
+    Settlement, ToCoordinator, UnableReason, decode, encode, node_target,
 };
 use shared::volunteer::{Effect, Event, Proof, Report, RunEnd, Settings, Volunteer};
 use shared::vote::outcome::Status;
@@ -76,7 +76,7 @@ pub(super) async fn visit(room: &Room, visitor: &Visitor) -> Result<()> {
     socket.bind((visitor.address, 0).into())?;
     let stream = socket.connect(room.server).await?;
     stream.set_nodelay(true)?;
-    let url = format!("ws://{}{NODE_PATH}?{EXTENDED_QUERY}", room.server);
+    let url = format!("ws://{}{}", room.server, node_target());
     let config = WebSocketConfig::default().read_buffer_size(1024);
     let cache = Cache::default();
     let stand_in = StandIn {
