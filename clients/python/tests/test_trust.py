@@ -105,7 +105,7 @@ def test_sample_and_doubt(capsys):
         until(lambda: (job.status()["doubts"] or {}).get(count) == 2)
 
     with manyhands.Pool(progress=True, check=False) as pool:
-        assert pool.map(abs, [-1, -2]) == [1, 2]
+        assert pool.map(abs, [-1, -2], chunksize=1) == [1, 2]
     (job,) = pool.jobs
     assert "Agreed by volunteers and sampled here." in capsys.readouterr().err
     assert job.summary["verdict"]["level"] == "sampled"
@@ -350,7 +350,7 @@ def test_the_options_of_a_script_reach_its_pools_and_joblib(script, count):
     assert [flags["--recompute"] for flags in script.readings] == [count, count]
     for flags in script.readings:
         assert "--accept-doubt" in flags and "--recompute-budget" not in flags
-        assert "--compute-here" in flags
+        assert "--compute-here" in flags and "--before-block" not in flags
 
 
 def test_only_a_reading_that_waits_computes_here(script):

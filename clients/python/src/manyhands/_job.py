@@ -419,7 +419,8 @@ class Job:
                 *flags,
                 *(f"--keep-limit={one}" for one in self._server.kept_limits),
             ]
-        if sample and self._is_early:
+        # The command refuses this flag beside `--compute-here`.
+        if sample and self._is_early and not self._server.computes_here:
             flags.append("--before-block")
 
         with contextlib.ExitStack() as stack:
