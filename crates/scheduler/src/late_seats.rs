@@ -84,7 +84,10 @@ impl Scheduler {
         };
         let may_move = match task.seating {
             Seating::Together => true,
-            Seating::First => self.now.since(held.given_at) >= LEAST_PATIENCE_MS,
+            // Seats that began together before a stranger joined must not all go to idle strangers.
+            Seating::First => {
+                task.underway() == 1 && self.now.since(held.given_at) >= LEAST_PATIENCE_MS
+            }
             Seating::ByLot => false,
         };
         // A late node would fill the freed place with another seat.
