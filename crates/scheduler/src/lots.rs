@@ -105,12 +105,15 @@ impl Scheduler {
         true
     }
 
-    /// Assigns a node the seats that wait for it, as far as it has room. Submitters take turns, also
-    /// those whose seats are not drawn: a node always has drawn seats while a large job runs.
+    /// Assigns a node the seats that wait for it, as far as it has room. Submitters take turns.
+    ///
+    /// While small jobs are around, seats that are not drawn take part too, because a node always has
+    /// drawn seats while a large job runs. Among large jobs it would cost more runs, because drawn
+    /// seats would wait longer.
     pub(super) fn serve_lots(&mut self, at: NodeIndex) {
         while let Some((nth, place)) = self.next_lot(at) {
             let is_ahead = |node: &Node, submitter| node.served.place_of(submitter) < place;
-            if place.is_some() && self.assign_next(at, is_ahead) {
+            if place.is_some() && self.rules().is_shared && self.assign_next(at, is_ahead) {
                 continue;
             }
 

@@ -1,5 +1,5 @@
 //! Reserve: while short jobs are being posted, long tasks leave a slot free on some nodes. While
-//! several submitters post them, slow tasks do not queue on nodes (TRUST.md section 2).
+//! small jobs and those of other submitters meet, slow tasks do not queue on nodes (TRUST.md section 2).
 
 use super::Scheduler;
 use super::jobs::Job;
@@ -16,8 +16,8 @@ const LEAST_NODES: usize = 3;
 #[derive(Debug, Default)]
 pub(super) struct Reserve {
     until: UnixMs,
-    /// Whose short job has had work last.
-    last_submitter: Option<SubmitterKey>,
+    /// Whose short job has had work last, and whether that job is small.
+    last_work: Option<(SubmitterKey, bool)>,
     /// Until then the volunteers count as shared between submitters.
     pub(super) shared_until: UnixMs,
     /// Nodes that may be booked with long tasks; `None` if all may.
@@ -36,8 +36,12 @@ impl Scheduler {
 
         let reserve = &mut self.reserve;
         reserve.until = self.now.plus(KEPT_MS);
-        let before = reserve.last_submitter.replace(job.submitter_key);
-        if before.is_some_and(|key| key != job.submitter_key) {
+        // Large jobs gain nothing from short queues, and would pay a round trip for each task.
+        let before = reserve.last_work.replace((job.submitter_key, job.is_small));
+        if let Some((key, was_small)) = before
+            && key != job.submitter_key
+            && (was_small || job.is_small)
+        {
             reserve.shared_until = reserve.until;
         }
     }

@@ -96,6 +96,9 @@ impl Scheduler {
             if (is_closed && rules.begins_with_proven(job, MAX_TRUST)) || !rules.admit(node, job) {
                 return Turn::NotForThisNode;
             }
+            if rules.keep_queue_short(node, job) {
+                return Turn::NotForThisNode;
+            }
             if job.may_begin_check() {
                 return Turn::Taken(Work::Check(job_at));
             }
@@ -187,6 +190,9 @@ impl Scheduler {
         let rules = self.rules();
         let found = match (self.roster.able(at), self.jobs.get_mut(job_at)) {
             (Some(node), Some(job)) if node.free() > 0 && rules.admit(node, job) => {
+                if rules.keep_queue_short(node, job) {
+                    return false;
+                }
                 if job.may_begin_check() {
                     return self.begin_check(job_at);
                 }

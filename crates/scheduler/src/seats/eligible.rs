@@ -19,7 +19,7 @@ pub(crate) struct Rules {
     pub(crate) may_book: bool,
     /// Whether new keys wait for a referee that has fallen behind.
     pub(crate) holds_new_keys: bool,
-    /// Whether several submitters have had work lately.
+    /// Whether a small job and another submitter's job have had work lately.
     pub(crate) is_shared: bool,
 }
 
