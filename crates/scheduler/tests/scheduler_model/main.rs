@@ -26,7 +26,7 @@ use std::collections::BTreeSet;
 use world::World;
 
 /// Seeds that have failed before, or that reach the rare case of a void certificate.
-const KEPT: &[u64] = &[139, 148, 449];
+const KEPT: &[u64] = &[139, 141, 148, 380, 449];
 /// Number of further seeds in each run of the test.
 const SEEDS: u64 = 100;
 
