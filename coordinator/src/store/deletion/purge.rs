@@ -7,9 +7,9 @@ use crate::store::blob::upload::RETIRE;
 use crate::store::column::{concat, with_digests};
 use crate::store::names::named;
 use crate::store::source::forgetting::{abandon, release};
-use crate::store::{Result, Store};
+use crate::store::{Result, Store, Tx};
 use server::compaction;
-use server::query::{Columns as _, bind, sql};
+use server::query::{Columns as _, Dialect, bind, sql};
 use shared::api::deletions::Target;
 use shared::ids::{Digest, JobId, SubmitterKey, UnixMs};
 use shared::job::leaf::{Leaf, decode_chunk_list};
@@ -117,21 +117,28 @@ const DISOWN: &str = with_digests!(
      AND NOT EXISTS (SELECT 1 FROM source_chunks c JOIN sources s ON s.num = c.source \
      WHERE c.sha256 = blob_owners.sha256 AND c.waiting = 1 AND s.owner_key = $3)"
 );
+/// SQLite has only one writer, and so needs no locks.
+const PRESENT: &str =
+    with_digests!("SELECT sha256 FROM blobs WHERE sha256 IN (SELECT d.sha256 FROM digests d)");
 /// An upload of the same bytes locks the row too. So the next statement sees its owner, or the
-/// upload stores the blob anew.
-const LOCK: &str = "UPDATE blobs SET stored_at_ms = stored_at_ms WHERE sha256 = $1";
-/// As in garbage collection, but a job or version of another key than `$2` holds nothing by only
+/// upload stores the blob anew. Rows are locked after they are sorted ("The Locking Clause" in
+/// PostgreSQL's page on SELECT), so in the same order as by uploads.
+const LOCK: &str = with_digests!(
+    "SELECT sha256 FROM blobs WHERE sha256 IN (SELECT d.sha256 FROM digests d) \
+     ORDER BY sha256 FOR UPDATE OF blobs"
+);
+/// As in garbage collection, but a job or version of another key than `$3` holds nothing by only
 /// naming it: that key must upload it anyway.
-const DELETE_BLOB: &str = named!(
-    "DELETE FROM blobs WHERE sha256 = $1 AND ",
+const DELETE_BLOBS: &str = named!(with_digests!(
+    "DELETE FROM blobs WHERE sha256 IN (SELECT d.sha256 FROM digests d) AND ",
     is_unneeded!(
         " AND (u.role NOT IN ({BlobRole::UPLOADED}) OR EXISTS (SELECT 1 FROM jobs j WHERE j.num = u.job \
-         AND (j.idx IS NOT NULL OR j.state IN ('recording', 'running', 'closing') OR j.submitter_key = $2)))",
-        " AND (c.version > 0 OR EXISTS (SELECT 1 FROM sources s WHERE s.num = c.source AND s.owner_key = $2) \
+         AND (j.idx IS NOT NULL OR j.state IN ('recording', 'running', 'closing') OR j.submitter_key = $3)))",
+        " AND (c.version > 0 OR EXISTS (SELECT 1 FROM sources s WHERE s.num = c.source AND s.owner_key = $3) \
          OR EXISTS (SELECT 1 FROM source_versions v WHERE v.source = c.source AND v.state = {VersionState::Queued}))"
     ),
     " RETURNING upload_id"
-);
+));
 const MARK_KEPT: &str = with_digests!(
     "UPDATE deleted_blobs SET kept = CASE WHEN EXISTS (SELECT 1 FROM blobs b WHERE b.sha256 = deleted_blobs.sha256) \
      OR EXISTS (SELECT 1 FROM decisions e WHERE e.output_sha256 = deleted_blobs.sha256 AND e.output IS NOT NULL) \
@@ -297,18 +304,14 @@ impl Store {
             let mut tx = self.tx("purge_blobs").await?;
             let disown = bind!(with_blobs(DISOWN), deletion.owner);
             disown.execute(tx.conn()).await?;
-            for sha256 in &blobs {
-                let lock = sql!(LOCK, sha256);
-                if lock.execute(tx.conn()).await?.rows_affected() == 0 {
-                    continue;
-                }
-                let delete = sql!(DELETE_BLOB, sha256, deletion.owner);
-                if let Some(row) = delete.fetch_optional(tx.conn()).await?
-                    && let Some(upload) = row.bytes_or_null("upload_id")?
-                {
-                    sql!(RETIRE, upload).execute(tx.conn()).await?;
-                }
-            }
+
+            let lock = match self.dialect {
+                Dialect::Sqlite => PRESENT,
+                Dialect::Postgres => LOCK,
+            };
+            let locked = digests(&with_blobs(lock).fetch_all(tx.conn()).await?)?;
+            delete_unneeded(&mut tx, &locked, deletion.owner).await?;
+
             let kept = bind!(with_blobs(MARK_KEPT), deletion.num);
             kept.execute(tx.conn()).await?;
             tx.commit().await?;
@@ -369,6 +372,19 @@ impl Store {
         }
         Ok(())
     }
+}
+
+async fn delete_unneeded(tx: &mut Tx, blobs: &[Digest], owner: SubmitterKey) -> Result<()> {
+    if blobs.is_empty() {
+        return Ok(());
+    }
+    let delete = sql!(DELETE_BLOBS, concat(blobs), blobs.len(), owner);
+    for row in delete.fetch_all(tx.conn()).await? {
+        if let Some(upload) = row.bytes_or_null("upload_id")? {
+            sql!(RETIRE, upload).execute(tx.conn()).await?;
+        }
+    }
+    Ok(())
 }
 
 fn digests(rows: &[AnyRow]) -> Result<Vec<Digest>> {

@@ -5,6 +5,7 @@ use super::{Db, Tx};
 use crate::error::Result;
 use server::query::{Batch, Columns as _, Dialect, big, bind, sql};
 use shared::ids::{Digest, JobId, UnixMs};
+use sqlx::sqlite::SqliteRow;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
@@ -51,14 +52,27 @@ const PUT_GONE: &str = named!(
 const STANDING_FILES: &str =
     "SELECT common FROM orders WHERE common IS NOT NULL AND done_idx IS NULL AND until_ms > ?";
 const PROGRAMS: &str = "SELECT idx FROM programs";
-const IS_LEAF_LIST: &str = "SELECT 1 FROM leaf_lists WHERE sha256 = ?";
+static LEAF_LISTS: LazyLock<Batch> =
+    LazyLock::new(|| Batch::new("SELECT sha256 FROM leaf_lists WHERE sha256 IN (", 1, ")"));
 /// The row stays until no entry names it.
-const DROP_BYTES: &str = named!(
-    "UPDATE blobs SET gone = {BlobState::Deleted}, len = 0, body = NULL, sums = NULL \
-     WHERE sha256 = ? AND gone <> {BlobState::Deleted} RETURNING num"
-);
-const DROP_PIECES: &str = "DELETE FROM blob_pieces WHERE blob = ?";
-const DROP_DAMAGED: &str = "DELETE FROM quarantine WHERE what = ?";
+static DROP_BYTES: LazyLock<Batch> = LazyLock::new(|| {
+    let update = named!(
+        "UPDATE blobs SET gone = {BlobState::Deleted}, len = 0, body = NULL, sums = NULL \
+         WHERE gone <> {BlobState::Deleted} AND sha256 IN ("
+    );
+    Batch::new(update, 1, ")")
+});
+static DROP_PIECES: LazyLock<Batch> = LazyLock::new(|| {
+    let delete = "DELETE FROM blob_pieces WHERE blob IN (SELECT num FROM blobs WHERE sha256 IN (";
+    Batch::new(delete, 1, "))")
+});
+static DROP_DAMAGED: LazyLock<Batch> = LazyLock::new(|| {
+    Batch::new(
+        "WITH dropped (sha256) AS (",
+        1,
+        ") DELETE FROM quarantine WHERE what IN (SELECT 'blob ' || lower(hex(sha256)) FROM dropped)",
+    )
+});
 static KEEP: LazyLock<Batch> = LazyLock::new(|| {
     Batch::new(
         "WITH asked (sha256) AS (",
@@ -193,21 +207,34 @@ impl Tx {
         Ok(())
     }
 
-    /// Deletes the bytes of a blob, although entries may name it. Returns `false` for a leaf list,
-    /// which stays.
-    pub(crate) async fn drop_bytes(&mut self, sha256: Digest) -> Result<bool> {
-        let list = sql!(IS_LEAF_LIST, sha256);
-        if list.fetch_optional(self.conn()).await?.is_some() {
-            return Ok(false);
+    /// Deletes the bytes of these blobs, although entries may name them. Leaf lists stay. Returns
+    /// the others.
+    pub(crate) async fn drop_bytes(&mut self, mut blobs: Vec<Digest>) -> Result<Vec<Digest>> {
+        for row in self.for_blobs(&LEAF_LISTS, &blobs).await? {
+            let list = row.digest("sha256")?;
+            blobs.retain(|blob| *blob != list);
         }
-        let drop = sql!(DROP_BYTES, sha256);
-        if let Some(row) = drop.fetch_optional(self.conn()).await? {
-            let pieces = sql!(DROP_PIECES, row.signed("num")?);
-            pieces.execute(self.conn()).await?;
+        for statement in [&DROP_BYTES, &DROP_PIECES, &DROP_DAMAGED] {
+            self.for_blobs(statement, &blobs).await?;
         }
-        let damaged = sql!(DROP_DAMAGED, format!("blob {sha256}"));
-        damaged.execute(self.conn()).await?;
-        Ok(true)
+        Ok(blobs)
+    }
+
+    /// Runs a statement whose only parameters are these blobs, and returns its rows.
+    async fn for_blobs(
+        &mut self,
+        statement: &'static Batch,
+        blobs: &[Digest],
+    ) -> Result<Vec<SqliteRow>> {
+        let mut rows = Vec::new();
+        for (sql, blobs) in statement.cut(Dialect::Sqlite, blobs) {
+            let mut query = sqlx::query(sql);
+            for sha256 in blobs {
+                query = bind!(query, sha256);
+            }
+            rows.extend(query.fetch_all(self.conn()).await?);
+        }
+        Ok(rows)
     }
 
     /// Deletes those of these blobs that no committed entry names, and that came and were last

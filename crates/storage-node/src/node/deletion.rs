@@ -35,15 +35,11 @@ impl Cleanup<'_> {
             // The lock keeps new blocks out.
             let locked = self.node.lock().await?;
             let accepted = self.named_by_accepted(chain).await?;
+            let free = blobs.iter().filter(|blob| !accepted.contains(blob));
+
             let mut tx = db.tx("delete_on_request").await?;
-            let mut dropped = Vec::new();
-            for sha256 in blobs {
-                if !accepted.contains(sha256) && tx.drop_bytes(*sha256).await? {
-                    dropped.push(*sha256);
-                } else {
-                    kept += 1;
-                }
-            }
+            let dropped = tx.drop_bytes(free.copied().collect()).await?;
+            kept += blobs.len() - dropped.len();
             tx.commit().await?;
             locked.done();
             db.objects()?.release(&dropped).await?;
