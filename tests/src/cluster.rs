@@ -451,6 +451,14 @@ impl Cluster {
         (0..).map_while(|index| self.entry(index))
     }
 
+    /// Waits until the ledger has the job. Its tasks may start earlier.
+    pub fn until_on_ledger(&self, job: &str) {
+        let signed = self.job(job).job;
+        self.until("the job is on the ledger", |cluster| {
+            cluster.entries().find(|entry| entry.entry == signed)
+        });
+    }
+
     /// Every stored certificate.
     pub fn certs(&self) -> Vec<Cert> {
         let certs = self.entries().filter(|entry| entry.kind == "Cert");

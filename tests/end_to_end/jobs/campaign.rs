@@ -53,7 +53,9 @@ fn start() -> Cluster {
 /// Posts a job of the project with a task for each number.
 fn post(cluster: &Cluster, range: &str) -> String {
     let line = format!("--project owls --program unit --chunk 1 --no-trial --range {range}");
-    cluster.submit(&words(&line))
+    let job = cluster.submit(&words(&line));
+    cluster.until_on_ledger(&job);
+    job
 }
 
 fn until_ended(cluster: &Cluster, job: &str) {

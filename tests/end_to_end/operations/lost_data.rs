@@ -53,10 +53,7 @@ fn until_recorded(cluster: &Cluster, job: &str) {
     cluster.until("the job waits for volunteers", |cluster| {
         cluster.job(job).waiting?.missing_volunteers()
     });
-    let signed = cluster.job(job).job;
-    cluster.until("its Job is on the ledger", |cluster| {
-        cluster.entries().find(|entry| entry.entry == signed)
-    });
+    cluster.until_on_ledger(job);
 }
 
 #[test]

@@ -26,9 +26,10 @@ fn each_run_reads_its_own_files_and_has_no_outcome_if_they_cannot_be_read() {
     let text = COPY_COMMON.replace("common", "a.data");
     let module = rewrite(&wat::parse_str(text).unwrap()).unwrap().module;
     let (one, two) = (files(&["o", "ne"]), files(&["two"]));
+    // A process that has read a chunk keeps it, so these are others.
     let lost = JobFiles {
         chunks: Arc::new(Vec::<Vec<u8>>::new()),
-        ..one.clone()
+        ..files(&["lost"])
     };
     for engine in ENGINES.iter().chain([&engine()]) {
         let program = engine.compile(&module).unwrap();

@@ -224,7 +224,8 @@ impl Scene {
             if refuses || waits {
                 self.assert_nothing_left(way);
                 assert_eq!(self.job_count(), jobs, "{context}");
-                assert!(!said.contains(r#""text":"#), "{context}");
+                // An output begins like this. A remedy has other fields before its text.
+                assert!(!said.contains(r#"{"text":"#), "{context}");
             }
         }
         if (refuses || waits) && is_whole {

@@ -95,10 +95,10 @@ pub(crate) const PICTURE_ROUTE: &str = "jobs/{id}/picture";
 
 /// Commands that serve no outputs of a job. `job share` and `job publish` show their owner the
 /// first lines, as a warning about privacy. `source check` cannot repair a file of outputs, and
-/// `call` prints the answer of a route.
+/// `call` prints the answer of a route. `pool` only runs commands that have a row.
 const OTHER_COMMANDS: &str = "
-    audit, backup, call, completions, confine, demo, doctor replay, guest, man, referee, restore,
-    serve, storage, toolchain,
+    audit, backup, call, completions, confine, demo, doctor replay, guest, man, pool, referee,
+    restore, serve, storage, toolchain,
     job cancel, job delete, job failures, job hide, job log, job pause, job priority, job publish,
     job resume, job screen, job share, job singles,
     key approve, key ask, key decline, key delete, key export, key import, key list, key quota,
