@@ -120,7 +120,7 @@ enum Command {
     /// Run tasks for a coordinator on this machine
     #[command(before_help = volunteer::EXAMPLES)]
     Volunteer(Box<volunteer::VolunteerArgs>),
-    /// Post and read jobs for a client library, which sends requests as lines of JSON
+    /// Post and read jobs for a client library, by lines of JSON
     #[command(before_help = pool::EXAMPLES)]
     Pool(Box<pool::PoolArgs>),
     /// Run programs for the process that started this one

@@ -74,10 +74,7 @@ fn a_job_survives_lost_and_damaged_blobs_while_the_coordinator_is_frozen() {
     let modules = files_below(&objects);
     let grep = ["grep", "--arg", "pattern=Wort[1-3]", "--input", "input.txt"];
     let job = cluster.submit(&[&["--split", "lines:100KiB", "--program"][..], &grep].concat());
-    let signed = cluster.job(&job).job;
-    cluster.until("the job is on the ledger", |cluster| {
-        cluster.entries().find(|entry| entry.entry == signed)
-    });
+    cluster.until_on_ledger(&job);
     cluster.add_volunteers(&["ann", "bob"]);
     let (tasks, mut draws) = (cluster.job(&job).task_count, 0..);
     let mut draw = || moment(draws.next().unwrap());
