@@ -53,9 +53,7 @@ fn start() -> Cluster {
 /// Posts a job of the project with a task for each number.
 fn post(cluster: &Cluster, range: &str) -> String {
     let line = format!("--project owls --program unit --chunk 1 --no-trial --range {range}");
-    let job = cluster.submit(&words(&line));
-    cluster.until_on_ledger(&job);
-    job
+    cluster.submit(&words(&line))
 }
 
 fn until_ended(cluster: &Cluster, job: &str) {
@@ -148,6 +146,7 @@ fn a_project_keeps_its_results_and_numbers_for_400_days() {
     send_home(&mut cluster, HONEST);
     let waiting = post(&cluster, "20..26");
     let late = post(&cluster, "30..34 --deadline 2d");
+    cluster.until_on_ledger(&late);
     assert_eq!(follow(&cluster, "--recompute 0"), [&*crashing, &*shown]);
 
     go_to_day(&mut cluster, 40);
@@ -169,6 +168,7 @@ fn a_project_keeps_its_results_and_numbers_for_400_days() {
     assert_eq!(follow(&cluster, "--recompute 0"), [&*forged]);
     send_home(&mut cluster, LIARS);
     let last = post(&cluster, "50..52");
+    cluster.until_on_ledger(&last);
 
     go_to_day(&mut cluster, 200);
     for name in LIARS {
