@@ -24,7 +24,8 @@ from ._results.console import printable
 from ._results.delivery import Delivery
 from ._results.finished import CALLS, FinishedCall, Task
 from ._results.sample import Recompute, Sample
-from ._results.suspects import Suspects, digest_of, revoked
+from ._results.suspects import Suspects, revoked
+from ._results.unconfirmed import digest_of
 
 if TYPE_CHECKING:
     from tqdm import tqdm

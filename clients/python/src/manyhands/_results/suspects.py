@@ -1,15 +1,19 @@
 """Recomputes a task whose answer looks wrong, before the user's code is blamed for it."""
 
 import contextlib
-import hashlib
 import threading
 from collections.abc import Callable, Iterable
 from typing import Any
 
 from .._errors import Error, RemoteTraceback, VerificationFailed
 from .._pool_process import PoolProcess, Request
+from . import unconfirmed
 from .answers import MALFORMED
-from .finished import bytes_of
+from .unconfirmed import digest_of
+
+
+class Stopped(Exception):
+    """Not an `Error`, after which a reading would be tried again."""
 
 
 class Suspects:
@@ -21,6 +25,8 @@ class Suspects:
         self.received: dict[int, bytes] = {}
         # The tasks that this machine has computed in place of volunteers.
         self.computed_here: set[int] = set()
+        # The tasks whose outputs have arrived before their block.
+        self.early: set[int] = set()
         # What `recompute` has returned, by symptom.
         self.remarks: dict[str, str] = {}
         # Guards the three attributes below it.
@@ -33,6 +39,8 @@ class Suspects:
     def note(self, printed: dict[str, Any]) -> None:
         """Takes a line of the job's stream."""
         self.received[printed["task"]] = digest_of(printed)
+        if not printed.get("on_ledger", True):
+            self.early.add(printed["task"])
         if printed.get("computed_here"):
             self.computed_here.add(printed["task"])
         else:
@@ -96,15 +104,16 @@ class Suspects:
         # The server does not have their outputs, and another run would give the same.
         if not (tasks := tasks - self.computed_here):
             return
-        args = ["job", "results", "--stream", "--partial"]
-        # Doubt about other tasks is left to the command that follows the job.
-        args += ["--accept-doubt", "--recompute=0"]
-        args.append(f"--recompute-task={','.join(map(str, sorted(tasks)))}")
-        with self.lock:
-            if self.is_stopped:
-                raise Error("the job was cancelled")
-            request = self.process.request([*args, "--", self.job_id])
-            self.requests.append(request)
+        named = f"--recompute-task={','.join(map(str, sorted(tasks)))}"
+        try:
+            # The command sees only the results that are on the ledger.
+            if early := {task: self.received[task] for task in tasks & self.early}:
+                unconfirmed.compare(self.start_reading, early)
+            # Doubt about other tasks is left to the command that follows the job.
+            request = self.start_reading([*unconfirmed.FLAGS, named])
+        except Stopped:
+            raise Error("the job was cancelled") from None
+
         current, recomputed = {}, {}
         with contextlib.closing(request):
             for printed in request.values():
@@ -118,6 +127,16 @@ class Suspects:
         if not tasks <= set(recomputed["named"]):
             raise Error(recomputed["problem"])
 
+    def start_reading(self, flags: Iterable[str]) -> Request:
+        with self.lock:
+            if self.is_stopped:
+                raise Stopped
+            request = self.process.request(
+                ["job", "results", *flags, "--", self.job_id]
+            )
+            self.requests.append(request)
+        return request
+
 
 def revoked(tasks: list[int]) -> VerificationFailed:
     error = VerificationFailed(
@@ -125,11 +144,6 @@ def revoked(tasks: list[int]) -> VerificationFailed:
     )
     error.tasks = tuple(tasks)
     return error
-
-
-def digest_of(printed: dict[str, Any]) -> bytes:
-    output = printed["state"].encode() + bytes_of(printed["stdout"])
-    return hashlib.sha256(output).digest()
 
 
 def is_unreadable(error: Exception) -> bool:

@@ -1,13 +1,14 @@
-"""Compares values with the ledger after the reading that handed them out has ended too early."""
+"""Compares values with the ledger, apart from the reading that has handed them out."""
 
 import contextlib
+import hashlib
 import time
 from collections.abc import Callable, Iterable
 from typing import Any
 
 from .._errors import Error, VerificationFailed
 from .._pool_process import Request
-from .suspects import digest_of
+from .finished import bytes_of
 
 # Seconds: how long a block may take, as in the command, and the pause between two readings.
 BLOCK_S, PAUSE_S = 60.0, 0.25
@@ -53,6 +54,11 @@ def recorded_outputs(request: Request) -> tuple[dict[int, bytes], dict[str, Any]
         return {}, summary
     decided = (one for one in tasks if one["state"] != "undecided")
     return {one["task"]: digest_of(one) for one in decided}, summary
+
+
+def digest_of(printed: dict[str, Any]) -> bytes:
+    output = printed["state"].encode() + bytes_of(printed["stdout"])
+    return hashlib.sha256(output).digest()
 
 
 def failure(finding: str, tasks: list[int], reason: str) -> VerificationFailed:
