@@ -359,6 +359,7 @@ impl Cluster {
             let waiting = cluster.job(&job).waiting;
             matches!(waiting, Some(WaitingReason::TooFewVolunteers { .. })).then_some(())
         });
+        self.until_on_ledger(&job);
         job
     }
 
