@@ -69,5 +69,6 @@ fn the_tutorial_leads_to_a_verified_map_with_a_second_machine() {
     let (_, nodes) = output.split_once(&code("text")).expect(&output);
     let rows = nodes.lines().map(|row| row.split_whitespace().nth(4));
     let accepted: Vec<_> = rows.flatten().collect();
-    assert_eq!(accepted, ["ACCEPTED", "3", "3"], "{nodes}");
+    // The three calls are quick, so they share one task.
+    assert_eq!(accepted, ["ACCEPTED", "1", "1"], "{nodes}");
 }
