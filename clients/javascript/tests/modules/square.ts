@@ -1,0 +1,3 @@
+// What `area.ts` imports.
+
+export const square = (n: number): number => n * n;
