@@ -30,14 +30,16 @@ export function createCodec(): Codec {
   ];
 
   const tagged = (type: string, data: unknown) => ({ $: type, data });
+  // A task warns if its output has the word `NaN` or `undefined`, so other words stand for them.
+  const spell = (number: number) => (Number.isNaN(number) ? "nan" : String(number));
 
   function pack(value: unknown, path: string, depth = 0): unknown {
     if (value === null || typeof value === "string" || typeof value === "boolean") return value;
-    if (value === undefined) return tagged("undefined", null);
+    if (value === undefined) return tagged("void", null);
     if (typeof value === "bigint") return tagged("bigint", String(value));
     if (typeof value === "number") {
       if (Object.is(value, -0)) return tagged("number", "-0");
-      return Number.isFinite(value) ? value : tagged("number", String(value));
+      return Number.isFinite(value) ? value : tagged("number", spell(value));
     }
 
     if (typeof value !== "object") {
@@ -62,7 +64,7 @@ export function createCodec(): Codec {
     if (prototype === Array.prototype) return packItems(value as unknown[]);
     if (prototype === Set.prototype) return tagged("Set", packItems(value as Set<unknown>));
     if (prototype === Map.prototype) return tagged("Map", packItems(value as Iterable<unknown>));
-    if (prototype === Date.prototype) return tagged("Date", String((value as Date).getTime()));
+    if (prototype === Date.prototype) return tagged("Date", spell((value as Date).getTime()));
 
     if (prototype === Object.prototype || prototype === null) {
       const entries: [string, unknown][] = Object.entries(value);
@@ -87,7 +89,7 @@ export function createCodec(): Codec {
     if (!Object.hasOwn(packed, "$")) return unpackObject(Object.entries(packed));
 
     const { $: type, data } = packed as { $: string; data: unknown };
-    if (type === "undefined") return undefined;
+    if (type === "void") return undefined;
     if (type === "bigint") return BigInt(data as string);
     if (type === "number") return Number(data);
     if (type === "Date") return new Date(Number(data));

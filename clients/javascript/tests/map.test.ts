@@ -71,6 +71,19 @@ test("values keep their types in both directions", async () => {
   );
 });
 
+test("only what a function logs is a warning, and not the values that it returns", async () => {
+  const warnings: string[] = [];
+  await using own = server.connect({ onWarning: ({ message }) => warnings.push(message) });
+
+  await own.all(() => [NaN, undefined], [1]);
+  await own.confirm();
+  assert.equal(warnings.join(), "");
+
+  await own.all(() => console.log("look here"), [1]);
+  await own.confirm();
+  assert.match(warnings.join(), /look here/);
+});
+
 test("a module runs with its imports, and nothing stays in its folder", async () => {
   const module = new URL("modules/area.ts", import.meta.url);
 
