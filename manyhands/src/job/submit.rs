@@ -1,12 +1,15 @@
 //! `job submit`: splits, signs, submits and uploads a job. With `--wait` also writes its verified
 //! result.
 
+mod checks;
+mod preparing;
+
 use super::failures::OwnFiles;
-use super::function_program::{self, compile};
-use super::input_from::{EarlierResults, InputFromArgs};
+use super::function_program;
+use super::input_from::InputFromArgs;
 use super::listing::ListingArgs;
 use super::odds::odds;
-use super::over_source::{SourceArgs, explain_refusal, input_of};
+use super::over_source::{SourceArgs, explain_refusal};
 use super::priority::Level;
 use super::progress::UploadBars;
 use super::reading::{SamplePlan, kept_or_say};
@@ -18,53 +21,31 @@ use super::reuse::{ReuseArgs, tell_reuse};
 use super::standing::StandingArgs;
 use super::task_time::{advice, times};
 use super::trial::{TrialArgs, TrialReport, try_job};
-use crate::compiling::tell_not_compiled;
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
-use crate::failure::{unreadable, usage};
-use crate::module_file::{is_module_path, read_module};
+use crate::failure::usage;
 use crate::own_function::{FunctionArgs, OwnFunction, program_name};
 use crate::pool::context::known_chunks;
 use crate::print::size;
-use crate::program_input::{
-    CommandDraft, FilesPlan, InputArgs, InputForm, PreparedCommand, ToolArgs, check_common_file,
-    warn_about_common_file,
-};
-use crate::read_files::ReadFiles;
+use crate::program_input::{InputArgs, ToolArgs};
 use crate::selection_policy::{ChosenPolicy, PolicyArg};
 use crate::short_id::IdArg;
 use crate::verbosity_args::VerbosityArgs;
-use anyhow::{Context as _, Result};
-use bytes::Bytes;
+use anyhow::Result;
+use checks::check_files;
 use clap::Args;
 use platform::private_file;
-use serde_json::json;
-use shared::api::jobs::MAX_TITLE_CHARS;
 use shared::api::programs::ProgramView;
-use shared::api::status::ServerLimits;
-use shared::api::status::Status;
-use shared::guest::exit_codes::SuccessCodes;
-use shared::ids::{DAY_MS, Digest, JobId, JobSeed, UnixMs};
-use shared::job::{
-    BASE_MEMORY_PAGES, Job, Limits, MAX_LASTS_MS, MIN_TRUST, Policy, latest_deadline,
-};
-use shared::program::compiling::{Compile, can_compile};
-use shared::program::local::LocalProgram;
-use shared::program::manifest::Manifest;
-use shared::program::notes::Notes;
+use shared::ids::{JobId, JobSeed};
+use shared::job::Policy;
 use shared::text::plural::counted;
 use std::num::NonZeroU32;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
-use submitter::draft::{CompileChoice, InputPlan, UnsignedOptions};
 use submitter::kept_sample::KeptSample;
-use submitter::publication::{annotate, publish, publish_for_files};
 use submitter::reader::Wait;
-use submitter::sources::VerifiedSource;
 use submitter::submission::{PreparedJob, Progress, Submission, SubmissionInput};
-use submitter_core::function::{EntryPoint, FunctionInput};
-use submitter_core::job_files::check_takes_files;
-use submitter_core::job_request::{self, JobRequest, LimitArg};
+use submitter_core::job_request::{self, LimitArg};
 
 pub(super) const EXAMPLES: &str = "Examples:
   \
@@ -253,19 +234,6 @@ impl SubmitArgs {
         self.rerun.job().is_some() && self.program.is_some()
     }
 
-    /// Finds or publishes the program that corrects that of the job `original`.
-    pub(super) async fn corrected_program(
-        &self,
-        program: &str,
-        session: &Session,
-        original: &Job,
-    ) -> Result<ProgramView> {
-        let local = self.local_program(program)?;
-        let needs_new_rewriter = original.needs_files_feature();
-        self.find_program(program, session, local.as_ref(), needs_new_rewriter)
-            .await
-    }
-
     async fn run_new(
         &self,
         program: &str,
@@ -363,38 +331,6 @@ impl SubmitArgs {
         self.take_result(&session, collecting).await
     }
 
-    /// The files that the command reads. Fails if the result or the proof would replace one.
-    fn check_read_files(&self, function: Option<&OwnFunction>) -> Result<ReadFiles> {
-        let mut read = self.coordinator.read_files();
-        self.input.add_files(&mut read);
-        self.function.add_files(function, &mut read);
-        read.add(
-            "--program",
-            self.program.iter().filter(|name| is_module_path(name)),
-        );
-        read.add("--manifest", &self.manifest);
-        read.add("--common", &self.common);
-        if let Some(PolicyArg::File(path)) = &self.policy {
-            read.add("--policy", [path]);
-        }
-        read.check_output(self.output.output.as_deref())?;
-        read.check_proof(self.output.proof.as_deref())?;
-        Ok(read)
-    }
-
-    /// The program, if it is a file.
-    fn local_program(&self, program: &str) -> Result<Option<LocalProgram>> {
-        if is_module_path(program) {
-            return read_module(Path::new(program), self.manifest.as_deref()).map(Some);
-        }
-        if self.manifest.is_some() {
-            return Err(usage(format!(
-                "--manifest is for a .wasm file; {program} is a published program and has its own manifest"
-            )));
-        }
-        Ok(None)
-    }
-
     /// Copies the inputs of the sample, if this command or the next one will recompute it.
     fn keep_sample(&self, session: &Session, job: &PreparedJob) -> Option<KeptSample> {
         let choice = self.output.checks.recompute.unwrap_or_default();
@@ -434,289 +370,6 @@ impl SubmitArgs {
             return session.print.show(&summary, String::new);
         }
         Ok(())
-    }
-
-    /// Checks that need no coordinator.
-    fn check(&self) -> Result<()> {
-        if self.rerun.job().is_none() && !self.source.is_given() && !self.earlier.is_given() {
-            self.input.check()?;
-        }
-        check_common_file(self.common.as_deref())?;
-        if self.title.chars().count() > MAX_TITLE_CHARS {
-            return Err(usage(format!(
-                "the title has more than {MAX_TITLE_CHARS} characters"
-            )));
-        }
-        self.listing.check(&self.title)?;
-        self.standing.check()?;
-        if self.standing.is_given() && self.listing.has_project() {
-            return Err(usage(
-                "a standing job cannot join a project: a job becomes public only with your signature, \
-                 and its runs start without you. Add a run with: manyhands job publish JOB --show progress --title TITLE --project NAME",
-            ));
-        }
-        if self.standing.is_given() && !self.source.is_name() {
-            return Err(usage(
-                "--standing runs for each new version: give --source only the NAME of the data",
-            ));
-        }
-        if self.is_correction() && (self.output.proof.is_some() || self.output.compute_here) {
-            return Err(usage(
-                "--proof and --compute-here cover one program, so they do not work with a correction",
-            ));
-        }
-        if !self.wait && self.output.output_dir.is_some() {
-            return Err(usage(
-                "--output-dir and other options for the result need --wait. To fetch the tasks' files later, post with --keep-files, \
-                 and give --output-dir to: manyhands job results",
-            ));
-        }
-        if !self.wait && self.output.is_given() {
-            return Err(usage(
-                "--output-dir, --output, --partial, --header and --proof need --wait; or read the result later with: manyhands job results",
-            ));
-        }
-        let reads = self.wait || self.earlier.is_given() || self.keep_sample.is_some();
-        let accepts_results = self.output.checks.accept_doubt && !self.source.is_given();
-        if !reads && (self.output.checks.recompute.is_some() || accepts_results) {
-            return Err(usage(
-                "--recompute and --accept-doubt need --wait or --input-from; or give them when you read the result: manyhands job results",
-            ));
-        }
-        if self.output.compute_here && !self.wait && !self.earlier.is_given() {
-            return Err(usage(
-                "--compute-here needs --wait or --input-from; or give it when you read the result: manyhands job results",
-            ));
-        }
-        let codes = &self.output.success_exit_codes;
-        let is_file = self.program.as_deref().is_some_and(is_module_path);
-        let are_kept = is_file && matches!(codes, Some(SuccessCodes::Listed(_)));
-        // A rerun uses them to find the failed tasks.
-        let are_used = self.wait || are_kept || self.rerun.job().is_some();
-        if codes.is_some() && !are_used {
-            return Err(usage(
-                "--success-exit-codes needs --wait; or give it when you read the result: manyhands job results",
-            ));
-        }
-        if codes.is_some() && !are_kept && self.max_failures.is_some() {
-            return Err(usage(
-                "--max-failures knows only the exit codes in a program's notes; list them there instead of in --success-exit-codes",
-            ));
-        }
-        self.output.check()
-    }
-
-    async fn find_program(
-        &self,
-        program: &str,
-        session: &Session,
-        local: Option<&LocalProgram>,
-        has_files: bool,
-    ) -> Result<ProgramView> {
-        let Some(local) = local else {
-            return Ok(session.program(program).await?);
-        };
-        let limits = job_request::limits(local.manifest.limits, &self.limits);
-        let view = if has_files || limits.memory_pages > BASE_MEMORY_PAGES {
-            Box::pin(publish_for_files(local, &session.client)).await?
-        } else {
-            publish(local, &session.client, true).await?
-        };
-        session
-            .console
-            .detail(&format!("Published {program} as {}", name(&view)));
-        match &self.output.success_exit_codes {
-            // Saved with the program, so that later commands and the job's page use the same exit
-            // codes.
-            Some(SuccessCodes::Listed(codes)) => {
-                let notes = json!({ "success_exit_codes": codes }).to_string();
-                Ok(annotate(&view, notes.into_bytes(), &session.client).await?)
-            }
-            _ => Ok(view),
-        }
-    }
-
-    /// Prepares the job. With `--input-from` it waits for the earlier results, whose files must be
-    /// kept until the job is uploaded.
-    async fn submission(
-        &self,
-        session: &Session,
-        program: &ProgramView,
-        function: Option<&OwnFunction>,
-        mut source: Option<VerifiedSource>,
-        plan: Option<FilesPlan>,
-        chosen: &ChosenPolicy,
-    ) -> Result<(Submission, EntryPoint, Option<EarlierResults>)> {
-        let manifest = Manifest::parse(&program.manifest)
-            .with_context(|| format!("the program {} cannot be used", name(program)))?;
-        let notes = program.notes.as_ref();
-        // Notes of a later release may be unreadable. They are optional.
-        let notes = notes.and_then(|signed| Notes::parse(&signed.notes).ok());
-        let notes = notes.unwrap_or_default();
-        // Fails before anything is posted if the result can have no header.
-        if self.input.for_function() != FunctionInput::Sweep {
-            self.output.header_line(&notes)?;
-        }
-        let (status, console) = (session.client.status(), &session.console);
-        if plan.is_some() {
-            check_takes_files(&name(program), program.rewriter)?;
-        }
-
-        let requested_mode = self.tool.compile_mode(&manifest)?;
-        let limits = job_request::limits(manifest.limits, &self.limits);
-        let draft = CommandDraft {
-            manifest: &manifest,
-            common: self.read_common(function, status.limits.chunk_bytes, console)?,
-            args: self.tool.args_for(&manifest)?,
-            may_use_webassembly: self.tool.may_use_webassembly(&manifest),
-            seed: self.seed,
-            limits,
-            function,
-            not_loaded: |words| usage(format!("{words}\nNothing was posted.")),
-            files: plan,
-            input: &self.input,
-            form: match source {
-                Some(_) => InputForm::Source(&session.client),
-                None => InputForm::Split,
-            },
-            console,
-        };
-        let compile = async || compile(session, program, &self.output.checks.engine).await;
-        let mut earlier = None;
-        let open = async |plan: &InputPlan| {
-            self.output.check_format(plan.needs.gets_values())?;
-            if let Some(version) = source.take() {
-                return input_of(version, &plan.manifest);
-            }
-            earlier = Box::pin(self.earlier.fetch(session, plan, self)).await?;
-            self.open_input(earlier.as_ref(), &notes, plan, &status.limits)
-        };
-        let PreparedCommand {
-            draft,
-            common,
-            files,
-        } = draft.prepare(compile, open).await?;
-
-        let list = files.as_ref().map(|files| files.list.encode());
-        let mut request = JobRequest {
-            module_sha256: program.module_sha256,
-            manifest_sha256: Digest::of(&program.manifest),
-            argv_mode: manifest.argv_mode,
-            args: draft.args,
-            common_sha256: list
-                .as_deref()
-                .or(common.as_deref())
-                .map_or(Digest::NONE, Digest::of),
-            trust: self.trust.unwrap_or(MIN_TRUST),
-            policy: chosen.policy.clone(),
-            referee_allowed: self.referee,
-            files: files.is_some(),
-            reuse: self.reuse.on(&status.ledger_features),
-            limits,
-            seed: self.seed,
-            deadline_ms: self.deadline_ms(status.server_time_ms),
-        };
-        if can_compile(&manifest) {
-            let mode = match requested_mode {
-                Some(mode) => mode,
-                None => Box::pin(self.choose_compiling(session, &request)).await,
-            };
-            request.args = mode.apply(&request.args);
-        }
-
-        let submission = Submission {
-            request,
-            common,
-            files,
-            input: draft.input,
-            options: self.unsigned_options(&self.title),
-        };
-        Ok((submission, draft.needs.entry_point, earlier))
-    }
-
-    async fn choose_compiling(&self, session: &Session, request: &JobRequest) -> Compile {
-        let audience = self.listing.audience();
-        match session.client.choose_compiling(request, &audience).await {
-            CompileChoice::Mode(mode) => mode,
-            CompileChoice::Interpreted(why) => {
-                tell_not_compiled(why, &session.console);
-                Compile::Never
-            }
-        }
-    }
-
-    pub(super) fn unsigned_options(&self, title: &str) -> UnsignedOptions {
-        UnsignedOptions {
-            title: title.to_owned(),
-            priority: self.priority.map(Into::into),
-            max_failures: self.max_failures,
-            input_from: Vec::new(),
-            accepts_doubt: self.output.checks.accept_doubt,
-        }
-    }
-
-    /// The deadline to sign. 0 is the usual time after the job's start.
-    const fn deadline_ms(&self, now: UnixMs) -> UnixMs {
-        match self.deadline {
-            Some(time) => now.plus(time),
-            None if self.listing.has_project() => latest_deadline(now),
-            None => UnixMs(0),
-        }
-    }
-
-    /// Opens the files or the range of the job.
-    fn open_input(
-        &self,
-        earlier: Option<&EarlierResults>,
-        notes: &Notes,
-        plan: &InputPlan,
-        server: &ServerLimits,
-    ) -> Result<SubmissionInput> {
-        let mut given = self.input.clone();
-        if let Some(results) = earlier {
-            given = given.with_titled_input(results.files.clone());
-        }
-        let mut input = if self.is_one_task {
-            given.open_one_task(plan, server.chunk_bytes)?
-        } else {
-            given.open(plan, server.chunk_bytes, server.tasks)?
-        };
-
-        input.leave_out_result(self.output.output.as_deref());
-        if let Some(proof) = &self.output.proof {
-            input.leave_out_result(Some(proof));
-        }
-        self.tool.check_range(&input, &plan.manifest, notes)?;
-        Ok(input.into())
-    }
-
-    fn read_common(
-        &self,
-        function: Option<&OwnFunction>,
-        max: u64,
-        console: &Console,
-    ) -> Result<Option<Bytes>> {
-        let check_size = |path: &Path, size: u64| {
-            if size <= max {
-                return Ok(());
-            }
-            let path = path.display();
-            Err(usage(format!(
-                "the common file {path} has {size} bytes; this coordinator accepts at most {max}, and larger files with --files"
-            )))
-        };
-        if let Some(function) = function {
-            check_size(&function.path, function.script.len() as u64)?;
-            return Ok(Some(function.script.clone()));
-        }
-        let Some(path) = &self.common else {
-            return Ok(None);
-        };
-        let about = std::fs::metadata(path).map_err(|error| unreadable(path, &error))?;
-        check_size(path, about.len())?;
-        let bytes = crate::small_file::read_at_most(path, max, "give it with --files")?;
-        warn_about_common_file(path, &bytes, console);
-        Ok(Some(bytes.into()))
     }
 
     /// Signs and submits the job, and uploads the inputs that the coordinator does not have.
@@ -781,29 +434,6 @@ impl SubmitArgs {
         ));
         Ok(prepared)
     }
-
-    pub(super) fn check_limits(&self, server: &ServerLimits) -> Result<()> {
-        if self.deadline.is_some_and(|ms| ms > MAX_LASTS_MS) {
-            let days = MAX_LASTS_MS / DAY_MS;
-            return Err(usage(format!(
-                "--deadline is too high: this coordinator takes at most {days} days"
-            )));
-        }
-        let none = Limits {
-            fuel: 0,
-            memory_pages: 0,
-            output_bytes: 0,
-            wall_ms: 0,
-        };
-        let checked = server.check_limits(&job_request::limits(none, &self.limits));
-        checked.map_err(|error| usage(format!("--limit is too high: {error}")))
-    }
-}
-
-/// Fails unless the server takes a job with these files.
-fn check_files(status: &Status, plan: &FilesPlan) -> Result<()> {
-    let checked = status.limits.check_files(plan.bytes());
-    checked.map_err(|error| usage(format!("--files: {error}")))
 }
 
 fn name(program: &ProgramView) -> String {
