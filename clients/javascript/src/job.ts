@@ -48,6 +48,8 @@ export class Job implements Disposable {
     args.push(...Object.entries(limits).map(([name, value]) => `--limit=${name}=${value}`));
     if (trust !== undefined) args.push(`--trust=${trust}`);
     if (project !== undefined) args.push(`--project=${project}`);
+    // This saves loading the script here, which is also how the command finds uses of WebAssembly.
+    if (!beside && !script.text.includes("WebAssembly")) args.push("--entry-point=map");
 
     this.#request = this.#pool.request(args, this.#folder.path);
     const posted = (await this.#request.finish((event) => {

@@ -41,6 +41,15 @@ test("all returns the values in their order, with a verdict that the ledger conf
   assert.equal(verdict.level, "sampled");
 });
 
+test("quick calls share tasks in every round", async () => {
+  for (const round of range(2)) {
+    const { values, jobId } = await hands.all((n) => n - 1, range(16).fill(round));
+
+    assert.deepEqual(values, range(16).fill(round - 1));
+    assert.equal((await server.job(jobId))?.task_count, 2);
+  }
+});
+
 test("the trust level and the size of the sample reach the job", async () => {
   const { jobId, verdict } = await hands.all((n) => -n, [1], { trust: 5, recompute: 0 });
 

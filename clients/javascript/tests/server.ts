@@ -9,6 +9,7 @@ import { run, type Running, start, until } from "./processes.ts";
 interface JobView {
   job_id: string;
   state: string;
+  task_count: number;
   trust: number;
 }
 
