@@ -19,6 +19,8 @@ mod jobs;
 #[cfg(test)]
 mod ledger;
 #[cfg(test)]
+mod node_client;
+#[cfg(test)]
 mod operations;
 #[cfg(test)]
 mod programs;

@@ -28,6 +28,7 @@ fn all_pages() -> Vec<PathBuf> {
         "ARCHITECTURE.md",
         "CHANGELOG.md",
         "SECURITY.md",
+        "clients/javascript/README.md",
         "clients/python/README.md",
     ];
     let mut pages = pages(&root().join("docs"));

@@ -1,5 +1,5 @@
-//! `cargo xtask dist`: a tarball, a Debian package and a wheel, for the machine that builds them.
-//! With `--target`, packages for other systems.
+//! `cargo xtask dist`: a tarball, a Debian package and a wheel for the machine that builds them,
+//! and the npm package. With `--target`, packages for other systems.
 
 pub(crate) mod clients;
 mod debian;
@@ -11,7 +11,7 @@ use crate::cargo::{Metadata, workspace};
 use crate::cross::System;
 use crate::step::step;
 use crate::tools::{self, output, runs};
-use crate::{python, wheels};
+use crate::{node_client, python, wheels};
 use anyhow::{Context as _, Result, ensure};
 use clap::{Args, ValueEnum as _};
 use sha2::{Digest as _, Sha256};
@@ -96,6 +96,7 @@ fn check_tools(target: &Path) -> Result<()> {
             );
         }
     }
+    node_client::install()?;
     python::environment(target, &[])?;
     wheels::fill(target, false).map(drop)
 }
@@ -197,6 +198,7 @@ fn pack(
         make_wheel(&prefix, target, folder, release, platform)?;
         wheel_in(folder)
     })?];
+    packages.push(step("npm package", || node_client::pack(folder))?);
     if has_gnu_tar() {
         packages.push(step("tarball", || {
             make_tarball(folder, &name, release, effort)

@@ -21,6 +21,7 @@ mod harness;
 mod javascript;
 mod json;
 mod memory_folder;
+mod node_client;
 mod programs;
 mod python;
 mod python_runtime;

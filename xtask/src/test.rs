@@ -17,8 +17,8 @@ use crate::harness::{self, Harness};
 use crate::programs::{Kernels, TARGET_DIR, WORKSPACE};
 use crate::step::{step, summarize};
 use crate::{
-    build, check, client_only, cross, demo, deny, javascript, memory_folder, python, tools,
-    workflows,
+    build, check, client_only, cross, demo, deny, javascript, memory_folder, node_client, python,
+    tools, workflows,
 };
 use anyhow::{Result, bail, ensure};
 use clap::ValueEnum as _;
@@ -170,6 +170,7 @@ impl Run<'_> {
                 .try_for_each(|need| supplies.add(*need))?;
             if has_lints {
                 step("lints of Python", || python::lint(&supplies.target))?;
+                step("lints of the npm package", node_client::lint)?;
                 supplies.add(Need::Clang)?;
                 step("lints of the program javascript", javascript::lint)?;
                 step("lints of the workflows", || {

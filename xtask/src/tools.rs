@@ -130,6 +130,12 @@ pub(crate) fn curl() -> Result<()> {
     install_missing(|| runs("curl", &["--version"]), &["curl"], advice)
 }
 
+/// Installs ps, with which the tests of the npm package look for leftover processes.
+pub(crate) fn ps() -> Result<()> {
+    let advice = "ps is missing: install it (Debian: apt-get install procps)";
+    install_missing(|| runs("ps", &["-A"]), &["procps"], advice)
+}
+
 /// Installs valgrind, with which a benchmark counts instructions.
 pub(crate) fn valgrind() -> Result<()> {
     let advice = "valgrind is missing: install it (Debian: apt-get install valgrind)";

@@ -26,6 +26,10 @@ impl Newcomer {
         succeeds(with_pip("python3").args(["-m", "venv"]).arg(&environment));
         let mut pip = with_pip(environment.join("bin/pip"));
         succeeds(pip.arg("install").arg(package(".whl")));
+        // Node.js finds it from the folders of the examples, which are below the home.
+        let mut npm = Command::new("npm");
+        npm.args(["install", "--no-audit", "--no-fund", "--prefix"]);
+        succeeds(npm.arg(user.home()).arg(package(".tgz")));
         user.use_binary(Some(environment.join("bin/manyhands")));
 
         let log = user.home().join("demo.log");
@@ -97,7 +101,7 @@ fn one_command_and_one_click_draw_a_tile_and_every_example_works() {
     browser.close();
 
     let examples = examples();
-    assert_eq!(examples.len(), 7);
+    assert_eq!(examples.len(), 8);
     for example in examples {
         newcomer.assert_example_works(&example);
     }

@@ -1,11 +1,11 @@
-//! `cargo xtask dist --target`: an archive and a wheel for each system, and
+//! `cargo xtask dist --target`: an archive and a wheel for each system, the npm package, and
 //! their checksums, in the folder that `manyhands serve --downloads` serves.
 
 use super::{CHECKSUMS, Effort, Release, check_tools, make_tarball, make_wheel, output, prefix};
 use crate::cross::{Profile, System};
 use crate::programs::Kernels;
 use crate::step::step;
-use crate::{build, python};
+use crate::{build, node_client, python};
 use anyhow::{Result, ensure};
 use clap::ValueEnum as _;
 use std::fs;
@@ -33,6 +33,9 @@ pub(super) fn run(systems: &[System], target: &Path) -> Result<()> {
     // It only writes manual pages and links Python, so it need not be optimised.
     let native = build::unoptimised_binary(target)?;
     let packer = Packer::new(&native, target, target.join("downloads"), release)?;
+    fs::create_dir_all(&packer.folder)?;
+    let tarball = step("npm package", || node_client::pack(&packer.folder))?;
+    println!("{}", tarball.display());
     for &system in systems {
         let name = format!("manyhands for {}", system.triple());
         let binary = step(&name, || system.build(target, Profile::Release))?;
@@ -153,8 +156,9 @@ fn package_names(system: System) -> [String; 2] {
 /// Lists the packages of this version that are in `folder`. A server hands out only what is listed.
 fn write_checksums(folder: &Path) -> Result<()> {
     let systems = System::value_variants().iter().copied();
-    let names = systems.flat_map(package_names);
-    let files = names.map(|name| folder.join(name));
+    let mut names: Vec<String> = systems.flat_map(package_names).collect();
+    names.push(node_client::TARBALL.to_owned());
+    let files = names.iter().map(|name| folder.join(name));
     let present: Vec<PathBuf> = files.filter(|file| file.is_file()).collect();
     super::write_checksums(folder, &present).map(drop)
 }
@@ -173,6 +177,7 @@ mod tests {
             "manyhands_compute-VERSION-py3-none-macosx_11_0_arm64.whl",
             "manyhands_compute-VERSION-py3-none-manylinux_2_28_x86_64.whl",
             "manyhands_compute-VERSION-py3-none-manylinux_2_28_aarch64.whl",
+            "manyhands-compute-VERSION.tgz",
         ];
         let packages = packages.map(|name| name.replace("VERSION", VERSION));
         let others = ["manyhands-0.1.0-x86_64-pc-windows-gnu.zip", "notes.txt"];

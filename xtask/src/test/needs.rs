@@ -5,7 +5,7 @@ use crate::cargo::{self, compiled_once};
 use crate::programs::TARGET;
 use crate::step::step;
 use crate::{
-    axe, build, client_only, dist, emulators, examples, harness, javascript, python,
+    axe, build, client_only, dist, emulators, examples, harness, javascript, node_client, python,
     python_runtime, tools, wheels,
 };
 use anyhow::{Context as _, Result, ensure};
@@ -46,6 +46,8 @@ pub(super) enum Need {
     Compilers,
     BuildSystems,
     Go,
+    /// What the tests of `clients/javascript` use: its packages from npm, and ps.
+    NodeModules,
     /// The command, for `examples/rust-function`.
     WasmBindgen,
     /// The examples in Rust, built as the guides show.
@@ -57,7 +59,7 @@ pub(super) enum Need {
     Pages,
     PythonProgram,
     Numpy,
-    /// The tarball, the Debian package and the wheel.
+    /// The tarball, the Debian package, the wheel and the npm package.
     Packages,
     /// The binary without the feature `server`.
     ClientOnly,
@@ -145,6 +147,10 @@ impl Supplies {
             }
             Need::BuildSystems => step("build systems for C", tools::build_systems)?,
             Need::Go => step("Go", || tools::go(target))?,
+            Need::NodeModules => {
+                step("ps", tools::ps)?;
+                step("packages for Node.js", node_client::install)?;
+            }
             Need::WasmBindgen => step("wasm-bindgen", || tools::wasm_bindgen(target))?,
             Need::Examples => {
                 step("the examples in Rust", || examples::build(&examples))?;

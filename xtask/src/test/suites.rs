@@ -5,8 +5,8 @@
 
 use super::needs::Need::{
     self, Browsers, BuildSystems, Clang, ClientOnly, Compilers, Emulators, Examples, Go,
-    Javascript, Numpy, OtherPythons, Packages, Pages, Postgres, PythonEnvironment, PythonProgram,
-    RulesInWasm, ScientificWheels, WasmBindgen,
+    Javascript, NodeModules, Numpy, OtherPythons, Packages, Pages, Postgres, PythonEnvironment,
+    PythonProgram, RulesInWasm, ScientificWheels, WasmBindgen,
 };
 use anyhow::{Context as _, Result};
 use clap::ValueEnum;
@@ -25,7 +25,8 @@ pub(super) enum Suite {
     Cluster,
     /// Python functions, their packages, and the Python client.
     Python,
-    /// Programs in C, Rust, Go and JavaScript, build systems, and the guides' examples.
+    /// Programs in C, Rust, Go and JavaScript, build systems, the guides' examples, and the npm
+    /// package.
     Tools,
     /// Packages and services, Windows under Wine, and aarch64 under qemu.
     Systems,
@@ -80,6 +81,7 @@ const FOLDERS: &[Folder] = &[
     ("python::private_data", Suite::Python, &[OtherPythons]),
     ("python::sets::scientific", Suite::Python, &[ScientificWheels]),
 
+    ("node_client", Suite::Tools, &[NodeModules]),
     ("programs::javascript", Suite::Tools, &[Javascript]),
     ("tools", Suite::Tools, &[Clang, Compilers, Need::Python]),
     ("tools::build_systems", Suite::Tools, &[BuildSystems]),
