@@ -90,8 +90,10 @@ async fn serve(cx: &Context<'_>, key: AckKey, link: &Link, until: Instant) {
     let mut purged = cx.deleting.purged.subscribe();
     let mut pause = RETRY.0;
     while Instant::now() < until {
-        let began = Instant::now();
-        let trouble = deliver_all(cx, key, link).await.err();
+        let (erasing, trouble) = match deliver_all(cx, key, link).await {
+            Ok(erasing) => (erasing, None),
+            Err(trouble) => (Duration::ZERO, Some(trouble)),
+        };
         // A node is often one block behind for a moment.
         let is_brief = matches!(trouble, Some(Trouble::Behind)) && pause < RETRY.1 / 2;
         let words = trouble.as_ref().filter(|_| !is_brief).map(Trouble::words);
@@ -107,7 +109,7 @@ async fn serve(cx: &Context<'_>, key: AckKey, link: &Link, until: Instant) {
             pause = (pause * 2).min(RETRY.1);
         } else {
             pause = RETRY.0;
-            sleep(began.elapsed().saturating_mul(SHARE - 1).min(LOOK_EVERY)).await;
+            sleep(erasing.saturating_mul(SHARE - 1).min(LOOK_EVERY)).await;
             // Both outcomes mean to look again.
             let _ = timeout(
                 until.saturating_duration_since(Instant::now()),
@@ -118,7 +120,8 @@ async fn serve(cx: &Context<'_>, key: AckKey, link: &Link, until: Instant) {
     }
 }
 
-async fn deliver_all(cx: &Context<'_>, key: AckKey, link: &Link) -> Result<(), Trouble> {
+/// Returns how long the node has taken to rewrite its database.
+async fn deliver_all(cx: &Context<'_>, key: AckKey, link: &Link) -> Result<Duration, Trouble> {
     let now = cx.clock.now();
     let yesterday = UnixMs(now.0.saturating_sub(DAY_MS));
     let due = cx
@@ -128,7 +131,7 @@ async fn deliver_all(cx: &Context<'_>, key: AckKey, link: &Link) -> Result<(), T
     // Also while nothing is due, so that the node learns of a handover.
     let allowed = ensure_owner(cx, link).await;
     if due.is_empty() {
-        return Ok(());
+        return Ok(Duration::ZERO);
     }
     allowed?;
     let (mut answers, mut is_new) = (Vec::new(), false);
@@ -143,6 +146,8 @@ async fn deliver_all(cx: &Context<'_>, key: AckKey, link: &Link) -> Result<(), T
         }
         answers.push((deletion, deliver(cx, link, deletion).await?));
     }
+
+    let began = Instant::now();
     let mut is_erased = false;
     if is_new {
         let erase = Delete {
@@ -156,13 +161,15 @@ async fn deliver_all(cx: &Context<'_>, key: AckKey, link: &Link) -> Result<(), T
             Deleted::Behind => return Err(Trouble::Behind),
         }
     }
+    let erasing = began.elapsed();
+
     for (deletion, kept) in answers {
         let answer = NodeDeletion { kept, is_erased };
         cx.store
             .deletion_node_done(deletion, key, answer, now)
             .await?;
     }
-    Ok(())
+    Ok(erasing)
 }
 
 /// Fails unless this coordinator may have the node delete data.

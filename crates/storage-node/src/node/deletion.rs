@@ -6,10 +6,11 @@ use crate::error::Result;
 use crate::keys::DATABASE;
 use crate::opening::has_set_aside;
 use crate::wire::{Delete, Deleted, MAX_DIGESTS, Refusal};
+use server::blob_store::INLINE_BYTES;
 use server::compaction;
 use shared::ids::{ChainId, Digest};
 use shared::program::Prog;
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 
 impl Cleanup<'_> {
     pub(super) async fn delete_on_request(&self, request: &Delete) -> Result<Deleted> {
@@ -36,12 +37,19 @@ impl Cleanup<'_> {
             let locked = self.node.lock().await?;
             let accepted = self.named_by_accepted(chain).await?;
             let free = blobs.iter().filter(|blob| !accepted.contains(blob));
+            let free: BTreeSet<Digest> = free.copied().collect();
+            let stored = db.blobs(&free).await?;
 
             let mut tx = db.tx("delete_on_request").await?;
-            let dropped = tx.drop_bytes(free.copied().collect()).await?;
+            let mut dropped = tx.drop_bytes(free.into_iter().collect()).await?;
             kept += blobs.len() - dropped.len();
             tx.commit().await?;
             locked.done();
+
+            // A small blob has no object. One that is no longer stored may have left its object
+            // behind, if the node was killed here.
+            let len_of = |blob: &Digest| stored.get(blob).map(|info| info.len);
+            dropped.retain(|blob| len_of(blob).is_none_or(|len| len > INLINE_BYTES as u64));
             db.objects()?.release(&dropped).await?;
             // A shared object stays until the last node releases it, which a copy never can.
             db.objects()?.store().ensure_owner().await?;
