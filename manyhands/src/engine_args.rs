@@ -72,6 +72,7 @@ impl EngineArgs {
     pub(super) fn for_trial(&self) -> Result<Engine, GuestError> {
         Engine::kept(ProcessSettings {
             is_memory_limited: true,
+            on_long_wait: say_compiling,
             ..self.settings()
         })
     }
@@ -94,11 +95,7 @@ impl EngineArgs {
     /// Runs both stages of a job, on all cores.
     pub(super) fn for_local_run(&self) -> Result<Engine, GuestError> {
         Engine::in_processes(ProcessSettings {
-            on_long_wait: || {
-                if stderr().is_terminal() {
-                    eprintln!("Compiling the program. Later runs start at once.");
-                }
-            },
+            on_long_wait: say_compiling,
             ..self.settings()
         })
     }
@@ -131,5 +128,11 @@ impl EngineArgs {
         let xdg = xdg.filter(|path| path.is_absolute());
         let base = xdg.or_else(|| Some(std::env::home_dir()?.join(".cache")))?;
         Some(base.join("manyhands"))
+    }
+}
+
+fn say_compiling() {
+    if stderr().is_terminal() {
+        eprintln!("Compiling the program. Later runs start at once.");
     }
 }

@@ -198,6 +198,12 @@ impl Engine {
         processes.is_some_and(|processes| Arc::strong_count(&processes.compilers) > 1)
     }
 
+    /// See [`ProcessSettings::is_long_lived`].
+    pub(crate) fn is_long_lived(&self) -> bool {
+        let processes = self.processes.as_ref();
+        processes.is_some_and(|processes| processes.settings.is_long_lived)
+    }
+
     /// Checks and compiles a whole rewritten module, so that an unusable module fails here and not
     /// during a task.
     pub fn compile(&self, bytes: &[u8]) -> Result<CompiledProgram, GuestError> {

@@ -425,6 +425,11 @@ impl LocalJob {
         };
         spec.argv = argv(self.argv_mode, stage, args);
         spec.fuel = fuel;
+        // Otherwise the command may end before the compiler, and the next one would start again.
+        if !self.engine.is_long_lived() {
+            spec.compiler_wait = Duration::MAX;
+        }
+
         let end = self.run_stage(stage, &spec);
         if matches!(&end, RunEnd::Finished { outcome, .. } if outcome.status == Status::Trap) {
             self.keep_failed_run(&spec);

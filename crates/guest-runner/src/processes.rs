@@ -77,7 +77,7 @@ impl Default for ProcessSettings {
 /// The processes of an engine.
 #[derive(Debug)]
 pub(crate) struct Processes {
-    settings: ProcessSettings,
+    pub(crate) settings: ProcessSettings,
     pub(crate) sandbox: Sandbox,
     pub(crate) warnings: Warnings,
     /// Each running compilation holds a clone.

@@ -2,6 +2,9 @@
 
 use super::processes::{ARGS, engine, idle, is_compiled_for_all, settings};
 use super::*;
+use crate::local_run::LocalJob;
+use shared::guest::argv::Stage;
+use shared::program::manifest::Manifest;
 use std::path::Path;
 use std::process::Command;
 
@@ -239,6 +242,41 @@ fn a_run_of_a_large_program_waits_for_the_code_that_another_process_compiles() {
     });
     let twice = [RunPhase::Waiting, RunPhase::Running].repeat(2);
     assert_eq!(*phases.lock().unwrap(), twice);
+}
+
+#[test]
+fn a_trial_waits_for_the_compiler_so_that_the_cache_gets_its_code() {
+    static HAS_WAITED: AtomicBool = AtomicBool::new(false);
+    let more = format!("(func {})", "nop ".repeat(600_000));
+    let module = module("1", &counting(400_000_000), &more);
+    let cache = tempfile::tempdir().unwrap();
+    fill_cache(cache.path(), &module);
+    // The compiler cannot begin while the test has its lock.
+    let mut listed = cache.path().join("machine-code").read_dir().unwrap();
+    let code = listed.next().unwrap().unwrap().path();
+    let lock = std::fs::File::create(code.with_extension("lock")).unwrap();
+    lock.lock().unwrap();
+    std::fs::remove_file(&code).unwrap();
+
+    let settings = ProcessSettings {
+        on_long_wait: || HAS_WAITED.store(true, Ordering::Relaxed),
+        ..with_cache(EngineChoice::Auto, cache.path())
+    };
+    let engine = Engine::in_processes(settings).unwrap();
+    let program = engine.compile(&module).unwrap();
+    let manifest = include_bytes!("../../../../programs/wordcount/manifest.json");
+    let manifest = Manifest::parse(manifest).unwrap();
+    let job = LocalJob::new(engine, program, &manifest, Vec::new());
+    std::thread::scope(|scope| {
+        let trial = scope.spawn(|| job.try_stage(Stage::Map, b"input".to_vec(), spec().fuel));
+        while !HAS_WAITED.load(Ordering::Relaxed) {
+            assert!(!trial.is_finished(), "it does not wait");
+            std::thread::park_timeout(Duration::from_millis(10));
+        }
+        lock.unlock().unwrap();
+        assert!(matches!(trial.join().unwrap(), RunEnd::Finished { .. }));
+    });
+    assert!(is_compiled_for_all(&job.program));
 }
 
 #[test]
