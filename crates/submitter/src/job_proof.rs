@@ -261,7 +261,7 @@ async fn fetch<T: Transport, L: PinnedLog, H: Host>(
         if has_list {
             bundle.add_leaves(id, own.leaf_list());
         }
-        let verified = bundle.verify(&policy, &BTreeMap::new())?;
+        let verified = bundle.verify_after(&policy, &BTreeMap::new(), &used)?;
         used.check(&ALL_TASKS, &bundle, &verified)?;
         Ok::<_, LedgerError>(Some((bundle, verified)))
     });

@@ -164,6 +164,17 @@ impl ProofBundle {
         pinned: &QuorumPolicy,
         leaves: &BTreeMap<JobId, Vec<u8>>,
     ) -> Result<VerifiedBundle, BundleFault> {
+        self.verify_after(pinned, leaves, &UsedEntries::default())
+    }
+
+    /// Like [`verify`](Self::verify), for a reader that has verified the volunteers' signatures in
+    /// the entries `checked`. They are not verified again in records with the same bytes.
+    pub fn verify_after(
+        &self,
+        pinned: &QuorumPolicy,
+        leaves: &BTreeMap<JobId, Vec<u8>>,
+        checked: &UsedEntries,
+    ) -> Result<VerifiedBundle, BundleFault> {
         let chain = ChainId::of_origin(pinned.origin());
         let mut policies = Policies::new(chain, pinned);
         for change in &self.changes {
@@ -183,6 +194,7 @@ impl ProofBundle {
         facts.is_partial = true;
         let known = policies.known;
         let mut reading = RecordReader::new(self, leaves, facts, header, known, voided, lenders);
+        reading.checked_certs = checked.checked_certs(&self.records, &entries);
         for ((index, entry), record) in entries.iter().zip(&self.records) {
             reading.record(*index, entry, &record.entry)?;
         }

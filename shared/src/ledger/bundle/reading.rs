@@ -2,10 +2,10 @@
 
 use super::verified::{BundleJob, CountedTask, VoidedCert};
 use super::{BundleFault, BundleFormat, BundlePlace, ProofBundle};
-use crate::crypto::Strict;
 use crate::crypto::codec::{Canonical as _, DecodeError};
+use crate::crypto::{Signatures, Strict};
 use crate::guest::exit_codes::SuccessCodes;
-use crate::ids::{Digest, JobId, NodeKey, UnixMs};
+use crate::ids::{Digest, JobId, NodeKey, Signature, UnixMs};
 use crate::job::leaf::{Leaf, decode_chunk_list, decode_subset_list, input_root};
 use crate::job::precedence::{Precedence, Rank};
 use crate::job::subset;
@@ -34,6 +34,15 @@ enum Leaves {
     Subset(Vec<u32>),
 }
 
+/// For an entry whose signatures the reader has verified before.
+struct Verified;
+
+impl Signatures for Verified {
+    fn verify(&self, _: &[u8; 32], _: &[u8], _: &Signature) -> bool {
+        true
+    }
+}
+
 /// What the records read so far say.
 pub(super) struct RecordReader<'a> {
     pub(super) bundle: &'a ProofBundle,
@@ -55,6 +64,8 @@ pub(super) struct RecordReader<'a> {
     /// Indexes of the Certs behind these results, without void ones. Empty until all is read.
     pub(super) taken_certs: BTreeMap<u32, u64>,
     pub(super) voids: Vec<VoidedCert>,
+    /// Indexes of the Certs whose signatures the reader has verified before.
+    pub(super) checked_certs: BTreeSet<u64>,
 }
 
 impl<'a> RecordReader<'a> {
@@ -85,6 +96,7 @@ impl<'a> RecordReader<'a> {
             taken: BTreeMap::new(),
             taken_certs: BTreeMap::new(),
             voids: Vec::new(),
+            checked_certs: BTreeSet::new(),
         }
     }
 
@@ -134,7 +146,11 @@ impl<'a> RecordReader<'a> {
             leader_key: self.header.leader_key,
             referee_key: self.referee_key(index),
         };
-        let checked = rules::check_entry(&mut self.facts, entry, context, &Strict);
+        let checked = if self.checked_certs.contains(&index) {
+            rules::check_entry(&mut self.facts, entry, context, &Verified)
+        } else {
+            rules::check_entry(&mut self.facts, entry, context, &Strict)
+        };
         BundlePlace::Record(index).of(checked)
     }
 

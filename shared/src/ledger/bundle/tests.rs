@@ -281,3 +281,24 @@ fn what_was_used_must_be_in_the_bundle_and_not_void() {
     assert_eq!(check(&another, 2..3), Ok(()));
     assert_eq!(check(&another.within(&(2..3)), 0..3), Ok(()));
 }
+
+#[test]
+fn signatures_are_skipped_only_in_the_very_certs_that_were_checked_and_never_the_referees() {
+    let mut book = finished();
+    book.add(&[void_at(5)]);
+    book.add(&[refereed(&job()).encode(chain())]);
+    let bundle = bundle(book.bundle(&[0, 3, 5, 6, 7, 9, 11, 13]));
+    let decode = |record: &Record| (record.index, Entry::decode(chain(), &record.entry).unwrap());
+    let entries: Vec<_> = bundle.records.iter().map(decode).collect();
+
+    let mut used = UsedEntries::default();
+    used.note(0, &refereed(&job()).encode(chain()), 13);
+    // The server has named the index of another certificate for this task.
+    used.note(1, &cert(&job(), 1, &[0, 0, 0]).encode(chain()), 6);
+    used.note(2, &good(2), 7);
+
+    let skipped = used.checked_certs(&bundle.records, &entries);
+    assert_eq!(Vec::from_iter(skipped), [7]);
+    let verified = bundle.verify_after(&quorum_policy(), &BTreeMap::new(), &used);
+    assert_eq!(verified.unwrap().tasks.len(), 3);
+}

@@ -1,7 +1,8 @@
 //! Checks that the entries from which a result was made are on the ledger.
 
-use super::{BundleFault, BundlePlace, ProofBundle, VerifiedBundle};
+use super::{BundleFault, BundlePlace, ProofBundle, Record, VerifiedBundle};
 use crate::ids::{Digest, JobId};
+use crate::ledger::entry::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
@@ -94,6 +95,26 @@ impl UsedEntries {
 
     pub const fn is_empty(&self) -> bool {
         self.0.is_empty()
+    }
+
+    /// The indexes of these Certs among the `records`, whose decoded forms are `entries`. Those
+    /// with a referee's vote are left out, because it cannot be verified without the ledger.
+    pub(super) fn checked_certs(
+        &self,
+        records: &[Record],
+        entries: &[(u64, Entry)],
+    ) -> BTreeSet<u64> {
+        let used: BTreeSet<Digest> = self.0.iter().map(|used| used.entry).collect();
+        let is_checked = |record: &Record, entry: &Entry| {
+            matches!(entry, Entry::Cert(cert) if cert.referee.is_none())
+                && used.contains(&Digest::of(&record.entry))
+        };
+        records
+            .iter()
+            .zip(entries)
+            .filter(|(record, (_, entry))| is_checked(record, entry))
+            .map(|(record, _)| record.index)
+            .collect()
     }
 
     /// Checks that the entries used for `tasks` are in the verified bundle and not void, and that
