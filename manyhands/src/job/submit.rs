@@ -83,6 +83,9 @@ pub(super) const EXAMPLES: &str = "Examples:
 
 const ARGUMENTS_ARE_PUBLIC: &str = "The arguments go on the public ledger and stay there, even after `job delete`. Put private data into a file.";
 
+/// Hashing so many tasks of a range takes long enough to be announced. Files have a progress bar.
+const MANY_TASKS: u32 = 250_000;
+
 #[derive(Debug, Args)]
 // This command has no positional argument, so `--input *.csv` is unambiguous.
 #[command(mut_arg("input", |input| input.num_args(1..)))]
@@ -385,6 +388,13 @@ impl SubmitArgs {
             SubmissionInput::Files(files) => files.total_bytes(),
             SubmissionInput::Range(_) | SubmissionInput::Source { .. } => 0,
         };
+        if let SubmissionInput::Range(range) = &submission.input
+            && let Some(tasks) = range.task_count().filter(|tasks| *tasks >= MANY_TASKS)
+        {
+            let words = format!("Signing and posting {}…", counted(tasks, "task"));
+            session.console.status(&words);
+        }
+
         let bars = Arc::new(UploadBars::new(&session.console, total));
         let progress = || Arc::clone(&bars) as Arc<dyn Progress>;
         let priority = submission.options.priority.unwrap_or_default();
