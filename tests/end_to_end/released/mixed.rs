@@ -13,6 +13,7 @@ mod standing;
 mod stolen;
 mod sums;
 
+use shared::api::programs::ProgramView;
 use std::path::PathBuf;
 use tests::cluster::Cluster;
 use tests::command_line::{CommandLine, words};
@@ -194,9 +195,11 @@ fn a_coordinator_can_be_upgraded_before_its_storage_nodes() {
     upgrade_storage(&mut cluster, &mut nodes, None);
 }
 
+/// Released coordinators cannot rebuild from a block that has a Job and its Certs, so this way back
+/// ends with the first job (docs/operations/upgrade.md).
 #[test]
 #[ignore = "needs the released binary: cargo xtask compat"]
-fn a_released_coordinator_goes_on_from_a_backup_after_an_upgrade() {
+fn a_released_coordinator_goes_on_from_a_backup_after_an_upgrade_without_jobs() {
     let (mut cluster, nodes) = Cluster::start_in_with_storage(released_user(), 3, &[]);
     join(&mut cluster);
     count(&cluster);
@@ -204,7 +207,10 @@ fn a_released_coordinator_goes_on_from_a_backup_after_an_upgrade() {
     let backup = ["backup", "--data", "coordinator", "before.tar"];
     let _ = cluster.user.run(&backup).ended(0);
     upgrade_coordinator(&mut cluster);
-    count(&cluster);
+    cluster.until("the new programs are on the ledger", |cluster| {
+        let (_, program) = cluster.get("/api/v1/programs/wordcount")?;
+        serde_json::from_slice::<ProgramView>(&program).ok()?.index
+    });
 
     cluster.kill_server();
     std::fs::remove_dir_all(cluster.coordinator.directory()).unwrap();
