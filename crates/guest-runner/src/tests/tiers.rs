@@ -5,7 +5,7 @@ use super::*;
 use crate::local_run::LocalJob;
 use shared::guest::argv::Stage;
 use shared::program::manifest::Manifest;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Longest wait for a program to be compiled.
@@ -200,6 +200,15 @@ fn a_compiled_program_is_interpreted_when_addresses_are_short() {
     assert!(engine.take_warning().is_some());
 }
 
+/// Takes the compiler's lock on the only machine code in a cache. Returns its path, and the lock.
+fn lock_machine_code(cache: &Path) -> (PathBuf, std::fs::File) {
+    let mut listed = cache.join("machine-code").read_dir().unwrap();
+    let code = listed.next().unwrap().unwrap().path();
+    let lock = std::fs::File::create(code.with_extension("lock")).unwrap();
+    lock.lock().unwrap();
+    (code, lock)
+}
+
 #[test]
 fn a_run_of_a_large_program_waits_for_the_code_that_another_process_compiles() {
     static HAS_WAITED: AtomicBool = AtomicBool::new(false);
@@ -208,10 +217,7 @@ fn a_run_of_a_large_program_waits_for_the_code_that_another_process_compiles() {
     let cache = tempfile::tempdir().unwrap();
     let expected = fill_cache(cache.path(), &module);
     // The test is that other process: it has the lock, and the code is not there yet.
-    let mut listed = cache.path().join("machine-code").read_dir().unwrap();
-    let code = listed.next().unwrap().unwrap().path();
-    let lock = std::fs::File::create(code.with_extension("lock")).unwrap();
-    lock.lock().unwrap();
+    let (code, lock) = lock_machine_code(cache.path());
     std::fs::rename(&code, code.with_extension("tmp")).unwrap();
     let settings = ProcessSettings {
         on_long_wait: || HAS_WAITED.store(true, Ordering::Relaxed),
@@ -252,10 +258,7 @@ fn a_trial_waits_for_the_compiler_so_that_the_cache_gets_its_code() {
     let cache = tempfile::tempdir().unwrap();
     fill_cache(cache.path(), &module);
     // The compiler cannot begin while the test has its lock.
-    let mut listed = cache.path().join("machine-code").read_dir().unwrap();
-    let code = listed.next().unwrap().unwrap().path();
-    let lock = std::fs::File::create(code.with_extension("lock")).unwrap();
-    lock.lock().unwrap();
+    let (code, lock) = lock_machine_code(cache.path());
     std::fs::remove_file(&code).unwrap();
 
     let settings = ProcessSettings {
