@@ -232,13 +232,19 @@ impl JobWatcher<'_> {
             Some(correction) if known.reader.pause().is_none() => correction.idle(news).await,
             _ => known.reader.idle(news).await,
         };
-        if let Some(update) = news.flatten() {
-            if update.job.state.has_ended() {
-                // The progress on the page ends together with the result.
-                self.polling.restart(None);
-            }
-            known.reader.receive(update);
-        }
+        let Some(mut update) = news.flatten() else {
+            return;
+        };
+
+        let now = self.api.transport().elapsed();
+        let is_new = match update.progress.take() {
+            Some(progress) => self.polling.receive(now, progress, &update.job),
+            None => false,
+        };
+        known.reader.receive(update);
+        self.answered_at = clock::now();
+        known.at_ms = self.answered_at;
+        self.tell_progress(is_new);
     }
 
     /// Time until the next poll. `None` if nothing will change unless the user asks for it.
@@ -430,14 +436,14 @@ impl JobWatcher<'_> {
     }
 
     /// Whether the coordinator may know by now how many results were there already. It looks them
-    /// up when the job begins, and the progress does not say when that is done.
+    /// up when the job begins, and the progress does not say when that is done. A feed does.
     fn expects_reuse(&mut self) -> bool {
         let is_open = |known: &FollowedJob| {
             let (view, job) = (&known.jobs().view, known.collection().job().job());
             let is_running = view.state == JobState::Running;
             is_running && view.reuse.is_none() && job.reuse == ReuseMode::Full
         };
-        let is_open = self.known.as_ref().is_some_and(is_open);
+        let is_open = !self.feed.is_open() && self.known.as_ref().is_some_and(is_open);
         let expects = is_open && self.reuse_reads_left > 0;
         self.reuse_reads_left -= u32::from(expects);
         expects

@@ -32,6 +32,8 @@ use submitter_core::time_taken::{TimeTaken, TimedRun, alone_ms};
 const EVERY: Duration = Duration::from_secs(2);
 /// The same if there may be a change earlier.
 const LEAST_PAUSE: Duration = Duration::from_millis(200);
+/// Time from a feed's update until the next question. A working feed has one every two seconds.
+const SILENCE: Duration = Duration::from_secs(3);
 
 /// A job and its subset jobs, as the coordinator last described them.
 #[derive(Debug, Clone)]

@@ -6,6 +6,7 @@
 use super::bytes64;
 use super::doubts::DoubtsPage;
 use super::jobs::{JobView, JobWarnings, TaskResult};
+use super::public::JobProgress;
 use serde::{Deserialize, Serialize};
 
 /// The feed of a job with more tasks has no results. They are cheaper to fetch in large pages.
@@ -42,6 +43,9 @@ pub struct JobUpdate {
     pub after_ms: u64,
     /// The job. Its verdict is newer than `results`.
     pub job: JobView,
+    /// The answer of `GET jobs/{id}/progress`, if the reader has asked for it.
+    #[serde(default)]
+    pub progress: Option<JobProgress>,
     /// New results. One that comes before its block has no `index`, and comes again with it.
     #[serde(default)]
     pub results: Vec<TaskResult>,
@@ -62,6 +66,7 @@ impl JobUpdate {
         Self {
             after_ms: 0,
             job,
+            progress: None,
             results: Vec::new(),
             doubts: None,
             warnings: None,

@@ -72,7 +72,10 @@ fn a_small_job_is_posted_in_one_request_and_its_results_come_with_its_feed() {
     let mut asked = Vec::new();
     browser.until("the page listens", |_| {
         asked.extend(requests.try_iter().map(|one| one.what()));
-        asked.iter().any(|one| one.contains("/feed")).then_some(())
+        asked
+            .iter()
+            .any(|one| one.contains("&progress=true"))
+            .then_some(())
     });
 
     cluster.add_volunteers(&["ann", "bob"]);

@@ -51,7 +51,7 @@ async fn a_feed_has_each_stored_result_once_and_ends_with_what_the_other_routes_
     let server = TestServer::start().await;
     let (user, id, voters) = running(&server, 3).await;
     let policy = Digest::of(b"a policy");
-    let query = format!("results=on_ledger&policy={policy}&known_size=1");
+    let query = format!("results=on_ledger&policy={policy}&known_size=1&progress=true");
     let (feed, bare) = (open(&user, id, &query).await, open(&user, id, "").await);
 
     voters.accept(2, INPUT, b"two", None).await;
@@ -65,11 +65,15 @@ async fn a_feed_has_each_stored_result_once_and_ends_with_what_the_other_routes_
     let get = async |route: &str| user.get(&format!("jobs/{id}/{route}")).await;
     assert_eq!(last.doubts, Some(get("doubts").await.ok()));
     assert_eq!(last.warnings, Some(get("warnings").await.ok()));
+    let progress = last.progress.unwrap();
+    assert_eq!(progress.job.state, last.job.state);
+    assert!(progress.squares.starts_with('x') && progress.squares.ends_with('+'));
     // This server has no storage nodes, which must not hold back the end.
     assert_eq!(last.proof, None);
 
     let (results, last) = read_to_end(bare).await;
     assert!(results.is_empty() && last.doubts.is_none() && last.proof.is_none());
+    assert_eq!(last.progress, None);
     for refused in ["known_size=1", "results=soon"] {
         let answer = get(&format!("feed?{refused}")).await;
         assert_eq!(answer.code(), ProblemCode::InvalidRequest, "{refused}");

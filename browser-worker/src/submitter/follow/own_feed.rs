@@ -1,5 +1,5 @@
-//! The feed of a small job that this worker has just posted. It brings the results as soon as they
-//! are stored, between the page's polls.
+//! The feed of a small job that this worker has just posted. It brings the progress, and the
+//! results as soon as they are stored, so that the page need not poll.
 //!
 //! Other pages only poll: visitors get no feed, and over HTTP/1.1 a browser has six connections to
 //! a server for all of its tabs.
@@ -9,7 +9,7 @@ use super::open_job::OpenJob;
 use super::page_ledger::PageLedger;
 use crate::submitter::api::Api;
 use crate::transport::FetchTransport;
-use shared::api::feed::{JobUpdate, MAX_FEED_TASKS, Release};
+use shared::api::feed::{JobUpdate, MAX_FEED_TASKS};
 use shared::api::jobs::JobState;
 use submitter::following::Feed;
 
@@ -42,7 +42,7 @@ impl<'a> OwnFeed<'a> {
             self.feed = None;
         } else if self.feed.is_none() {
             let log = ledger.known_log().await;
-            self.feed = Some(Feed::new(self.api, open.id, Release::OnLedger, log));
+            self.feed = Some(Feed::with_progress(self.api, open.id, log));
         }
     }
 

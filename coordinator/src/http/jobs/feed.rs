@@ -9,7 +9,7 @@ use super::super::event_stream::{encode, failure, take_slot};
 use super::super::extract::{Path, Query};
 use super::super::{Api, ApiError};
 use super::view::view;
-use super::{doubts, own_job, warnings};
+use super::{doubts, own_job, progress, warnings};
 use crate::store::JobRecord;
 use axum::extract::State;
 use axum::response::IntoResponse;
@@ -50,6 +50,9 @@ pub(in super::super) struct FeedQuery {
     policy: Option<Digest>,
     /// Number of entries under the newest checkpoint that you know. It needs `policy`.
     known_size: Option<u64>,
+    /// Whether each update also has the answer of `progress`.
+    #[serde(default)]
+    progress: bool,
 }
 
 /// The state, results and proof of a job, as server-sent events.
@@ -226,10 +229,19 @@ impl Feed {
             warnings = Some(warnings::read(api, &record).await?);
         }
 
+        let mut progress = None;
+        if self.query.progress && has_ended {
+            // No later update would replace an answer from before the end.
+            progress = Some(progress::renewed(api, self.job).await?);
+        } else if self.query.progress {
+            progress = Some(progress::current(api, &record).await?);
+        }
+
         let after = read_at.duration_since(self.opened_at);
         Ok(JobUpdate {
             after_ms: after.as_millis().try_into().unwrap_or(u64::MAX),
             job: view(api, record).await?,
+            progress,
             results,
             doubts,
             warnings,

@@ -1,6 +1,6 @@
 //! Waits for a job by its feed. While that is silent or refused, it reads the job every few seconds.
 
-use super::EVERY;
+use super::{EVERY, SILENCE};
 use crate::call::Caller;
 use crate::client::Client;
 use crate::error::ClientError;
@@ -13,8 +13,6 @@ use std::fmt::Write as _;
 use std::pin::pin;
 use std::time::Duration;
 
-/// A feed that works has an update every two seconds.
-const SILENCE: Duration = Duration::from_secs(3);
 /// An update that may be older is not used, because its verdict may have changed since. It waits in
 /// a buffer while this process is suspended or busy.
 const MAX_AGE_MS: u64 = 2_000;
@@ -40,14 +38,16 @@ pub struct Feed<'a, T: Transport> {
 
 impl<'a, T: Transport> Feed<'a, T> {
     pub fn new(client: &'a Client<T>, job: JobId, release: Release, log: Option<KnownLog>) -> Self {
-        let mut path = format!("jobs/{job}/feed?results={}", release.as_str());
-        // Writing to a String does not fail.
-        if let Some(log) = log {
-            let _ = write!(path, "&policy={}", log.policy);
-        }
-        if let Some(size) = log.and_then(|log| log.size) {
-            let _ = write!(path, "&known_size={size}");
-        }
+        Self::at_path(client, job, path(job, release, log))
+    }
+
+    /// A feed whose updates also have the job's progress, for [`Polling`](super::Polling).
+    pub fn with_progress(client: &'a Client<T>, job: JobId, log: Option<KnownLog>) -> Self {
+        let path = path(job, Release::OnLedger, log) + "&progress=true";
+        Self::at_path(client, job, path)
+    }
+
+    fn at_path(client: &'a Client<T>, job: JobId, path: String) -> Self {
         Self {
             client,
             job,
@@ -112,4 +112,16 @@ impl<'a, T: Transport> Feed<'a, T> {
         let made_at = self.stream.asked_at().plus(update.after_ms);
         self.client.now() <= made_at.plus(MAX_AGE_MS)
     }
+}
+
+fn path(job: JobId, release: Release, log: Option<KnownLog>) -> String {
+    let mut path = format!("jobs/{job}/feed?results={}", release.as_str());
+    // Writing to a String does not fail.
+    if let Some(log) = log {
+        let _ = write!(path, "&policy={}", log.policy);
+    }
+    if let Some(size) = log.and_then(|log| log.size) {
+        let _ = write!(path, "&known_size={size}");
+    }
+    path
 }

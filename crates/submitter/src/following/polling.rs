@@ -1,12 +1,12 @@
 //! Polls a job: asks how far it is, and reads it when it has changed.
 //!
 //! Every open page does this, and all get the same short answer. The job itself is read again only
-//! when that answer says that it has changed.
+//! when that answer says that it has changed. While a feed brings both, nothing is asked.
 
 #[cfg(test)]
 mod tests;
 
-use super::{EVERY, LEAST_PAUSE};
+use super::{EVERY, LEAST_PAUSE, SILENCE};
 use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::Transport;
@@ -39,6 +39,8 @@ pub struct Polling {
     /// Whether this server says how far jobs are. Storage nodes do not.
     is_available: bool,
     asked_at: Option<Duration>,
+    /// Whether the last answer came with a feed, which will also bring the next one.
+    is_fed: bool,
     /// Whether the last question has no answer. The page says so, until the next answer.
     is_lost: bool,
     /// Since when nothing is left to fetch.
@@ -82,6 +84,7 @@ impl Polling {
             given: None,
             is_available,
             asked_at: None,
+            is_fed: false,
             is_lost: false,
             done_since: None,
             read: None,
@@ -114,7 +117,13 @@ impl Polling {
 
     /// Time until the next question.
     fn rest(&self, now: Duration, is_hidden: bool) -> Duration {
-        let every = if is_hidden { HIDDEN_EVERY } else { EVERY };
+        let every = if is_hidden {
+            HIDDEN_EVERY
+        } else if self.is_fed {
+            SILENCE
+        } else {
+            EVERY
+        };
         let asked = self.asked_at.map(|asked| now.saturating_sub(asked));
         asked.map_or(Duration::ZERO, |since| every.saturating_sub(since))
     }
@@ -134,9 +143,22 @@ impl Polling {
         Ok(self.take(now, answer))
     }
 
+    /// Takes the progress from a feed's update, whose description of the job is `view`. Returns the
+    /// same as [`Self::ask`].
+    pub fn receive(&mut self, now: Duration, progress: JobProgress, view: &JobView) -> bool {
+        let is_same_state = progress.job.state == view.state;
+        let is_new = self.take(now, Some(progress));
+        self.is_fed = !view.state.has_ended();
+        if is_same_state {
+            self.set_read();
+        }
+        is_new
+    }
+
     /// Takes the answer to a question from the time `asked`.
     fn take(&mut self, asked: Duration, progress: Option<JobProgress>) -> bool {
         self.asked_at = Some(asked);
+        self.is_fed = false;
         self.is_available = progress.is_some();
         let is_first = std::mem::take(&mut self.is_lost);
         let is_new = progress.is_some() && (is_first || progress != self.progress);

@@ -1,6 +1,7 @@
 //! When a job is asked for, and what is read of it.
 
 use super::*;
+use crate::scripted::results::view;
 use crate::scripted::{Scripted, ScriptedAnswer};
 use futures_util::FutureExt as _;
 use serde_json::json;
@@ -38,6 +39,20 @@ fn the_job_is_read_again_only_when_it_has_changed() {
         assert!(polling.take(ms(4_000), Some(changed)));
         assert!(polling.is_outdated());
     }
+}
+
+#[test]
+fn nothing_is_asked_or_read_while_a_feed_brings_the_progress() {
+    let mut polling = Polling::new(JOB, true);
+    let running = view(JobState::Running, 0);
+    assert!(polling.receive(ms(0), progress("running", 0), &running));
+    assert!(!polling.is_outdated());
+    assert!(!polling.is_due(ms(2_999), false));
+    assert!(polling.is_due(ms(3_000), false), "the feed is silent");
+
+    // The job has ended while the update was being made.
+    assert!(polling.receive(ms(2_000), progress("complete", 0), &running));
+    assert!(polling.is_outdated());
 }
 
 #[test]
