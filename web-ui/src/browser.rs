@@ -120,10 +120,18 @@ pub(crate) fn wants_less_motion() -> bool {
     query.ok().flatten().is_some_and(|query| query.matches())
 }
 
-/// Whether the browser says that it runs on a mobile device.
+/// Whether this is a phone or a tablet, which is treated as a phone.
 pub(crate) fn is_phone() -> bool {
-    let user_agent = window().navigator().user_agent();
-    user_agent.is_ok_and(|agent| agent.contains("Mobi"))
+    let navigator = window().navigator();
+    let user_agent = navigator.user_agent().unwrap_or_default();
+    is_phone_or_tablet(&user_agent, navigator.max_touch_points())
+}
+
+/// Phones say `Mobi`, but Android tablets do not. An iPad sends the user agent of a Mac, and differs
+/// from one by its touch screen (`Navigator::maxTouchPoints` in WebKit: 5, and 0 on a Mac).
+fn is_phone_or_tablet(user_agent: &str, touch_points: i32) -> bool {
+    let is_ipad = user_agent.contains("Macintosh") && touch_points > 1;
+    is_ipad || user_agent.contains("Mobi") || user_agent.contains("Android")
 }
 
 /// Offers JSON as a download.
@@ -184,4 +192,23 @@ async fn persist() -> Result<bool, JsValue> {
     let persist: Function = Reflect::get(&storage, &"persist".into())?.dyn_into()?;
     let granted = JsFuture::from(persist.call0(&storage)?.dyn_into::<Promise>()?).await?;
     Ok(granted.is_truthy())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::is_phone_or_tablet;
+
+    #[test]
+    fn tablets_count_as_phones_but_computers_with_touch_screens_do_not() {
+        let mac = "Mozilla/5.0 (Macintosh; Intel Mac OS X 10_15_7) Version/18.0 Safari/605.1.15";
+        let iphone = "Mozilla/5.0 (iPhone; CPU iPhone OS 18_0 like Mac OS X) Mobile/15E148";
+        let android = "Mozilla/5.0 (Linux; Android 10; K) Chrome/140.0.0.0 Safari/537.36";
+        let windows = "Mozilla/5.0 (Windows NT 10.0; Win64; x64) Chrome/140.0.0.0 Safari/537.36";
+
+        assert!(is_phone_or_tablet(iphone, 5));
+        assert!(is_phone_or_tablet(android, 5));
+        assert!(is_phone_or_tablet(mac, 5), "an iPad");
+        assert!(!is_phone_or_tablet(mac, 0));
+        assert!(!is_phone_or_tablet(windows, 10));
+    }
 }

@@ -16,6 +16,7 @@ pub(crate) use settings::{DATA_MIB, Settings, cores, memory_choices};
 use crate::browser;
 use crate::components::icon::LOGO;
 use crate::wake_lock::{self, use_wake_lock};
+use crate::web_lock::use_awake_lock;
 use node::Node;
 use page_protocol::volunteer::{History, Phase, Reason, Snapshot};
 use shared::ids::UnixMs;
@@ -204,7 +205,9 @@ pub(crate) fn ComputeProvider(ChildrenProps { children }: &ChildrenProps) -> Htm
         view.snapshot.phase,
         Phase::Off | Phase::Paused | Phase::Blocked | Phase::Distributing
     );
-    use_wake_lock(view.location == NodeLocation::ThisTab && is_active);
+    let is_active_here = view.location == NodeLocation::ThisTab && is_active;
+    use_wake_lock(is_active_here);
+    use_awake_lock(is_active_here);
     let compute = Compute {
         view: (*view).clone(),
         settings: *settings,

@@ -25,6 +25,7 @@ mod submitter;
 mod texts;
 mod theme;
 mod wake_lock;
+mod web_lock;
 mod worker;
 
 use wasm_bindgen::prelude::wasm_bindgen;

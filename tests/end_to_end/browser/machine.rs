@@ -55,6 +55,29 @@ fn on_battery_the_node_pauses_and_says_so_until_it_is_plugged_in_or_told_otherwi
 }
 
 #[test]
+fn the_page_holds_the_lock_against_freezing_only_while_it_volunteers() {
+    let cluster = Cluster::start(&[]);
+    let browser = Browser::start_volunteering(&cluster.url());
+    let until_held = |is_wanted: bool| {
+        let is_held = "return navigator.locks.query()
+            .then(({held}) => held.some(lock => lock.name === 'manyhands-awake'))";
+        browser.until(&format!("the lock is held: {is_wanted}"), |browser| {
+            (browser.script(is_held, &json!([])) == is_wanted).then_some(())
+        });
+    };
+    until_held(true);
+
+    browser.click("#pause");
+    until_held(false);
+
+    browser.click("#start");
+    until_held(true);
+
+    browser.click("#stop");
+    until_held(false);
+}
+
+#[test]
 fn a_node_that_the_browser_froze_says_so_and_computes_on() {
     let mut cluster = Cluster::start(&[]);
     let browser = Browser::start();

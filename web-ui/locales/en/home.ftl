@@ -155,7 +155,7 @@ home-reason-battery = Paused: this device is on battery.
 home-reason-pressure = Paused: your computer is busy.
 home-reason-hours = Paused: outside the hours you chose.
 home-reason-data-cap = Paused: today’s data limit has been reached.
-home-reason-hidden = Paused: phones compute only while this page is on the screen.
+home-reason-hidden = Paused: phones and tablets compute only while this page is on the screen.
 
 ## Limits
 
@@ -276,7 +276,6 @@ home-reason-missing =
        *[other] This job continues when { $count } more people join.
     }
 home-pass-on = Share this link
-home-keep-visible = Keep this tab visible, for example in its own window. To save energy, browsers may suspend a hidden tab after five minutes.
 home-name-invalid = This name isn’t allowed. Use up to 24 letters, digits, spaces and - _ . ' with a letter or digit at both ends.
 home-name-waits = This will be saved when you press Start.
 home-to-me = My page: receipts, team and devices

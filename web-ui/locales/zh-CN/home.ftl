@@ -128,7 +128,7 @@ home-reason-battery = 已暂停：此设备正在使用电池。
 home-reason-pressure = 已暂停：您的电脑正忙。
 home-reason-hours = 已暂停：不在您选择的时段内。
 home-reason-data-cap = 已暂停：已达到今天的流量上限。
-home-reason-hidden = 已暂停：在手机上，只有显示此页面时才会计算。
+home-reason-hidden = 已暂停：在手机和平板电脑上，只有显示此页面时才会计算。
 
 ## 限制
 
@@ -237,7 +237,6 @@ home-consent-screen = 页面显示并计算时，屏幕保持常亮。
 home-battery-this-time = 这次用电池计算
 home-reason-missing = 再有 { $count } 人加入，这个作业就会继续。
 home-pass-on = 把这个链接转给别人
-home-keep-visible = 请让这个标签页保持可见，比如放在单独的窗口里。为了省电，浏览器可能在五分钟后挂起隐藏的标签页。
 home-name-invalid = 不能使用这个名字。最多 24 个字母、汉字、数字、空格和 - _ . '，首尾必须是字母、汉字或数字。
 home-name-waits = 按“开始”后即会保存。
 home-to-me = 我的页面：回执、团队和设备

@@ -29,7 +29,7 @@ pub(crate) struct Settings {
     pub(crate) slots: u16,
     /// Maximum memory of one task, MiB.
     pub(crate) memory_mib: u32,
-    /// Whether to take large modules, large files and long tasks. Never on a phone.
+    /// Whether to take large modules, large files and long tasks. Never on a phone or tablet.
     pub(crate) large_tasks: bool,
     /// Whether to help only jobs in the public list.
     pub(crate) only_public: bool,

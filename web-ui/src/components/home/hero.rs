@@ -66,11 +66,6 @@ pub(crate) fn Hero(HeroProps { feed, name }: &HeroProps) -> Html {
                     <PassOn {number} />
                 }
                 { name.clone() }
-                // Never removed: an empty component before it would still point to it while its
-                // siblings are inserted (`Scope::reuse` in Yew 0.23), and Yew would panic.
-                <p class="note" id="keep-visible" hidden={view.location != NodeLocation::ThisTab || browser::is_phone()}>
-                    { texts.say("home-keep-visible") }
-                </p>
                 <OneMachine />
                 <Limits />
             </div>
