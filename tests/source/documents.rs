@@ -3,12 +3,12 @@
 use std::path::{Path, PathBuf};
 use tests::workspace as root;
 
-fn read(path: &Path) -> String {
+pub(crate) fn read(path: &Path) -> String {
     std::fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
 /// All pages in a folder and below.
-fn pages(folder: &Path) -> Vec<PathBuf> {
+pub(crate) fn pages(folder: &Path) -> Vec<PathBuf> {
     let mut found = Vec::new();
     for entry in std::fs::read_dir(folder).expect("a readable folder") {
         let path = entry.expect("a readable folder").path();
@@ -38,18 +38,22 @@ fn all_pages() -> Vec<PathBuf> {
 }
 
 /// The targets of `[text](target)`.
-fn links(text: &str) -> impl Iterator<Item = &str> {
+pub(crate) fn links(text: &str) -> impl Iterator<Item = &str> {
     text.split("](")
         .skip(1)
         .filter_map(|rest| Some(rest.split_once(')')?.0))
 }
 
-/// Whether a heading of the page gets this id.
-fn has_heading(page: &str, id: &str) -> bool {
+/// The id that a heading gets.
+pub(crate) fn heading_id(line: &str) -> String {
     let is_dropped = |sign: char| !sign.is_alphanumeric() && !" -_".contains(sign);
-    let headings = page.lines().filter(|line| line.starts_with('#'));
-    let mut words = headings.map(|line| line.to_lowercase().replace(is_dropped, ""));
-    words.any(|words| words.trim().replace(' ', "-") == id)
+    let words = line.to_lowercase().replace(is_dropped, "");
+    words.trim().replace(' ', "-")
+}
+
+fn has_heading(page: &str, id: &str) -> bool {
+    let mut headings = page.lines().filter(|line| line.starts_with('#'));
+    headings.any(|heading| heading_id(heading) == id)
 }
 
 #[test]
@@ -92,10 +96,17 @@ fn the_manual_lists_every_page_for_its_reader() {
     let docs = root().join("docs");
     let manual = docs.join("README.md");
     let text = read(&manual);
-    for page in pages(&docs).iter().filter(|page| **page != manual) {
+    // README.zh-CN.md lists the translations.
+    let is_original = |page: &&PathBuf| !page.to_string_lossy().ends_with(".zh-CN.md");
+    let pages = pages(&docs);
+    for page in pages
+        .iter()
+        .filter(is_original)
+        .filter(|page| **page != manual)
+    {
         let name = page.strip_prefix(&docs).unwrap().iter().next().unwrap();
         let entrance = match name.to_str().unwrap().trim_end_matches(".md") {
-            "README.zh-CN" | "tutorial" | "comparison" | "glossary" => "# The Manyhands manual",
+            "tutorial" | "comparison" | "glossary" => "# The Manyhands manual",
             "volunteering" => "Volunteers",
             "operations" | "threat-model" | "ledger-rules" => "Operators",
             "reference" => "Reference",
@@ -109,7 +120,7 @@ fn the_manual_lists_every_page_for_its_reader() {
 }
 
 /// What stands in backticks.
-fn code(text: &str) -> impl Iterator<Item = &str> {
+pub(crate) fn code(text: &str) -> impl Iterator<Item = &str> {
     text.split('`').skip(1).step_by(2)
 }
 

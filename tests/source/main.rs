@@ -12,3 +12,5 @@ mod programs;
 mod schemas;
 #[cfg(test)]
 mod statements;
+#[cfg(test)]
+mod translations;

@@ -16,6 +16,7 @@ pub(crate) mod file_button;
 pub(crate) mod focus;
 pub(crate) mod fuel;
 pub(crate) mod grid;
+pub(crate) mod guide_link;
 pub(crate) mod headline;
 pub(crate) mod home;
 pub(crate) mod icon;

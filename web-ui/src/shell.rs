@@ -7,6 +7,7 @@ pub(crate) mod page_title;
 
 use crate::api::ON_ANSWER;
 use crate::browser;
+use crate::components::guide_link::guide_link;
 use crate::components::icon::{IconName, state_mark};
 use crate::components::ledger::alarm::AlarmPage;
 use crate::compute::{NodeLocation, use_compute};
@@ -96,9 +97,8 @@ fn Footer() -> Html {
                         <li><PageLink to={Route::Help}>{ texts.say("shell-footer-help") }</PageLink></li>
                         <li><PageLink to={Route::Status}>{ texts.say("shell-footer-status") }</PageLink></li>
                         <li><PageLink to={Route::Admin}>{ texts.say("shell-footer-admin") }</PageLink></li>
-                        // In a new tab: leaving this page would stop the node.
-                        <li><a href="/docs/README.md" target="_blank" rel="noopener">{ texts.say("shell-footer-manual") }</a></li>
-                        <li><a href="/docs/index.html" target="_blank" rel="noopener">{ texts.say("shell-api-docs") }</a></li>
+                        <li>{ guide_link(&texts.say("shell-footer-guide-file"), &texts.say("shell-footer-manual")) }</li>
+                        <li>{ guide_link("index.html", &texts.say("shell-api-docs")) }</li>
                     }
                     <li>{ texts.say_with("shell-version", [("version", version.into())]) }</li>
                 </ul>

@@ -1,6 +1,7 @@
 //! The manual under `/docs`: the files of the folder `docs`, with a sidebar and a search.
 
 mod files;
+mod language;
 mod markdown;
 mod page;
 mod problems;
@@ -11,6 +12,7 @@ use axum::Router;
 use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use axum::routing::{MethodRouter, get};
 use files::Guide;
+use language::Language;
 use page::Page;
 
 /// The guides with their pictures, the search, and the page that lists the problem codes.
@@ -18,8 +20,11 @@ pub fn router() -> Router {
     let style = include_str!("guides/manual.css");
     let mut router = Router::new()
         .route("/docs/problems", get(problems::problems))
-        .route("/docs/search", get(search::search))
         .route("/docs/manual.css", file("text/css", style.as_bytes()));
+    for language in [Language::English, Language::Chinese] {
+        let answer = move |query| search::search(language, query);
+        router = router.route(&language.address(search::PATH), get(answer));
+    }
     for guide in files::guides() {
         let answer = move || async move { page_of(guide).answer() };
         router = router.route(&guide.path, get(answer));

@@ -124,6 +124,7 @@ fn a_guide_has_the_menu_and_the_chosen_theme_of_the_site() {
         ("manual", ""),
         ("manual-zh-CN", "README.zh-CN.md"),
         ("manual-search", "search?q=delete+a+job"),
+        ("manual-search-zh-CN", "search.zh-CN?q=Landlock"),
     ] {
         browser.open(&format!("{}/docs/{path}", cluster.url()));
         browser.assert_state_is_in_order(name);

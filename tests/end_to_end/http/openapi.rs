@@ -221,8 +221,7 @@ async fn what_programmers_need_is_served_with_links_that_lead_on() {
         let links = links.map(|link| link.split('"').next().unwrap());
         for link in links.filter(|link| !link.contains("://")) {
             let target = base.join(link).unwrap();
-            let (_, id) = link.split_once('#').unwrap_or_default();
-            headings.push((target.path().to_owned(), id.to_owned()));
+            headings.push((target.path().to_owned(), decoded_fragment(&target)));
             waiting.push(target.path().to_owned());
         }
         read.insert(path, html);
@@ -245,6 +244,27 @@ async fn what_programmers_need_is_served_with_links_that_lead_on() {
                 "{path} is not served or not linked"
             );
         }
+    }
+}
+
+/// Chinese fragments are percent-encoded. `Url` decodes only queries.
+fn decoded_fragment(url: &reqwest::Url) -> String {
+    let mut as_query = url.clone();
+    as_query.set_query(url.fragment());
+    as_query.query_pairs().map(|(name, _)| name).collect()
+}
+
+#[tokio::test]
+async fn a_search_from_a_chinese_guide_or_for_chinese_words_is_answered_in_chinese() {
+    let server = TestServer::builder().routes(guides::router()).start().await;
+    for path in [
+        "/docs/jobs.zh-CN.md",
+        "/docs/search.zh-CN?q=backup",
+        "/docs/search?q=%E7%94%B5%E6%B1%A0",
+    ] {
+        let (html, _) = page(&server, path).await;
+        assert!(html.contains("<html lang=\"zh-CN\">"), "{path}");
+        assert!(html.contains("action=\"/docs/search.zh-CN\""), "{path}");
     }
 }
 

@@ -26,6 +26,7 @@ shell-who-sees-what = Volunteers and this server can read a job’s data and the
 shell-version = Manyhands { $version }
 shell-api-docs = For developers
 shell-footer-manual = Manual
+shell-footer-guide-file = README.md
 shell-footer-status = Server status
 shell-footer-downloads = Downloads
 shell-not-found = Page not found

@@ -6,6 +6,7 @@ use crate::api::{self, Remote};
 use crate::browser;
 use crate::components::bytes::bytes;
 use crate::components::command::Command;
+use crate::components::guide_link::guide_link;
 use crate::components::icon::{IconName, state_mark};
 use crate::components::tabs::Tabs;
 use crate::polling::{retry, spawn_effect};
@@ -113,6 +114,7 @@ fn by_system(
                         { texts.say("downloads-certificate") }{ " " }<code>{ "manyhands volunteer --ca FILE …" }</code>
                     </p>
                 }
+                <p>{ guide_link(&texts.say("downloads-volunteer-guide-file"), &texts.say("downloads-volunteer-guide")) }</p>
             </section>
         </>
     }
@@ -129,8 +131,7 @@ fn wheel(texts: &Texts, file: &DownloadFile, origin: &str) -> Html {
             <h2 id="with-python">{ texts.say("downloads-wheel") }</h2>
             <p>{ texts.say("downloads-wheel-how") }</p>
             <Command id="pip-line" {line} />
-            // In a new tab: leaving this page would stop the node.
-            <p><a href="/docs/python-client.md" target="_blank" rel="noopener">{ texts.say("downloads-guide") }</a></p>
+            <p>{ guide_link("python-client.md", &texts.say("downloads-guide")) }</p>
         </section>
     }
 }

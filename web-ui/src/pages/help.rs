@@ -1,5 +1,6 @@
 //! Answers to common questions, and who runs this server.
 
+use crate::components::guide_link::guide_link;
 use crate::shell::page_title::PageTitle;
 use crate::texts::{Texts, use_texts};
 use yew::prelude::*;
@@ -43,13 +44,14 @@ fn operator(texts: &Texts) -> Html {
     }
 }
 
-fn section(id: &'static str, heading: &str, questions: &[(String, String)]) -> Html {
+fn section(id: &'static str, heading: &str, questions: &[(String, String)], guide: Html) -> Html {
     html! {
         <section class="stack prose" aria-labelledby={id}>
             <h2 {id}>{ heading }</h2>
             for (question, answer) in questions {
                 <div class="tight"><h3>{ question }</h3><p>{ answer }</p></div>
             }
+            <p>{ guide }</p>
         </section>
     }
 }
@@ -65,6 +67,10 @@ fn helping(texts: &Texts) -> Html {
             (texts.say("help-whom"), texts.say("help-whom-answer")),
             (texts.say("help-idle"), texts.say("help-idle-answer")),
         ],
+        guide_link(
+            &texts.say("help-helping-guide-file"),
+            &texts.say("help-helping-guide"),
+        ),
     )
 }
 
@@ -78,6 +84,10 @@ fn posting(texts: &Texts) -> Html {
             (texts.say("help-alone"), texts.say("help-alone-answer")),
             (texts.say("help-key"), texts.say("help-key-answer")),
         ],
+        guide_link(
+            &texts.say("help-posting-guide-file"),
+            &texts.say("help-posting-guide"),
+        ),
     )
 }
 
@@ -90,5 +100,9 @@ fn privacy(texts: &Texts) -> Html {
             (texts.say("help-delete"), texts.say("help-delete-answer")),
             (texts.say("help-ledger"), texts.say("help-ledger-answer")),
         ],
+        guide_link(
+            &texts.say("help-privacy-guide-file"),
+            &texts.say("help-privacy-guide"),
+        ),
     )
 }

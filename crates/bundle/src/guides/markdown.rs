@@ -1,7 +1,7 @@
 //! Renders a guide as HTML, and divides it into sections.
 
 use super::files::{CONTENTS, Guide};
-use super::page::Language;
+use super::language::Language;
 use crate::web::escaped;
 use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd, html};
 use std::fmt::Write as _;
@@ -99,7 +99,7 @@ fn table_of_contents(guide: &Guide) -> String {
     if sections.len() < MIN_LISTED_SECTIONS {
         return String::new();
     }
-    let label = Language::of(&guide.path).on_this_page;
+    let label = Language::of(&guide.path).words().on_this_page;
     let mut list = format!("<nav class=\"contents\" aria-label=\"{label}\"><ul role=\"list\">\n");
     for section in sections {
         let (id, heading) = (section.id(), escaped(&section.heading));

@@ -5,9 +5,9 @@ mod python;
 
 use super::select::Select;
 use super::try_here::{error_place, trial_details};
-use super::upload::guide_link;
 use super::{PartProps, input_value};
 use crate::browser;
+use crate::components::guide_link::guide_link;
 use crate::components::tabs::Tabs;
 use crate::submitter::form::Change;
 use crate::submitter::function::{Example, FunctionLanguage};

@@ -3,6 +3,7 @@
 use super::{PartProps, chosen_files, file_facts};
 use crate::components::bytes::bytes;
 use crate::components::file_button::FileButton;
+use crate::components::guide_link::guide_link;
 use crate::components::icon::{IconName, state_mark};
 use crate::submitter::form::Change;
 use crate::submitter::use_submitter;
@@ -67,12 +68,6 @@ pub(super) fn OwnModule(props: &PartProps) -> Html {
             </div>
         </details>
     }
-}
-
-/// Link to a guide. It opens in a new tab, because leaving the page ends computing.
-pub(super) fn guide_link(page: &str, words: &str) -> Html {
-    let href = format!("/docs/{page}");
-    html! { <a {href} target="_blank" rel="noopener" hreflang="en">{ words }</a> }
 }
 
 /// Facts for the list of the program's technical details.
