@@ -1,11 +1,12 @@
 //! HTTP downloads with a size limit, a timeout and retries. Content fetched by hash is checked.
-//! `post_json` sends something instead.
+//! `post` sends something instead.
 
 use gloo_timers::callback::Timeout;
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Reflect, Uint8Array};
 use shared::api::gzip::LENGTH_HEADER;
 use shared::api::problem::Problem;
+use shared::api::routes;
 use shared::ids::Digest;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -132,13 +133,13 @@ async fn read(
     body(&response, &watch, limit, on_progress).await
 }
 
-/// Posts JSON to this site. The inner error is the refusal of the coordinator, in its words.
-pub async fn post_json(url: &str, json: &str) -> Result<Result<(), String>, JsValue> {
+/// Sends a request with a JSON body. The inner error is the coordinator's refusal, in its words.
+pub async fn post(request: routes::Request<()>) -> Result<Result<(), String>, JsValue> {
     let init = RequestInit::new();
-    init.set_method("POST");
-    init.set_body(&json.into());
+    init.set_method(request.method);
+    init.set_body(&request.json.into());
     let header = ("content-type", "application/json".to_owned());
-    let (response, watch) = send(url, &init, &[header], Duration::ZERO).await?;
+    let (response, watch) = send(&request.target, &init, &[header], Duration::ZERO).await?;
     if response.ok() {
         return Ok(Ok(()));
     }

@@ -1,7 +1,7 @@
 //! HTTP API (DESIGN.md section 6): routes by audience, one file for each group of endpoints.
 //!
-//! Handlers take typed extractors; those in `auth` and `posted` say who may call. `layers` turns
-//! every error into problem+json.
+//! `shared::api::routes` says who may call each route, and the extractors in `auth` and `posted`
+//! enforce it. `layers` turns every error into problem+json.
 
 mod accounts;
 mod admin;
@@ -34,6 +34,7 @@ mod projects;
 mod quotas;
 mod recent;
 mod shares;
+mod signed_body;
 mod sources;
 mod standing_jobs;
 mod status;

@@ -59,6 +59,7 @@ mod results;
 mod revoked;
 mod rewriting;
 mod room;
+mod route_table;
 mod showing;
 mod source_events;
 mod source_jobs;

@@ -3,8 +3,8 @@
 use crate::browser;
 use js_sys::Uint8Array;
 use serde::de::DeserializeOwned;
-use shared::api::ROOT;
 use shared::api::nodes::NodeView;
+use shared::api::routes::{self, Raw, Request};
 use shared::api::status::Status;
 use shared::ids::NodeKey;
 use std::cell::RefCell;
@@ -57,38 +57,37 @@ pub(crate) enum NotRead {
 }
 
 thread_local! {
-    /// Gets the path of each answer of [`json`], and whether it could be parsed.
+    /// Gets the target of each answer of [`json`], and whether it could be parsed.
     pub(crate) static ON_ANSWER: RefCell<Callback<(String, bool)>> = RefCell::default();
 }
 
-/// Sends a GET for a path below the API's root. `T` is a type of `shared::api`.
-pub(crate) async fn json<T: DeserializeOwned>(path: &str) -> Result<T, NotRead> {
+/// Sends a GET without credentials.
+pub(crate) async fn json<T: DeserializeOwned>(request: &Request<T>) -> Result<T, NotRead> {
     // Always `from_str`: another reader would add a second copy of each type's code to the pages.
-    let parsed = serde_json::from_str(&text(path).await?);
-    report_answer(path, parsed.is_ok());
+    let parsed = serde_json::from_str(&text(&request.target).await?);
+    report_answer(&request.target, parsed.is_ok());
     parsed.map_err(|_| NotRead::Unreachable)
 }
 
-async fn text(path: &str) -> Result<String, NotRead> {
-    match get(&format!("{ROOT}/{path}"), false).await {
+async fn text(target: &str) -> Result<String, NotRead> {
+    match get(target, false).await {
         Some((200, text)) => Ok(text),
         Some((401 | 404, _)) => Err(NotRead::NotFound),
         _ => Err(NotRead::Unreachable),
     }
 }
 
-fn report_answer(path: &str, is_parsed: bool) {
+fn report_answer(target: &str, is_parsed: bool) {
     let on_answer = ON_ANSWER.with_borrow(Callback::clone);
-    on_answer.emit((path.to_owned(), is_parsed));
+    on_answer.emit((target.to_owned(), is_parsed));
 }
 
-/// Sends a GET for a file below the API's root. Returns the file and its ETag, or `None` if that is
-/// `known`.
+/// Sends a GET for a file. Returns the file and its ETag, or `None` if that is `known`.
 pub(crate) async fn file(
-    path: &str,
+    request: &Request<Raw>,
     known: Option<String>,
 ) -> Result<Option<(Blob, String)>, NotRead> {
-    let answer = browser::window().fetch_with_str(&format!("{ROOT}/{path}"));
+    let answer = browser::window().fetch_with_str(&request.target);
     let answer = JsFuture::from(answer).await;
     let answer: Response = answer.map_err(|_| NotRead::Unreachable)?.unchecked_into();
     match answer.status() {
@@ -106,10 +105,9 @@ pub(crate) async fn file(
     Ok(Some((file.unchecked_into(), version.unwrap_or_default())))
 }
 
-/// Sends a GET for bytes below the API's root. `None` without them.
-pub(crate) async fn bytes(path: &str) -> Option<Vec<u8>> {
-    let url = format!("{ROOT}/{path}");
-    let answer = browser::window().fetch_with_str_and_init(&url, &RequestInit::new());
+/// Sends a GET for bytes. `None` without them.
+pub(crate) async fn bytes(request: &Request<Raw>) -> Option<Vec<u8>> {
+    let answer = browser::window().fetch_with_str(&request.target);
     let answer: Response = JsFuture::from(answer).await.ok()?.dyn_into().ok()?;
     if !answer.ok() {
         return None;
@@ -120,10 +118,10 @@ pub(crate) async fn bytes(path: &str) -> Option<Vec<u8>> {
 
 /// `GET nodes/{key}`. `None` for a node that never joined, and without an answer.
 pub(crate) async fn node(key: &NodeKey) -> Option<NodeView> {
-    json(&format!("nodes/{key}")).await.ok()
+    json(&routes::node(*key)).await.ok()
 }
 
 /// `GET status`. `None` if the coordinator cannot be reached or answers something else.
 pub(crate) async fn status() -> Option<Status> {
-    json("status").await.ok()
+    json(&routes::status()).await.ok()
 }

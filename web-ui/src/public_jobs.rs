@@ -6,17 +6,10 @@ pub(crate) use feed::{PublicFeed, ShownJob, use_public_feed};
 
 use crate::api::{self, NotRead};
 use crate::components::object_url::revoke_soon;
-use shared::api::Page;
-use shared::api::public::PublicJob;
+use shared::api::routes;
 use shared::ids::JobId;
 use std::rc::Rc;
 use web_sys::Url;
-
-/// A page of `GET jobs/public`. `query` has the parameters, such as `state=running`. Title, purpose
-/// and owner of a job are texts of strangers.
-pub(crate) async fn public_jobs(query: &str) -> Result<Page<PublicJob>, NotRead> {
-    api::json(&format!("jobs/public?{query}")).await
-}
 
 /// Small picture of a public job, which the server makes from its outputs. It is not verified: only
 /// the job's own page verifies outputs.
@@ -33,7 +26,7 @@ impl PublicPicture {
     /// the job shows no picture.
     pub(crate) async fn newest(job: JobId, known: Option<Rc<Self>>) -> Option<Rc<Self>> {
         let version = known.as_ref().map(|known| known.version.clone());
-        let answer = api::file(&format!("jobs/{job}/picture"), version).await;
+        let answer = api::file(&routes::picture(job), version).await;
         match answer {
             Ok(Some((file, version))) => {
                 let url = Url::create_object_url_with_blob(&file).ok()?;

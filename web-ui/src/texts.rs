@@ -18,6 +18,7 @@ use crate::api;
 use crate::browser::asset;
 use language::Files;
 use messages::{Argument, Messages};
+use shared::api::routes;
 use shared::api::status::Operator;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -200,7 +201,7 @@ fn use_operator() -> Rc<Operator> {
         // A storage node knows no operator.
         if !crate::browser::is_at_storage_node() {
             spawn_local(async move {
-                if let Ok(operator) = crate::api::json("operator").await {
+                if let Ok(operator) = crate::api::json(&routes::operator()).await {
                     setter.set(Rc::new(operator));
                 }
             });

@@ -4,6 +4,7 @@ use super::{check_error, fetch, head};
 use page_protocol::ledger::{CheckError, EarlierHead, EntryStep, NotFetched, PinnedLedger};
 use page_protocol::submit::Fault;
 use shared::api::ledger::EntryView;
+use shared::api::routes;
 use shared::crypto::merkle::{leaf_hash, root_by_path};
 use shared::ids::ChainId;
 use shared::ledger::entry::Entry;
@@ -74,7 +75,7 @@ impl EntryCheck {
     async fn path(&mut self) -> Result<EntryStep, CheckError> {
         let index = self.view.index;
         // The server has shown the entry, so without a proof it only cannot prove it now.
-        let text = fetch::text(&format!("proof/{index}")).await;
+        let text = fetch::text(routes::entry_proof(index)).await;
         let text = text.map_err(|_| NotFetched::Unreachable)?;
         let proof = TlogProof::parse(text.as_bytes());
         let proof = proof.map_err(|error| Fault::new("inclusion", error))?;

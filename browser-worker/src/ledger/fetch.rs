@@ -4,6 +4,7 @@ use crate::transport::FetchTransport;
 use bytes::Bytes;
 use gloo_timers::future::sleep;
 use page_protocol::ledger::NotFetched;
+use shared::api::routes::{self, Raw, Request};
 use std::time::Duration;
 use submitter::error::ClientError;
 use submitter::log::{CatchUp, LogPaths, read_route};
@@ -22,7 +23,7 @@ pub(crate) struct Routes;
 
 impl LogPaths for Routes {
     async fn read(&self, path: &str, max: u64) -> Result<Option<Bytes>, ClientError> {
-        read_route(&FetchTransport::new(None), path, max).await
+        read_route(&FetchTransport::new(None), routes::log_file(path), max).await
     }
 
     fn name(&self) -> String {
@@ -38,13 +39,10 @@ impl LogPaths for Routes {
     }
 }
 
-async fn bytes(path: &str) -> Result<Bytes, NotFetched> {
-    let read = Routes.read(path, MAX_BYTES).await;
+/// Fetches an answer as text.
+pub(super) async fn text(request: Request<Raw>) -> Result<String, NotFetched> {
+    let read = read_route(&FetchTransport::new(None), request, MAX_BYTES).await;
     let found = read.map_err(|_| NotFetched::Unreachable)?;
-    found.ok_or(NotFetched::NotFound)
-}
-
-/// Fetches a text, such as `proof/{index}`.
-pub(super) async fn text(path: &str) -> Result<String, NotFetched> {
-    String::from_utf8(bytes(path).await?.to_vec()).map_err(|_| NotFetched::Unreachable)
+    let bytes = found.ok_or(NotFetched::NotFound)?;
+    String::from_utf8(bytes.to_vec()).map_err(|_| NotFetched::Unreachable)
 }

@@ -8,6 +8,7 @@ use page_protocol::ledger::{
 };
 use page_protocol::submit::Fault;
 use shared::api::ledger::NodeEntries;
+use shared::api::routes;
 use shared::crypto::merkle::{leaf_hash, verify_inclusion};
 use shared::ids::ChainId;
 use shared::ledger::entry::statement::Statement;
@@ -62,6 +63,7 @@ pub async fn count(
 }
 
 async fn read_page(of: Contributor, from: u64, size: u64) -> Result<NodeEntries, CheckError> {
-    let text = fetch::text(&format!("nodes/{}?size={size}&from={from}", of.node_key)).await?;
+    let request = routes::node_entries(of.node_key).size(size).from(from);
+    let text = fetch::text(request.read_as()).await?;
     serde_json::from_str(&text).map_err(|error| Fault::new("", error).into())
 }

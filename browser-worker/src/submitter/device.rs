@@ -2,12 +2,13 @@
 //! runs only after Start, and the link must exist before the device gets its first task.
 
 use super::api::connect;
-use crate::fetch::post_json;
+use crate::fetch::post;
 use crate::keys::{self, KeyError};
 use crate::transport::FetchTransport;
 use page_protocol::submit::{ErrorCode, PageError};
 use page_protocol::volunteer::KeyStorage;
-use shared::api::{ROOT, accounts::LinkDevice};
+use shared::api::accounts::LinkDevice;
+use shared::api::routes;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{AccountSecret, NodeKey};
 use shared::volunteer::account::Device;
@@ -28,8 +29,7 @@ pub(super) async fn link(secret: Option<AccountSecret>) -> Result<NodeKey, PageE
     };
     let mut statement = device.encode(api.chain());
     statement.extend(key.sign(statement.clone()).await.map_err(unusable)?.0);
-    let json = serde_json::to_string(&LinkDevice { statement }).expect("bytes always serialise");
-    match post_json(&format!("{ROOT}/nodes/{node_key}/account"), &json).await {
+    match post(routes::link_device(node_key, &LinkDevice { statement })).await {
         Ok(Ok(())) => Ok(node_key),
         Ok(Err(refusal)) => Err(PageError::new(ErrorCode::Refused, refusal)),
         Err(_) => Err(PageError::new(ErrorCode::Unreachable, "")),

@@ -11,6 +11,7 @@ use crate::supervisor::{Message, Supervisor};
 use futures_util::future::join;
 use js_sys::Uint8Array;
 use shared::api::programs::Preload;
+use shared::api::routes;
 use shared::ids::Digest;
 use shared::volunteer::preload::{MAX_PRELOADS_BYTES, PreloadEnd, PreloadStep};
 use shared::volunteer::progress::ProgressTracker;
@@ -85,7 +86,7 @@ impl InputCache {
     pub(super) async fn preload(&self, download: &Download, step: PreloadStep) -> PreloadEnd {
         match step {
             PreloadStep::List => {
-                let url = format!("{}/preload", shared::api::ROOT);
+                let url = routes::preloads().target;
                 let list = fetch::file(&url, MAX_PRELOADS_BYTES).await.ok();
                 PreloadEnd::Listed(list.and_then(|list| serde_json::from_slice(&list).ok()))
             }
@@ -197,14 +198,14 @@ impl Download {
     }
 
     pub(super) async fn blob(&self, sha256: Digest, limit: u64) -> Result<Vec<u8>, UnableReason> {
-        let url = format!("{}/blobs/{sha256}", shared::api::ROOT);
+        let url = routes::blob(sha256).target;
         let token = Some(self.access.blob_token.as_str());
         self.fetch(&url, token, sha256, limit, UnableReason::Fetch)
             .await
     }
 
     async fn module(&self, sha256: Digest, offered: u64) -> Result<Vec<u8>, UnableReason> {
-        let url = format!("{}/programs/{sha256}.wasm", shared::api::ROOT);
+        let url = routes::module(sha256).target;
         let limit = self.access.limits.module_bytes.min(offered);
         self.fetch(&url, None, sha256, limit, UnableReason::Capability)
             .await

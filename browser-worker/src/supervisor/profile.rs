@@ -2,10 +2,11 @@
 
 use super::{Message, Supervisor};
 use crate::clock;
-use crate::fetch::post_json;
+use crate::fetch;
 use crate::keys::ProfileKey;
 use page_protocol::volunteer::NameState;
 use shared::api::public::NameNode;
+use shared::api::routes;
 use shared::api::teams::JoinTeam;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{ChainId, NodeKey, UnixMs};
@@ -154,13 +155,11 @@ async fn post(
     };
     let signature = key.sign(statement.clone()).await;
     statement.extend_from_slice(&signature.map_err(|error| error.to_string())?.0);
-    let (what, json) = match choice {
-        Choice::Name(_) => ("name", serde_json::to_string(&NameNode { statement })),
-        Choice::Team(_) => ("team", serde_json::to_string(&JoinTeam { statement })),
+    let request = match choice {
+        Choice::Name(_) => routes::name_node(node_key, &NameNode { statement }).untyped(),
+        Choice::Team(_) => routes::join_team(node_key, &JoinTeam { statement }),
     };
-    let json = json.map_err(|error| error.to_string())?;
-    let path = format!("{}/nodes/{node_key}/{what}", shared::api::ROOT);
-    Ok(match post_json(&path, &json).await {
+    Ok(match fetch::post(request).await {
         Ok(Ok(())) => NameState::Saved(name.clone()),
         Ok(Err(refusal)) => NameState::Refused(refusal),
         Err(_) => NameState::NotSent,

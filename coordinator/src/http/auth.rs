@@ -76,10 +76,8 @@ pub(super) async fn verify(
     Ok(signer)
 }
 
-/// Fails if an admin has revoked the key as stolen.
-///
-/// A token or another key can hand in what this key has signed. So a handler calls this for the
-/// signer of such a body too.
+/// Fails if an admin has revoked the key as stolen. The signers of requests and of their bodies are
+/// checked by [`verify`] and in `signed_body`, so handlers need this only for other keys.
 pub(super) async fn check_not_stolen(api: &Api, key: SubmitterKey) -> Result<(), ApiError> {
     if api.store.key_is_stolen(key).await? {
         return Err(ApiError::stolen_key(key));

@@ -16,6 +16,7 @@ use shared::ids::SubmitterKey;
 use std::sync::Arc;
 
 impl PostedBody for Target {
+    type Received = Self;
     const SCOPE: Scope = Scope::Admin;
     const MAX_BYTES: usize = 4096;
     /// Owners may delete their data also after their key was revoked.
@@ -28,7 +29,6 @@ impl PostedBody for Target {
 /// keeps its entries, with hashes and arguments. Asking again gives the same deletion. An admin who
 /// deletes a key also erases the notes about it, and a volunteer's name, team and device links.
 #[utoipa::path(post, path = "/api/v1/deletions", tag = "jobs", request_body = Target,
-    security(("signature" = []), ("token" = ["admin"])),
     responses((status = 200, body = Deletion), (status = 403, body = Problem), (status = 404, body = Problem)))]
 pub(super) async fn ask(
     State(api): State<Arc<Api>>,
@@ -104,7 +104,6 @@ async fn owner_of(api: &Api, target: &Target) -> Result<Option<SubmitterKey>, Ap
 ///
 /// For the owner of the data, and for admins.
 #[utoipa::path(get, path = "/api/v1/deletions/{id}", tag = "jobs", params(("id" = u32, Path)),
-    security(("signature" = []), ("token" = ["admin"])),
     responses((status = 200, body = Deletion), (status = 403, body = Problem), (status = 404, body = Problem)))]
 pub(super) async fn one(
     State(api): State<Arc<Api>>,

@@ -25,7 +25,6 @@ use std::sync::Arc;
 ///
 /// Its secret is in this answer only.
 #[utoipa::path(post, path = "/api/v1/admin/invitations", tag = "admin", request_body = CreateInvitation,
-    security(("token" = ["nodes:write"])),
     responses((status = 201, body = InvitationCreated), (status = 400, body = Problem), (status = 403, body = Problem)))]
 pub(super) async fn create(
     State(api): State<Arc<Api>>,
@@ -68,7 +67,6 @@ fn check_count(pointer: &'static str, count: u32, max: u32) -> Result<(), ApiErr
 
 /// All invitations to private groups, without their secrets.
 #[utoipa::path(get, path = "/api/v1/admin/invitations", tag = "admin", params(PageQuery),
-    security(("token" = ["nodes:write"])),
     responses((status = 200, body = Page<InvitationView>), (status = 403, body = Problem)))]
 pub(super) async fn list(
     State(api): State<Arc<Api>>,
@@ -89,7 +87,7 @@ pub(super) async fn list(
 ///
 /// The nodes that it has admitted remain members.
 #[utoipa::path(delete, path = "/api/v1/admin/invitations/{id}", tag = "admin", params(("id" = InvitationId, Path)),
-    security(("token" = ["nodes:write"])), responses((status = 204), (status = 404, body = Problem)))]
+    responses((status = 204), (status = 404, body = Problem)))]
 pub(super) async fn revoke(
     State(api): State<Arc<Api>>,
     NodeAdmin(token): NodeAdmin,

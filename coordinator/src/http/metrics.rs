@@ -87,7 +87,7 @@ fn known(method: &Method) -> &'static str {
 /// Metrics in Prometheus's text format.
 ///
 /// For requests from this machine, and for tokens with the scope `metrics:read`.
-#[utoipa::path(get, path = "/metrics", tag = "health", security((), ("token" = ["metrics:read"])),
+#[utoipa::path(get, path = "/metrics", tag = "health",
     responses((status = 200, content_type = "text/plain", body = String), (status = 401, body = Problem)))]
 pub(super) async fn metrics(
     State(api): State<Arc<Api>>,

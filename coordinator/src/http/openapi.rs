@@ -3,6 +3,7 @@
 
 mod answers;
 mod parameters;
+mod security;
 mod texts;
 
 use axum::Router;
@@ -11,6 +12,7 @@ use axum::http::HeaderValue;
 use axum::http::header::CONTENT_SECURITY_POLICY;
 use axum::middleware::{Next, from_fn};
 use axum::response::{IntoResponse as _, Redirect, Response};
+use shared::api::routes;
 use utoipa::openapi::path::Operation;
 use utoipa::openapi::security::{ApiKey, ApiKeyValue, HttpAuthScheme, HttpBuilder, SecurityScheme};
 use utoipa::{Modify, OpenApi};
@@ -102,6 +104,8 @@ pub(super) fn complete(document: &mut utoipa::openapi::OpenApi) {
         ] {
             if let Some(operation) = operation {
                 name(path, method, operation);
+                operation.security =
+                    routes::find(&method.to_uppercase(), path).and_then(security::of);
                 parameters::complete(operation);
                 answers::complete(path, method, operation);
             }
@@ -134,7 +138,7 @@ const DOCS_CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self' 
 
 /// The API explorer, at `/docs/index.html`.
 pub(super) fn docs(document: utoipa::openapi::OpenApi) -> Router {
-    let swagger = SwaggerUi::new("/docs").url("/api/v1/openapi.json", document);
+    let swagger = SwaggerUi::new("/docs").url(routes::openapi_document().target, document);
     Router::from(swagger)
         .layer(from_fn(with_csp))
         .layer(from_fn(lead_to_manual))

@@ -18,6 +18,9 @@ use std::sync::Arc;
 
 /// A JSON body that a submitter may post.
 pub(super) trait PostedBody: DeserializeOwned + Send + 'static {
+    /// What the handler gets: [`SignedBody<Self>`](super::signed_body::SignedBody) if the body can
+    /// take effect on the strength of a submitter's signature in it, and otherwise `Self`.
+    type Received: From<Self>;
     /// Scope that a token must have.
     const SCOPE: Scope;
     /// Largest body, bytes.
@@ -33,10 +36,9 @@ pub(super) trait PostedBody: DeserializeOwned + Send + 'static {
 }
 
 /// The JSON body of a submitter's request, and its sender.
-#[derive(Debug)]
-pub(super) struct Posted<T> {
+pub(super) struct Posted<T: PostedBody> {
     pub(super) caller: Caller,
-    pub(super) body: T,
+    pub(super) body: T::Received,
 }
 
 impl<T: PostedBody> FromRequest<Arc<Api>> for Posted<T> {
@@ -60,8 +62,11 @@ impl<T: PostedBody> FromRequest<Arc<Api>> for Posted<T> {
             caller.change_once(api).await?;
         }
         let (_, decoded) = body.aside(decode_json).await?;
-        let body = decoded?;
-        Ok(Self { caller, body })
+        let body: T = decoded?;
+        Ok(Self {
+            caller,
+            body: body.into(),
+        })
     }
 }
 

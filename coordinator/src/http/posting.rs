@@ -32,6 +32,7 @@ pub fn approval_code() -> String {
 }
 
 impl PostedBody for ApproveOwnKey {
+    type Received = Self;
     const SCOPE: Scope = Scope::Admin;
     const MAX_BYTES: usize = 4096;
     /// The key may not post yet.
@@ -39,6 +40,7 @@ impl PostedBody for ApproveOwnKey {
 }
 
 impl PostedBody for AskToPost {
+    type Received = Self;
     const SCOPE: Scope = Scope::JobsWrite;
     const MAX_BYTES: usize = 4096;
     /// The key may not post yet.
@@ -49,7 +51,6 @@ impl PostedBody for AskToPost {
 ///
 /// Without credentials: whether any key may, in requests like this one.
 #[utoipa::path(get, path = "/api/v1/posting", tag = "jobs",
-    security((), ("signature" = []), ("token" = ["jobs:write"])),
     responses((status = 200, body = PostingRight)))]
 pub(super) async fn right(
     State(api): State<Arc<Api>>,
@@ -81,7 +82,6 @@ pub(super) async fn right(
 ///
 /// A key asks once. The request is kept for 30 days, or until an admin answers it.
 #[utoipa::path(post, path = "/api/v1/posting/requests", tag = "jobs", request_body = AskToPost,
-    security(("signature" = [])),
     responses((status = 200, body = PostingRight), (status = 400, body = Problem)))]
 pub(super) async fn ask(
     State(api): State<Arc<Api>>,
@@ -130,7 +130,6 @@ fn signing_key(caller: &Caller) -> Result<SubmitterKey, ApiError> {
 ///
 /// It takes the code of the link that `manyhands serve` prints. The code works once.
 #[utoipa::path(post, path = "/api/v1/posting", tag = "jobs", request_body = ApproveOwnKey,
-    security(("signature" = [])),
     responses((status = 200, body = PostingRight), (status = 403, body = Problem)))]
 pub(super) async fn approve(
     State(api): State<Arc<Api>>,

@@ -12,8 +12,8 @@ use axum::middleware::Next;
 use axum::response::Response;
 use server::hosts::host_of;
 use server::preview::{Preview, Subject};
-use shared::api::ROOT;
 use shared::api::projects::check_name;
+use shared::api::routes;
 use shared::ids::JobId;
 use std::sync::Arc;
 use std::time::Duration;
@@ -116,7 +116,7 @@ async fn of_job(api: &Api, id: JobId) -> Result<Option<Subject>, ApiError> {
     Ok(Some(Subject {
         title: listing.listing.title,
         text: description(&listing.listing.by, &listing.listing.purpose),
-        picture: has_picture.then(|| format!("{ROOT}/jobs/{id}/picture")),
+        picture: has_picture.then(|| routes::picture(id).target),
     }))
 }
 

@@ -69,7 +69,7 @@ pub(super) async fn list(
 
 /// All projects, including those that were taken down.
 #[utoipa::path(get, path = "/api/v1/admin/projects", tag = "admin", params(PageQuery),
-    security(("token" = ["admin"])), responses((status = 200, body = Page<Project>)))]
+    responses((status = 200, body = Page<Project>)))]
 pub(super) async fn list_all(
     State(api): State<Arc<Api>>,
     _: Admin,

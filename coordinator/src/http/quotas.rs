@@ -129,7 +129,6 @@ pub(super) async fn usage_of(api: &Api, key: SubmitterKey) -> Result<KeyUsage, A
 ///
 /// For that key, and for tokens with the scope `jobs:read`.
 #[utoipa::path(get, path = "/api/v1/keys/{key}/usage", tag = "jobs", params(("key" = SubmitterKey, Path)),
-    security(("signature" = []), ("token" = ["jobs:read"])),
     responses((status = 200, body = KeyUsage), (status = 401, body = Problem), (status = 404, body = Problem)))]
 pub(super) async fn usage(
     State(api): State<Arc<Api>>,
@@ -150,7 +149,7 @@ pub(super) async fn usage(
 ///
 /// Nothing is deleted or cancelled if the key uses more already.
 #[utoipa::path(post, path = "/api/v1/admin/keys/{key}/quota", tag = "admin", params(("key" = SubmitterKey, Path)),
-    request_body = SetQuota, security(("token" = ["admin"])),
+    request_body = SetQuota,
     responses((status = 200, body = KeyUsage), (status = 403, body = Problem)))]
 pub(super) async fn set(
     State(api): State<Arc<Api>>,

@@ -3,7 +3,6 @@
 use crate::upload::UPLOADS_AT_ONCE;
 use bytes::Bytes;
 use http::Method;
-use serde::Serialize;
 use shared::api::routes::Request;
 use std::time::Duration;
 
@@ -39,12 +38,11 @@ pub struct Call {
 }
 
 impl Call {
-    /// A GET request. `path` is relative to the API's root.
-    pub fn get(caller: Caller, path: &str) -> Self {
+    pub(crate) fn of<A>(caller: Caller, request: Request<A>) -> Self {
         Self {
-            method: Method::GET,
-            target: format!("{}/{path}", shared::api::ROOT),
-            body: None,
+            method: request.method.parse().expect("routes have valid methods"),
+            target: request.target,
+            body: request.json.map(|json| ("application/json", json.into())),
             caller,
             repeatable: true,
             work_time: Duration::ZERO,
@@ -52,21 +50,11 @@ impl Call {
         }
     }
 
-    pub fn with_json(method: Method, caller: Caller, path: &str, body: &impl Serialize) -> Self {
-        let body = serde_json::to_vec(body).expect("the API's types always serialise");
+    /// The call for a route whose body is not JSON.
+    pub(crate) fn upload<A>(caller: Caller, request: Request<A>, bytes: Bytes) -> Self {
         Self {
-            method,
-            body: Some(("application/json", body.into())),
-            ..Self::get(caller, path)
-        }
-    }
-
-    /// The call for a typed request.
-    pub(crate) fn of<A>(caller: Caller, request: Request<A>) -> Self {
-        Self {
-            method: request.method.parse().expect("routes have valid methods"),
-            body: request.json.map(|json| ("application/json", json.into())),
-            ..Self::get(caller, &request.path)
+            body: Some(("application/octet-stream", bytes)),
+            ..Self::of(caller, request)
         }
     }
 
@@ -90,10 +78,11 @@ impl Call {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use shared::api::routes;
 
     #[test]
     fn a_large_body_and_long_work_get_extra_time() {
-        let mut call = Call::with_json(Method::POST, Caller::Anyone, "jobs", &"short");
+        let mut call = Call::upload(Caller::Key, routes::put_blobs(), "short".into());
         assert_eq!(call.extra_time(), Duration::ZERO);
         call.body = Some(("text/plain", Bytes::from(vec![0_u8; 1 << 20])));
         assert_eq!(call.extra_time().as_secs(), 192);

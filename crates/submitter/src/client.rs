@@ -11,6 +11,7 @@ use crate::sources::PublicVersions;
 use crate::transport::{Header, Transport};
 use bytes::Bytes;
 use serde::de::DeserializeOwned;
+use shared::api::routes;
 use shared::api::status::Status;
 use shared::ids::{ChainId, SubmitterKey, UnixMs};
 use std::time::Duration;
@@ -37,7 +38,9 @@ impl<T: Transport> Client<T> {
             outage,
             ..RequestSender::without_ledger(&transport)
         };
-        let status: Status = sender.json(&Call::get(Caller::Anyone, "status")).await?;
+        let status: Status = sender
+            .json(&Call::of(Caller::Anyone, routes::status()))
+            .await?;
         if ChainId::of_origin(&status.origin) != status.chain_id {
             return Err(sender.not_understood("its chain_id is not the hash of its origin"));
         }

@@ -8,11 +8,10 @@ use crate::client::Client;
 use crate::collection::{CollectError, Collection, Host};
 use crate::error::ClientError;
 use crate::transport::Transport;
-use form_urlencoded::byte_serialize;
 use shared::api::doubts::{Appeal, Doubts, DoubtsPage, MAX_APPEAL_TASKS, Obstacle, TaskReview};
 use shared::api::problem::ProblemCode;
-use shared::api::routes;
 use shared::api::verdict::{Check, Evidence};
+use shared::api::{MAX_PAGE_SIZE, routes};
 use shared::ids::{JobId, NodeKey};
 use shared::job::backing::Support;
 use shared::job::verified_job::{VerifiedJob, VerifyError};
@@ -217,11 +216,10 @@ impl<T: Transport> Client<T> {
     }
 
     async fn doubts(&self, job: JobId, token: &str) -> Result<DoubtsPage, ClientError> {
-        let mut path = format!("jobs/{job}/doubts?page_size=1000");
-        if !token.is_empty() {
-            path.push_str("&page_token=");
-            path.extend(byte_serialize(token.as_bytes()));
-        }
-        self.json(&Call::get(Caller::Submitter, &path)).await
+        let token = (!token.is_empty()).then_some(token);
+        let request = routes::doubts(job)
+            .page_size(MAX_PAGE_SIZE)
+            .page_token(token);
+        self.request(Caller::Submitter, request).await
     }
 }

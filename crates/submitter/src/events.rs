@@ -9,6 +9,7 @@ use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::Transport;
 use shared::api::events::JobEvent;
+use shared::api::routes;
 use shared::ids::JobId;
 use stream::EventStream;
 
@@ -21,9 +22,8 @@ pub struct JobEvents<'a, T: Transport> {
 
 impl<'a, T: Transport> JobEvents<'a, T> {
     pub fn new(client: &'a Client<T>, job: JobId) -> Self {
-        let path = format!("jobs/{job}/events");
         Self {
-            stream: EventStream::new(client, Caller::Submitter, path),
+            stream: EventStream::new(client, Caller::Submitter, routes::job_events(job)),
             has_ended: false,
         }
     }

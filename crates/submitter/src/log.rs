@@ -19,6 +19,7 @@ use crate::request_sender::RequestSender;
 use crate::transport::Transport;
 use bytes::Bytes;
 use error::LedgerError;
+use shared::api::routes::{Raw, Request};
 use std::fmt::Display;
 use std::time::Duration;
 
@@ -67,13 +68,13 @@ pub trait LogPaths {
     }
 }
 
-/// Reads a path from a server, without credentials.
+/// Reads a route of the ledger, without credentials. `None` if the server has no such thing.
 pub async fn read_route<T: Transport>(
     transport: &T,
-    path: &str,
+    request: Request<Raw>,
     max: u64,
 ) -> Result<Option<Bytes>, ClientError> {
-    let call = Call::get(Caller::Anyone, &format!("ledger/{path}"));
+    let call = Call::of(Caller::Anyone, request);
     let sender = RequestSender::without_ledger(transport);
     match sender.bytes(&call, max).await {
         Ok(bytes) => Ok(Some(bytes)),

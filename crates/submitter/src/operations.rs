@@ -46,8 +46,8 @@ impl<T: Transport> Client<T> {
     }
 
     pub async fn key_usage(&self, key: SubmitterKey) -> Result<KeyUsage, ClientError> {
-        let path = format!("keys/{key}/usage");
-        self.json(&Call::get(Caller::Submitter, &path)).await
+        self.request(Caller::Submitter, routes::key_usage(key))
+            .await
     }
 
     pub async fn set_quota(
@@ -83,12 +83,12 @@ impl<T: Transport> Client<T> {
 
     /// The keys that are approved, or have a job, a source or a quota.
     pub async fn known_keys(&self) -> Result<Vec<ApprovedKey>, ClientError> {
-        self.admin_list(routes::keys(true, false)).await
+        self.admin_list(routes::keys().all(true)).await
     }
 
     /// The approved keys, or `all` known ones, with what they use.
     pub async fn keys_with_usage(&self, all: bool) -> Result<Vec<ApprovedKey>, ClientError> {
-        self.admin_list(routes::keys(all, true)).await
+        self.admin_list(routes::keys().all(all).usage(true)).await
     }
 
     pub async fn health(&self) -> Result<Health, ClientError> {

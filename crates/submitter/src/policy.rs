@@ -1,14 +1,14 @@
 //! Selection policies that are programs: publishes and lists them, and finds the one of a job.
 
-use crate::call::{Call, Caller};
+use crate::call::Caller;
 use crate::client::Client;
 use crate::error::ClientError;
 use crate::publication::{PublishError, sign_and_publish};
-use crate::routes::program_path;
 use crate::transport::Transport;
 use shared::api::jobs::JobView;
 use shared::api::problem::ProblemCode;
 use shared::api::programs::{PolicyReach, ProgramView};
+use shared::api::routes;
 use shared::ids::{ChainId, Digest, SubmitterKey};
 use shared::job::{PolicyProgram, SignedJob};
 use shared::ledger::feature;
@@ -25,13 +25,14 @@ impl<T: Transport> Client<T> {
 
     /// All policies that are published under a name.
     pub async fn policies(&self) -> Result<Vec<ProgramView>, ClientError> {
-        self.list(Caller::Anyone, "programs?kind=policy").await
+        self.list(Caller::Anyone, routes::programs().kind("policy"))
+            .await
     }
 
     /// How many of the connected volunteers the policy `NAME@VERSION` admits.
     pub async fn policy_reach(&self, policy: &str) -> Result<PolicyReach, ClientError> {
-        let path = format!("{}/volunteers", program_path(policy));
-        self.json(&Call::get(Caller::Submitter, &path)).await
+        self.request(Caller::Submitter, routes::policy_reach(policy))
+            .await
     }
 
     /// Publishes the script of a manifest, ad hoc if its version is 0.0.0. The coordinator runs it,

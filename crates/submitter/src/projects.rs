@@ -4,28 +4,27 @@ use crate::call::{Call, Caller};
 use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::Transport;
-use http::Method;
 use shared::api::jobs::JobView;
 use shared::api::nodes::{ProjectRisk, Supply};
 use shared::api::projects::{ChangeProject, Handover, Project, ProjectView};
 use shared::api::public::{Hide, PublicJob};
-use shared::api::routes::{self, percent_encoded};
+use shared::api::routes::{self};
 use shared::ids::SubmitterKey;
 
 impl<T: Transport> Client<T> {
     pub async fn projects(&self) -> Result<Vec<Project>, ClientError> {
-        self.list(Caller::Anyone, "projects").await
+        self.list(Caller::Anyone, routes::projects()).await
     }
 
     pub async fn projects_of(&self, owner: SubmitterKey) -> Result<Vec<Project>, ClientError> {
-        let path = format!("projects?owner={owner}");
-        self.list(Caller::Anyone, &path).await
+        self.list(Caller::Anyone, routes::projects().owner(owner))
+            .await
     }
 
     /// The jobs and reruns of a project that this caller may list, newest first.
     pub async fn project_jobs(&self, name: &str) -> Result<Vec<JobView>, ClientError> {
-        let path = format!("jobs?project={}", percent_encoded(&name));
-        self.list(Caller::Submitter, &path).await
+        self.list(Caller::Submitter, routes::jobs().project(name))
+            .await
     }
 
     /// The jobs of a project as everybody sees them, newest first. `search` may be empty.
@@ -34,25 +33,26 @@ impl<T: Transport> Client<T> {
         name: &str,
         search: &str,
     ) -> Result<Vec<PublicJob>, ClientError> {
-        let (name, search) = (percent_encoded(&name), percent_encoded(&search.trim()));
-        let path = format!("jobs/public?project={name}&search={search}");
-        self.list(Caller::Anyone, &path).await
+        let request = routes::public_jobs().project(name).search(search.trim());
+        self.list(Caller::Anyone, request).await
     }
 
     pub async fn project(&self, name: &str) -> Result<ProjectView, ClientError> {
-        self.json(&Call::get(Caller::Anyone, &path(name))).await
+        self.request(Caller::Anyone, routes::project(name)).await
     }
 
     pub async fn project_risk(&self, name: &str) -> Result<ProjectRisk, ClientError> {
-        let path = format!("{}/risk", path(name));
-        self.json(&Call::get(Caller::Anyone, &path)).await
+        self.request(Caller::Anyone, routes::project_risk(name))
+            .await
     }
 
     /// The volunteers who would take a job of this project, or else a private job.
     pub async fn supply(&self, project: Option<&str>) -> Result<Supply, ClientError> {
-        let query = project.map(|name| format!("?public=true&project={}", percent_encoded(&name)));
-        let path = format!("supply{}", query.unwrap_or_default());
-        self.json(&Call::get(Caller::Anyone, &path)).await
+        let request = match project {
+            Some(name) => routes::supply().public(true).project(name),
+            None => routes::supply(),
+        };
+        self.request(Caller::Anyone, request).await
     }
 
     pub async fn change_project(
@@ -60,7 +60,7 @@ impl<T: Transport> Client<T> {
         name: &str,
         change: &ChangeProject,
     ) -> Result<(), ClientError> {
-        let call = Call::with_json(Method::POST, Caller::Key, &path(name), change);
+        let call = Call::of(Caller::Key, routes::change_project(name, change));
         self.bytes(&call.once(), 0).await.map(drop)
     }
 
@@ -79,8 +79,4 @@ impl<T: Transport> Client<T> {
         self.request(Caller::Admin, routes::hide_project(name, body))
             .await
     }
-}
-
-fn path(name: &str) -> String {
-    format!("projects/{}", percent_encoded(&name))
 }

@@ -7,8 +7,6 @@ use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::Transport;
 use bytes::Bytes;
-use form_urlencoded::byte_serialize;
-use http::Method;
 use shared::api::jobs::JobView;
 use shared::api::nodes::NodeView;
 use shared::api::problem::ProblemCode;
@@ -29,19 +27,15 @@ const LISTED_FILES: usize = 20;
 impl<T: Transport> Client<T> {
     /// The jobs that everybody may see, newest first. With a `search`, only those with this text.
     pub async fn public_jobs(&self, search: &str) -> Result<Vec<PublicJob>, ClientError> {
-        let search: String = byte_serialize(search.trim().as_bytes()).collect();
-        let path = match &*search {
-            "" => "jobs/public".to_owned(),
-            search => format!("jobs/public?search={search}"),
-        };
-        self.list(Caller::Anyone, &path).await
+        let search = Some(search.trim()).filter(|search| !search.is_empty());
+        self.list(Caller::Anyone, routes::public_jobs().search(search))
+            .await
     }
 
     /// How far a job is, and who helps.
     pub async fn progress(&self, job: JobId) -> Result<JobProgress, ClientError> {
-        let path = format!("jobs/{job}/progress");
-        self.progress_from(job, &Call::get(Caller::Submitter, &path))
-            .await
+        let call = Call::of(Caller::Submitter, routes::progress(job));
+        self.progress_from(job, &call).await
     }
 
     /// Says what everybody may see of a job.
@@ -50,8 +44,7 @@ impl<T: Transport> Client<T> {
         job: JobId,
         body: &SetListing,
     ) -> Result<JobProgress, ClientError> {
-        let path = format!("jobs/{job}/face");
-        let call = Call::with_json(Method::POST, Caller::Submitter, &path, body);
+        let call = Call::of(Caller::Submitter, routes::set_listing(job, body));
         self.progress_from(job, &call).await
     }
 
@@ -72,21 +65,19 @@ impl<T: Transport> Client<T> {
 
     /// The link with which others see a job and its result, if it has one.
     pub async fn link(&self, job: JobId) -> Result<JobLink, ClientError> {
-        let path = format!("jobs/{job}/link");
-        self.json(&Call::get(Caller::Submitter, &path)).await
+        self.request(Caller::Submitter, routes::link(job)).await
     }
 
     /// Makes the link of a job, or takes it back.
     pub async fn share(&self, job: JobId, body: &ShareJob) -> Result<JobLink, ClientError> {
-        let path = format!("jobs/{job}/link");
-        let call = Call::with_json(Method::POST, Caller::Submitter, &path, body);
-        self.json(&call).await
+        self.request(Caller::Submitter, routes::share_job(job, body))
+            .await
     }
 
     /// Who may read the inputs of a job, besides its submitter.
     pub async fn shared_inputs(&self, job: JobId) -> Result<SharedInputs, ClientError> {
-        let path = format!("jobs/{job}/inputs");
-        self.json(&Call::get(Caller::Submitter, &path)).await
+        self.request(Caller::Submitter, routes::shared_inputs(job))
+            .await
     }
 
     /// Shares the inputs of a job, or stops that.
@@ -95,9 +86,8 @@ impl<T: Transport> Client<T> {
         job: JobId,
         body: &ShareInputs,
     ) -> Result<SharedInputs, ClientError> {
-        let path = format!("jobs/{job}/inputs");
-        let call = Call::with_json(Method::POST, Caller::Submitter, &path, body);
-        self.json(&call).await
+        self.request(Caller::Submitter, routes::share_inputs(job, body))
+            .await
     }
 
     /// What readers get if the inputs of a job are shared. A rerun shares those of its parent.
@@ -142,8 +132,7 @@ impl<T: Transport> Client<T> {
 
     /// Why tasks of a job failed.
     pub async fn failures(&self, job: JobId) -> Result<JobFailures, ClientError> {
-        let path = format!("jobs/{job}/failures");
-        self.json(&Call::get(Caller::Submitter, &path)).await
+        self.request(Caller::Submitter, routes::failures(job)).await
     }
 
     /// Like [`leaves`](Self::leaves), for a job that others may have posted. `None` if it is over

@@ -221,6 +221,7 @@ mod tests {
     use crate::client::Client;
     use crate::scripted::{Scripted, ScriptedAnswer};
     use futures_util::FutureExt as _;
+    use shared::api::routes;
 
     #[test]
     fn a_request_that_arrived_twice_is_sent_again_only_if_it_is_idempotent() {
@@ -231,7 +232,7 @@ mod tests {
             let asking = async { Client::open(transport).await?.json::<u8>(&call).await };
             asking.now_or_never().unwrap().map_err(|error| error.code())
         };
-        let call = || Call::get(Caller::Key, "jobs");
+        let call = || Call::of(Caller::Key, routes::jobs());
         assert_eq!(answer(call()), Ok(7));
         assert_eq!(
             answer(call().once()),
@@ -243,7 +244,8 @@ mod tests {
     fn a_compressed_answer_is_decoded_up_to_the_limit() {
         let get = |max: u64| {
             let transport = Scripted::new([ScriptedAnswer::gzip(&[7; 9_000])]);
-            let (call, sha256) = (Call::get(Caller::Anyone, "blobs"), Digest::of(&[7; 9_000]));
+            let sha256 = Digest::of(&[7; 9_000]);
+            let call = Call::of(Caller::Anyone, routes::blob(sha256));
             let asking = async {
                 Client::open(transport)
                     .await?

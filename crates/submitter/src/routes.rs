@@ -5,8 +5,6 @@ use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::Transport;
 use bytes::Bytes;
-use form_urlencoded::byte_serialize;
-use http::Method;
 use serde::de::DeserializeOwned;
 use shared::api::Page;
 use shared::api::audit::AuditView;
@@ -33,7 +31,6 @@ use shared::ids::{Digest, InvitationId, JobId, NodeKey, SubmitterKey};
 use shared::job::leaf::Leaf;
 use shared::job::split::MAX_CHUNK_LIMIT;
 use shared::job::verified_job::VerifiedJob;
-use std::fmt::Write as _;
 use std::ops::Range;
 use std::time::Duration;
 
@@ -55,9 +52,9 @@ impl<T: Transport> Client<T> {
     pub(crate) async fn list<I: DeserializeOwned>(
         &self,
         caller: Caller,
-        path: &str,
+        request: Request<Page<I>>,
     ) -> Result<Vec<I>, ClientError> {
-        self.list_until(caller, path, |read| read.len() >= MAX_LIST)
+        self.list_until(caller, request, |read| read.len() >= MAX_LIST)
             .await
     }
 
@@ -80,69 +77,56 @@ impl<T: Transport> Client<T> {
         &self,
         request: Request<Page<I>>,
     ) -> Result<Vec<I>, ClientError> {
-        self.list(Caller::Admin, &request.path).await
+        self.list(Caller::Admin, request).await
     }
 
     /// Reads pages of a list until its entries so far are enough.
     pub(crate) async fn list_until<I: DeserializeOwned>(
         &self,
         caller: Caller,
-        path: &str,
+        request: Request<Page<I>>,
         are_enough: impl Fn(&[I]) -> bool,
     ) -> Result<Vec<I>, ClientError> {
-        self.list_in_pages(caller, path, PAGE_SIZE, are_enough)
+        self.list_in_pages(caller, request, PAGE_SIZE, are_enough)
             .await
     }
 
     async fn list_in_pages<I: DeserializeOwned>(
         &self,
         caller: Caller,
-        path: &str,
+        request: Request<Page<I>>,
         page_size: u32,
         are_enough: impl Fn(&[I]) -> bool,
     ) -> Result<Vec<I>, ClientError> {
         let mut items = Vec::new();
         let mut token = String::new();
-        let and = if path.contains('?') { '&' } else { '?' };
         loop {
-            let query = format!("{path}{and}page_size={page_size}&page_token={token}");
-            let page: Page<I> = self
-                .json(&Call::get(caller, query.trim_end_matches("&page_token=")))
-                .await?;
+            let request = request.clone().page_size(page_size).page_token(&token);
+            let page = self.request(caller, request).await?;
             items.extend(page.items);
             if page.next_page_token.is_empty() || are_enough(&items) {
                 return Ok(items);
             }
-            token = byte_serialize(page.next_page_token.as_bytes()).collect();
+            token = page.next_page_token;
         }
     }
 
     pub async fn put_blob(&self, sha256: Digest, bytes: Bytes) -> Result<BlobStored, ClientError> {
-        self.json(&self.upload(Method::PUT, &format!("blobs/{sha256}"), bytes))
+        let request = routes::put_blob(sha256).submitter_key(self.transport().upload_owner());
+        self.json(&Call::upload(Caller::Submitter, request, bytes))
             .await
     }
 
     pub async fn put_blobs(&self, batch: Batch) -> Result<BatchStored, ClientError> {
-        self.json(&self.upload(Method::POST, "blobs", batch.into_body().into()))
-            .await
-    }
-
-    fn upload(&self, method: Method, path: &str, bytes: Bytes) -> Call {
-        let path = match self.transport().upload_owner() {
-            Some(key) => format!("{path}?submitter_key={key}"),
-            None => path.to_owned(),
-        };
-        Call {
-            method,
-            body: Some(("application/octet-stream", bytes)),
-            ..Call::get(Caller::Submitter, &path)
-        }
+        let request = routes::put_blobs().submitter_key(self.transport().upload_owner());
+        let call = Call::upload(Caller::Submitter, request, batch.into_body().into());
+        self.json(&call).await
     }
 
     /// Downloads a blob of a job, of at most `max` bytes, and checks its hash. Storage nodes need
     /// the job's id.
     pub async fn blob(&self, job: JobId, sha256: Digest, max: u64) -> Result<Bytes, ClientError> {
-        let call = Call::get(Caller::Submitter, &format!("blobs/{sha256}?job={job}"));
+        let call = Call::of(Caller::Submitter, routes::blob(sha256).job(job));
         self.hashed(&call, sha256, max).await
     }
 
@@ -179,26 +163,25 @@ impl<T: Transport> Client<T> {
 
     /// Downloads a module by its hash.
     pub async fn module_of(&self, sha256: Digest) -> Result<Bytes, ClientError> {
-        let call = Call::get(Caller::Anyone, &format!("programs/{sha256}.wasm"));
+        let call = Call::of(Caller::Anyone, routes::module(sha256));
         let max = self.status().limits.rewritten_bytes();
         self.hashed(&call, sha256, max).await
     }
 
     /// A published program, by `NAME` or `NAME@VERSION`.
     pub async fn program(&self, name: &str) -> Result<ProgramView, ClientError> {
-        self.json(&Call::get(Caller::Anyone, &program_path(name)))
-            .await
+        self.request(Caller::Anyone, routes::program(name)).await
     }
 
     /// All published programs.
     pub async fn programs(&self) -> Result<Vec<ProgramView>, ClientError> {
-        self.list(Caller::Anyone, "programs").await
+        self.list(Caller::Anyone, routes::programs()).await
     }
 
     pub async fn publish(&self, publication: &PublishProgram) -> Result<ProgramView, ClientError> {
         let call = Call {
             work_time: PUBLISH_TIME,
-            ..Call::with_json(Method::POST, Caller::Submitter, "programs", publication)
+            ..Call::of(Caller::Submitter, routes::publish_program(publication))
         };
         self.json(&call).await
     }
@@ -210,9 +193,8 @@ impl<T: Transport> Client<T> {
         version: &str,
         body: &WithdrawProgram,
     ) -> Result<ProgramView, ClientError> {
-        let path = format!("programs/{name}@{version}/withdraw");
-        let call = Call::with_json(Method::POST, Caller::Submitter, &path, body);
-        self.json(&call).await
+        let request = routes::withdraw_program(&format!("{name}@{version}"), body);
+        self.request(Caller::Submitter, request).await
     }
 
     pub async fn preloads(&self) -> Result<Preloads, ClientError> {
@@ -231,25 +213,24 @@ impl<T: Transport> Client<T> {
         version: &str,
         notes: &SignedNotes,
     ) -> Result<ProgramView, ClientError> {
-        let path = format!("programs/{name}@{version}/notes");
-        let call = Call::with_json(Method::POST, Caller::Submitter, &path, notes);
-        self.json(&call).await
+        let request = routes::set_notes(&format!("{name}@{version}"), notes);
+        self.request(Caller::Submitter, request).await
     }
 
     /// Submits a job. A repeated request gets the same answer.
     pub async fn submit(&self, job: &SubmitJob) -> Result<JobSubmitted, ClientError> {
-        let call = Call::with_json(Method::POST, Caller::Submitter, "jobs", job);
-        self.json(&call).await
+        self.request(Caller::Submitter, routes::submit_job(job))
+            .await
     }
 
     /// The jobs that this caller may see. Empty `states` means all states.
     pub async fn jobs(&self, states: &[JobState]) -> Result<Vec<JobView>, ClientError> {
         let states: Vec<&str> = states.iter().map(|state| state.as_str()).collect();
-        let path = match states.as_slice() {
-            [] => "jobs".to_owned(),
-            states => format!("jobs?state={}", states.join(",")),
+        let request = match states.as_slice() {
+            [] => routes::jobs(),
+            states => routes::jobs().state(states.join(",").as_str()),
         };
-        self.list(Caller::Submitter, &path).await
+        self.list(Caller::Submitter, request).await
     }
 
     /// The jobs that this caller may see, newest first: those for which `is_new` holds, and perhaps
@@ -260,25 +241,24 @@ impl<T: Transport> Client<T> {
     ) -> Result<Vec<JobView>, ClientError> {
         let are_enough =
             |read: &[JobView]| read.len() >= MAX_LIST || !read.last().is_some_and(&is_new);
-        self.list_in_pages(Caller::Submitter, "jobs", NEW_JOBS_PAGE, are_enough)
+        self.list_in_pages(Caller::Submitter, routes::jobs(), NEW_JOBS_PAGE, are_enough)
             .await
     }
 
     /// The jobs of all submitters, for the operator.
     pub async fn all_jobs(&self) -> Result<Vec<JobView>, ClientError> {
-        self.list(Caller::Admin, "jobs").await
+        self.admin_list(routes::jobs()).await
     }
 
     /// The newest jobs that this caller may see, and whether there are more.
     pub async fn newest_jobs(&self) -> Result<(Vec<JobView>, bool), ClientError> {
-        let path = format!("jobs?page_size={PAGE_SIZE}");
-        let page: Page<JobView> = self.json(&Call::get(Caller::Submitter, &path)).await?;
+        let request = routes::jobs().page_size(PAGE_SIZE);
+        let page = self.request(Caller::Submitter, request).await?;
         Ok((page.items, !page.next_page_token.is_empty()))
     }
 
     pub async fn job(&self, job: JobId) -> Result<JobView, ClientError> {
-        let path = format!("jobs/{job}");
-        let view: JobView = self.json(&Call::get(Caller::Submitter, &path)).await?;
+        let view = self.request(Caller::Submitter, routes::job(job)).await?;
         if view.job_id == job {
             return Ok(view);
         }
@@ -302,9 +282,8 @@ impl<T: Transport> Client<T> {
         after: Option<u32>,
         page_size: u32,
     ) -> Result<ResultsPage, ClientError> {
-        let after = after.map_or_else(String::new, |after| format!("&after={after}"));
-        let path = format!("jobs/{job}/results?page_size={page_size}{after}");
-        self.json(&Call::get(Caller::Submitter, &path)).await
+        let request = routes::results(job).page_size(page_size).after(after);
+        self.request(Caller::Submitter, request).await
     }
 
     /// Downloads the proof bundle of a job, or of some of its tasks, of at most `max` bytes.
@@ -318,15 +297,11 @@ impl<T: Transport> Client<T> {
         min_size: Option<u64>,
         max: u64,
     ) -> Result<Bytes, ClientError> {
-        let mut path = format!("jobs/{job}/proof?policy={policy_text}");
+        let mut request = routes::proof(job).policy(policy_text);
         if let Some(tasks) = tasks {
-            // Writing to a String does not fail.
-            let _ = write!(path, "&first={}&count={}", tasks.start, tasks.len());
+            request = request.first(tasks.start).count(tasks.len());
         }
-        if let Some(min_size) = min_size {
-            let _ = write!(path, "&min_size={min_size}");
-        }
-        let call = Call::get(Caller::Submitter, &path);
+        let call = Call::of(Caller::Submitter, request.min_size(min_size));
         self.bytes(&call, max).await
     }
 
@@ -337,30 +312,27 @@ impl<T: Transport> Client<T> {
         failed_only: bool,
         page_token: &str,
     ) -> Result<Page<TaskView>, ClientError> {
-        let filter = if failed_only { "&state=failed" } else { "" };
-        let mut path = format!("jobs/{job}/tasks?page_size={TASKS_PAGE}{filter}");
-        if !page_token.is_empty() {
-            path.push_str("&page_token=");
-            path.extend(byte_serialize(page_token.as_bytes()));
-        }
-        self.json(&Call::get(Caller::Submitter, &path)).await
+        let request = routes::tasks(job)
+            .page_size(TASKS_PAGE)
+            .state(failed_only.then_some("failed"))
+            .page_token(page_token);
+        self.request(Caller::Submitter, request).await
     }
 
     pub async fn task(&self, job: JobId, task: u32) -> Result<TaskView, ClientError> {
-        let path = format!("jobs/{job}/tasks/{task}");
-        self.json(&Call::get(Caller::Submitter, &path)).await
+        self.request(Caller::Submitter, routes::task(job, task))
+            .await
     }
 
     /// What the guests of a task wrote to stderr.
     pub async fn task_log(&self, job: JobId, task: u32) -> Result<TaskLog, ClientError> {
-        let path = format!("jobs/{job}/tasks/{task}/log");
-        self.json(&Call::get(Caller::Submitter, &path)).await
+        self.request(Caller::Submitter, routes::task_log(job, task))
+            .await
     }
 
     /// Summary of what the guests of a job wrote to stderr.
     pub async fn job_warnings(&self, job: JobId) -> Result<JobWarnings, ClientError> {
-        let path = format!("jobs/{job}/warnings");
-        self.json(&Call::get(Caller::Submitter, &path)).await
+        self.request(Caller::Submitter, routes::warnings(job)).await
     }
 
     pub async fn cancel(&self, job: JobId, body: &CancelJob) -> Result<JobView, ClientError> {
@@ -370,12 +342,11 @@ impl<T: Transport> Client<T> {
 
     /// All volunteers.
     pub async fn nodes(&self) -> Result<Vec<NodeView>, ClientError> {
-        self.list(Caller::Anyone, "nodes").await
+        self.list(Caller::Anyone, routes::nodes()).await
     }
 
     pub async fn node(&self, node: NodeKey) -> Result<NodeView, ClientError> {
-        let path = format!("nodes/{node}");
-        self.json(&Call::get(Caller::Anyone, &path)).await
+        self.request(Caller::Anyone, routes::node(node)).await
     }
 
     /// Sets whether a volunteer counts as proven.
@@ -411,8 +382,7 @@ impl<T: Transport> Client<T> {
 
     /// Members of one private pool, or of all.
     pub async fn pool_members(&self, pool: Option<&str>) -> Result<Vec<PoolMember>, ClientError> {
-        let request = pool.map_or_else(routes::all_pool_members, routes::pool_members);
-        self.admin_list(request).await
+        self.admin_list(routes::pool_members().pool(pool)).await
     }
 
     pub async fn create_invitation(
@@ -436,7 +406,7 @@ impl<T: Transport> Client<T> {
     pub async fn audit(&self, last: usize) -> Result<Vec<AuditView>, ClientError> {
         let are_enough = |read: &[AuditView]| read.len() >= last;
         let mut changes = self
-            .list_until(Caller::Admin, &routes::audit().path, are_enough)
+            .list_until(Caller::Admin, routes::audit(), are_enough)
             .await?;
         changes.truncate(last);
         Ok(changes)
@@ -499,19 +469,13 @@ impl<T: Transport> Client<T> {
     /// any key may.
     pub async fn posting_right(&self) -> Result<PostingRight, ClientError> {
         let caller = self.submitter_key().map_or(Caller::Anyone, |_| Caller::Key);
-        self.json(&Call::get(caller, "posting")).await
+        self.request(caller, routes::posting_right()).await
     }
 
     /// Asks the operator to approve the submitter's key.
     pub async fn ask_to_post(&self, note: String) -> Result<PostingRight, ClientError> {
-        let body = AskToPost { note };
-        self.json(&Call::with_json(
-            Method::POST,
-            Caller::Key,
-            "posting/requests",
-            &body,
-        ))
-        .await
+        self.request(Caller::Key, routes::ask_to_post(&AskToPost { note }))
+            .await
     }
 
     /// The keys that ask to post.
@@ -526,9 +490,8 @@ impl<T: Transport> Client<T> {
 
     /// Has the submitter's own key approved, with the code of the operator's link.
     pub async fn approve_own_key(&self, code: String) -> Result<PostingRight, ClientError> {
-        let body = ApproveOwnKey { code };
-        let call = Call::with_json(Method::POST, Caller::Key, "posting", &body);
-        self.json(&call).await
+        let request = routes::approve_own_key(&ApproveOwnKey { code });
+        self.request(Caller::Key, request).await
     }
 
     /// Allows a submitter's key to post jobs.
@@ -544,14 +507,8 @@ impl<T: Transport> Client<T> {
 
     /// All approved keys.
     pub async fn approved_keys(&self) -> Result<Vec<ApprovedKey>, ClientError> {
-        self.admin_list(routes::keys(false, false)).await
+        self.admin_list(routes::keys()).await
     }
-}
-
-/// Path of the program `NAME` or `NAME@VERSION`.
-pub(crate) fn program_path(name: &str) -> String {
-    let name = byte_serialize(name.as_bytes()).collect::<String>();
-    format!("programs/{}", name.replace("%40", "@"))
 }
 
 /// Size limit for answers that are ignored, bytes.

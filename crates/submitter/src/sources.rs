@@ -17,11 +17,9 @@ use crate::transport::Transport;
 use crate::upload::SubmitError;
 use bytes::Bytes;
 pub use events::SourceEvents;
-use form_urlencoded::{Serializer, byte_serialize};
-use http::Method;
 pub use publishing::SourceUpload;
-use shared::api::Page;
 use shared::api::problem::ProblemCode;
+use shared::api::routes;
 use shared::api::sources::{
     AccessRequestView, AllowReaders, AskToRead, Readers, SourceAccess, SourceJob, SourcePublished,
     SourceView, TakeDownSource, VersionView,
@@ -81,12 +79,6 @@ impl VerifiedSource {
     }
 }
 
-/// Path of a source: `NAME`, `NAME@VERSION` or a source_id.
-pub(crate) fn path_of(source: &str) -> String {
-    let source: String = byte_serialize(source.as_bytes()).collect();
-    format!("sources/{}", source.replace("%40", "@"))
-}
-
 impl<T: Transport> Client<T> {
     /// Without a key only data that everybody may read can be read.
     fn data_reader(&self) -> Caller {
@@ -103,27 +95,19 @@ impl<T: Transport> Client<T> {
         search: Option<&str>,
         owner: Option<SubmitterKey>,
     ) -> Result<Vec<SourceView>, ClientError> {
-        let mut query = Serializer::new(String::new());
-        if let Some(search) = search {
-            query.append_pair("search", search);
-        }
-        if let Some(owner) = owner {
-            query.append_pair("owner", &owner.to_string());
-        }
-        let path = format!("sources?{}", query.finish());
-        self.list(Caller::Anyone, path.trim_end_matches('?')).await
+        let request = routes::sources().search(search).owner(owner);
+        self.list(Caller::Anyone, request).await
     }
 
     /// One version of a source, the newest if `source` is only a name.
     pub async fn source(&self, source: &str) -> Result<SourceView, ClientError> {
-        self.json(&Call::get(Caller::Anyone, &path_of(source)))
-            .await
+        self.request(Caller::Anyone, routes::source(source)).await
     }
 
     /// All versions of a source, newest first.
     pub async fn source_versions(&self, name: &str) -> Result<Vec<VersionView>, ClientError> {
-        let path = format!("{}/versions", path_of(name));
-        self.list(Caller::Anyone, &path).await
+        self.list(Caller::Anyone, routes::source_versions(name))
+            .await
     }
 
     /// Versions of a source after the number `known`, oldest first.
@@ -132,11 +116,13 @@ impl<T: Transport> Client<T> {
         name: &str,
         known: u64,
     ) -> Result<Vec<VersionView>, ClientError> {
-        let path = format!("{}/versions", path_of(name));
+        let request = routes::source_versions(name);
         let reach_known = |read: &[VersionView]| {
             read.len() >= MAX_LIST || read.last().is_some_and(|last| last.version <= known)
         };
-        let mut versions = self.list_until(Caller::Anyone, &path, reach_known).await?;
+        let mut versions = self
+            .list_until(Caller::Anyone, request, reach_known)
+            .await?;
         versions.retain(|version| version.version > known);
         versions.sort_unstable_by_key(|version| version.version);
         Ok(versions)
@@ -144,20 +130,18 @@ impl<T: Transport> Client<T> {
 
     /// Jobs over a source, newest first.
     pub async fn source_jobs(&self, name: &str) -> Result<Vec<SourceJob>, ClientError> {
-        let path = format!("{}/jobs", path_of(name));
-        self.list(Caller::Anyone, &path).await
+        self.list(Caller::Anyone, routes::source_jobs(name)).await
     }
 
     /// Who may read a source.
     pub async fn source_readers(&self, name: &str) -> Result<Readers, ClientError> {
-        let path = format!("{}/readers", path_of(name));
-        self.json(&Call::get(Caller::Anyone, &path)).await
+        self.request(Caller::Anyone, routes::source_readers(name))
+            .await
     }
 
     /// Whether this key may read a source.
     pub async fn source_access(&self, name: &str) -> Result<SourceAccess, ClientError> {
-        let path = format!("{}/access", path_of(name));
-        self.json(&Call::get(Caller::Key, &path)).await
+        self.request(Caller::Key, routes::source_access(name)).await
     }
 
     /// Verifies the signature of a version. One that was published for a standing job has only the
@@ -215,9 +199,9 @@ impl<T: Transport> Client<T> {
         sha256: Digest,
         max: u64,
     ) -> Result<Bytes, ClientError> {
-        let path = format!("blobs/{sha256}?source={source}");
+        let request = routes::blob(sha256).source(source);
         if self.public_versions.has(source) {
-            let call = Call::get(Caller::Anyone, &path);
+            let call = Call::of(Caller::Anyone, request.clone());
             match self.hashed(&call, sha256, max).await {
                 // A later version is only for readers, and with it this one.
                 Err(error) if error.code() == Some(ProblemCode::Unauthenticated) => {
@@ -226,7 +210,7 @@ impl<T: Transport> Client<T> {
                 read => return read,
             }
         }
-        let call = Call::get(self.data_reader(), &path);
+        let call = Call::of(self.data_reader(), request);
         self.hashed(&call, sha256, max).await
     }
 
@@ -237,9 +221,8 @@ impl<T: Transport> Client<T> {
         let body = AllowReaders {
             grant: signed.ok_or(SubmitError::NoKey)?,
         };
-        let path = format!("{}/grants", path_of(&grant.name));
-        let call = Call::with_json(Method::POST, Caller::Submitter, &path, &body);
-        Ok(self.json(&call).await?)
+        let request = routes::allow_readers(&grant.name, &body);
+        Ok(self.request(Caller::Submitter, request).await?)
     }
 
     /// Lets keys read a source of this key. `until_ms` is as in [`Grant`].
@@ -275,9 +258,8 @@ impl<T: Transport> Client<T> {
         let body = AskToRead {
             note: note.to_owned(),
         };
-        let path = format!("{}/wishes", path_of(name));
-        let call = Call::with_json(Method::POST, Caller::Key, &path, &body);
-        self.json(&call).await
+        self.request(Caller::Key, routes::ask_to_read(name, &body))
+            .await
     }
 
     /// Declines the request of a key to read a source of this key, or all requests.
@@ -286,18 +268,13 @@ impl<T: Transport> Client<T> {
         name: &str,
         key: Option<SubmitterKey>,
     ) -> Result<(), ClientError> {
-        let query = key.map_or_default(|key| format!("?key={key}"));
-        let call = Call {
-            method: Method::DELETE,
-            ..Call::get(Caller::Key, &format!("{}/wishes{query}", path_of(name)))
-        };
+        let call = Call::of(Caller::Key, routes::decline_requests(name).key(key));
         self.bytes(&call, 0).await.map(drop)
     }
 
     /// Who asks to read a source of this key.
     pub async fn access_requests(&self, name: &str) -> Result<Vec<AccessRequestView>, ClientError> {
-        let path = format!("{}/wishes", path_of(name));
-        self.list(Caller::Key, &path).await
+        self.list(Caller::Key, routes::access_requests(name)).await
     }
 
     /// The requests to read a source that its owner has granted.
@@ -305,9 +282,8 @@ impl<T: Transport> Client<T> {
         &self,
         name: &str,
     ) -> Result<Vec<AccessRequestView>, ClientError> {
-        let path = format!("{}/wishes?granted=true", path_of(name));
-        let page: Page<AccessRequestView> = self.json(&Call::get(Caller::Key, &path)).await?;
-        Ok(page.items)
+        let request = routes::access_requests(name).granted(true);
+        Ok(self.request(Caller::Key, request).await?.items)
     }
 
     /// The version that `wanted` names: `NAME` for the newest one, `NAME@VERSION`, or the id of a
@@ -401,9 +377,8 @@ impl<T: Transport> Client<T> {
         let body = TakeDownSource {
             reason: reason.to_owned(),
         };
-        let path = format!("{}/take-down", path_of(name));
-        let call = Call::with_json(Method::POST, Caller::Admin, &path, &body);
-        self.json(&call).await
+        self.request(Caller::Admin, routes::take_down_source(name, &body))
+            .await
     }
 
     /// Waits until a version is on the ledger. With `upload`, finds out if the storage nodes have
@@ -449,7 +424,7 @@ impl<T: Transport> Client<T> {
     /// Why the coordinator asks again for a chunk that it had. If it has lost the chunk, it says so
     /// to an owner who reads it.
     async fn why_missing_again(&self, sha256: Digest) -> SubmitError {
-        let call = Call::get(Caller::Submitter, &format!("blobs/{sha256}"));
+        let call = Call::of(Caller::Submitter, routes::blob(sha256));
         let max = self.status().limits.chunk_bytes;
         match self.hashed(&call, sha256, max).await {
             Err(ClientError::Refused(problem)) if problem.lost => {

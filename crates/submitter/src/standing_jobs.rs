@@ -11,14 +11,14 @@ use crate::call::{Call, Caller};
 use crate::client::Client;
 use crate::draft::UnsignedOptions;
 use crate::error::ClientError;
-use crate::sources::{VerifiedSource, path_of};
+use crate::sources::VerifiedSource;
 use crate::transport::Transport;
 use crate::upload::{SubmitError, upload_files};
 use bytes::Bytes;
-use http::Method;
 use shared::api::chain::ChainView;
 use shared::api::jobs::CancelJob;
 use shared::api::programs::ProgramView;
+use shared::api::routes;
 use shared::api::sources::SourceView;
 use shared::api::standing_jobs::{
     PostStandingJob, StandingJobPosted, StandingJobState, StandingJobView,
@@ -196,8 +196,8 @@ impl<T: Transport> Client<T> {
         id: StandingJobId,
         request: &PostStandingJob,
     ) -> Result<StandingJobPosted, ClientError> {
-        let call = Call::with_json(Method::POST, Caller::Submitter, "orders", request);
-        let posted: StandingJobPosted = self.json(&call).await?;
+        let request = routes::post_standing_job(request);
+        let posted = self.request(Caller::Submitter, request).await?;
         if posted.standing_id == id {
             return Ok(posted);
         }
@@ -210,16 +210,13 @@ impl<T: Transport> Client<T> {
         &self,
         state: Option<StandingJobState>,
     ) -> Result<Vec<StandingJobView>, ClientError> {
-        let path = match state {
-            Some(state) => format!("orders?state={}", state.as_str()),
-            None => "orders".to_owned(),
-        };
-        self.list(Caller::Submitter, &path).await
+        let request = routes::standing_jobs().state(state.map(StandingJobState::as_str));
+        self.list(Caller::Submitter, request).await
     }
 
     /// A standing job with its newest runs. Everybody may see it.
     pub async fn standing_job(&self, id: StandingJobId) -> Result<StandingJobView, ClientError> {
-        let call = Call::get(Caller::Anyone, &format!("orders/{id}"));
+        let call = Call::of(Caller::Anyone, routes::standing_job(id));
         self.standing_job_from(id, &call).await
     }
 
@@ -234,9 +231,8 @@ impl<T: Transport> Client<T> {
             Some(_) => None,
             None => self.sign(request.encode(self.chain())).await?,
         };
-        let path = format!("orders/{id}/cancel");
-        let request = CancelJob { cancel };
-        let call = Call::with_json(Method::POST, Caller::Submitter, &path, &request);
+        let request = routes::cancel_standing_job(id, &CancelJob { cancel });
+        let call = Call::of(Caller::Submitter, request);
         Ok(self.standing_job_from(id, &call).await?)
     }
 
@@ -271,8 +267,8 @@ impl<T: Transport> Client<T> {
 
     /// The standing jobs around a source.
     pub async fn source_chain(&self, name: &str) -> Result<ChainView, ClientError> {
-        let path = format!("{}/chain", path_of(name));
-        self.json(&Call::get(Caller::Anyone, &path)).await
+        self.request(Caller::Anyone, routes::source_chain(name))
+            .await
     }
 
     /// The job of which a version has the outputs, after comparing its id with `made_by`. `None`

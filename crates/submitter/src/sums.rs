@@ -6,17 +6,16 @@ pub mod function;
 
 pub use contributor::AsContributor;
 
-use crate::call::{Call, Caller};
+use crate::call::Caller;
 use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::Transport;
-use http::Method;
 use private_sums::encryption::HpkeSecret;
 use private_sums::{Plan, PrivateSum, RulesError, TotalError, check_new_study};
-use shared::api::Page;
+use shared::api::routes::{self, Request};
 use shared::api::sums::{
     ChangeContributors, CloseQuestion, Contributor, MAX_KEYS_AT_ONCE, PostQuestion, PostStudy,
-    QuestionState, QuestionView, SignedAdmission, StudyView, TotalShares,
+    QuestionState, QuestionView, SignedAdmission, StudyView,
 };
 use shared::crypto::SecretKey;
 use shared::crypto::codec::Canonical;
@@ -61,13 +60,14 @@ impl<T: Transport> Client<T> {
     /// Repeats a request until its answer `is_final`, for at most [`PATIENCE`].
     async fn settled<A: serde::de::DeserializeOwned>(
         &self,
-        call: &Call,
+        caller: Caller,
+        request: Request<A>,
         is_final: impl Fn(&A) -> bool,
     ) -> Result<A, ClientError> {
         let (began, mut pause) = (self.transport.elapsed(), PAUSES.0);
         loop {
             self.transport.wait(pause).await;
-            let answer = self.json(call).await?;
+            let answer = self.request(caller, request.clone()).await?;
             if is_final(&answer) || self.transport.elapsed().saturating_sub(began) > PATIENCE {
                 return Ok(answer);
             }
@@ -77,8 +77,7 @@ impl<T: Transport> Client<T> {
 
     /// The storage nodes that serve as the second aggregator.
     pub async fn helpers(&self) -> Result<Vec<Helper>, ClientError> {
-        let page: Page<Helper> = self.json(&Call::get(Caller::Anyone, "helpers")).await?;
-        Ok(page.items)
+        Ok(self.request(Caller::Anyone, routes::helpers()).await?.items)
     }
 
     fn verified(&self, view: StudyView) -> Result<VerifiedStudy, ClientError> {
@@ -92,7 +91,7 @@ impl<T: Transport> Client<T> {
     /// The newest `most` studies, or a few more.
     pub async fn studies(&self, most: usize) -> Result<Vec<VerifiedStudy>, ClientError> {
         let views = self
-            .list_until(Caller::Anyone, "studies", |read| read.len() >= most)
+            .list_until(Caller::Anyone, routes::studies(), |read| read.len() >= most)
             .await?;
         views.into_iter().map(|view| self.verified(view)).collect()
     }
@@ -103,10 +102,7 @@ impl<T: Transport> Client<T> {
         name: &str,
         invitation: Option<&Invitation>,
     ) -> Result<VerifiedStudy, ClientError> {
-        let study = self.verified(
-            self.json(&Call::get(Caller::Anyone, &format!("studies/{name}")))
-                .await?,
-        )?;
+        let study = self.verified(self.request(Caller::Anyone, routes::study(name)).await?)?;
         if study.rules.name != name {
             return Err(forged("the study has another name"));
         }
@@ -125,16 +121,11 @@ impl<T: Transport> Client<T> {
         let body = PostStudy {
             study: self.signed(&study).await?,
         };
-        self.json::<StudyView>(&Call::with_json(
-            Method::POST,
-            Caller::Submitter,
-            "studies",
-            &body,
-        ))
-        .await?;
-        let call = Call::get(Caller::Anyone, &format!("studies/{}", study.name));
+        self.request(Caller::Submitter, routes::post_study(&body))
+            .await?;
+        let is_recorded = |view: &StudyView| view.index.is_some();
         let view = self
-            .settled(&call, |view: &StudyView| view.index.is_some())
+            .settled(Caller::Anyone, routes::study(&study.name), is_recorded)
             .await?;
         if view.study != body.study {
             return Err(forged("it has recorded other rules than yours"));
@@ -148,8 +139,7 @@ impl<T: Transport> Client<T> {
         name: &str,
         question: Option<QuestionId>,
     ) -> Result<Vec<Contributor>, ClientError> {
-        let query = question.map_or_else(String::new, |id| format!("?question={id}"));
-        self.list(Caller::Key, &format!("studies/{name}/contributors{query}"))
+        self.list(Caller::Key, routes::contributors(name).question(question))
             .await
     }
 
@@ -158,13 +148,8 @@ impl<T: Transport> Client<T> {
         name: &str,
         change: &ChangeContributors,
     ) -> Result<(), ClientError> {
-        let call = Call::with_json(
-            Method::POST,
-            Caller::Key,
-            &format!("studies/{name}/contributors"),
-            change,
-        );
-        self.json::<StudyView>(&call).await.map(drop)
+        let request = routes::change_contributors(name, change);
+        self.request(Caller::Key, request).await.map(drop)
     }
 
     pub async fn admit(
@@ -241,15 +226,13 @@ impl<T: Transport> Client<T> {
         only_unfinished: bool,
         most: usize,
     ) -> Result<Vec<QuestionView>, ClientError> {
-        let path = format!("studies/{name}/questions?unfinished={only_unfinished}");
-        self.list_until(Caller::Anyone, &path, |read| read.len() >= most)
+        let request = routes::questions(name).unfinished(only_unfinished);
+        self.list_until(Caller::Anyone, request, |read| read.len() >= most)
             .await
     }
 
     pub async fn question(&self, id: QuestionId) -> Result<QuestionView, ClientError> {
-        let view: QuestionView = self
-            .json(&Call::get(Caller::Anyone, &format!("questions/{id}")))
-            .await?;
+        let view = self.request(Caller::Anyone, routes::question(id)).await?;
         (view.id == id)
             .then_some(view)
             .ok_or_else(|| forged("it is about another question"))
@@ -297,18 +280,12 @@ impl<T: Transport> Client<T> {
         let body = PostQuestion {
             question: self.signed(&question).await?,
         };
-        let path = format!("studies/{}/questions", study.name);
-        let asked: QuestionView = self
-            .json(&Call::with_json(
-                Method::POST,
-                Caller::Submitter,
-                &path,
-                &body,
-            ))
-            .await?;
-        let call = Call::get(Caller::Anyone, &format!("questions/{}", asked.id));
+        let request = routes::post_question(&study.name, &body);
+        let asked = self.request(Caller::Submitter, request).await?;
         let is_recorded = |view: &QuestionView| view.state != QuestionState::Recording;
-        let view = self.settled(&call, is_recorded).await?;
+        let view = self
+            .settled(Caller::Anyone, routes::question(asked.id), is_recorded)
+            .await?;
         if self.private_sum(study, &view)?.open.question.bytes() != body.question {
             return Err(forged("it is about another question"));
         }
@@ -321,18 +298,11 @@ impl<T: Transport> Client<T> {
         id: QuestionId,
         without_total: bool,
     ) -> Result<QuestionView, ClientError> {
-        let path = format!("questions/{id}");
-        let call = Call::with_json(
-            Method::POST,
-            Caller::Key,
-            &format!("{path}/close"),
-            &CloseQuestion { without_total },
-        );
-        self.json::<QuestionView>(&call).await?;
-        self.settled(&Call::get(Caller::Anyone, &path), |view: &QuestionView| {
-            view.state.has_ended()
-        })
-        .await
+        let request = routes::close_question(id, &CloseQuestion { without_total });
+        self.request(Caller::Key, request).await?;
+        let has_ended = |view: &QuestionView| view.state.has_ended();
+        self.settled(Caller::Anyone, routes::question(id), has_ended)
+            .await
     }
 
     /// Fetches the two shares of a complete question and joins them. `total` is its Total entry.
@@ -344,12 +314,8 @@ impl<T: Transport> Client<T> {
         secret: &HpkeSecret,
     ) -> Result<(Vec<Figure>, u32), ClientError> {
         let total = Signed::<Total>::decode(self.chain(), total).map_err(forged)?;
-        let shares: TotalShares = self
-            .json(&Call::get(
-                Caller::Key,
-                &format!("questions/{}/shares", sum.open.id()),
-            ))
-            .await?;
+        let request = routes::total_shares(sum.open.id());
+        let shares = self.request(Caller::Key, request).await?;
         match sum.open_total(secret, &total, &shares) {
             Ok(figures) => Ok((figures, total.reports)),
             Err(error @ TotalError::OtherKey) => Err(unusable(error)),

@@ -8,6 +8,7 @@ use shared::api::gzip::{self, GzipError};
 use shared::api::problem::Problem;
 use shared::api::programs::Preloads;
 use shared::api::public::NameNode;
+use shared::api::routes::{self, Request};
 use shared::ids::{Digest, JobId, NodeKey};
 use shared::text::plain::plain;
 use shared::volunteer::preload::MAX_PRELOADS_BYTES;
@@ -97,13 +98,8 @@ impl Fetcher {
 
     /// Downloads a module of at most `limit` bytes.
     pub(super) async fn module(&self, module: Digest, limit: u64) -> Result<Vec<u8>, FetchError> {
-        self.checked(
-            &self.at(&format!("programs/{module}.wasm")),
-            None,
-            module,
-            limit,
-        )
-        .await
+        let url = self.url(&routes::module(module));
+        self.checked(&url, None, module, limit).await
     }
 
     /// Downloads a blob of an assignment, of at most `limit` bytes.
@@ -113,22 +109,21 @@ impl Fetcher {
         blob_token: &str,
         limit: u64,
     ) -> Result<Vec<u8>, FetchError> {
-        let url = self.at(&format!("blobs/{blob}"));
+        let url = self.url(&routes::blob(blob));
         self.checked(&url, Some(blob_token), blob, limit).await
     }
 
     /// The programs to preload. `None` if the coordinator does not say.
     pub(super) async fn preloads(&self) -> Option<Preloads> {
-        let answer = self
-            .once(&self.at("preload"), None, MAX_PRELOADS_BYTES)
-            .await;
+        let url = self.url(&routes::preloads());
+        let answer = self.once(&url, None, MAX_PRELOADS_BYTES).await;
         serde_json::from_slice(&answer.ok()?.0).ok()
     }
 
     /// Tries to read a task without credentials, for volunteers that copy answers. `None` if the
     /// coordinator refuses, as it should.
     pub(super) async fn peek_at_task(&self, job: JobId, task: u32) -> Option<Vec<u8>> {
-        let url = self.at(&format!("jobs/{job}/tasks/{task}"));
+        let url = self.url(&routes::task(job, task));
         let (bytes, _) = self.once(&url, None, 64 * 1024).await.ok()?;
         Some(bytes)
     }
@@ -139,16 +134,14 @@ impl Fetcher {
         node: NodeKey,
         request: &NameNode,
     ) -> Result<(), FetchError> {
-        let url = self.at(&format!("nodes/{node}/name"));
+        let url = self.url(&routes::name_node(node, request));
         self.send(&url, self.client.post(&url).json(request))
             .await?;
         Ok(())
     }
 
-    /// URL of an API path.
-    fn at(&self, path: &str) -> String {
-        let root = shared::api::ROOT;
-        self.route.address.join(&format!("{root}/{path}"))
+    fn url<A>(&self, request: &Request<A>) -> String {
+        self.route.address.join(&request.target)
     }
 
     async fn checked(

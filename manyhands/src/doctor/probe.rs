@@ -5,6 +5,7 @@ use platform::remote::tls;
 use reqwest::tls::TlsInfo;
 use reqwest::{Response, StatusCode};
 use shared::api::problem::Problem;
+use shared::api::routes;
 use shared::ids::UnixMs;
 use std::path::Path;
 use std::time::Duration;
@@ -58,6 +59,6 @@ async fn ask(address: &Address, ca: Option<&Path>) -> anyhow::Result<Response> {
     if address.is_loopback() {
         client = client.no_proxy();
     }
-    let status = address.join(&format!("{}/status", shared::api::ROOT));
+    let status = address.join(&routes::status().target);
     Ok(client.build()?.get(status).send().await?)
 }

@@ -74,7 +74,8 @@ pub const MAX_FILE_LISTS: usize = 32;
 
 /// Path and query of the WebSocket for a node of this release.
 pub fn node_target() -> String {
-    format!("{NODE_PATH}?{EXTENDED_QUERY}&{PROJECTS_QUERY}&{LOADS_CODE_QUERY}")
+    let path = crate::api::routes::socket().target;
+    format!("{path}?{EXTENDED_QUERY}&{PROJECTS_QUERY}&{LOADS_CODE_QUERY}")
 }
 
 /// Time to fetch so many bytes over the slowest link that is waited for, 1 Mbit/s. A node gets as

@@ -1,30 +1,31 @@
-//! Who may use which route. Every kind of caller tries every route of the OpenAPI document, over
-//! private things in every state. A new route needs a row in `table`.
+//! Who may use which route. Every kind of caller tries every route, over private things in every
+//! state, and only those whom `shared::api::routes` names get an answer. A new route needs a
+//! request in `table`.
 
+mod row;
 mod table;
 mod world;
 
+use super::route_table::documented_routes;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use reqwest::Method;
+use row::{GUESTS, Row, name_of};
 use serde_json::{Value, json};
+use shared::api::routes::Who;
 use std::collections::BTreeSet;
-use table::Row;
 use tests::user::TestUser;
 use world::{Caller, MARK, World};
 
 /// Statuses that refuse a caller.
 const REFUSALS: [u16; 4] = [401, 403, 404, 410];
 
+/// Those who see all of the owner's things.
+const OWN: [Caller; 3] = [Caller::Owner, Caller::JobsRead, Caller::Admin];
+
 /// Sends the request of a row. Returns the status, and whether the answer has anything private.
 async fn send(user: &TestUser, row: &Row) -> (u16, bool) {
-    let (method, _) = row.route.split_once(' ').unwrap();
-    let method = method.parse().unwrap();
-    let ask = if row.target.starts_with('/') {
-        user.ask_target(method, &row.target)
-    } else {
-        user.ask(method, &row.target)
-    };
+    let ask = user.ask_target(row.route.method.parse().unwrap(), &row.target);
     // Requests from the server's own machine may do more.
     let ask = ask.header("via", "1.1 proxy");
     let ask = match &row.body {
@@ -34,13 +35,16 @@ async fn send(user: &TestUser, row: &Row) -> (u16, bool) {
     };
     let answer = ask.begin().await;
     let status = answer.status().as_u16();
-    if status == 200 && (row.route.ends_with("/events") || row.route.ends_with("/feed")) {
+    if status == 200 && row.route.answer.starts_with("Events") {
         return (status, false);
     }
     let body = answer.bytes().await.unwrap();
     let body = String::from_utf8_lossy(&body);
     // These jobs have no picture and no proof. A caller who is told so has been let in.
-    if status == 404 && row.route.starts_with("GET jobs/") && !body.contains("no such job,") {
+    if status == 404
+        && name_of(row.route).starts_with("GET jobs/")
+        && !body.contains("no such job,")
+    {
         return (204, false);
     }
     (
@@ -49,25 +53,31 @@ async fn send(user: &TestUser, row: &Row) -> (u16, bool) {
     )
 }
 
-fn documented_routes() -> BTreeSet<String> {
-    let document = serde_json::to_value(coordinator::http::document()).unwrap();
-    let mut routes = BTreeSet::new();
-    for (path, item) in document["paths"].as_object().unwrap() {
-        let path = path.trim_start_matches("/api/v1/");
-        let methods = item.as_object().unwrap().keys();
-        routes.extend(methods.map(|method| format!("{} {path}", method.to_uppercase())));
+/// Every route has requests, and each kind of caller that it names is let in by one of them.
+fn assert_covers_all_routes(rows: &[Row]) {
+    for route in documented_routes() {
+        let tried = || rows.iter().filter(|row| row.route == route);
+        assert!(tried().next().is_some(), "no request tries {route:?}");
+
+        for who in route.callers {
+            let callers = row::callers(*who);
+            let admits = |row: &Row| {
+                let is_invited = !GUESTS.contains(who) || row.guests.contains(who);
+                is_invited && callers.iter().any(|caller| row.allowed.contains(caller))
+            };
+            assert!(
+                callers.is_empty() || tried().any(admits),
+                "no request lets {who:?} into {route:?}"
+            );
+        }
     }
-    routes
 }
 
 #[tokio::test]
 async fn every_route_answers_only_those_whom_its_row_names() {
     let world = Box::pin(World::new()).await;
     let rows = table::rows(&world);
-    let routes: BTreeSet<String> = rows.iter().map(|row| row.route.clone()).collect();
-    let documented = documented_routes();
-    let odd: Vec<_> = routes.symmetric_difference(&documented).collect();
-    assert!(odd.is_empty(), "without a row, or without a route: {odd:?}");
+    assert_covers_all_routes(&rows);
 
     let mut faults = Vec::new();
     let mut revealing = BTreeSet::new();
@@ -86,16 +96,18 @@ async fn every_route_answers_only_those_whom_its_row_names() {
                     || status == 422 && row.is_signed
             };
             // Where strangers get an answer, it has nothing private for them.
-            let is_open = row.allowed.contains(&Caller::OtherKey) && !row.is_public;
-            let may_know = is_allowed && (!is_open || table::OWN.contains(caller));
+            let is_open =
+                row.allowed.contains(&Caller::OtherKey) && !row.guests.contains(&Who::Visitor);
+            let may_know = is_allowed && (!is_open || OWN.contains(caller));
             if !is_right || is_private && !may_know {
-                let Row { route, state, .. } = row;
+                let route = name_of(row.route);
+                let state = &row.state;
                 faults.push(format!(
                     "{route} ({state}): {status} for {caller:?}, private: {is_private}"
                 ));
             }
             if is_private {
-                revealing.insert(row.route.as_str());
+                revealing.insert(name_of(row.route));
             }
         }
     }
@@ -128,7 +140,8 @@ async fn a_stolen_key_and_its_links_get_no_more_than_a_visitor_on_any_route() {
     for row in &rows {
         let mut check = |caller, (status, is_private): (u16, bool), is_right: bool| {
             if !is_right {
-                let Row { route, state, .. } = row;
+                let route = name_of(row.route);
+                let state = &row.state;
                 faults.push(format!(
                     "{route} ({state}): {status} for {caller:?}, private: {is_private}"
                 ));
@@ -149,7 +162,7 @@ async fn a_stolen_key_and_its_links_get_no_more_than_a_visitor_on_any_route() {
         // Nobody else can hand in what the thief has signed either.
         for caller in row.allowed.iter().filter(|_| row.is_for_owner) {
             // Uploads of a key are its own, whatever the query says.
-            if *caller != Caller::OtherKey || !row.route.contains("blobs") {
+            if *caller != Caller::OtherKey || !row.route.path.starts_with("blobs") {
                 let answer = send(user(*caller), row).await;
                 check(*caller, answer, answer.0 == 403);
             }

@@ -5,17 +5,16 @@
 use bundle::guides;
 use reqwest::Method;
 use serde_json::Value;
-use shared::api::routes;
 use shared::api::tokens::Scope;
 use std::collections::{BTreeMap, BTreeSet};
 use tests::server::TestServer;
 
-fn document() -> Value {
+pub(super) fn document() -> Value {
     serde_json::to_value(coordinator::http::document()).expect("it is JSON")
 }
 
 /// Each operation of a document: its path, its method and itself.
-fn operations(document: &Value) -> impl Iterator<Item = (&String, &String, &Value)> {
+pub(super) fn operations(document: &Value) -> impl Iterator<Item = (&String, &String, &Value)> {
     let paths = document["paths"].as_object().expect("it has paths").iter();
     paths.flat_map(|(path, item)| {
         let operations = item.as_object().expect("a path has operations").iter();
@@ -28,36 +27,6 @@ fn the_api_changes_only_with_its_snapshot() {
     let document = coordinator::http::document();
     let document = document.to_pretty_json().unwrap();
     insta::assert_snapshot!("openapi", document);
-}
-
-/// The type that a request body or an answer refers to, written as in Rust.
-fn type_of(body: &Value) -> Option<String> {
-    let reference = body["content"]["application/json"]["schema"]["$ref"].as_str()?;
-    let name = reference.rsplit('/').next()?;
-    let item = name.strip_prefix("Page_");
-    Some(item.map_or_else(|| name.to_owned(), |item| format!("Page<{item}>")))
-}
-
-#[test]
-fn the_typed_routes_of_clients_are_those_of_the_server() {
-    let document = document();
-    for [method, target, body, answer] in routes::ALL {
-        let (path, query) = target.split_once('?').unwrap_or((target, ""));
-        let operation = &document["paths"][format!("/api/v1/{path}")][method.to_lowercase()];
-        assert!(operation.is_object(), "there is no {method} {path}");
-        let taken = type_of(&operation["requestBody"]).unwrap_or_default();
-        assert_eq!(taken, *body, "{method} {path}");
-        let mut answers = operation["responses"].as_object().unwrap().iter();
-        let (_, success) = answers.find(|(code, _)| code.starts_with('2')).unwrap();
-        let given = type_of(success).unwrap_or_else(|| "()".to_owned());
-        assert_eq!(given, answer.replace(' ', ""), "{method} {path}");
-        for (name, _) in query.split('&').filter_map(|pair| pair.split_once('=')) {
-            let mut known = operation["parameters"].as_array().unwrap().iter();
-            assert!(known.any(|one| one["name"] == name), "{path}: {name}");
-        }
-    }
-    let typed = routes::sources("a b/&é");
-    assert_eq!(typed.path, "sources?search=a%20b%2F%26%C3%A9");
 }
 
 /// Collects every `$ref` of a document.

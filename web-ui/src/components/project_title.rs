@@ -3,6 +3,7 @@
 use crate::api;
 use crate::polling::use_polled_every;
 use serde::Deserialize;
+use shared::api::routes;
 use yew::prelude::*;
 
 const EVERY_MS: u32 = 300_000;
@@ -23,7 +24,7 @@ struct Title {
 pub(crate) fn use_project_title(name: Option<String>) -> String {
     let found = use_polled_every(EVERY_MS, name.clone(), async |name: Option<String>| {
         let name = name?;
-        let answer: Titled = api::json(&format!("projects/{name}")).await.ok()?;
+        let answer: Titled = api::json(&routes::project(&name).read_as()).await.ok()?;
         Some((name, answer.project.title))
     });
     match found {

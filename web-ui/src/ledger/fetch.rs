@@ -3,13 +3,13 @@
 use crate::api;
 use page_protocol::ledger::NotFetched;
 use serde::de::DeserializeOwned;
-use shared::api::ROOT;
 use shared::api::ledger::{EntryView, Found};
+use shared::api::routes;
 
-/// Status and body at a path below the ledger's. Always asks the server, as the browser's cache may
-/// hold an answer about another ledger.
-async fn get(path: &str) -> Result<(u16, String), NotFetched> {
-    let answer = api::get(&format!("{ROOT}/ledger/{path}"), true).await;
+/// Returns status and body. Always asks the server, as the browser's cache may hold an answer about
+/// another ledger.
+async fn get(target: &str) -> Result<(u16, String), NotFetched> {
+    let answer = api::get(target, true).await;
     answer.ok_or(NotFetched::Unreachable)
 }
 
@@ -22,13 +22,13 @@ fn read<T: DeserializeOwned>((status, text): (u16, String)) -> Result<T, NotFetc
 }
 
 pub(crate) async fn entry(index: u64) -> Result<EntryView, NotFetched> {
-    read(get(&format!("entries/{index}")).await?)
+    read(get(&routes::entry(index).target).await?)
 }
 
 /// The newest entries that name the hash with these first digits. `None` if several hashes begin
 /// with them.
 pub(crate) async fn find(digits: &str) -> Result<Option<Found>, NotFetched> {
-    match get(&format!("find?hash={digits}")).await? {
+    match get(&routes::find_entries().hash(digits).target).await? {
         (400, _) => Ok(None),
         answer => read(answer).map(Some),
     }

@@ -20,6 +20,7 @@ use crate::texts::use_texts;
 use followed::use_followed_sources;
 use page_protocol::requests::data::Published;
 use shared::api::Page;
+use shared::api::routes;
 use shared::api::sources::SourceView;
 use yew::prelude::*;
 use yew_router::prelude::use_navigator;
@@ -119,9 +120,8 @@ fn use_sources(search: &str) -> Remote<Page<SourceView>> {
     let listed = use_state(|| Remote::Loading);
     let setter = listed.setter();
     use_effect_with(search.to_owned(), move |search| {
-        let search: String = js_sys::encode_uri_component(search).into();
-        let path = format!("sources?page_size={LISTED}&search={search}");
-        let read = async move || api::json(&path).await.ok();
+        let request = routes::sources().page_size(LISTED).search(search.as_str());
+        let read = async move || api::json(&request).await.ok();
         spawn_effect(Box::pin(retry(setter, read)))
     });
     (*listed).clone()

@@ -14,6 +14,7 @@ use crate::shell::page_title::PageTitle;
 use crate::site::is_only_here;
 use crate::texts::{Texts, use_texts};
 use shared::api::downloads::{DownloadFile, DownloadList};
+use shared::api::routes;
 use system::{Packing, System};
 use yew::prelude::*;
 
@@ -23,7 +24,7 @@ pub(crate) fn DownloadsPage() -> Html {
     let list = use_state(|| Remote::<DownloadList>::Loading);
     let setter = list.setter();
     use_effect_with((), move |()| {
-        let read = async || api::json::<DownloadList>("downloads").await.ok();
+        let read = async || api::json(&routes::downloads()).await.ok();
         spawn_effect(Box::pin(retry(setter, read)))
     });
     let chosen = use_state(String::new);
@@ -162,7 +163,7 @@ fn all_files(texts: &Texts, files: &[DownloadFile]) -> Html {
 
 /// The link to a file, its size and its checksum.
 fn described(texts: &Texts, file: &DownloadFile) -> Html {
-    let address = format!("/downloads/{}", file.name);
+    let address = routes::download(&file.name).target;
     html! {
         <dl class="pairs">
             <dt>{ texts.say("downloads-file") }</dt>

@@ -31,6 +31,7 @@ use shared::api::accounts::{AccountView, NodeJob};
 use shared::api::jobs::Headline;
 use shared::api::nodes::NodeView;
 use shared::api::public::JobProgress;
+use shared::api::routes;
 use shared::ids::{AccountSecret, TeamId};
 use shared::job::Shown;
 use shared::volunteer::name::{MAX_NAME_CHARS, check_name};
@@ -303,7 +304,7 @@ fn JobCard(JobCardProps { job }: &JobCardProps) -> Html {
     let texts = use_texts();
     let id = job.job_id;
     let found = use_polled_every(EVERY_MS, id, async |id| {
-        match api::json::<JobProgress>(&format!("jobs/{id}/progress")).await {
+        match api::json(&routes::progress(id)).await {
             Ok(JobProgress { job, .. }) if job.picture.is_some() => {
                 Some((Some(job), PublicPicture::newest(id, None).await))
             }

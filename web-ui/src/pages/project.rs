@@ -29,6 +29,7 @@ use card_list::use_card_list;
 use latest_picture::LatestPicture;
 use owner::Owner;
 use shared::api::projects::{ProjectView, check_name};
+use shared::api::routes;
 use shared::text::links::{self, Piece};
 use shared::volunteer::protocol::ProjectChoice;
 use std::rc::Rc;
@@ -52,7 +53,7 @@ pub(crate) fn ProjectPage(ProjectPageProps { name }: &ProjectPageProps) -> Html 
             if check_name(&name).is_err() {
                 return Some(None);
             }
-            match api::json::<ProjectView>(&format!("projects/{name}")).await {
+            match api::json(&routes::project(&name)).await {
                 Err(NotRead::Unreachable) => None,
                 answer => Some(answer.ok().map(Rc::new)),
             }
@@ -193,10 +194,12 @@ fn progress(texts: &Texts, view: &ProjectView) -> Html {
 #[component]
 fn Findings(ViewProps { view }: &ViewProps) -> Html {
     let texts = use_texts();
-    let path = format!("jobs/public?project={}&page_size=6", view.project.name);
-    let published = format!("{path}&published=true");
+    let all = routes::public_jobs()
+        .project(view.project.name.as_str())
+        .page_size(6);
+    let published = all.clone().published(true);
     let results = use_card_list("results", texts.say("project-results"), published, card);
-    let jobs = use_card_list("project-jobs", texts.say("project-jobs"), path, card);
+    let jobs = use_card_list("project-jobs", texts.say("project-jobs"), all, card);
     html! {
         <>
             if !view.updates.is_empty() {

@@ -6,6 +6,7 @@ use crate::components::home::projects::card;
 use crate::route::Route;
 use crate::shell::page_title::PageTitle;
 use crate::texts::use_texts;
+use shared::api::routes;
 use yew::prelude::*;
 use yew_router::prelude::use_navigator;
 
@@ -14,8 +15,9 @@ pub(crate) fn ProjectsPage() -> Html {
     let texts = use_texts();
     let navigator = use_navigator().expect("every page is drawn inside the router");
     let on_saved = Callback::from(move |name| navigator.push(&Route::Project { name }));
-    let (heading, path) = (texts.say("home-projects-all"), "projects?page_size=24");
-    let list = use_card_list("projects", heading, path.to_owned(), |_, one| card(one));
+    let heading = texts.say("home-projects-all");
+    let request = routes::projects().page_size(24);
+    let list = use_card_list("projects", heading, request, |_, one| card(one));
     html! {
         <>
             <header class="page-head tight">

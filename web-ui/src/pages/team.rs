@@ -16,6 +16,7 @@ use crate::pages::me::{account::use_account, credit_time};
 use crate::polling::use_polled;
 use crate::shell::page_title::PageTitle;
 use crate::texts::{Texts, use_texts};
+use shared::api::routes;
 use shared::api::teams::{RankedMember, TeamView};
 use shared::ids::TeamId;
 use shared::volunteer::name::check_name;
@@ -38,7 +39,7 @@ pub(crate) fn TeamPage(&TeamPageProps { id }: &TeamPageProps) -> Html {
     let is_member = own.as_ref().is_some_and(|team| !team.name.is_empty());
     let linked = use_query_text("name").filter(|name| check_name(name).is_ok());
     let found = use_polled(id, async |id| {
-        match api::json::<TeamView>(&format!("teams/{id}?allow_empty=true")).await {
+        match api::json(&routes::team(id).allow_empty(true)).await {
             Ok(team) => Some((!team.name.is_empty()).then_some(team)),
             Err(NotRead::NotFound) => Some(None),
             Err(NotRead::Unreachable) => None,

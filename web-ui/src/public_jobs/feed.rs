@@ -4,13 +4,14 @@
 //! also reads the status and the finished jobs. A failed request leaves its part of the feed as it
 //! was. A job that is no longer public is removed, and the next round chooses another.
 
-use super::{PublicPicture, public_jobs};
+use super::PublicPicture;
 use crate::api::{self, NotRead};
 use crate::browser;
 use crate::polling::pause;
 use crate::polling::spawn_effect;
 use shared::api::jobs::JobState;
 use shared::api::public::{JobProgress, PublicJob};
+use shared::api::routes;
 use shared::api::status::Status;
 use shared::ids::JobId;
 use std::cell::RefCell;
@@ -22,8 +23,8 @@ const REFRESH_MS: u32 = 5_000;
 /// What changes slowly is asked for every third time: a school may have hundreds of pages behind
 /// one address.
 const SLOW_EVERY: u32 = 3;
-/// Which finished jobs are asked for: as many as the page has room for.
-const FINISHED: &str = "state=complete&page_size=7";
+/// Number of finished jobs that the page has room for.
+const FINISHED: u32 = 7;
 
 /// What the server says about its public jobs.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -93,7 +94,7 @@ impl FeedPoller {
 
     /// Asks the server. Without an answer, the feed stays as it is.
     async fn poll(&mut self, computing: &[JobId]) {
-        if let Ok(running) = public_jobs("state=running").await {
+        if let Ok(running) = api::json(&routes::public_jobs().state("running")).await {
             self.feed.running = Some(Rc::new(running.items));
         }
         if self.polls.is_multiple_of(SLOW_EVERY) {
@@ -108,9 +109,10 @@ impl FeedPoller {
     /// Asks what has happened before.
     async fn poll_history(&mut self) {
         let running = self.feed.running.as_deref();
+        let finished = routes::public_jobs().state("complete").page_size(FINISHED);
         if running.is_some_and(|running| !running.is_empty()) {
             self.feed.finished = Rc::default();
-        } else if let Ok(complete) = public_jobs(FINISHED).await {
+        } else if let Ok(complete) = api::json(&finished).await {
             self.feed.finished = Rc::new(last_first(complete.items));
         }
         if let Some(status) = api::status().await {
@@ -134,7 +136,9 @@ impl FeedPoller {
             if current.is_some() {
                 return current;
             }
-            let found = public_jobs(&format!("number={number}")).await.ok()?;
+            let found = api::json(&routes::public_jobs().number(number))
+                .await
+                .ok()?;
             if let Some(job) = found.items.first() {
                 return Some(job.job_id);
             }
@@ -155,7 +159,7 @@ impl FeedPoller {
     }
 
     async fn show(&mut self, id: JobId) {
-        let progress: JobProgress = match api::json(&format!("jobs/{id}/progress")).await {
+        let progress = match api::json(&routes::progress(id)).await {
             Ok(progress) => progress,
             Err(NotRead::Unreachable) => return,
             // Its submitter shows it no longer.

@@ -11,7 +11,7 @@ use shared::api::{Page, PageQuery};
 use std::sync::Arc;
 
 /// What admins and tokens have changed, newest first.
-#[utoipa::path(get, path = "/api/v1/admin/audit", tag = "admin", params(PageQuery), security(("token" = ["admin"])),
+#[utoipa::path(get, path = "/api/v1/admin/audit", tag = "admin", params(PageQuery),
     responses((status = 200, body = Page<AuditView>), (status = 404, body = Problem)))]
 pub(in super::super) async fn list(
     State(api): State<Arc<Api>>,

@@ -26,7 +26,7 @@ use tokio::time::timeout;
 const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Disks, clocks, stores, certificate and last backup of the coordinator.
-#[utoipa::path(get, path = "/api/v1/admin/health", tag = "admin", security(("token" = ["admin"])),
+#[utoipa::path(get, path = "/api/v1/admin/health", tag = "admin",
     responses((status = 200, body = Health), (status = 403, body = Problem)))]
 pub(in super::super) async fn health(
     State(api): State<Arc<Api>>,
@@ -129,7 +129,7 @@ async fn clocks(api: &Api) -> Vec<NodeClock> {
 }
 
 /// Volunteers, tasks, results and disk space in each minute of the last day.
-#[utoipa::path(get, path = "/api/v1/admin/history", tag = "admin", security(("token" = ["admin"])),
+#[utoipa::path(get, path = "/api/v1/admin/history", tag = "admin",
     responses((status = 200, body = History), (status = 403, body = Problem)))]
 pub(in super::super) async fn history(
     State(api): State<Arc<Api>>,

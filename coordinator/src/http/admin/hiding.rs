@@ -19,7 +19,7 @@ use std::sync::Arc;
 /// A later face of the job is hidden too. Its link still works. Jobs that run tasks again have the
 /// face of their parent, and it can be hidden by their ids too.
 #[utoipa::path(put, path = "/api/v1/admin/jobs/{id}/hidden", tag = "admin", params(("id" = JobId, Path)),
-    request_body = Hide, security(("token" = ["admin"])),
+    request_body = Hide,
     responses((status = 200, body = JobProgress), (status = 403, body = Problem), (status = 404, body = Problem)))]
 pub(in super::super) async fn hide_job(
     State(api): State<Arc<Api>>,
@@ -45,7 +45,7 @@ pub(in super::super) async fn hide_job(
 ///
 /// A later name of the volunteer is hidden too.
 #[utoipa::path(put, path = "/api/v1/admin/nodes/{key}/name", tag = "admin", params(("key" = NodeKey, Path)),
-    request_body = Hide, security(("token" = ["nodes:write"])),
+    request_body = Hide,
     responses((status = 200, body = NodeView), (status = 403, body = Problem), (status = 404, body = Problem)))]
 pub(in super::super) async fn hide_name(
     State(api): State<Arc<Api>>,
@@ -64,7 +64,7 @@ pub(in super::super) async fn hide_name(
 ///
 /// Its jobs stay public, but belong to no project meanwhile. Its name stays taken.
 #[utoipa::path(put, path = "/api/v1/admin/projects/{name}/hidden", tag = "admin", params(("name" = String, Path)),
-    request_body = Hide, security(("token" = ["admin"])),
+    request_body = Hide,
     responses((status = 200, body = Project), (status = 403, body = Problem), (status = 404, body = Problem)))]
 pub(in super::super) async fn hide_project(
     State(api): State<Arc<Api>>,

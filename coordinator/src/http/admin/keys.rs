@@ -28,7 +28,6 @@ const MAX_NOTE_CHARS: usize = 200;
 /// note then keeps the earlier one. An approval that expires ends as if it were revoked. A key
 /// without a note gets that of its request to post.
 #[utoipa::path(post, path = "/api/v1/admin/keys", tag = "admin", request_body = ApproveKey,
-    security(("token" = ["admin"])),
     responses((status = 200, body = ApprovedKey), (status = 400, body = Problem), (status = 403, body = Problem)))]
 pub(in super::super) async fn approve(
     State(api): State<Arc<Api>>,
@@ -91,7 +90,7 @@ pub(in super::super) struct KeyFilter {
 }
 
 /// Approved submitter keys.
-#[utoipa::path(get, path = "/api/v1/admin/keys", tag = "admin", params(PageQuery, KeyFilter), security(("token" = ["admin"])),
+#[utoipa::path(get, path = "/api/v1/admin/keys", tag = "admin", params(PageQuery, KeyFilter),
     responses((status = 200, body = Page<ApprovedKey>), (status = 403, body = Problem)))]
 pub(in super::super) async fn list(
     State(api): State<Arc<Api>>,
@@ -151,7 +150,7 @@ pub(in super::super) async fn list(
 
 /// Stops all jobs, standing jobs and questions of a key.
 #[utoipa::path(post, path = "/api/v1/admin/keys/{key}/cancel-jobs", tag = "admin", params(("key" = SubmitterKey, Path)),
-    security(("token" = ["admin"])), responses((status = 200, body = CancelledJobs), (status = 403, body = Problem)))]
+    responses((status = 200, body = CancelledJobs), (status = 403, body = Problem)))]
 pub(in super::super) async fn cancel_jobs(
     State(api): State<Arc<Api>>,
     Admin(token): Admin,
@@ -194,7 +193,7 @@ pub(super) async fn stop_work(
 ///
 /// Its running jobs continue, until `cancel-jobs` stops them.
 #[utoipa::path(delete, path = "/api/v1/admin/keys/{key}", tag = "admin", params(("key" = SubmitterKey, Path)),
-    security(("token" = ["admin"])), responses((status = 204), (status = 404, body = Problem)))]
+    responses((status = 204), (status = 404, body = Problem)))]
 pub(in super::super) async fn revoke(
     State(api): State<Arc<Api>>,
     Admin(token): Admin,
@@ -211,7 +210,7 @@ pub(in super::super) async fn revoke(
 /// Keys that ask to post, oldest first.
 ///
 /// All are on one page.
-#[utoipa::path(get, path = "/api/v1/admin/requests", tag = "admin", security(("token" = ["admin"])),
+#[utoipa::path(get, path = "/api/v1/admin/requests", tag = "admin",
     responses((status = 200, body = Page<PostingRequest>), (status = 403, body = Problem)))]
 pub(in super::super) async fn requests(
     State(api): State<Arc<Api>>,
@@ -225,7 +224,7 @@ pub(in super::super) async fn requests(
 
 /// Declines a request to post. The key may ask again.
 #[utoipa::path(delete, path = "/api/v1/admin/requests/{key}", tag = "admin", params(("key" = SubmitterKey, Path)),
-    security(("token" = ["admin"])), responses((status = 204), (status = 404, body = Problem)))]
+    responses((status = 204), (status = 404, body = Problem)))]
 pub(in super::super) async fn decline(
     State(api): State<Arc<Api>>,
     Admin(token): Admin,

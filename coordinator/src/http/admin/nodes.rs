@@ -26,7 +26,7 @@ const MAX_PAIRS: usize = 1000;
 
 /// Sets whether a node counts as proven.
 #[utoipa::path(put, path = "/api/v1/admin/nodes/{key}/trust", tag = "admin", params(("key" = NodeKey, Path)),
-    request_body = TrustNode, security(("token" = ["nodes:write"])),
+    request_body = TrustNode,
     responses((status = 200, body = NodeView), (status = 403, body = Problem), (status = 404, body = Problem)))]
 pub(in super::super) async fn trust(
     State(api): State<Arc<Api>>,
@@ -44,7 +44,7 @@ pub(in super::super) async fn trust(
 ///
 /// The end of a ban also lifts the node's refutations, and clears the outcomes of its void results.
 #[utoipa::path(put, path = "/api/v1/admin/nodes/{key}/ban", tag = "admin", params(("key" = NodeKey, Path)),
-    request_body = BanNode, security(("token" = ["nodes:write"])),
+    request_body = BanNode,
     responses((status = 200, body = NodeView), (status = 400, body = Problem), (status = 403, body = Problem),
         (status = 404, body = Problem)))]
 pub(in super::super) async fn ban(
@@ -108,7 +108,7 @@ async fn unban(api: &Api, key: NodeKey, reason: String) -> Result<Lifted, ApiErr
 ///
 /// The node need not have joined before.
 #[utoipa::path(put, path = "/api/v1/admin/nodes/{key}/pools", tag = "admin", params(("key" = NodeKey, Path)),
-    request_body = ChangePool, security(("token" = ["nodes:write"])),
+    request_body = ChangePool,
     responses((status = 200, body = NodePools), (status = 400, body = Problem), (status = 403, body = Problem)))]
 pub(in super::super) async fn pools(
     State(api): State<Arc<Api>>,
@@ -145,7 +145,7 @@ impl Api {
 /// Pairs of volunteers that gave the same wrong answers.
 ///
 /// Colluding volunteers stand out here. Counted since the coordinator started.
-#[utoipa::path(get, path = "/api/v1/admin/nodes/pairs", tag = "admin", security(("token" = ["nodes:write"])),
+#[utoipa::path(get, path = "/api/v1/admin/nodes/pairs", tag = "admin",
     responses((status = 200, body = NodePairs), (status = 403, body = Problem)))]
 pub(in super::super) async fn pairs(
     State(api): State<Arc<Api>>,
@@ -184,7 +184,6 @@ pub(in super::super) struct OfPool {
 
 /// Members of private groups, by group and key.
 #[utoipa::path(get, path = "/api/v1/admin/pools", tag = "admin", params(PageQuery, OfPool),
-    security(("token" = ["nodes:write"])),
     responses((status = 200, body = Page<PoolMember>), (status = 404, body = Problem)))]
 pub(in super::super) async fn pool_members(
     State(api): State<Arc<Api>>,

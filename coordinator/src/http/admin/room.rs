@@ -15,7 +15,7 @@ use shared::ids::{DAY_MS, NodeKey};
 use std::sync::Arc;
 
 /// The volunteers that are connected now.
-#[utoipa::path(get, path = "/api/v1/admin/nodes/connected", tag = "admin", security(("token" = ["nodes:write"])),
+#[utoipa::path(get, path = "/api/v1/admin/nodes/connected", tag = "admin",
     responses((status = 200, body = ConnectedNodes), (status = 403, body = Problem)))]
 pub(in super::super) async fn connected_nodes(
     State(api): State<Arc<Api>>,
@@ -41,7 +41,7 @@ pub(in super::super) async fn connected_nodes(
 ///
 /// Banned nodes are skipped. If a key has never joined, nothing changes.
 #[utoipa::path(post, path = "/api/v1/admin/nodes/trust", tag = "admin",
-    request_body = TrustRoom, security(("token" = ["nodes:write"])),
+    request_body = TrustRoom,
     responses((status = 200, body = RoomTrusted), (status = 400, body = Problem), (status = 403, body = Problem),
         (status = 404, body = Problem)))]
 pub(in super::super) async fn trust_room(

@@ -18,7 +18,7 @@ use std::sync::Arc;
 /// shared inputs are deleted, and its jobs, standing jobs and questions are stopped. Undoing brings
 /// none of these back. The request can be repeated, to see which storage nodes are still pending.
 #[utoipa::path(put, path = "/api/v1/admin/keys/{key}/stolen", tag = "admin", params(("key" = SubmitterKey, Path)),
-    request_body = SetStolen, security(("token" = ["admin"])),
+    request_body = SetStolen,
     responses((status = 200, body = KeyRevocation), (status = 403, body = Problem)))]
 pub(in super::super) async fn set(
     State(api): State<Arc<Api>>,

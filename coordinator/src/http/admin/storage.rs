@@ -11,7 +11,7 @@ use shared::api::storage::{AddStorageNode, EMBEDDED, ReplaceKeys, StorageView};
 use std::sync::Arc;
 
 /// The storage nodes of the ledger, and the proposed change, if there is one.
-#[utoipa::path(get, path = "/api/v1/admin/storage", tag = "admin", security(("token" = ["admin"])),
+#[utoipa::path(get, path = "/api/v1/admin/storage", tag = "admin",
     responses((status = 200, body = StorageView), (status = 422, body = Problem)))]
 pub(in super::super) async fn view(
     State(api): State<Arc<Api>>,
@@ -24,7 +24,6 @@ pub(in super::super) async fn view(
 ///
 /// It takes part once its operator and the operators of a quorum have approved the new policy.
 #[utoipa::path(post, path = "/api/v1/admin/storage", tag = "admin", request_body = AddStorageNode,
-    security(("token" = ["admin"])),
     responses((status = 200, body = StorageView), (status = 403, body = Problem), (status = 409, body = Problem),
         (status = 422, body = Problem)))]
 pub(in super::super) async fn add(
@@ -43,7 +42,7 @@ pub(in super::super) async fn add(
 
 /// Proposes to remove a storage node.
 #[utoipa::path(delete, path = "/api/v1/admin/storage/{name}", tag = "admin",
-    params(("name" = String, Path, description = "Its name in the policy.")), security(("token" = ["admin"])),
+    params(("name" = String, Path, description = "Its name in the policy.")),
     responses((status = 200, body = StorageView), (status = 403, body = Problem), (status = 409, body = Problem),
         (status = 422, body = Problem)))]
 pub(in super::super) async fn remove(
@@ -67,7 +66,6 @@ pub(in super::super) async fn remove(
 /// The coordinator creates the new keys in its data directory, and they never leave it. They sign
 /// once the operators of a quorum have approved the new policy.
 #[utoipa::path(post, path = "/api/v1/admin/ledger-keys", tag = "admin", request_body = ReplaceKeys,
-    security(("token" = ["admin"])),
     responses((status = 200, body = StorageView), (status = 403, body = Problem), (status = 409, body = Problem),
         (status = 422, body = Problem)))]
 pub(in super::super) async fn replace_keys(
@@ -90,7 +88,7 @@ pub(in super::super) async fn replace_keys(
 }
 
 /// Withdraws the proposal.
-#[utoipa::path(delete, path = "/api/v1/admin/storage-proposal", tag = "admin", security(("token" = ["admin"])),
+#[utoipa::path(delete, path = "/api/v1/admin/storage-proposal", tag = "admin",
     responses((status = 204), (status = 404, body = Problem), (status = 422, body = Problem)))]
 pub(in super::super) async fn withdraw(
     State(api): State<Arc<Api>>,

@@ -23,7 +23,6 @@ const MAX_NAME_CHARS: usize = 100;
 ///
 /// Its secret is in this answer only.
 #[utoipa::path(post, path = "/api/v1/admin/tokens", tag = "admin", request_body = CreateToken,
-    security(("token" = ["admin"])),
     responses((status = 201, body = TokenCreated), (status = 400, body = Problem), (status = 403, body = Problem)))]
 pub(in super::super) async fn create(
     State(api): State<Arc<Api>>,
@@ -60,7 +59,7 @@ fn check(request: &CreateToken) -> Result<(), ApiError> {
 }
 
 /// All tokens, without their secrets.
-#[utoipa::path(get, path = "/api/v1/admin/tokens", tag = "admin", params(PageQuery), security(("token" = ["admin"])),
+#[utoipa::path(get, path = "/api/v1/admin/tokens", tag = "admin", params(PageQuery),
     responses((status = 200, body = Page<TokenView>), (status = 403, body = Problem)))]
 pub(in super::super) async fn list(
     State(api): State<Arc<Api>>,
@@ -79,7 +78,7 @@ pub(in super::super) async fn list(
 
 /// Revokes a token.
 #[utoipa::path(delete, path = "/api/v1/admin/tokens/{id}", tag = "admin", params(("id" = String, Path, pattern = "^mh_[0-9a-f]{8}$")),
-    security(("token" = ["admin"])), responses((status = 204), (status = 404, body = Problem)))]
+    responses((status = 204), (status = 404, body = Problem)))]
 pub(in super::super) async fn revoke(
     State(api): State<Arc<Api>>,
     Admin(token): Admin,
@@ -93,7 +92,7 @@ pub(in super::super) async fn revoke(
 
 /// Revokes a token, and lists or revokes the tokens that it has created.
 #[utoipa::path(post, path = "/api/v1/admin/tokens/{id}/revoke", tag = "admin", params(("id" = String, Path, pattern = "^mh_[0-9a-f]{8}$")),
-    request_body = RevokeToken, security(("token" = ["admin"])),
+    request_body = RevokeToken,
     responses((status = 200, body = TokenRevocation), (status = 404, body = Problem)))]
 pub(in super::super) async fn revoke_and_list(
     State(api): State<Arc<Api>>,

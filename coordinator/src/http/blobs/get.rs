@@ -24,7 +24,7 @@ const CACHING: &str = "private, max-age=3600, immutable";
 /// volunteer with an assignment that reads it. Others cannot even learn whether it exists. Data
 /// and results that everybody may read need no credentials. `Range` selects a part.
 #[utoipa::path(get, path = "/api/v1/blobs/{sha256}", tag = "blobs", params(("sha256" = Digest, Path), BlobOf),
-    security((), ("signature" = []), ("token" = ["jobs:read"]), ("blob_token" = []), ("link" = [])), responses(
+    responses(
     (status = 200, content_type = "application/octet-stream", body = [u8],
         headers(("manyhands-verdict" = Level, description = "The level of the server's verdict, if the blob is an output of the named job or source"))),
     (status = 206, description = "The part that Range names", content_type = "application/octet-stream", body = [u8]),

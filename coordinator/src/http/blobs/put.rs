@@ -37,7 +37,7 @@ pub(in super::super) struct UploadOwner {
 /// is that of the body.
 #[utoipa::path(put, path = "/api/v1/blobs/{sha256}", tag = "blobs", params(("sha256" = Digest, Path), UploadOwner),
     request_body(content_type = "application/octet-stream", content = [u8]),
-    security(("signature" = []), ("token" = ["jobs:write"]), ("token" = ["programs:write"])), responses(
+    responses(
     (status = 200, body = BlobStored), (status = 401, body = Problem), (status = 403, body = Problem),
     (status = 413, body = Problem), (status = 422, body = Problem), (status = 429, body = Problem),
     (status = 503, body = Problem),
@@ -226,7 +226,7 @@ impl From<BlobError> for ApiError {
 /// 1 MiB. The blobs belong to the key that signs the request. All are stored, or none.
 #[utoipa::path(post, path = "/api/v1/blobs", tag = "blobs", params(UploadOwner),
     request_body(content_type = "application/octet-stream", content = [u8]),
-    security(("signature" = []), ("token" = ["jobs:write"])), responses(
+    responses(
     (status = 200, body = BatchStored), (status = 401, body = Problem), (status = 403, body = Problem),
     (status = 413, body = Problem), (status = 429, body = Problem), (status = 503, body = Problem),
 ))]

@@ -2,9 +2,10 @@
 //! and resumes it (`POST jobs/{id}/pause`) and changes its priority (`POST jobs/{id}/priority`),
 //! for its submitter and for admins.
 
-use super::super::auth::{Caller, check_not_stolen};
+use super::super::auth::Caller;
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody};
+use super::super::signed_body::SignedBody;
 use super::super::{Api, ApiError};
 use super::view::view;
 use crate::store::{JobEnd, JobRecord};
@@ -18,6 +19,7 @@ use shared::job::Cancel;
 use std::sync::Arc;
 
 impl PostedBody for CancelJob {
+    type Received = SignedBody<Self>;
     const SCOPE: Scope = Scope::JobsWrite;
     const MAX_BYTES: usize = 4096;
     /// Anyone who was allowed to post a job may cancel it, from anywhere.
@@ -30,7 +32,7 @@ impl PostedBody for CancelJob {
 /// is ending, is not changed. Without the submitter's signed cancel this needs a token with the
 /// scope `admin`.
 #[utoipa::path(post, path = "/api/v1/jobs/{id}/cancel", tag = "jobs", params(("id" = JobId, Path)), request_body = CancelJob,
-    security(("signature" = []), ("token" = ["jobs:write"]), ("token" = ["admin"])), responses(
+    responses(
     (status = 200, body = JobView), (status = 403, body = Problem), (status = 404, body = Problem),
     (status = 409, body = Problem),
 ))]
@@ -47,7 +49,7 @@ pub(in super::super) async fn cancel(
     {
         return Err(ApiError::not_found("job"));
     }
-    let end = ended_by(&api, &caller, submitter, id, &body).await?;
+    let end = ended_by(&api, &caller, submitter, id, body).await?;
     api.make_room();
     caller.change_once(&api).await?;
     let now = api.clock.now();
@@ -74,23 +76,27 @@ pub(in super::super) async fn ended_by(
     caller: &Caller,
     submitter: SubmitterKey,
     id: JobId,
-    body: &CancelJob,
+    body: SignedBody<CancelJob>,
 ) -> Result<JobEnd, ApiError> {
-    let Some(bytes) = &body.cancel else {
-        return match caller {
-            Caller::Token(token) => token.require(Scope::Admin).map(|()| JobEnd::Stopped),
-            Caller::Key(_) => Err(refused("the submitter signs the cancel: it is missing")),
+    let verified = body.verify(|body| {
+        let Some(bytes) = &body.cancel else {
+            return match caller {
+                Caller::Token(token) => token.require(Scope::Admin).map(|()| (None, ())),
+                Caller::Key(_) => Err(refused("the submitter signs the cancel: it is missing")),
+            };
         };
-    };
-    let cancel = Cancel::decode_signed(api.chain, submitter, bytes);
-    let cancel = cancel.map_err(|error| refused(&format!("the signed cancel: {error}")))?;
-    if cancel.job_id != id {
-        return Err(refused("the signed cancel names another job"));
-    }
-    check_not_stolen(api, submitter).await?;
-    Ok(JobEnd::Cancelled {
-        cancel: bytes.clone(),
-    })
+        let cancel = Cancel::decode_signed(api.chain, submitter, bytes);
+        let cancel = cancel.map_err(|error| refused(&format!("the signed cancel: {error}")))?;
+        if cancel.job_id != id {
+            return Err(refused("the signed cancel names another job"));
+        }
+        Ok((Some(submitter), ()))
+    })?;
+
+    let (body, ()) = verified.admit(api).await?;
+    Ok(body
+        .cancel
+        .map_or(JobEnd::Stopped, |cancel| JobEnd::Cancelled { cancel }))
 }
 
 fn refused(detail: &str) -> ApiError {
@@ -98,6 +104,7 @@ fn refused(detail: &str) -> ApiError {
 }
 
 impl PostedBody for PauseJob {
+    type Received = Self;
     const SCOPE: Scope = Scope::Admin;
     const MAX_BYTES: usize = 4096;
     /// Anyone who was allowed to post a job may pause it, from anywhere.
@@ -109,7 +116,7 @@ impl PostedBody for PauseJob {
 /// A paused job begins no tasks. Those that have begun go on, and its deadline stays. Only an admin
 /// resumes what an admin has paused.
 #[utoipa::path(post, path = "/api/v1/jobs/{id}/pause", tag = "jobs", params(("id" = JobId, Path)), request_body = PauseJob,
-    security(("signature" = []), ("token" = ["admin"])), responses(
+    responses(
     (status = 200, body = JobView), (status = 403, body = Problem), (status = 404, body = Problem),
     (status = 409, body = Problem),
 ))]
@@ -144,6 +151,7 @@ pub(in super::super) async fn pause(
 }
 
 impl PostedBody for SetPriority {
+    type Received = Self;
     const SCOPE: Scope = Scope::Admin;
     const MAX_BYTES: usize = 4096;
     /// It only orders jobs that the key was allowed to post.
@@ -155,7 +163,7 @@ impl PostedBody for SetPriority {
 /// A volunteer that gets a task of this key gets one of the highest priority that it can run. Tasks
 /// that are running continue. The key's share of the volunteers does not change.
 #[utoipa::path(post, path = "/api/v1/jobs/{id}/priority", tag = "jobs", params(("id" = JobId, Path)), request_body = SetPriority,
-    security(("signature" = []), ("token" = ["admin"])), responses(
+    responses(
     (status = 200, body = JobView), (status = 403, body = Problem), (status = 404, body = Problem),
     (status = 409, body = Problem),
 ))]

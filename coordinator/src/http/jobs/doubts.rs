@@ -32,7 +32,6 @@ const APPEALS_PER_HOUR: u64 = 64;
 /// after reading the results, and follow `next_page_token` even if a page is empty. For all who may
 /// read the results.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/doubts", tag = "jobs", params(("id" = JobId, Path), PageQuery),
-    security((), ("signature" = []), ("token" = ["jobs:read"]), ("link" = [])),
     responses((status = 200, body = DoubtsPage), (status = 404, body = Problem)))]
 pub(in super::super) async fn doubts(
     State(api): State<Arc<Api>>,
@@ -99,6 +98,7 @@ async fn reviews(api: &Api, id: JobId, query: &PageQuery) -> Result<DoubtsPage, 
 }
 
 impl PostedBody for Appeal {
+    type Received = Self;
     const SCOPE: Scope = Scope::Admin;
     const MAX_BYTES: usize = 256 << 10;
     /// Anyone who was allowed to post a job may question its results, from anywhere.
@@ -112,7 +112,7 @@ impl PostedBody for Appeal {
 /// a key in an hour. Beyond that, the report is only recorded. The answer then has the obstacle
 /// `appeal_limit`, or is 429 if the request has no `indexes`.
 #[utoipa::path(post, path = "/api/v1/jobs/{id}/appeals", tag = "jobs", params(("id" = JobId, Path)), request_body = Appeal,
-    security(("signature" = []), ("token" = ["admin"])), responses(
+    responses(
     (status = 200, body = Doubts), (status = 403, body = Problem), (status = 404, body = Problem),
     (status = 429, body = Problem),
 ))]

@@ -28,7 +28,7 @@ use tokio::sync::watch;
 /// it), then new events as they happen. The stream ends after the state in which the job ended.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/events", tag = "jobs",
     params(("id" = JobId, Path), ("Last-Event-ID" = Option<u64>, Header, description = "The id of the last event seen.")),
-    security(("signature" = []), ("token" = ["jobs:read"])), responses(
+    responses(
     (status = 200, content_type = "text/event-stream", body = JobEvent),
     (status = 404, body = Problem), (status = 429, body = Problem), (status = 503, body = Problem),
 ))]

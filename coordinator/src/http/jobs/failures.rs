@@ -31,7 +31,6 @@ const TASKS_WITH_LOGS: usize = 8;
 ///
 /// Tasks that a later job has answered are left out. The words of the program are not verified.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/failures", tag = "jobs", params(("id" = JobId, Path)),
-    security(("signature" = []), ("token" = ["jobs:read"])),
     responses((status = 200, body = JobFailures), (status = 404, body = Problem)))]
 pub(in super::super) async fn failures(
     State(api): State<Arc<Api>>,

@@ -64,7 +64,7 @@ pub(in super::super) struct FeedQuery {
 /// 2,000 tasks, all further ones once 256 KiB are due together, outputs of more than 64 KiB, and the
 /// proof of more than 100 tasks. Get those from `results`, `blobs` and `proof`.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/feed", tag = "jobs", params(("id" = JobId, Path), FeedQuery),
-    security(("signature" = []), ("token" = ["jobs:read"])), responses(
+    responses(
     (status = 200, content_type = "text/event-stream", body = JobUpdate), (status = 400, body = Problem),
     (status = 404, body = Problem), (status = 429, body = Problem), (status = 503, body = Problem),
 ))]

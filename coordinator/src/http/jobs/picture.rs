@@ -52,7 +52,7 @@ pub(in super::super) struct SmallPicture {
 /// For jobs that draw one, and those who may see its result or picture. Its longest side has at
 /// most 800 pixels. It is up to a second old.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/picture", tag = "jobs", params(("id" = JobId, Path)),
-    security((), ("signature" = []), ("token" = ["jobs:read"]), ("link" = [])), responses(
+    responses(
     (status = 200, content_type = "image/jpeg", body = [u8],
         headers(("manyhands-verdict" = Level, description = "The level of the server's verdict on the job's result"))),
     (status = 304, description = "The picture with this ETag is still the newest"),

@@ -58,7 +58,6 @@ struct Answer {
 /// For its submitter, holders of its link, and everybody if it shows its progress. The answer is
 /// the same for all, and up to a second old.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/progress", tag = "jobs", params(("id" = JobId, Path)),
-    security((), ("signature" = []), ("token" = ["jobs:read"]), ("link" = [])),
     responses((status = 200, body = JobProgress), (status = 404, body = Problem)))]
 pub(in super::super) async fn progress(
     State(api): State<Arc<Api>>,

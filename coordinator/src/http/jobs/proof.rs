@@ -54,7 +54,7 @@ pub(in super::super) struct BundleKey {
 /// included: readers add the list that they have. For the job's submitter, holders of its link, and
 /// everybody if it shows its result or picture.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/proof", tag = "jobs", params(("id" = JobId, Path), BundleQuery, MinSize),
-    security((), ("signature" = []), ("token" = ["jobs:read"]), ("link" = [])), responses(
+    responses(
     (status = 200, content_type = "text/plain", body = String,
         headers(("manyhands-verdict" = Level, description = "The level of the server's verdict on the job's result"))), (status = 400, body = Problem),
     (status = 404, body = Problem), (status = 503, body = Problem),

@@ -49,7 +49,6 @@ pub(in super::super) struct ResultsKey {
 /// Outputs are included as long as the page stays under 8 MiB, those of at most 64 KiB always. For
 /// the job's submitter, holders of its link, and everybody if it shows its result or picture.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/results", tag = "jobs", params(("id" = JobId, Path), After),
-    security((), ("signature" = []), ("token" = ["jobs:read"]), ("link" = [])),
     responses((status = 200, body = ResultsPage,
         headers(("manyhands-verdict" = Level, description = "The level of the server's verdict on the job's result"))), (status = 404, body = Problem)))]
 pub(in super::super) async fn results(

@@ -18,7 +18,6 @@ const SEARCHED_JOBS: u32 = 50;
 /// This costs much less than `GET jobs`, which has a verdict for each job. For that key, and for tokens
 /// with the scope `jobs:read`.
 #[utoipa::path(get, path = "/api/v1/keys/{key}/reusable", tag = "jobs", params(("key" = SubmitterKey, Path)),
-    security(("signature" = []), ("token" = ["jobs:read"])),
     responses((status = 200, body = ReusableJobs), (status = 401, body = Problem), (status = 404, body = Problem)))]
 pub(in super::super) async fn reusable(
     State(api): State<Arc<Api>>,

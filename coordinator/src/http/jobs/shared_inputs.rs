@@ -18,6 +18,7 @@ use shared::job::Shown;
 use std::sync::Arc;
 
 impl PostedBody for ShareInputs {
+    type Received = Self;
     const SCOPE: Scope = Scope::Admin;
     const MAX_BYTES: usize = 4096;
     /// A key that may no longer post can still stop sharing.
@@ -26,7 +27,6 @@ impl PostedBody for ShareInputs {
 
 /// Who may read the inputs of a job, besides its submitter.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/inputs", tag = "jobs", params(("id" = JobId, Path)),
-    security(("signature" = []), ("token" = ["admin"])),
     responses((status = 200, body = SharedInputs), (status = 403, body = Problem), (status = 404, body = Problem)))]
 pub(in super::super) async fn readers(
     State(api): State<Arc<Api>>,
@@ -50,7 +50,6 @@ pub(in super::super) async fn readers(
 /// and ends with it. `link` makes a link of its own, which ends when the job's link is revoked.
 /// The inputs have their own expiry time.
 #[utoipa::path(post, path = "/api/v1/jobs/{id}/inputs", tag = "jobs", params(("id" = JobId, Path)), request_body = ShareInputs,
-    security(("signature" = []), ("token" = ["admin"])),
     responses((status = 200, body = SharedInputs), (status = 403, body = Problem), (status = 404, body = Problem)))]
 pub(in super::super) async fn set_readers(
     State(api): State<Arc<Api>>,

@@ -2,10 +2,11 @@
 //! Its link (`GET` and `POST jobs/{id}/link`) shows the job and its result to those who have it,
 //! until it is taken back or expires.
 
-use super::super::auth::{Caller, LINK_PREFIX, Reader, check_not_stolen};
+use super::super::auth::{Caller, LINK_PREFIX, Reader};
 use super::super::expiry::{audited, expiry_of_share};
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody, check_may_post};
+use super::super::signed_body::SignedBody;
 use super::super::{Api, ApiError, projects};
 use super::progress;
 use crate::store::JobRecord;
@@ -22,6 +23,7 @@ use shared::job::{Listing, Shown};
 use std::sync::Arc;
 
 impl PostedBody for SetListing {
+    type Received = SignedBody<Self>;
     const SCOPE: Scope = Scope::JobsWrite;
     const MAX_BYTES: usize = 8192;
     /// A key that may no longer post can still show nothing.
@@ -33,7 +35,6 @@ impl PostedBody for SetListing {
 /// Its submitter signs this. The latest face counts. Jobs that run tasks of this one again have its
 /// face too. A key that may not post can only show nothing.
 #[utoipa::path(post, path = "/api/v1/jobs/{id}/face", tag = "jobs", params(("id" = JobId, Path)), request_body = SetListing,
-    security(("signature" = []), ("token" = ["jobs:write"])),
     responses((status = 200, body = JobProgress), (status = 403, body = Problem), (status = 404, body = Problem)))]
 pub(in super::super) async fn set_listing(
     State(api): State<Arc<Api>>,
@@ -48,8 +49,12 @@ pub(in super::super) async fn set_listing(
         Caller::Token(_) => true,
     });
     let record = record.ok_or_else(|| ApiError::not_found("job"))?;
-    let listing = check(&api, &record, &body.listing)?;
-    check_not_stolen(&api, record.job.submitter_key).await?;
+    let verified = body.verify(|body| {
+        let listing = check(&api, &record, &body.listing)?;
+        Ok((record.job.submitter_key, listing))
+    })?;
+    let (body, listing) = verified.admit(&api).await?;
+
     if listing.shown != Shown::Nothing {
         check_may_post(&api, &parts, &caller).await?;
     }
@@ -121,6 +126,7 @@ fn refused(detail: impl Into<String>) -> ApiError {
 }
 
 impl PostedBody for ShareJob {
+    type Received = Self;
     /// With a link others see the result, so a token that only posts jobs must not make one.
     const SCOPE: Scope = Scope::Admin;
     const MAX_BYTES: usize = 4096;
@@ -130,7 +136,6 @@ impl PostedBody for ShareJob {
 
 /// The link with which others see a job and its result.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/link", tag = "jobs", params(("id" = JobId, Path)),
-    security(("signature" = []), ("token" = ["admin"])),
     responses((status = 200, body = JobLink), (status = 403, body = Problem), (status = 404, body = Problem)))]
 pub(in super::super) async fn link(
     State(api): State<Arc<Api>>,
@@ -150,7 +155,6 @@ pub(in super::super) async fn link(
 /// A job that has a link keeps it. Once it is taken back or has expired, it shows nothing any
 /// longer, and the next one differs. Jobs that run tasks of this one again have its link too.
 #[utoipa::path(post, path = "/api/v1/jobs/{id}/link", tag = "jobs", params(("id" = JobId, Path)), request_body = ShareJob,
-    security(("signature" = []), ("token" = ["admin"])),
     responses((status = 200, body = JobLink), (status = 403, body = Problem), (status = 404, body = Problem)))]
 pub(in super::super) async fn set_link(
     State(api): State<Arc<Api>>,

@@ -47,7 +47,6 @@ pub(in super::super) struct SearchFilter {
 ///
 /// With a token: the jobs of all submitters.
 #[utoipa::path(get, path = "/api/v1/jobs", tag = "jobs", params(PageQuery, StateFilter, SearchFilter),
-    security(("signature" = []), ("token" = ["jobs:read"])),
     responses((status = 200, body = Page<JobView>), (status = 401, body = Problem)))]
 pub(in super::super) async fn list(
     State(api): State<Arc<Api>>,
@@ -105,7 +104,6 @@ impl StateFilter {
 ///
 /// For its submitter, holders of its link, and everybody if it shows its result or picture.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}", tag = "jobs", params(("id" = JobId, Path)),
-    security((), ("signature" = []), ("token" = ["jobs:read"]), ("link" = [])),
     responses((status = 200, body = JobView), (status = 404, body = Problem)))]
 pub(in super::super) async fn one(
     State(api): State<Arc<Api>>,

@@ -1,9 +1,10 @@
 //! Submits a job (`POST jobs`): records the signed job and answers which blobs are still missing. A
 //! job can be submitted again to ask for them.
 
-use super::super::auth::{Caller, Viewer, check_not_stolen};
+use super::super::auth::{Caller, Viewer};
 use super::super::blobs::put::{begin_waiting, by_hash};
 use super::super::posted::{Posted, PostedBody};
+use super::super::signed_body::{SignedBody, Verified};
 use super::super::{Api, ApiError, verdict};
 use super::check::{Checked, check};
 use super::recording::{Unsigned, record_signed};
@@ -23,6 +24,7 @@ use std::sync::Arc;
 const MAX_MISSING: u32 = 10_000;
 
 impl PostedBody for SubmitJob {
+    type Received = SignedBody<Self>;
     const SCOPE: Scope = Scope::JobsWrite;
     /// A million leaves and the job in base64, a title, and some room.
     const MAX_BYTES: usize = 57 << 20;
@@ -34,7 +36,7 @@ impl PostedBody for SubmitJob {
 /// The answer has the job's id and the blobs that its key must still upload. The job runs once none
 /// is missing. The file list of a job with files must be among `blobs`, or be uploaded before.
 #[utoipa::path(post, path = "/api/v1/jobs", tag = "jobs", request_body = SubmitJob,
-    security(("signature" = []), ("token" = ["jobs:write"])), responses(
+    responses(
     (status = 200, body = JobSubmitted), (status = 401, body = Problem), (status = 403, body = Problem),
     (status = 409, body = Problem), (status = 410, body = Problem), (status = 422, body = Problem),
     (status = 429, body = Problem),
@@ -43,9 +45,9 @@ pub(in super::super) async fn submit(
     State(api): State<Arc<Api>>,
     Posted { caller, body }: Posted<SubmitJob>,
 ) -> Result<Json<JobSubmitted>, ApiError> {
-    let (body, checked) = check_on_blocking_thread(&api, body).await?;
-    check_signer(&caller, &checked)?;
-    check_not_stolen(&api, checked.signed.job().submitter_key).await?;
+    let verified = verify_on_blocking_thread(&api, caller.clone(), body).await?;
+    let (body, checked) = verified.admit(&api).await?;
+
     let Checked { signed, leaves } = checked;
     let id = signed.id();
     let owner = signed.job().submitter_key;
@@ -87,14 +89,18 @@ pub(in super::super) async fn submit(
 }
 
 /// Runs the checks that need no database on a blocking thread, as they hash up to a million leaves.
-async fn check_on_blocking_thread(
+async fn verify_on_blocking_thread(
     api: &Arc<Api>,
-    body: SubmitJob,
-) -> Result<(SubmitJob, Checked), ApiError> {
+    caller: Caller,
+    body: SignedBody<SubmitJob>,
+) -> Result<Verified<SubmitJob, Checked>, ApiError> {
     let api = api.clone();
     let checking = tokio::task::spawn_blocking(move || {
-        let checked = check(api.chain, &api.config, &body, api.clock.now());
-        checked.map(|checked| (body, checked))
+        body.verify(|body| {
+            let checked = check(api.chain, &api.config, body, api.clock.now())?;
+            check_signer(&caller, &checked)?;
+            Ok((checked.signed.job().submitter_key, checked))
+        })
     });
     checking.await.map_err(ApiError::internal)?
 }

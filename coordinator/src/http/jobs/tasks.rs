@@ -40,7 +40,6 @@ enum OnlyFailed {
 
 /// The tasks of a job, in order.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/tasks", tag = "jobs", params(("id" = JobId, Path), PageQuery, TaskFilter),
-    security(("signature" = []), ("token" = ["jobs:read"])),
     responses((status = 200, body = Page<TaskView>), (status = 404, body = Problem)))]
 pub(in super::super) async fn tasks(
     State(api): State<Arc<Api>>,
@@ -63,7 +62,7 @@ pub(in super::super) async fn tasks(
 
 /// One task.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/tasks/{task}", tag = "jobs",
-    params(("id" = JobId, Path), ("task" = u32, Path)), security(("signature" = []), ("token" = ["jobs:read"])),
+    params(("id" = JobId, Path), ("task" = u32, Path)),
     responses((status = 200, body = TaskView,
         headers(("manyhands-verdict" = Level, description = "The level of the server's verdict on the job's result"))), (status = 404, body = Problem)))]
 pub(in super::super) async fn task(
@@ -184,7 +183,7 @@ fn seat(vote: &SeatVote, outcome: Outcome, verdict: Option<&Outcome>) -> SeatVie
 ///
 /// There is one entry for each vote that came with text. The texts are not verified.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/tasks/{task}/log", tag = "jobs",
-    params(("id" = JobId, Path), ("task" = u32, Path)), security(("signature" = []), ("token" = ["jobs:read"])),
+    params(("id" = JobId, Path), ("task" = u32, Path)),
     responses((status = 200, body = TaskLog), (status = 404, body = Problem)))]
 pub(in super::super) async fn log(
     State(api): State<Arc<Api>>,

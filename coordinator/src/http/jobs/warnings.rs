@@ -22,7 +22,6 @@ const MAX_TEXTS: usize = 3;
 /// It says in how many tasks they wrote something, and what in the first of them. The texts are not
 /// verified.
 #[utoipa::path(get, path = "/api/v1/jobs/{id}/warnings", tag = "jobs", params(("id" = JobId, Path)),
-    security(("signature" = []), ("token" = ["jobs:read"])),
     responses((status = 200, body = JobWarnings), (status = 404, body = Problem)))]
 pub(in super::super) async fn warnings(
     State(api): State<Arc<Api>>,

@@ -1,9 +1,9 @@
 //! Notes of a program (`POST programs/{program}/notes`): what its publisher says beside the
 //! manifest.
 
-use super::super::auth::check_not_stolen;
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody};
+use super::super::signed_body::SignedBody;
 use super::super::{Api, ApiError};
 use super::{find, refuse_former_leader, view};
 use axum::Json;
@@ -16,6 +16,7 @@ use shared::program::notes::{MAX_NOTES_BYTES, Notes, NotesError};
 use std::sync::Arc;
 
 impl PostedBody for SignedNotes {
+    type Received = SignedBody<Self>;
     const SCOPE: Scope = Scope::ProgramsWrite;
     /// The longest notes in base64, the statement, and some room.
     const MAX_BYTES: usize = MAX_NOTES_BYTES * 2;
@@ -29,7 +30,7 @@ impl PostedBody for SignedNotes {
 #[utoipa::path(post, path = "/api/v1/programs/{program}/notes", tag = "programs",
     params(("program" = String, Path, description = "NAME@VERSION", example = "wordcount@1.0.0",
         pattern = "^[a-z][a-z0-9-]{1,39}@[^/]{1,64}$")),
-    request_body = SignedNotes, security(("signature" = []), ("token" = ["programs:write"])), responses(
+    request_body = SignedNotes, responses(
     (status = 200, body = ProgramView), (status = 401, body = Problem), (status = 403, body = Problem),
     (status = 404, body = Problem), (status = 422, body = Problem),
 ))]
@@ -42,9 +43,13 @@ pub(in super::super) async fn set(
     refuse_former_leader(&api, record.prog.publisher_key)?;
     let invalid =
         |field, detail: String| ApiError::field(ProblemCode::ProgramInvalid, field, detail);
-    let (about, _) = Notes::verified(api.chain, &record.prog, &body.statement, &body.notes)
-        .map_err(|error| invalid(field_of(&error), error.to_string()))?;
-    check_not_stolen(&api, record.prog.publisher_key).await?;
+    let verified = body.verify(|body| {
+        let (about, _) = Notes::verified(api.chain, &record.prog, &body.statement, &body.notes)
+            .map_err(|error| invalid(field_of(&error), error.to_string()))?;
+        Ok((record.prog.publisher_key, about))
+    })?;
+    let (body, about) = verified.admit(&api).await?;
+
     let now = api.clock.now();
     // Notes from the future would block all others until that time.
     if about.time_ms.since(now) > MAX_SKEW_MS {

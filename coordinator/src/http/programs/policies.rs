@@ -31,7 +31,7 @@ const NO_KEY: SubmitterKey = SubmitterKey([0; 32]);
 #[utoipa::path(get, path = "/api/v1/programs/{program}/volunteers", tag = "programs",
     params(("program" = String, Path, description = "NAME or NAME@VERSION of a selection policy", example = "careful",
         pattern = "^[a-z][a-z0-9-]{1,39}(@[^/]{1,64})?$")),
-    security(("signature" = []), ("token" = ["jobs:write"])), responses(
+    responses(
     (status = 200, body = PolicyReach), (status = 401, body = Problem), (status = 403, body = Problem),
     (status = 404, body = Problem), (status = 422, body = Problem),
 ))]

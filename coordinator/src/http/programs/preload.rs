@@ -21,7 +21,7 @@ pub(in super::super) async fn list(
 
 /// Replaces the list of programs to preload.
 #[utoipa::path(put, path = "/api/v1/admin/preload", tag = "admin",
-    request_body = SetPreloads, security(("token" = ["admin"])),
+    request_body = SetPreloads,
     responses((status = 200, body = Preloads), (status = 403, body = Problem), (status = 404, body = Problem)))]
 pub(in super::super) async fn set(
     State(api): State<Arc<Api>>,

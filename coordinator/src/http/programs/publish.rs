@@ -1,11 +1,12 @@
 //! Publishes a program (`POST programs`): a signed publication with its manifest. The module must
 //! be uploaded as a blob before, unless the program is a selection policy with a script.
 
-use super::super::auth::{Caller, check_not_stolen};
+use super::super::auth::Caller;
 use super::super::blobs::access::may_publish_module;
 use super::super::ledger_features::require;
 use super::super::posted::{Posted, PostedBody};
 use super::super::quotas::{Reserved, reserve};
+use super::super::signed_body::SignedBody;
 use super::super::{Api, ApiError};
 use super::policies::{check_run, script_module};
 use super::rewrite_queue::RewritePermit;
@@ -27,6 +28,7 @@ use shared::selection::PolicyManifest;
 use std::sync::Arc;
 
 impl PostedBody for PublishProgram {
+    type Received = SignedBody<Self>;
     const SCOPE: Scope = Scope::ProgramsWrite;
     /// The largest manifest in base64, the publication, and some room.
     const MAX_BYTES: usize = MAX_MANIFEST_BYTES * 2;
@@ -38,7 +40,7 @@ impl PostedBody for PublishProgram {
 /// If the same publication exists already, the answer is the existing one. A selection policy is
 /// run first. If it gives no weights, it is refused with `program_invalid` and its error.
 #[utoipa::path(post, path = "/api/v1/programs", tag = "programs", request_body = PublishProgram,
-    security(("signature" = []), ("token" = ["programs:write"])), responses(
+    responses(
     (status = 200, body = ProgramView), (status = 401, body = Problem), (status = 403, body = Problem),
     (status = 409, body = Problem), (status = 422, body = Problem), (status = 429, body = Problem),
     (status = 503, body = Problem),
@@ -48,8 +50,12 @@ pub(in super::super) async fn publish(
     long_work: Option<Extension<LongWork>>,
     Posted { caller, body }: Posted<PublishProgram>,
 ) -> Result<Json<ProgramView>, ApiError> {
-    let prog = check_publication(&api, &caller, &body)?;
-    check_not_stolen(&api, prog.publisher_key).await?;
+    let verified = body.verify(|body| {
+        let prog = check_publication(&api, &caller, body)?;
+        Ok((prog.publisher_key, prog))
+    })?;
+    let (body, prog) = verified.admit(&api).await?;
+
     let policy = check_manifest(&prog, &body.manifest)?;
     let is_policy = policy.is_some();
     let script = policy.and_then(|policy| policy.script);

@@ -1,10 +1,11 @@
 //! Withdraws a program version (`POST programs/{program}/withdraw`): with the publisher's
 //! signature, or as an admin.
 
-use super::super::auth::{Caller, check_not_stolen};
+use super::super::auth::Caller;
 use super::super::extract::Path;
 use super::super::plain_text::check_reason;
 use super::super::posted::{Posted, PostedBody};
+use super::super::signed_body::SignedBody;
 use super::super::{Api, ApiError};
 use super::{find, refuse_former_leader, view};
 use crate::store::ProgramRecord;
@@ -15,11 +16,11 @@ use shared::api::programs::{ProgramView, WithdrawProgram};
 use shared::api::tokens::Scope;
 use shared::crypto::PublicKey as _;
 use shared::crypto::codec::Canonical as _;
-use shared::ids::Signature;
 use shared::ledger::entry::withdraw::{MAX_REASON_BYTES, SignedWithdraw, Withdraw};
 use std::sync::Arc;
 
 impl PostedBody for WithdrawProgram {
+    type Received = SignedBody<Self>;
     const SCOPE: Scope = Scope::ProgramsWrite;
     const MAX_BYTES: usize = 4096;
     /// Anyone who was allowed to publish a program may withdraw it, from anywhere.
@@ -32,7 +33,7 @@ impl PostedBody for WithdrawProgram {
 #[utoipa::path(post, path = "/api/v1/programs/{program}/withdraw", tag = "programs",
     params(("program" = String, Path, description = "NAME@VERSION", example = "wordcount@1.0.0",
         pattern = "^[a-z][a-z0-9-]{1,39}@[^/]{1,64}$")),
-    request_body = WithdrawProgram, security(("signature" = []), ("token" = ["admin"])), responses(
+    request_body = WithdrawProgram, responses(
     (status = 200, body = ProgramView), (status = 403, body = Problem), (status = 404, body = Problem),
     (status = 422, body = Problem),
 ))]
@@ -42,16 +43,12 @@ pub(in super::super) async fn withdraw(
     Posted { caller, body }: Posted<WithdrawProgram>,
 ) -> Result<Json<ProgramView>, ApiError> {
     let record = find(&api, &program).await?;
-    let withdraw = Withdraw {
-        name: record.prog.name.clone(),
-        version: record.prog.version.clone(),
-        reason: body.reason,
-    };
-    check_reason(&withdraw.reason, MAX_REASON_BYTES)?;
-    let signature = signed_by(&api, &caller, &record, &withdraw, body.signature)?;
-    if body.signature.is_some() {
-        check_not_stolen(&api, record.prog.publisher_key).await?;
-    }
+    let verified = body.verify(|body| {
+        let signed = signed_withdraw(&api, &caller, &record, body)?;
+        Ok((body.signature.map(|_| record.prog.publisher_key), signed))
+    })?;
+    let (_, signed) = verified.admit(&api).await?;
+
     if record.withdrawn.is_some() {
         // By now the ledger shows the signature to everyone. Those who send it again must not write
         // nonces into the store.
@@ -59,11 +56,7 @@ pub(in super::super) async fn withdraw(
     }
     api.make_room();
     caller.change_once(&api).await?;
-    let detail = format!("{program}: {}", withdraw.reason);
-    let signed = SignedWithdraw {
-        withdraw,
-        signature,
-    };
+    let detail = format!("{program}: {}", signed.withdraw.reason);
     let withdrawing = api.store.program_withdraw(&api.lease, &signed, api.chain);
     if withdrawing.await? {
         api.audit(&caller.name(), "program.withdraw", &detail)
@@ -73,31 +66,41 @@ pub(in super::super) async fn withdraw(
     Ok(Json(view(&api, record).await?))
 }
 
-/// The signature that the ledger needs: the publisher's, or the leader's for an admin.
-fn signed_by(
+/// The ledger's entry, with the publisher's signature, or with the leader's for an admin.
+fn signed_withdraw(
     api: &Api,
     caller: &Caller,
     record: &ProgramRecord,
-    withdraw: &Withdraw,
-    signature: Option<Signature>,
-) -> Result<Signature, ApiError> {
+    body: &WithdrawProgram,
+) -> Result<SignedWithdraw, ApiError> {
+    check_reason(&body.reason, MAX_REASON_BYTES)?;
+    let withdraw = Withdraw {
+        name: record.prog.name.clone(),
+        version: record.prog.version.clone(),
+        reason: body.reason.clone(),
+    };
+
     let publisher = record.prog.publisher_key;
     let message = withdraw.encode(api.chain);
-    match (signature, caller) {
+    let signature = match (body.signature, caller) {
         (Some(signature), _) if publisher.verifies(&message, &signature) => {
             refuse_former_leader(api, publisher)?;
-            Ok(signature)
+            signature
         }
-        (None, Caller::Token(token)) if token.has(Scope::Admin) => Ok(api.leader.sign(&message)),
+        (None, Caller::Token(token)) if token.has(Scope::Admin) => api.leader.sign(&message),
         _ => {
             let detail = format!(
                 "only its publisher, the key {publisher}, or a token with the scope admin can withdraw it"
             );
-            Err(ApiError::field(
+            return Err(ApiError::field(
                 ProblemCode::Forbidden,
                 "/signature",
                 detail,
-            ))
+            ));
         }
-    }
+    };
+    Ok(SignedWithdraw {
+        withdraw,
+        signature,
+    })
 }

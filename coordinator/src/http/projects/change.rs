@@ -20,6 +20,7 @@ const MAX_NAMES: u32 = 50;
 const MAX_UPDATES: u32 = 50;
 
 impl PostedBody for ChangeProject {
+    type Received = Self;
     const SCOPE: Scope = Scope::JobsWrite;
     /// JSON may need 12 bytes for a character.
     const MAX_BYTES: usize = 16 << 10;
@@ -32,7 +33,7 @@ impl PostedBody for ChangeProject {
 /// The owner's key must sign the request, except that the key that has the offer accepts a handover.
 /// A key that may not post can only remove, delete and withdraw.
 #[utoipa::path(post, path = "/api/v1/projects/{name}", tag = "projects", params(("name" = String, Path)),
-    request_body = ChangeProject, security(("signature" = [])),
+    request_body = ChangeProject,
     responses((status = 204), (status = 404, body = Problem), (status = 409, body = Problem)))]
 pub(in super::super) async fn change(
     State(api): State<Arc<Api>>,

@@ -16,7 +16,7 @@ use std::sync::Arc;
 ///
 /// The owner need not agree. The other key must accept the offer, with `POST projects/{name}`.
 #[utoipa::path(post, path = "/api/v1/admin/projects/{name}/handover", tag = "admin", params(("name" = String, Path)),
-    request_body = Handover, security(("token" = ["admin"])),
+    request_body = Handover,
     responses((status = 200, body = Project), (status = 403, body = Problem), (status = 404, body = Problem)))]
 pub(in super::super) async fn by_admin(
     State(api): State<Arc<Api>>,

@@ -21,6 +21,7 @@ use shared::ids::{Digest, SubmitterKey};
 use std::sync::Arc;
 
 impl PostedBody for AskToRead {
+    type Received = Self;
     const SCOPE: Scope = Scope::JobsWrite;
     const MAX_BYTES: usize = 4096;
     /// Everybody may ask, from anywhere.
@@ -32,7 +33,7 @@ impl PostedBody for AskToRead {
 /// A key asks once. The wish is kept for 30 days, or until the owner answers it.
 #[utoipa::path(post, path = "/api/v1/sources/{name}/wishes", tag = "sources",
     params(("name" = String, Path, example = "logs", pattern = "^[a-z][a-z0-9-]{1,39}$")),
-    request_body = AskToRead, security(("signature" = [])), responses(
+    request_body = AskToRead, responses(
     (status = 200, body = SourceAccess), (status = 404, body = Problem), (status = 410, body = Problem),
 ))]
 pub(in super::super) async fn ask(
@@ -85,7 +86,6 @@ pub(in super::super) struct RequestFilter {
 /// All are on one page.
 #[utoipa::path(get, path = "/api/v1/sources/{name}/wishes", tag = "sources",
     params(("name" = String, Path, example = "logs", pattern = "^[a-z][a-z0-9-]{1,39}$"), RequestFilter),
-    security(("signature" = []), ("token" = ["jobs:read"])),
     responses((status = 200, body = Page<AccessRequestView>), (status = 403, body = Problem), (status = 404, body = Problem)))]
 pub(in super::super) async fn list(
     State(api): State<Arc<Api>>,
@@ -118,7 +118,6 @@ pub(in super::super) struct Declined {
 /// Nothing is written to the ledger, and the keys may ask again.
 #[utoipa::path(delete, path = "/api/v1/sources/{name}/wishes", tag = "sources",
     params(("name" = String, Path, example = "logs", pattern = "^[a-z][a-z0-9-]{1,39}$"), Declined),
-    security(("signature" = []), ("token" = ["admin"])),
     responses((status = 204, description = "They do not ask any longer"), (status = 403, body = Problem), (status = 404, body = Problem)))]
 pub(in super::super) async fn decline(
     State(api): State<Arc<Api>>,

@@ -35,7 +35,7 @@ use tokio::sync::watch;
 #[utoipa::path(get, path = "/api/v1/sources/{name}/events", tag = "sources",
     params(("name" = String, Path, example = "logs", pattern = "^[a-z][a-z0-9-]{1,39}$"),
         ("Last-Event-ID" = Option<u64>, Header, description = "The id of the last event seen.")),
-    security((), ("signature" = []), ("token" = ["jobs:read"])), responses(
+    responses(
     (status = 200, content_type = "text/event-stream", body = SourceEvent),
     (status = 404, body = Problem), (status = 410, body = Problem), (status = 429, body = Problem),
     (status = 503, body = Problem),

@@ -1,9 +1,9 @@
 //! Lets keys read a source, or takes that back (`POST sources/{name}/grants`), with the owner's
 //! signature.
 
-use super::super::auth::check_not_stolen;
 use super::super::extract::Path;
 use super::super::posted::{Posted, PostedBody, check_may_post};
+use super::super::signed_body::SignedBody;
 use super::super::{Api, ApiError};
 use super::readers;
 use super::reading::{by_name, check_not_taken_down, unknown};
@@ -27,6 +27,7 @@ const MAX_READERS: usize = 10_000;
 const MAX_KEYS_A_DAY: u64 = 20_000;
 
 impl PostedBody for AllowReaders {
+    type Received = SignedBody<Self>;
     const SCOPE: Scope = Scope::JobsWrite;
     /// A Grant of 1,000 keys in base64, and some room.
     const MAX_BYTES: usize = 64 << 10;
@@ -41,7 +42,7 @@ impl PostedBody for AllowReaders {
 /// was taken down.
 #[utoipa::path(post, path = "/api/v1/sources/{name}/grants", tag = "sources",
     params(("name" = String, Path, example = "logs", pattern = "^[a-z][a-z0-9-]{1,39}$")),
-    request_body = AllowReaders, security(("signature" = []), ("token" = ["jobs:write"])), responses(
+    request_body = AllowReaders, responses(
     (status = 200, body = Readers), (status = 403, body = Problem), (status = 404, body = Problem),
     (status = 409, body = Problem), (status = 410, body = Problem), (status = 422, body = Problem),
     (status = 429, body = Problem),
@@ -53,8 +54,12 @@ pub(in super::super) async fn allow(
     Posted { caller, body }: Posted<AllowReaders>,
 ) -> Result<Json<Readers>, ApiError> {
     let record = by_name(&api, &name).await?;
-    let grant = check(&api, &record, &body.grant)?;
-    check_not_stolen(&api, record.owner_key).await?;
+    let verified = body.verify(|body| {
+        let grant = check(&api, &record, &body.grant)?;
+        Ok((record.owner_key, grant))
+    })?;
+    let (body, grant) = verified.admit(&api).await?;
+
     // By now the ledger shows older Grants to everyone. Those who send one again must not write
     // nonces into the store.
     let next = record.last_grant.saturating_add(1);

@@ -4,10 +4,10 @@
 mod contents;
 pub(in super::super) mod origin;
 
-use super::super::auth::check_not_stolen;
 use super::super::ledger_features::require;
 use super::super::posted::{Posted, PostedBody, check_may_post};
 use super::super::quotas::{check_chunks, lengths};
+use super::super::signed_body::SignedBody;
 use super::super::{Api, ApiError};
 use crate::standing_jobs::writer::taken_down_by_admin;
 use crate::store::{NewVersion, SourceAdded, WhichSource};
@@ -29,6 +29,7 @@ const MAX_MISSING: u32 = 10_000;
 const BUSY_SECONDS: u64 = 5;
 
 impl PostedBody for PublishSource {
+    type Received = SignedBody<Self>;
     const SCOPE: Scope = Scope::JobsWrite;
     /// 65,536 leaves and the version in base64, and some room.
     const MAX_BYTES: usize = 4 << 20;
@@ -43,7 +44,7 @@ impl PostedBody for PublishSource {
 /// published once none is missing and it is on the ledger. A key that may not post can only take
 /// its source down.
 #[utoipa::path(post, path = "/api/v1/sources", tag = "sources", request_body = PublishSource,
-    security(("signature" = []), ("token" = ["jobs:write"])), responses(
+    responses(
     (status = 200, body = SourcePublished), (status = 401, body = Problem), (status = 403, body = Problem),
     (status = 409, body = Problem), (status = 410, body = Problem), (status = 422, body = Problem),
     (status = 429, body = Problem), (status = 503, body = Problem),
@@ -53,8 +54,12 @@ pub(in super::super) async fn publish(
     parts: Parts,
     Posted { caller, body }: Posted<PublishSource>,
 ) -> Result<Json<SourcePublished>, ApiError> {
-    let source = check_version(&api, &caller, &body.source)?;
-    check_not_stolen(&api, source.owner_key).await?;
+    let verified = body.verify(|body| {
+        let source = check_version(&api, &caller, &body.source)?;
+        Ok((source.owner_key, source))
+    })?;
+    let (body, source) = verified.admit(&api).await?;
+
     let id = source.id(api.chain);
     if api.store.source_find(WhichSource::Id(id)).await?.is_some() {
         // It stays published, even if a check would fail by now.

@@ -41,7 +41,6 @@ pub(super) async fn read(api: &Api, name: &str) -> Result<Readers, ApiError> {
 /// What the caller may do with a source.
 #[utoipa::path(get, path = "/api/v1/sources/{name}/access", tag = "sources",
     params(("name" = String, Path, example = "logs", pattern = "^[a-z][a-z0-9-]{1,39}$")),
-    security(("signature" = []), ("token" = ["jobs:read"])),
     responses((status = 200, body = SourceAccess), (status = 404, body = Problem)))]
 pub(in super::super) async fn access(
     State(api): State<Arc<Api>>,

@@ -25,7 +25,7 @@ const DELETED_BY_ADMIN: &str = "deleted by an admin";
 /// changed.
 #[utoipa::path(post, path = "/api/v1/sources/{name}/take-down", tag = "sources",
     params(("name" = String, Path, example = "logs", pattern = "^[a-z][a-z0-9-]{1,39}$")),
-    request_body = TakeDownSource, security(("token" = ["admin"])), responses(
+    request_body = TakeDownSource, responses(
     (status = 200, body = SourcePublished), (status = 403, body = Problem), (status = 404, body = Problem),
     (status = 409, body = Problem), (status = 503, body = Problem),
 ))]

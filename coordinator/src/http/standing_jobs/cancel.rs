@@ -25,7 +25,7 @@ use std::sync::Arc;
 /// corrected outputs.
 #[utoipa::path(post, path = "/api/v1/orders/{id}/cancel", tag = "orders", params(("id" = StandingJobId, Path)),
     request_body = CancelJob,
-    security(("signature" = []), ("token" = ["jobs:write"]), ("token" = ["admin"])), responses(
+    responses(
     (status = 200, body = StandingJobView), (status = 403, body = Problem), (status = 404, body = Problem),
     (status = 409, body = Problem),
 ))]
@@ -43,7 +43,7 @@ pub(in super::super) async fn cancel(
         let detail = format!("only its submitter, the key {submitter}, ends this standing job");
         return Err(ApiError::new(ProblemCode::Forbidden, detail));
     }
-    let how = ended_by(&api, &caller, submitter, JobId(id.0), &body).await?;
+    let how = ended_by(&api, &caller, submitter, JobId(id.0), body).await?;
     api.make_room();
     caller.change_once(&api).await?;
     let done = Done {

@@ -1,8 +1,9 @@
 //! Begins a standing job (`POST orders`). It can be posted again to ask for the common file that is
 //! missing.
 
-use super::super::auth::{Caller, check_not_stolen};
+use super::super::auth::Caller;
 use super::super::posted::{Posted, PostedBody};
+use super::super::signed_body::SignedBody;
 use super::super::{Api, ApiError};
 use super::begin;
 use super::check::{check, invalid};
@@ -16,6 +17,7 @@ use shared::standing_job::SignedStandingJob;
 use std::sync::Arc;
 
 impl PostedBody for PostStandingJob {
+    type Received = SignedBody<Self>;
     const SCOPE: Scope = Scope::JobsWrite;
     /// A standing job of 32 KiB in base64, a title, and some room.
     const MAX_BYTES: usize = 64 << 10;
@@ -28,7 +30,7 @@ impl PostedBody for PostStandingJob {
 /// newest version of the source. Further runs begin by themselves. The file list of a job with
 /// files must be uploaded before.
 #[utoipa::path(post, path = "/api/v1/orders", tag = "orders", request_body = PostStandingJob,
-    security(("signature" = []), ("token" = ["jobs:write"])), responses(
+    responses(
     (status = 200, body = StandingJobPosted), (status = 401, body = Problem), (status = 403, body = Problem),
     (status = 409, body = Problem), (status = 410, body = Problem), (status = 422, body = Problem),
     (status = 429, body = Problem), (status = 503, body = Problem),
@@ -37,8 +39,12 @@ pub(in super::super) async fn post(
     State(api): State<Arc<Api>>,
     Posted { caller, body }: Posted<PostStandingJob>,
 ) -> Result<Json<StandingJobPosted>, ApiError> {
-    let signed = decode(&api, &caller, &body.standing)?;
-    check_not_stolen(&api, signed.standing_job().submitter_key()).await?;
+    let verified = body.verify(|body| {
+        let signed = decode(&api, &caller, &body.standing)?;
+        Ok((signed.standing_job().submitter_key(), signed))
+    })?;
+    let (body, signed) = verified.admit(&api).await?;
+
     let standing_id = signed.id();
     if api.store.standing_get(standing_id).await?.is_none() {
         let priority = body.priority.unwrap_or_default();

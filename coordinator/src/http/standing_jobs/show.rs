@@ -28,7 +28,6 @@ pub(in super::super) struct StandingJobFilter {
 ///
 /// A token gets those of all keys.
 #[utoipa::path(get, path = "/api/v1/orders", tag = "orders", params(PageQuery, StandingJobFilter),
-    security(("signature" = []), ("token" = ["jobs:read"])),
     responses((status = 200, body = Page<StandingJobView>), (status = 401, body = Problem)))]
 pub(in super::super) async fn list(
     State(api): State<Arc<Api>>,

@@ -20,6 +20,7 @@ use shared::sum::{Admission, Signed};
 use std::sync::Arc;
 
 impl PostedBody for ChangeContributors {
+    type Received = Self;
     const SCOPE: Scope = Scope::JobsWrite;
     const MAX_BYTES: usize = MAX_KEYS_AT_ONCE * 512;
     /// An owner who may no longer post can still remove keys.
@@ -47,7 +48,7 @@ pub(in super::super) struct ContributorQuery {
 /// The admitted keys, for the study's owner.
 #[utoipa::path(get, path = "/api/v1/studies/{name}/contributors", tag = "sums",
     params(("name" = String, Path, example = "wards", pattern = "^[a-z][a-z0-9-]{1,39}$"), PageQuery, ContributorQuery),
-    security(("signature" = [])), responses((status = 200, body = Page<Contributor>),
+    responses((status = 200, body = Page<Contributor>),
     (status = 401, body = Problem), (status = 403, body = Problem), (status = 404, body = Problem)))]
 pub(in super::super) async fn list(
     State(api): State<Arc<Api>>,
@@ -79,7 +80,7 @@ pub(in super::super) async fn list(
 /// Reports that a removed key has sent still count.
 #[utoipa::path(post, path = "/api/v1/studies/{name}/contributors", tag = "sums",
     params(("name" = String, Path, example = "wards", pattern = "^[a-z][a-z0-9-]{1,39}$")),
-    request_body = ChangeContributors, security(("signature" = [])), responses((status = 200, body = StudyView),
+    request_body = ChangeContributors, responses((status = 200, body = StudyView),
     (status = 401, body = Problem), (status = 403, body = Problem), (status = 404, body = Problem),
     (status = 422, body = Problem)))]
 pub(in super::super) async fn change(

@@ -3,6 +3,7 @@
 use super::super::auth::{Caller, Reader, check_not_stolen};
 use super::super::extract::{Path, Query};
 use super::super::posted::{Posted, PostedBody};
+use super::super::signed_body::SignedBody;
 use super::super::{Api, ApiError, cursor};
 use super::{conflict, invalid, question, reserve, rules, signer, study};
 use crate::background::sums::helpers::{self, HelperError};
@@ -30,12 +31,14 @@ use storage_node::wire::OpenSum;
 const MAX_PAGE: u32 = 100;
 
 impl PostedBody for PostQuestion {
+    type Received = SignedBody<Self>;
     const SCOPE: Scope = Scope::JobsWrite;
     const MAX_BYTES: usize = 16 << 10;
     const IS_POSTING: bool = true;
 }
 
 impl PostedBody for CloseQuestion {
+    type Received = Self;
     const SCOPE: Scope = Scope::JobsWrite;
     const MAX_BYTES: usize = 1 << 10;
     const IS_POSTING: bool = false;
@@ -47,7 +50,7 @@ impl PostedBody for CloseQuestion {
 /// gets a total or not. The same question again gets the same answer.
 #[utoipa::path(post, path = "/api/v1/studies/{name}/questions", tag = "sums",
     params(("name" = String, Path, example = "wards", pattern = "^[a-z][a-z0-9-]{1,39}$")), request_body = PostQuestion,
-    security(("signature" = []), ("token" = ["jobs:write"])), responses((status = 200, body = QuestionView),
+    responses((status = 200, body = QuestionView),
     (status = 401, body = Problem), (status = 403, body = Problem), (status = 404, body = Problem),
     (status = 422, body = Problem), (status = 503, body = Problem)))]
 pub(in super::super) async fn ask(
@@ -56,16 +59,11 @@ pub(in super::super) async fn ask(
     Posted { caller, body }: Posted<PostQuestion>,
 ) -> Result<Json<QuestionView>, ApiError> {
     let record = study(&api, &name).await?;
-    let asked = Signed::<Question>::decode(api.chain, &body.question).map_err(invalid)?;
-    if matches!(caller, Caller::Key(sender) if sender.key != asked.collector_key) {
-        return Err(invalid(
-            "the question and the request are signed by different keys",
-        ));
-    }
-    if asked.study_id != record.view.id {
-        return Err(invalid("the question is of another study"));
-    }
-    check_not_stolen(&api, asked.collector_key).await?;
+    let verified = body.verify(|body| {
+        let asked = decode(&api, &caller, &record, &body.question)?;
+        Ok((asked.collector_key, asked))
+    })?;
+    let (body, asked) = verified.admit(&api).await?;
     // A thief may have admitted contributors, and handed out invitations.
     check_not_stolen(&api, record.owner_key).await?;
     let id = asked.id();
@@ -89,6 +87,25 @@ pub(in super::super) async fn ask(
         )
     })?;
     Ok(Json(added.view))
+}
+
+/// Checks the signature of a question, and that it belongs to this request and this study.
+fn decode(
+    api: &Api,
+    caller: &Caller,
+    record: &StudyRecord,
+    bytes: &[u8],
+) -> Result<Signed<Question>, ApiError> {
+    let asked = Signed::<Question>::decode(api.chain, bytes).map_err(invalid)?;
+    if matches!(caller, Caller::Key(sender) if sender.key != asked.collector_key) {
+        return Err(invalid(
+            "the question and the request are signed by different keys",
+        ));
+    }
+    if asked.study_id != record.view.id {
+        return Err(invalid("the question is of another study"));
+    }
+    Ok(asked)
 }
 
 fn check(
@@ -192,7 +209,7 @@ pub(in super::super) async fn one(
 
 /// Closes a question before its time, for its collector or the study's owner.
 #[utoipa::path(post, path = "/api/v1/questions/{id}/close", tag = "sums", params(("id" = QuestionId, Path)),
-    request_body = CloseQuestion, security(("signature" = [])), responses((status = 200, body = QuestionView),
+    request_body = CloseQuestion, responses((status = 200, body = QuestionView),
     (status = 401, body = Problem), (status = 403, body = Problem), (status = 404, body = Problem),
     (status = 409, body = Problem), (status = 503, body = Problem)))]
 pub(in super::super) async fn close(
@@ -240,7 +257,7 @@ pub(in super::super) async fn close(
 ///
 /// Where the rules share totals, also for each contributor whose report counts.
 #[utoipa::path(get, path = "/api/v1/questions/{id}/shares", tag = "sums", params(("id" = QuestionId, Path)),
-    security(("signature" = [])), responses((status = 200, body = TotalShares),
+    responses((status = 200, body = TotalShares),
     (status = 401, body = Problem), (status = 403, body = Problem), (status = 404, body = Problem),
     (status = 409, body = Problem), (status = 410, body = Problem)))]
 pub(in super::super) async fn shares(

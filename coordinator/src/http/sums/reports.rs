@@ -38,7 +38,7 @@ async fn admission(
 
 /// What has become of the report of the key that signs this request.
 #[utoipa::path(get, path = "/api/v1/questions/{id}/report", tag = "sums", params(("id" = QuestionId, Path)),
-    security(("signature" = [])), responses((status = 200, body = ReportView),
+    responses((status = 200, body = ReportView),
     (status = 401, body = Problem), (status = 403, body = Problem), (status = 404, body = Problem)))]
 pub(in super::super) async fn own(
     State(api): State<Arc<Api>>,
@@ -62,7 +62,7 @@ pub(in super::super) async fn own(
 /// signs the request, with `Content-Digest`. The same report again gets the same answer.
 #[utoipa::path(put, path = "/api/v1/questions/{id}/report", tag = "sums", params(("id" = QuestionId, Path)),
     request_body(content = Vec<u8>, content_type = "application/octet-stream"),
-    security(("signature" = [])), responses((status = 200, body = ReportView),
+    responses((status = 200, body = ReportView),
     (status = 401, body = Problem), (status = 403, body = Problem), (status = 404, body = Problem),
     (status = 409, body = Problem), (status = 422, body = Problem), (status = 503, body = Problem)))]
 pub(in super::super) async fn put(

@@ -1,9 +1,10 @@
 //! Creates and shows studies.
 
-use super::super::auth::{Caller, check_not_stolen};
+use super::super::auth::Caller;
 use super::super::extract::{Path, Query};
 use super::super::ledger_features::require;
 use super::super::posted::{Posted, PostedBody};
+use super::super::signed_body::SignedBody;
 use super::super::{Api, ApiError, cursor};
 use super::{invalid, reserve, study};
 use crate::background::sums::helpers::{self, HelperError};
@@ -21,6 +22,7 @@ use std::sync::Arc;
 const MAX_PAGE: u32 = 100;
 
 impl PostedBody for PostStudy {
+    type Received = SignedBody<Self>;
     const SCOPE: Scope = Scope::JobsWrite;
     /// An entry in base64, and some room.
     const MAX_BYTES: usize = 96 << 10;
@@ -31,20 +33,24 @@ impl PostedBody for PostStudy {
 ///
 /// Its rules go on the public ledger and never change. The same study again gets the same answer.
 #[utoipa::path(post, path = "/api/v1/studies", tag = "sums", request_body = PostStudy,
-    security(("signature" = []), ("token" = ["jobs:write"])), responses((status = 200, body = StudyView),
+    responses((status = 200, body = StudyView),
     (status = 401, body = Problem), (status = 403, body = Problem), (status = 409, body = Problem),
     (status = 422, body = Problem), (status = 503, body = Problem)))]
 pub(in super::super) async fn post(
     State(api): State<Arc<Api>>,
     Posted { caller, body }: Posted<PostStudy>,
 ) -> Result<Json<StudyView>, ApiError> {
-    let signed = Signed::<Study>::decode(api.chain, &body.study).map_err(invalid)?;
-    if matches!(caller, Caller::Key(sender) if sender.key != signed.owner_key) {
-        return Err(invalid(
-            "the study and the request are signed by different keys",
-        ));
-    }
-    check_not_stolen(&api, signed.owner_key).await?;
+    let verified = body.verify(|body| {
+        let signed = Signed::<Study>::decode(api.chain, &body.study).map_err(invalid)?;
+        if matches!(caller, Caller::Key(sender) if sender.key != signed.owner_key) {
+            return Err(invalid(
+                "the study and the request are signed by different keys",
+            ));
+        }
+        Ok((signed.owner_key, signed))
+    })?;
+    let (body, signed) = verified.admit(&api).await?;
+
     if api.store.study_get(&signed.name).await?.is_none() {
         private_sums::check_new_study(&signed).map_err(invalid)?;
         let _room = reserve(&api, signed.owner_key, body.study.len()).await?;

@@ -8,6 +8,7 @@ use anyhow::Result;
 use reqwest::RequestBuilder;
 use reqwest::header::ACCEPT_ENCODING;
 use shared::api::programs::Preloads;
+use shared::api::routes::{self, Request};
 use shared::guest::files::FileList;
 use shared::ids::Digest;
 use shared::volunteer::protocol::{AssignedInput, Assignment};
@@ -84,7 +85,8 @@ impl Downloads {
 impl Cache {
     pub(super) async fn preload(&self, room: &Room, speed: f64) -> Result<()> {
         if room.scenario.preload {
-            let named: Preloads = serde_json::from_slice(&body(get(room, "preload")).await?)?;
+            let named: Preloads =
+                serde_json::from_slice(&body(get(room, &routes::preloads())).await?)?;
             for program in named.programs {
                 self.module(room, program.module_sha256, speed).await?;
             }
@@ -121,7 +123,7 @@ impl Cache {
                 room.downloads.carry(SCIPY_MODULE_BYTES).await;
                 sleep(COMPILE_SCIPY.div_f64(speed)).await;
             } else {
-                let request = get(room, &format!("programs/{sha256}.wasm"));
+                let request = get(room, &routes::module(sha256));
                 room.downloads.fetch(sha256, request).await?;
                 sleep(COMPILE_PYTHON.div_f64(speed)).await;
             }
@@ -144,14 +146,14 @@ impl Cache {
     }
 
     fn blob(&self, room: &Room, sha256: Digest) -> RequestBuilder {
-        get(room, &format!("blobs/{sha256}")).bearer_auth(self.blob_token.borrow())
+        get(room, &routes::blob(sha256)).bearer_auth(self.blob_token.borrow())
     }
 }
 
-fn get(room: &Room, path: &str) -> RequestBuilder {
+fn get<A>(room: &Room, request: &Request<A>) -> RequestBuilder {
     room.downloads
         .http
-        .get(format!("http://{}/api/v1/{path}", room.server))
+        .get(format!("http://{}{}", room.server, request.target))
 }
 
 async fn body(request: RequestBuilder) -> Result<Vec<u8>> {

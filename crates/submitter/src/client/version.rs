@@ -7,6 +7,7 @@ use crate::request_sender::RequestSender;
 use crate::transport::Transport;
 use semver::Version;
 use shared::api::downloads::DownloadList;
+use shared::api::routes;
 use shared::api::status::Status;
 
 /// Raise this when the client begins to use something that earlier coordinators lack.
@@ -26,7 +27,7 @@ pub(super) async fn check<T: Transport>(
         return Ok(());
     }
 
-    let listed = Call::get(Caller::Anyone, "downloads");
+    let listed = Call::of(Caller::Anyone, routes::downloads());
     let downloads = sender.json::<DownloadList>(&listed).await;
     Err(ClientError::OldCoordinator(Box::new(OldCoordinator {
         url: sender.transport.url(),

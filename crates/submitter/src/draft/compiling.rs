@@ -1,13 +1,11 @@
 //! Chooses whether a job in JavaScript is compiled, if its user has not said so.
 
-use crate::call::{Call, Caller};
+use crate::call::Caller;
 use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::Transport;
 use futures_util::future::join;
-use shared::api::jobs::ReusableJobs;
-use shared::api::nodes::Supply;
-use shared::api::routes::percent_encoded;
+use shared::api::routes;
 use shared::job::{Input, Job, ReuseMode, read_job};
 use shared::program::compiling::{Compile, needs_webassembly};
 use submitter_core::compiling::{NotCompiled, are_too_few};
@@ -54,8 +52,9 @@ impl<T: Transport> Client<T> {
         let (Some(key), ReuseMode::Full) = (self.submitter_key(), request.reuse) else {
             return Ok(None);
         };
-        let path = format!("keys/{key}/reusable");
-        let newest: ReusableJobs = self.json(&Call::get(Caller::Submitter, &path)).await?;
+        let newest = self
+            .request(Caller::Submitter, routes::reusable_jobs(key))
+            .await?;
 
         let mut jobs = newest.jobs.iter().filter_map(|one| read_job(&one.job).ok());
         let repeated = jobs.find(|job| repeats(request, job));
@@ -68,19 +67,18 @@ impl<T: Transport> Client<T> {
         audience: &Audience,
     ) -> Result<bool, ClientError> {
         let limits = request.limits;
-        let project = audience.project.as_ref();
-        let project = project.map_or_default(|name| format!("&project={}", percent_encoded(name)));
-        let path = format!(
-            "supply?memory_pages={}&wall_ms={}&public={}{project}",
-            limits.memory_pages, limits.wall_ms, audience.is_public
-        );
+        let supply = routes::supply()
+            .memory_pages(limits.memory_pages)
+            .wall_ms(limits.wall_ms)
+            .public(audience.is_public)
+            .project(audience.project.as_deref());
 
-        let with_loading = format!("{path}&loads_code=true");
-        let loading: Supply = self.json(&Call::get(Caller::Anyone, &with_loading)).await?;
+        let with_loading = supply.clone().loads_code(true);
+        let loading = self.request(Caller::Anyone, with_loading).await?;
         if !loading.lacking.is_some_and(|lacking| lacking.loads_code) {
             return Ok(false);
         }
-        let all: Supply = self.json(&Call::get(Caller::Anyone, &path)).await?;
+        let all = self.request(Caller::Anyone, supply).await?;
         Ok(are_too_few(loading, all, request.trust))
     }
 }

@@ -4,6 +4,7 @@ use crate::call::{Call, Caller};
 use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::{Answer as _, Transport};
+use shared::api::routes::{Events, Request};
 use shared::ids::UnixMs;
 use std::time::Duration;
 use submitter_core::event_stream::{EventParser, StreamEvent};
@@ -14,9 +15,7 @@ const PAUSE: Duration = Duration::from_secs(1);
 /// Reads the events of one route.
 pub(crate) struct EventStream<'a, T: Transport> {
     client: &'a Client<T>,
-    caller: Caller,
-    /// Below the API's root.
-    path: String,
+    call: Call,
     stream: Option<(T::Answer, EventParser)>,
     last_id: String,
     /// Since when the coordinator has not answered, or when that was last returned as an error.
@@ -30,16 +29,21 @@ pub(crate) struct EventStream<'a, T: Transport> {
 impl<T: Transport> std::fmt::Debug for EventStream<'_, T> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let mut fields = f.debug_struct("EventStream");
-        fields.field("path", &self.path).finish_non_exhaustive()
+        fields
+            .field("target", &self.call.target)
+            .finish_non_exhaustive()
     }
 }
 
 impl<'a, T: Transport> EventStream<'a, T> {
-    pub(crate) fn new(client: &'a Client<T>, caller: Caller, path: String) -> Self {
+    pub(crate) fn new<E>(
+        client: &'a Client<T>,
+        caller: Caller,
+        request: Request<Events<E>>,
+    ) -> Self {
         Self {
             client,
-            caller,
-            path,
+            call: Call::of(caller, request),
             stream: None,
             last_id: String::new(),
             silent_since: client.transport().elapsed(),
@@ -100,13 +104,12 @@ impl<'a, T: Transport> EventStream<'a, T> {
         if !pause.is_zero() {
             transport.wait(pause).await;
         }
-        let call = Call::get(self.caller, &self.path);
         let mut headers = vec![("accept", "text/event-stream".to_owned())];
         if !self.last_id.is_empty() {
             headers.push(("last-event-id", self.last_id.clone()));
         }
         self.asked_at = transport.now();
-        match client.stream(&call, &headers).await {
+        match client.stream(&self.call, &headers).await {
             Ok(answer) => self.stream = Some((answer, EventParser::default())),
             Err(error) => {
                 self.close();

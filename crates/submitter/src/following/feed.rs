@@ -8,8 +8,8 @@ use crate::events::stream::EventStream;
 use crate::transport::Transport;
 use futures_util::future::{Either, select};
 use shared::api::feed::{JobUpdate, Release};
+use shared::api::routes::{self, Events, Request};
 use shared::ids::{Digest, JobId};
-use std::fmt::Write as _;
 use std::pin::pin;
 use std::time::Duration;
 
@@ -38,20 +38,20 @@ pub struct Feed<'a, T: Transport> {
 
 impl<'a, T: Transport> Feed<'a, T> {
     pub fn new(client: &'a Client<T>, job: JobId, release: Release, log: Option<KnownLog>) -> Self {
-        Self::at_path(client, job, path(job, release, log))
+        Self::of(client, job, request(job, release, log))
     }
 
     /// A feed whose updates also have the job's progress, for [`Polling`](super::Polling).
     pub fn with_progress(client: &'a Client<T>, job: JobId, log: Option<KnownLog>) -> Self {
-        let path = path(job, Release::OnLedger, log) + "&progress=true";
-        Self::at_path(client, job, path)
+        let request = request(job, Release::OnLedger, log).progress(true);
+        Self::of(client, job, request)
     }
 
-    fn at_path(client: &'a Client<T>, job: JobId, path: String) -> Self {
+    fn of(client: &'a Client<T>, job: JobId, request: Request<Events<JobUpdate>>) -> Self {
         Self {
             client,
             job,
-            stream: EventStream::new(client, Caller::Submitter, path),
+            stream: EventStream::new(client, Caller::Submitter, request),
             read_at: client.transport().elapsed() + EVERY,
         }
     }
@@ -114,14 +114,9 @@ impl<'a, T: Transport> Feed<'a, T> {
     }
 }
 
-fn path(job: JobId, release: Release, log: Option<KnownLog>) -> String {
-    let mut path = format!("jobs/{job}/feed?results={}", release.as_str());
-    // Writing to a String does not fail.
-    if let Some(log) = log {
-        let _ = write!(path, "&policy={}", log.policy);
-    }
-    if let Some(size) = log.and_then(|log| log.size) {
-        let _ = write!(path, "&known_size={size}");
-    }
-    path
+fn request(job: JobId, release: Release, log: Option<KnownLog>) -> Request<Events<JobUpdate>> {
+    routes::feed(job)
+        .results(release.as_str())
+        .policy(log.map(|log| log.policy))
+        .known_size(log.and_then(|log| log.size))
 }

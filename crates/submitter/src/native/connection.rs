@@ -402,7 +402,7 @@ pub async fn check_is_reachable(address: &Address, ca: Option<&Path>) -> Result<
     let notice = Arc::new(|_: &str| {});
     let settings = Settings::anonymous(address.clone(), ca, Duration::ZERO, notice);
     let transport = HttpTransport::new(settings)?;
-    let status = Call::get(Caller::Anyone, "status");
+    let status = Call::of(Caller::Anyone, routes::status());
     match RequestSender::without_ledger(&transport)
         .json::<serde_json::Map<String, serde_json::Value>>(&status)
         .await
@@ -424,7 +424,7 @@ pub async fn lacks_project(
     let (ca, notice) = (ca.map(Path::to_owned), Arc::new(|_: &str| {}));
     let settings = Settings::anonymous(address.clone(), ca, Duration::ZERO, notice);
     let transport = HttpTransport::new(settings)?;
-    let call = Call::get(Caller::Anyone, &format!("projects/{name}"));
+    let call = Call::of(Caller::Anyone, routes::project(name));
     let answer = RequestSender::without_ledger(&transport)
         .json::<serde_json::Value>(&call)
         .await;

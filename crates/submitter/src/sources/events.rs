@@ -1,10 +1,10 @@
 //! Events of a source.
 
-use super::path_of;
 use crate::client::Client;
 use crate::error::ClientError;
 use crate::events::stream::EventStream;
 use crate::transport::Transport;
+use shared::api::routes;
 use shared::api::sources::SourceEvent;
 
 /// Reads the events of one source.
@@ -15,10 +15,9 @@ pub struct SourceEvents<'a, T: Transport> {
 
 impl<'a, T: Transport> SourceEvents<'a, T> {
     pub fn new(client: &'a Client<T>, name: &str) -> Self {
-        let path = format!("{}/events", path_of(name));
         // Signed also if everybody may read the source: only its owner hears who asks to read it.
         Self {
-            stream: EventStream::new(client, client.data_reader(), path),
+            stream: EventStream::new(client, client.data_reader(), routes::source_events(name)),
         }
     }
 

@@ -1,13 +1,13 @@
 //! Publishes versions of sources: signs them and uploads the chunks that the coordinator is
 //! missing.
 
-use crate::call::{Call, Caller};
+use crate::call::Caller;
 use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::Transport;
 use crate::upload::{Chunk, MAX_ROUNDS, SubmitError, upload_chunks};
 use futures_util::Stream;
-use http::Method;
+use shared::api::routes;
 use shared::api::sources::{PublishSource, SourcePublished};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::SourceId;
@@ -52,8 +52,8 @@ impl SourceUpload {
         &self,
         client: &Client<T>,
     ) -> Result<SourcePublished, ClientError> {
-        let call = Call::with_json(Method::POST, Caller::Submitter, "sources", &self.request);
-        let published: SourcePublished = client.json(&call).await?;
+        let request = routes::publish_source(&self.request);
+        let published = client.request(Caller::Submitter, request).await?;
         if published.source_id == self.id {
             return Ok(published);
         }

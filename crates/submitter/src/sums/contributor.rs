@@ -5,8 +5,8 @@ use crate::call::{Call, Caller};
 use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::{Broken, Header, RetryLimit, Transport, signed_headers};
-use http::Method;
 use private_sums::{Measurement, OutgoingReport, PrivateSum};
+use shared::api::routes;
 use shared::api::sums::{ReportState, ReportView};
 use shared::crypto::SecretKey;
 use shared::crypto::http_auth::{Credentials, Http};
@@ -31,13 +31,12 @@ impl<T: Transport> Client<T> {
     }
 }
 
-fn own_report(id: QuestionId) -> Call {
-    Call::get(Caller::Key, &format!("questions/{id}/report"))
-}
-
 impl<T: Transport> Client<AsContributor<'_, T>> {
     pub async fn report_state(&self, id: QuestionId) -> Result<ReportState, ClientError> {
-        Ok(self.json::<ReportView>(&own_report(id)).await?.state)
+        Ok(self
+            .request(Caller::Key, routes::own_report(id))
+            .await?
+            .state)
     }
 
     /// Splits and encrypts the numbers. Nothing is sent yet.
@@ -57,14 +56,11 @@ impl<T: Transport> Client<AsContributor<'_, T>> {
         report: &OutgoingReport,
     ) -> Result<ReportState, ClientError> {
         let body = report.body(&self.signed(&report.report).await?);
-        let call = Call {
-            method: Method::PUT,
-            body: Some(("application/octet-stream", body.into())),
-            ..own_report(id)
-        };
+        let call = Call::upload(Caller::Key, routes::put_report(id), body.into());
         self.json::<ReportView>(&call).await?;
         let is_verified = |view: &ReportView| view.state != ReportState::Waiting;
-        Ok(self.settled(&own_report(id), is_verified).await?.state)
+        let settling = self.settled(Caller::Key, routes::own_report(id), is_verified);
+        Ok(settling.await?.state)
     }
 }
 

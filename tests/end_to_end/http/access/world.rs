@@ -66,6 +66,21 @@ pub(super) enum Caller {
     RevokedAdmin,
 }
 
+pub(super) const KEYS: &[Caller] = &[
+    Caller::Owner,
+    Caller::OtherKey,
+    Caller::RevokedKey,
+    Caller::Reader,
+    Caller::ReaderTakenBack,
+    Caller::ReaderExpired,
+];
+pub(super) const LINKS: &[Caller] = &[
+    Caller::Link,
+    Caller::LinkTakenBack,
+    Caller::InputsLink,
+    Caller::InputsLinkTakenBack,
+];
+
 pub(super) struct World {
     pub(super) server: TestServer,
     pub(super) callers: BTreeMap<Caller, TestUser>,
@@ -75,6 +90,7 @@ pub(super) struct World {
     pub(super) jobs: BTreeMap<&'static str, JobId>,
     /// The newest version of the source `kept`. Its first one was dropped, and its next one waits
     /// for a chunk. The source `removed` was taken down, and a standing job publishes `outputs`.
+    /// Everybody may read `open`.
     pub(super) kept: VersionBuilder,
     pub(super) standing: StandingJob,
     pub(super) volunteer: Peer,
@@ -299,11 +315,7 @@ async fn new_token(admin: &TestUser) -> TokenCreated {
 /// Those with keys and tokens, and nobody.
 async fn callers(server: &TestServer) -> BTreeMap<Caller, TestUser> {
     let mut callers = BTreeMap::from([(Caller::Nobody, server.anyone())]);
-    callers.extend(
-        super::table::KEYS
-            .iter()
-            .map(|caller| (*caller, server.submitter())),
-    );
+    callers.extend(KEYS.iter().map(|caller| (*caller, server.submitter())));
     for caller in [Caller::Owner, Caller::OtherKey, Caller::RevokedKey] {
         let key = callers[&caller].key();
         server
@@ -336,6 +348,11 @@ async fn callers(server: &TestServer) -> BTreeMap<Caller, TestUser> {
 
 /// See [`World::kept`].
 async fn sources(owner: &TestUser) -> VersionBuilder {
+    let open = VersionBuilder::first("open", &[b"public"]);
+    owner
+        .publish_version(&open.with(|source| source.reach = Reach::Everybody))
+        .await;
+
     let first = VersionBuilder::first("kept", &[OLD_CHUNK]);
     owner.publish_version(&first).await;
     let kept = first.next(owner, &[CHUNK]).with(|source| source.keep = 1);

@@ -8,6 +8,7 @@ use crate::site::SERVE_LINE;
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Interval;
 use page_protocol::volunteer::{PauseCause, Phase, Reason, Snapshot};
+use shared::api::routes;
 use shared::volunteer::progress::Progress;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
@@ -236,7 +237,10 @@ fn use_is_socket_blocked(snapshot: &Snapshot) -> bool {
     use_effect_with(next_attempt, move |next_attempt| {
         if next_attempt.is_some() {
             spawn_local(async move {
-                let is_ready = matches!(api::get("/readyz", true).await, Some((200, _)));
+                let is_ready = matches!(
+                    api::get(&routes::readyz().target, true).await,
+                    Some((200, _))
+                );
                 failed.replace_with(|failed| {
                     if is_ready {
                         failed.saturating_add(1)

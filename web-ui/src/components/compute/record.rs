@@ -10,6 +10,7 @@ use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Interval;
 use page_protocol::volunteer::{Phase, Reason};
 use shared::api::nodes::NodeView;
+use shared::api::routes;
 use shared::ids::NodeKey;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
@@ -52,7 +53,7 @@ pub(crate) fn use_own_name() -> Option<String> {
     let is_joining = matches!(view.snapshot.phase, Phase::Starting | Phase::Offline);
     let question = (known_key(&view), view.snapshot.name.clone(), is_joining);
     use_polled_every(3 * REFRESH_MS, question, async |(key, ..)| {
-        let node: Named = api::json(&format!("nodes/{}", key?)).await.ok()?;
+        let node: Named = api::json(&routes::node(key?).read_as()).await.ok()?;
         Some(node.name.unwrap_or_default())
     })
 }

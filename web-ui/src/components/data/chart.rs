@@ -4,6 +4,7 @@ use super::facts::is_for_everybody;
 use crate::api;
 use crate::texts::use_texts;
 use page_protocol::curve::Curve;
+use shared::api::routes;
 use shared::api::sources::VersionView;
 use shared::ids::{Digest, SourceId};
 use shared::job::leaf::{Leaf, decode_chunk_list};
@@ -95,7 +96,7 @@ impl Table {
     }
 
     async fn blob(&self, sha256: Digest) -> Option<Vec<u8>> {
-        api::bytes(&format!("blobs/{sha256}?source={}", self.source_id)).await
+        api::bytes(&routes::blob(sha256).source(self.source_id)).await
     }
 }
 

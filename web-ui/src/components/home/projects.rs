@@ -5,8 +5,8 @@ use crate::polling::use_polled_every;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::use_texts;
-use shared::api::Page;
 use shared::api::projects::Project;
+use shared::api::routes;
 use yew::prelude::*;
 
 /// Time between two requests for a list of projects, or of their jobs, ms.
@@ -17,7 +17,7 @@ pub(crate) const LIST_MS: u32 = 15_000;
 pub(crate) fn WorkingProjects() -> Html {
     let texts = use_texts();
     let page = use_polled_every(LIST_MS, (), async |()| {
-        api::json::<Page<Project>>("projects?working=true&page_size=12")
+        api::json(&routes::projects().working(true).page_size(12))
             .await
             .ok()
     });

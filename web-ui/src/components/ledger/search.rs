@@ -9,17 +9,13 @@ use crate::components::icon::{IconName, state_mark};
 use crate::components::short::short;
 use crate::components::submit::store_input;
 use crate::ledger::{entry, find};
-use crate::public_jobs::public_jobs;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
 use entries::FoundEntries;
 use page_protocol::ledger::{Head, NotFetched};
-use shared::api::Page;
 use shared::api::ledger::Found;
-use shared::api::nodes::NodeView;
-use shared::api::programs::ProgramView;
-use shared::api::sources::SourceView;
+use shared::api::routes;
 use shared::ids::JobId;
 use std::cell::Cell;
 use std::rc::Rc;
@@ -287,15 +283,14 @@ struct Named {
 /// Finds jobs, programs, data and volunteers by what people call them. The ledger has only hashes
 /// of most things, so the server says which entries are about them.
 async fn find_by_name(wanted: &str) -> Result<Vec<Named>, NotRead> {
-    let search: String = js_sys::encode_uri_component(wanted).into();
-    let jobs = public_jobs(&format!("page_size={LISTED}&search={search}")).await?;
+    let jobs = api::json(&routes::public_jobs().page_size(LISTED).search(wanted)).await?;
     let jobs = jobs.items.into_iter().map(|job| Named {
         kind: NamedKind::Job,
         name: job.title,
         page: Some(Route::Job { id: job.job_id }),
         index: job.number,
     });
-    let programs: Page<ProgramView> = api::json(&format!("programs?page_size={PROGRAMS}")).await?;
+    let programs = api::json(&routes::programs().page_size(PROGRAMS)).await?;
     let programs = programs
         .items
         .iter()
@@ -306,8 +301,7 @@ async fn find_by_name(wanted: &str) -> Result<Vec<Named>, NotRead> {
             page: None,
             index: program.index,
         });
-    let sources: Page<SourceView> =
-        api::json(&format!("sources?page_size={LISTED}&search={search}")).await?;
+    let sources = api::json(&routes::sources().page_size(LISTED).search(wanted)).await?;
     let versions = sources.items.into_iter().map(|source| source.version);
     let sources = versions.map(|version| Named {
         kind: NamedKind::Data,
@@ -315,8 +309,7 @@ async fn find_by_name(wanted: &str) -> Result<Vec<Named>, NotRead> {
         page: Some(Route::Source { name: version.name }),
         index: version.index,
     });
-    let nodes: Page<NodeView> =
-        api::json(&format!("nodes?page_size={LISTED}&name={search}")).await?;
+    let nodes = api::json(&routes::nodes().page_size(LISTED).name(wanted)).await?;
     let nodes = nodes.items.into_iter().map(|node| Named {
         kind: NamedKind::Volunteer,
         name: node.name.unwrap_or_default(),

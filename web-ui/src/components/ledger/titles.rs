@@ -1,8 +1,9 @@
 //! Titles of public jobs. The ledger has only the ids of jobs, which nobody remembers.
 
+use crate::api;
 use crate::browser;
 use crate::components::short::short_id;
-use crate::public_jobs::public_jobs;
+use shared::api::routes;
 use shared::ids::JobId;
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -40,7 +41,7 @@ pub(crate) fn use_job_titles() -> JobTitles {
         if !browser::is_at_storage_node() {
             spawn_local(async move {
                 // Without an answer, jobs are called by their ids.
-                if let Ok(jobs) = public_jobs(&format!("page_size={NEWEST}")).await {
+                if let Ok(jobs) = api::json(&routes::public_jobs().page_size(NEWEST)).await {
                     let titles = jobs.items.into_iter().map(|job| (job.job_id, job.title));
                     setter.set(JobTitles(Rc::new(titles.collect())));
                 }

@@ -17,7 +17,7 @@ use crate::submitter::{ActionState, use_action};
 use crate::texts::{Texts, use_texts};
 use page_protocol::requests::data::StandingJobAction;
 use page_protocol::submit::{OutputsDraft, StandingJobDraft};
-use shared::api::Page;
+use shared::api::routes;
 use shared::api::sources::SourceJob;
 use shared::ids::SubmitterKey;
 use shared::program::is_program_name;
@@ -219,9 +219,9 @@ fn use_own_jobs(name: &str, key: SubmitterKey) -> Remote<Vec<SourceJob>> {
     let setter = jobs.setter();
     use_effect_with((name.to_owned(), key), move |(name, key)| {
         let key = *key;
-        let path = format!("sources/{name}/jobs?page_size={NEWEST}");
+        let request = routes::source_jobs(name).page_size(NEWEST);
         spawn_effect(Box::pin(retry(setter, async move || {
-            let mut jobs = api::json::<Page<SourceJob>>(&path).await.ok()?.items;
+            let mut jobs = api::json(&request).await.ok()?.items;
             jobs.retain(|job| job.submitter_key == key);
             Some(jobs)
         })))

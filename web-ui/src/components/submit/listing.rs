@@ -9,8 +9,7 @@ use crate::components::home::projects::LIST_MS;
 use crate::polling::use_polled_every;
 use crate::texts::use_texts;
 use page_protocol::submit::ListingDraft;
-use shared::api::Page;
-use shared::api::projects::Project;
+use shared::api::routes;
 use shared::ids::SubmitterKey;
 use shared::job::{MAX_BY_CHARS, MAX_PURPOSE_CHARS, Shown};
 use yew::prelude::*;
@@ -95,8 +94,7 @@ fn use_project_field(props: &ListingFieldsProps) -> Html {
     let texts = use_texts();
     let key = use_key().key.map(|facts| facts.key);
     let own = use_polled_every(LIST_MS, key, async |key: Option<SubmitterKey>| {
-        let path = format!("projects?owner={}", key?);
-        Some(api::json::<Page<Project>>(&path).await.ok()?.items)
+        Some(api::json(&routes::projects().owner(key?)).await.ok()?.items)
     });
     let mut options: Vec<(AttrValue, AttrValue)> =
         vec![("".into(), texts.say("project-none").into())];

@@ -9,8 +9,8 @@ use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
 use page_protocol::submit::InputDraft;
-use shared::api::Page;
-use shared::api::sources::{SourceView, VersionView};
+use shared::api::routes;
+use shared::api::sources::VersionView;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
@@ -75,7 +75,7 @@ fn use_sources() -> Vec<VersionView> {
     use_effect_with((), move |()| {
         spawn_local(async move {
             // Without an answer, the user can still type a name.
-            if let Ok(page) = api::json::<Page<SourceView>>("sources?page_size=50").await {
+            if let Ok(page) = api::json(&routes::sources().page_size(50)).await {
                 let versions = page.items.into_iter().map(|source| source.version);
                 let open =
                     versions.filter(|version| is_for_everybody(version) && version.chunk_count > 0);

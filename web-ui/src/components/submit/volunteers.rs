@@ -9,6 +9,7 @@ use crate::polling::use_polled;
 use crate::submitter::form::{Change, Form};
 use crate::texts::use_texts;
 use shared::api::nodes::Supply;
+use shared::api::routes::{self, Request};
 use shared::ids::NodeKey;
 use shared::job::Policy;
 use shared::job::Shown;
@@ -20,8 +21,8 @@ pub(super) fn Volunteers(PartProps { form }: &PartProps) -> Html {
     let texts = use_texts();
     // Nobody votes on their own job.
     let own = use_compute().view.snapshot.node_key;
-    let supply = use_polled(path(form, own), async |path| {
-        api::json::<Supply>(&path).await.ok()
+    let supply = use_polled(request(form, own), async |request: Request<Supply>| {
+        api::json(&request).await.ok()
     });
     let dispatcher = form.dispatcher();
     use_effect_with(supply.map(|supply| supply.able), move |able| {
@@ -58,28 +59,22 @@ pub(super) fn Volunteers(PartProps { form }: &PartProps) -> Html {
 }
 
 /// The question for what each task of the draft needs, as far as that is known.
-fn path(form: &Form, own: Option<NodeKey>) -> String {
-    let mut query = vec![format!(
-        "public={}",
-        form.draft.listing.shown != Shown::Nothing
-    )];
-    let project = &form.draft.listing.project;
-    query.extend((!project.is_empty()).then(|| format!("project={project}")));
-    query.extend(own.map(|key| format!("without={key}")));
-    query.extend(
-        form.program
-            .as_ref()
-            .map(|program| format!("module_bytes={}", program.module_bytes)),
-    );
+fn request(form: &Form, own: Option<NodeKey>) -> Request<Supply> {
+    let listing = &form.draft.listing;
+    let mut request = routes::supply()
+        .public(listing.shown != Shown::Nothing)
+        .project((!listing.project.is_empty()).then_some(listing.project.as_str()))
+        .without(own)
+        .module_bytes(form.program.as_ref().map(|program| program.module_bytes));
     if let Some(split) = &form.split {
-        query.push(format!(
-            "memory_pages={}&wall_ms={}&loads_code={}",
-            split.limits.memory_pages, split.limits.wall_ms, split.loads_code
-        ));
+        request = request
+            .memory_pages(split.limits.memory_pages)
+            .wall_ms(split.limits.wall_ms)
+            .loads_code(split.loads_code);
     }
     if form.draft.has_files() {
         let bytes: u64 = form.draft.task_files.iter().map(|file| file.bytes).sum();
-        query.push(format!("files_bytes={bytes}"));
+        request = request.files_bytes(bytes);
     }
-    format!("supply?{}", query.join("&"))
+    request
 }

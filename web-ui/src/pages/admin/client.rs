@@ -4,7 +4,6 @@ use crate::browser;
 use crate::components::error::english_details;
 use crate::texts::Texts;
 use serde::de::DeserializeOwned;
-use shared::api::ROOT;
 use shared::api::problem::Problem;
 use shared::api::routes::Request;
 use std::rc::Rc;
@@ -70,8 +69,7 @@ impl Client {
         init.set_headers(&headers);
         // What only admins may read must not reach the browser's disk.
         init.set_cache(RequestCache::NoStore);
-        let url = format!("{ROOT}/{}", request.path);
-        let answer = browser::window().fetch_with_str_and_init(&url, &init);
+        let answer = browser::window().fetch_with_str_and_init(&request.target, &init);
         let answer: Response = JsFuture::from(answer).await?.dyn_into()?;
         let text = JsFuture::from(answer.text()?).await?;
         Ok((answer.status(), text.as_string().unwrap_or_default()))

@@ -33,7 +33,7 @@ pub(super) fn delete(texts: &Texts, target: &Target, subject: String, effect: &s
 pub(super) fn Sources() -> Html {
     let (texts, admin) = (use_texts(), use_admin());
     let (wanted, number) = (use_state(String::new), use_state(String::new));
-    let list = use_list(routes::sources(&wanted));
+    let list = use_list(routes::sources().search(wanted.as_str()));
     let columns = [
         texts.say("admin-data"),
         texts.say("admin-owner"),

@@ -3,6 +3,7 @@
 use super::action::{Action, Field, use_admin};
 use super::deletion::delete;
 use super::list::{section, two_lines, use_list, use_read};
+use crate::api;
 use crate::components::compute::helped::{program_name, title};
 use crate::components::headline::{headline, verdict_line};
 use crate::components::job::details::arguments;
@@ -11,7 +12,6 @@ use crate::components::tabs::Tabs;
 use crate::components::waiting::waiting_sentence;
 use crate::pages::jobs::search::SearchField;
 use crate::polling::use_polled_every;
-use crate::public_jobs::public_jobs;
 use crate::route::Route;
 use crate::texts::{Texts, use_texts};
 use shared::api::deletions::Target;
@@ -34,11 +34,8 @@ pub(super) fn Jobs() -> Html {
     let wanted = use_state(String::new);
     let search = wanted.setter();
     let on_search = use_callback((), move |text, ()| search.set(text));
-    let list = use_list(if *chosen == "all" {
-        routes::jobs(&wanted)
-    } else {
-        routes::running_jobs(&wanted)
-    });
+    let state = (*chosen != "all").then_some("running");
+    let list = use_list(routes::jobs().state(state).search(wanted.as_str()));
     let owners = use_owners();
     let columns = [
         texts.say("admin-job"),
@@ -118,11 +115,10 @@ struct Owners {
 
 #[hook]
 fn use_owners() -> Owners {
-    let mut request = routes::keys(false, false);
-    request.path = format!("{}&page_size={MAX_PAGE_SIZE}", request.path);
-    let approved = use_read(request, OWNERS_MS);
-    let public = use_polled_every(OWNERS_MS, "page_size=100", async |query: &'static str| {
-        Some(Rc::new(public_jobs(query).await.ok()?.items))
+    let approved = use_read(routes::keys().page_size(MAX_PAGE_SIZE), OWNERS_MS);
+    let public = use_polled_every(OWNERS_MS, (), async |()| {
+        let page = api::json(&routes::public_jobs().page_size(100)).await;
+        Some(Rc::new(page.ok()?.items))
     });
     Owners {
         approved: approved.and_then(Result::ok),

@@ -112,7 +112,7 @@ fn note_with_expiry(texts: &Texts, key: &ApprovedKey) -> String {
 #[component]
 pub(super) fn Keys() -> Html {
     let (texts, admin) = (use_texts(), use_admin());
-    let list = use_list(routes::keys(true, true));
+    let list = use_list(routes::keys().all(true).usage(true));
     let columns = [
         texts.say("admin-key"),
         texts.say("admin-stored"),

@@ -5,7 +5,7 @@ use super::client::{Client, Failure, parse};
 use crate::polling::use_polled_every;
 use crate::texts::{Texts, use_texts};
 use serde::de::DeserializeOwned;
-use shared::api::routes::{Request, percent_encoded};
+use shared::api::routes::Request;
 use shared::api::{MAX_PAGE_SIZE, Page};
 use std::rc::Rc;
 use yew::prelude::*;
@@ -39,7 +39,7 @@ where
     T: DeserializeOwned + PartialEq + 'static,
 {
     let admin = use_admin();
-    let question = (admin.client, request.untyped(), admin.changes);
+    let question = (admin.client, request, admin.changes);
     use_polled_every(OFTEN_MS, question, async |(client, request, _)| {
         Some(read_all(&client, &request).await.map(Rc::new))
     })
@@ -47,30 +47,20 @@ where
 
 async fn read_all<T: DeserializeOwned>(
     client: &Client,
-    request: &Request<()>,
+    request: &Request<Page<T>>,
 ) -> Result<Vec<T>, Failure> {
     let mut items = Vec::new();
-    let mut token = None;
+    let mut token = String::new();
     loop {
-        let request = for_page(request.clone(), MAX_PAGE_SIZE, token.as_deref());
-        let page: Page<T> = parse(&client.send(&request).await?)?;
+        let request = request.clone().page_size(MAX_PAGE_SIZE).page_token(&token);
+        let page: Page<T> = parse(&client.send(&request.untyped()).await?)?;
         items.extend(page.items);
 
         if page.next_page_token.is_empty() {
             return Ok(items);
         }
-        token = Some(page.next_page_token);
+        token = page.next_page_token;
     }
-}
-
-/// The request for one page of a list. The first page has no token.
-fn for_page<T>(mut request: Request<T>, size: u32, token: Option<&str>) -> Request<T> {
-    let and = if request.path.contains('?') { '&' } else { '?' };
-    let token = token.map(|token| format!("&page_token={}", percent_encoded(&token)));
-    let token = token.unwrap_or_default();
-
-    request.path = format!("{}{and}page_size={size}{token}", request.path);
-    request
 }
 
 /// Shows an answer, or why there is none.
@@ -101,16 +91,18 @@ where
     T: DeserializeOwned + PartialEq + 'static,
 {
     let texts = use_texts();
-    let path = request.path.clone();
+    let target = request.target.clone();
     let state = use_state(|| (String::new(), Vec::<String>::new()));
-    let tokens = if state.0 == path {
+    let tokens = if state.0 == target {
         state.1.clone()
     } else {
         Vec::new()
     };
-    let request = for_page(request, ROWS, tokens.last().map(String::as_str));
+    let request = request
+        .page_size(ROWS)
+        .page_token(tokens.last().map_or("", String::as_str));
     let read = use_read(request, OFTEN_MS);
-    let on_tokens = Callback::from(move |tokens| state.set((path.clone(), tokens)));
+    let on_tokens = Callback::from(move |tokens| state.set((target.clone(), tokens)));
     List {
         texts,
         read,

@@ -16,7 +16,7 @@ pub(super) fn Programs() -> Html {
     let list = use_list(if *chosen == "programs" {
         routes::programs()
     } else {
-        routes::policies()
+        routes::programs().kind("policy")
     });
     let columns = [
         texts.say("entry-name"),

@@ -19,7 +19,8 @@ use yew::prelude::*;
 pub(super) fn Volunteers() -> Html {
     let (texts, admin) = (use_texts(), use_admin());
     let (chosen, name) = (use_state(|| "all".to_owned()), use_state(String::new));
-    let list = use_list(routes::nodes(&name, *chosen == "banned"));
+    let request = routes::nodes().name(name.as_str());
+    let list = use_list(request.once_banned(*chosen == "banned"));
     let columns = [
         texts.say("admin-volunteer"),
         texts.say("admin-state"),

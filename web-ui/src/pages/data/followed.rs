@@ -6,7 +6,7 @@ use crate::components::data::followed::FollowedSource;
 use crate::followed::Followed;
 use crate::polling::spawn_effect;
 use gloo_timers::future::TimeoutFuture;
-use shared::api::sources::SourceView;
+use shared::api::routes;
 use yew::prelude::*;
 
 /// Time between two looks for updates, ms.
@@ -60,16 +60,16 @@ async fn read_all(names: &[String], known: &[FollowedSource]) -> (Vec<FollowedSo
 }
 
 async fn read(name: &str) -> Result<FollowedSource, NotRead> {
-    let source: SourceView = api::json(&format!("sources/{name}")).await?;
+    let source = api::json(&routes::source(name)).await?;
     let original = match source.version.copy_of {
-        Some(id) => Some(api::json(&format!("sources/{id}")).await?),
+        Some(id) => Some(api::json(&routes::source(&id.to_string())).await?),
         None => None,
     };
-    let newest = |what: &str| format!("sources/{name}/{what}?page_size={NEWEST}");
+
     Ok(FollowedSource {
         original,
-        versions: api::json(&newest("versions")).await?,
-        jobs: api::json(&newest("jobs")).await?,
+        versions: api::json(&routes::source_versions(name).page_size(NEWEST)).await?,
+        jobs: api::json(&routes::source_jobs(name).page_size(NEWEST)).await?,
         source,
     })
 }

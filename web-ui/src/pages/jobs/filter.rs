@@ -1,6 +1,9 @@
 //! What the user looks for on the list of jobs.
 
+use shared::api::Page;
 use shared::api::jobs::{Headline, JobState, JobView};
+use shared::api::public::PublicJob;
+use shared::api::routes::{self, Request};
 
 /// What became of a job, as users look for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -87,27 +90,23 @@ impl Filter {
 
     /// Parameters of the page's address, besides the tab.
     pub(super) fn parameters(&self) -> Vec<(&'static str, String)> {
-        self.with_search([("state", self.state.map(StateFilter::as_str))])
+        let search = self.search_term().map(|search| ("search", search));
+        let state = self.state.map(|state| ("state", state.as_str()));
+        let both = search.into_iter().chain(state);
+        both.map(|(name, value)| (name, value.to_owned())).collect()
     }
 
-    /// Parameters of `GET jobs/public`.
-    pub(super) fn api_parameters(&self) -> Vec<(&'static str, String)> {
+    /// The request for the public jobs that match.
+    pub(super) fn request(&self) -> Request<Page<PublicJob>> {
         let failed = self.state == Some(StateFilter::Failed);
-        self.with_search([
-            ("state", self.state.map(|state| state.state().as_str())),
-            ("failed", failed.then_some("true")),
-        ])
+        routes::public_jobs()
+            .search(self.search_term())
+            .state(self.state.map(|state| state.state().as_str()))
+            .failed(failed.then_some(true))
     }
 
-    fn with_search<const N: usize>(
-        &self,
-        others: [(&'static str, Option<&'static str>); N],
-    ) -> Vec<(&'static str, String)> {
-        let search = Some(self.search.clone()).filter(|search| !search.is_empty());
-        let search = search.map(|search| ("search", search));
-        let others = others.into_iter();
-        let others = others.filter_map(|(name, value)| Some((name, value?.to_owned())));
-        search.into_iter().chain(others).collect()
+    fn search_term(&self) -> Option<&str> {
+        (!self.search.is_empty()).then_some(self.search.as_str())
     }
 }
 
@@ -144,12 +143,8 @@ mod tests {
         let owned = |(name, value): (&'static str, &str)| (name, value.to_owned());
         let expected = [("search", "city air"), ("state", "failed")];
         assert_eq!(filter.parameters(), expected.map(owned));
-        let expected = [
-            ("search", "city air"),
-            ("state", "complete"),
-            ("failed", "true"),
-        ];
-        assert_eq!(filter.api_parameters(), expected.map(owned));
+        let expected = "/api/v1/jobs/public?search=city%20air&state=complete&failed=true";
+        assert_eq!(filter.request().target, expected);
     }
 
     #[test]

@@ -2,13 +2,13 @@
 
 use super::filter::Filter;
 use super::table::{JobTable, Row};
-use crate::api::{NotRead, Remote};
+use crate::api::{self, NotRead, Remote};
 use crate::components::icon::{IconName, state_mark};
 use crate::polling::{refresh, spawn_effect};
-use crate::public_jobs::public_jobs;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::Texts;
+use shared::api::routes;
 use yew::prelude::*;
 
 /// Time between two requests, ms.
@@ -31,7 +31,9 @@ pub(super) struct PublicList {
 impl PublicList {
     async fn read(filter: &Filter, size: u32) -> Result<Self, NotRead> {
         if let Some(number) = filter.number() {
-            let jobs = public_jobs(&format!("number={number}")).await?.items;
+            let jobs = api::json(&routes::public_jobs().number(number))
+                .await?
+                .items;
             if !jobs.is_empty() {
                 return Ok(Self {
                     rows: jobs.iter().map(Row::of_public).collect(),
@@ -39,14 +41,10 @@ impl PublicList {
                 });
             }
         }
-        let mut query = format!("page_size={size}");
-        for (name, value) in filter.api_parameters() {
-            let value: String = js_sys::encode_uri_component(&value).into();
-            query = format!("{query}&{name}={value}");
-        }
+        let request = filter.request().page_size(size);
         let (mut rows, mut next) = (Vec::new(), String::new());
         for _ in 0..MAX_REQUESTS {
-            let page = public_jobs(&format!("{query}&page_token={next}")).await?;
+            let page = api::json(&request.clone().page_token(&next)).await?;
             rows.extend(page.items.iter().map(Row::of_public));
             next = page.next_page_token;
             if next.is_empty() || rows.len() >= usize::try_from(size).unwrap_or(usize::MAX) {

@@ -4,6 +4,7 @@ use crate::compute::{memory, use_compute};
 use crate::polling::use_polled;
 use crate::{api, browser};
 use shared::api::accounts::{AccountView, NodeWork};
+use shared::api::routes;
 use shared::ids::{AccountSecret, NodeKey};
 use shared::volunteer::account::account_id;
 use shared::volunteer::team::TeamChoice;
@@ -24,8 +25,7 @@ pub(super) fn save_link(key: NodeKey, secret: Option<AccountSecret>) {
 }
 
 pub(super) async fn read(secret: AccountSecret) -> Option<AccountView> {
-    let path = format!("accounts/{}", account_id(secret));
-    api::json(&path).await.ok()
+    api::json(&routes::account(account_id(secret))).await.ok()
 }
 
 /// Empty if this device is in no account, which also happens when the server's database is rebuilt.
@@ -68,7 +68,7 @@ pub(super) fn keys(account: &AccountView, own: Option<NodeKey>) -> Vec<NodeKey> 
 pub(super) async fn work(keys: Vec<NodeKey>) -> Option<NodeWork> {
     let mut all = NodeWork::default();
     for key in keys {
-        let one: NodeWork = api::json(&format!("nodes/{key}/jobs")).await.ok()?;
+        let one = api::json(&routes::node_work(key)).await.ok()?;
         all.unconfirmed += one.unconfirmed;
         for job in one.jobs {
             match all.jobs.iter_mut().find(|known| known.job_id == job.job_id) {

@@ -9,6 +9,7 @@ use crate::shell::link::PageLink;
 use crate::texts::use_texts;
 use shared::api::accounts::NodeWork;
 use shared::api::projects::ProjectView;
+use shared::api::routes;
 use shared::ids::UnixMs;
 use std::cell::RefCell;
 use yew::prelude::*;
@@ -47,7 +48,7 @@ pub(crate) fn News(&NewsProps { has_waiting }: &NewsProps) -> Html {
     let view = use_compute().view;
     let chosen = view.project.as_ref().map(|choice| choice.name.clone());
     let gone = use_polled_every(PROJECT_MS, chosen.clone(), async |name: Option<String>| {
-        let answer = api::json::<ProjectView>(&format!("projects/{}", name.as_ref()?)).await;
+        let answer = api::json(&routes::project(name.as_ref()?)).await;
         Some(name.filter(|_| answer == Err(NotRead::NotFound)))
     });
     let gone = gone.filter(|name| *name == chosen).flatten();
@@ -115,7 +116,7 @@ async fn read(view: &View, since: UnixMs, seen: Option<u64>) -> Option<Changes> 
     let mut work = work(keys(&account, own)).await?;
     work.jobs.retain(|job| job.ended_at_ms > Some(since));
     let project: Option<ProjectView> = match &view.project {
-        Some(chosen) => api::json(&format!("projects/{}", chosen.name)).await.ok(),
+        Some(chosen) => api::json(&routes::project(&chosen.name)).await.ok(),
         None => None,
     };
     let project = project.filter(|found| found.updates.iter().any(|one| one.at_ms > since));

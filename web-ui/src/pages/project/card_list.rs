@@ -6,20 +6,26 @@ use crate::polling::use_polled_every;
 use crate::texts::{Texts, use_texts};
 use serde::de::DeserializeOwned;
 use shared::api::Page;
+use shared::api::routes::Request;
 use yew::prelude::*;
 
-/// A section with the list at `path`, which has a query. Nothing if the list is empty.
+/// A section with the list that `request` asks for. Nothing if the list is empty.
 #[hook]
-pub(crate) fn use_card_list<T, F>(id: &'static str, heading: String, path: String, card: F) -> Html
+pub(crate) fn use_card_list<T, F>(
+    id: &'static str,
+    heading: String,
+    request: Request<Page<T>>,
+    card: F,
+) -> Html
 where
     T: DeserializeOwned + Clone + PartialEq + 'static,
     F: Fn(&Texts, &T) -> Html,
 {
     let texts = use_texts();
     let token = use_state(String::new);
-    let path = path + "&page_token=" + token.as_str();
-    let page = use_polled_every(LIST_MS, path, async |path: String| {
-        api::json::<Page<T>>(&path).await.ok()
+    let request = request.page_token(&token);
+    let page = use_polled_every(LIST_MS, request, async |request: Request<Page<T>>| {
+        api::json(&request).await.ok()
     });
     let Some(page) = page.filter(|page| !page.items.is_empty() || !token.is_empty()) else {
         return Html::default();

@@ -9,7 +9,7 @@ use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::use_texts;
 use shared::api::public::PublicJob;
-use shared::api::{Page, ROOT};
+use shared::api::routes;
 use yew::prelude::*;
 
 /// A visitor's browser fetches and verifies every task for a chart, so larger jobs get none here.
@@ -24,9 +24,9 @@ pub(super) struct LatestPictureProps {
 #[component]
 pub(super) fn LatestPicture(LatestPictureProps { project }: &LatestPictureProps) -> Html {
     let texts = use_texts();
-    let path = format!("jobs/public?project={project}&page_size=24");
-    let jobs = use_polled_every(LIST_MS, path, async |path: String| {
-        api::json::<Page<PublicJob>>(&path).await.ok()
+    let jobs = use_polled_every(LIST_MS, project.clone(), async |project: String| {
+        let request = routes::public_jobs().project(project.as_str());
+        api::json(&request.page_size(24)).await.ok()
     });
     let has_picture = |job: &PublicJob| {
         job.picture.is_some() && job.tasks.stored > 0 && !job.verdict().is_doubted()
@@ -40,7 +40,7 @@ pub(super) fn LatestPicture(LatestPictureProps { project }: &LatestPictureProps)
     let (id, verdict) = (job.job_id, job.verdict());
     // The address changes with the picture, so that the browser fetches it again.
     let (done, replaced) = (job.tasks.stored, verdict.evidence.replaced);
-    let src = format!("{ROOT}/jobs/{id}/picture?version={done}.{replaced}");
+    let src = format!("{}?version={done}.{replaced}", routes::picture(id).target);
     html! {
         <figure id="latest-picture" class="tight">
             <img {src} alt={texts.say("project-picture")} />
@@ -54,9 +54,11 @@ pub(super) fn LatestPicture(LatestPictureProps { project }: &LatestPictureProps)
 
 #[component]
 fn LatestChart(LatestPictureProps { project }: &LatestPictureProps) -> Html {
-    let path = format!("jobs/public?project={project}&published=true&page_size=1");
-    let newest = use_polled_every(LIST_MS, path, async |path: String| {
-        let page = api::json::<Page<PublicJob>>(&path).await.ok()?;
+    let newest = use_polled_every(LIST_MS, project.clone(), async |project: String| {
+        let request = routes::public_jobs().project(project.as_str());
+        let page = api::json(&request.published(true).page_size(1))
+            .await
+            .ok()?;
         Some(page.items.into_iter().next())
     });
     match newest.flatten() {

@@ -5,6 +5,7 @@ use crate::browser;
 use crate::components::data::facts::is_for_everybody;
 use crate::polling::{pause, spawn_effect};
 use shared::api::Page;
+use shared::api::routes;
 use shared::api::sources::{Readers, SourceJob, SourceView, VersionView};
 use shared::ids::SubmitterKey;
 use std::rc::Rc;
@@ -36,18 +37,16 @@ pub(super) struct Records {
 
 impl Records {
     async fn read(address: &str, pages: &ListPages) -> Result<Self, NotRead> {
-        let address: String = js_sys::encode_uri_component(address).into();
-        let source: SourceView = api::json(&format!("sources/{address}")).await?;
+        let source = api::json(&routes::source(address)).await?;
         // The address may have the id of a version.
         let name = &source.version.name;
-        let list = |what: &str, token: &str| {
-            format!("sources/{name}/{what}?page_size={PAGE}&page_token={token}")
-        };
+        let versions = routes::source_versions(name).page_size(PAGE);
+        let jobs = routes::source_jobs(name).page_size(PAGE);
         Ok(Self {
-            versions: api::json(&list("versions", &pages.versions)).await?,
-            jobs: api::json(&list("jobs", &pages.jobs)).await?,
+            versions: api::json(&versions.page_token(&pages.versions)).await?,
+            jobs: api::json(&jobs.page_token(&pages.jobs)).await?,
             pages: pages.clone(),
-            readers: api::json(&format!("sources/{name}/readers")).await?,
+            readers: api::json(&routes::source_readers(name)).await?,
             source,
         })
     }

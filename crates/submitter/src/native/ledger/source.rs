@@ -9,6 +9,7 @@ use crate::request_sender::RequestSender;
 use bytes::Bytes;
 use platform::remote::address::Address;
 use shared::api::feed::LedgerPart;
+use shared::api::routes;
 use shared::api::status::Status;
 use shared::ids::{DAY_MS, UnixMs};
 use shared::text::shell;
@@ -135,7 +136,7 @@ impl LogSource {
         let Self::Server(server) = self else {
             return None;
         };
-        let call = Call::get(Caller::Anyone, "status");
+        let call = Call::of(Caller::Anyone, routes::status());
         let sender = RequestSender::without_ledger(&server.transport);
         let status = sender.bytes(&call, MAX_STATUS_BYTES).await.ok()?;
         let status: Status = serde_json::from_slice(&status).ok()?;
@@ -151,7 +152,7 @@ impl LogPaths for LogSource {
         match self {
             Self::Server(server) => match server.take_part(path, max) {
                 Some(part) => Ok(Some(part)),
-                None => read_route(&server.transport, path, max).await,
+                None => read_route(&server.transport, routes::log_file(path), max).await,
             },
             Self::Folder(folder) => read_file(&folder.join(path), max),
         }
