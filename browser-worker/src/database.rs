@@ -1,5 +1,6 @@
 //! IndexedDB storage for values that outlive a page. Each database has one object store.
 
+use crate::locks;
 use js_sys::{Array, Function, Object, Promise, Reflect};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
@@ -57,9 +58,18 @@ impl Database {
             }
         });
         request.set_onupgradeneeded(Some(upgrade.as_ref().unchecked_ref()));
-        let database = result_of(&request).await?;
+        let database = result_of(&request).await;
         request.set_onupgradeneeded(None);
-        database
+
+        // Chromium reports blocked storage like a temporary failure. Its locks tell them apart.
+        if database.is_err()
+            && locks::held()
+                .await
+                .is_err_and(|error| locks::is_refusal(&error))
+        {
+            return Err(forbidden());
+        }
+        database?
             .dyn_into()
             .map(Self)
             .map_err(|_| DatabaseError::Failed("it does not open".into()))
@@ -183,9 +193,13 @@ impl Database {
 fn open_error(error: JsValue) -> DatabaseError {
     let exception = error.dyn_ref::<DomException>();
     if exception.is_some_and(|exception| exception.name() == "SecurityError") {
-        return DatabaseError::Forbidden("the site may not keep data".into());
+        return forbidden();
     }
     error.into()
+}
+
+fn forbidden() -> DatabaseError {
+    DatabaseError::Forbidden("the site may not keep data".into())
 }
 
 /// Waits for a request and returns its result.

@@ -5,6 +5,7 @@
 use js_sys::{Array, Function, Object, Promise, Reflect};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
+use web_sys::DomException;
 
 /// An exclusive lock. Dropping it releases the lock.
 #[derive(Debug)]
@@ -50,6 +51,13 @@ pub(crate) fn request(
     let request: Function = Reflect::get(&locks, &"request".into())?.dyn_into()?;
     let requested = request.call3(&locks, &name.into(), options, callback)?;
     requested.dyn_into()
+}
+
+/// Whether a request was rejected because the site may not store data (Web Locks API, "The request()
+/// method"). Such a site has no locks.
+pub(crate) fn is_refusal(error: &JsValue) -> bool {
+    let exception = error.dyn_ref::<DomException>();
+    exception.is_some_and(|exception| exception.name() == "SecurityError")
 }
 
 /// Names of the locks that the pages and workers of this profile hold.

@@ -270,7 +270,7 @@ impl Leader {
             ledger,
             self.api_config(endpoint, nodes.embedded.len())?,
         );
-        let pages = crate::http::with_previews(api.clone(), self.config.pages.clone());
+        let pages = crate::http::complete_pages(api.clone(), self.config.pages.clone());
         let pages = pages.merge(self.config.guides.clone());
         let router = crate::http::router(api.clone(), sockets.merge(pages));
         // Before the first request, which may need a blob repaired.

@@ -8,6 +8,7 @@ mod admin;
 mod auth;
 mod blobs;
 mod client_downloads;
+mod cross_origin;
 mod cursor;
 mod deletions;
 mod download;
@@ -76,6 +77,7 @@ use server::rate::RateLimit;
 use server::request_body::BodyMemory;
 use server::slots::Slots;
 use shared::api::Page;
+use shared::api::embedding::ProjectCard;
 use shared::api::problem::ProblemCode;
 use shared::api::public::PublicJob;
 use shared::api::quotas::Quota;
@@ -205,6 +207,7 @@ pub struct Api {
     pictures: RecentAnswers<JobId, Option<SmallPicture>>,
     public_jobs: RecentAnswers<String, Option<Page<PublicJob>>>,
     projects: RecentAnswers<String, projects::FollowedProject>,
+    cards: RecentAnswers<String, Option<ProjectCard>>,
     last_day: RecentAnswers<(), DayCounts>,
     levels: RecentAnswers<Digest, Option<Level>>,
     surveys: verdict::Surveys,
@@ -265,6 +268,7 @@ impl Api {
             pictures: RecentAnswers::new(MAX_PICTURES),
             public_jobs: RecentAnswers::new(MAX_PUBLIC_PAGES),
             projects: RecentAnswers::new(MAX_PROJECTS),
+            cards: RecentAnswers::new(MAX_PROJECTS),
             last_day: RecentAnswers::new(1),
             levels: RecentAnswers::new(MAX_LEVELS),
             surveys: verdict::Surveys::default(),
@@ -359,6 +363,7 @@ pub fn router(api: Arc<Api>, others: Router) -> Router {
         .merge(openapi::docs(document))
         .merge(others)
         // The last layer is the outermost: it sees a request first.
+        .layer(from_fn_with_state(api.clone(), cross_origin::allow))
         .layer(from_fn_with_state(api.clone(), layers::limit_rate))
         .layer(from_fn_with_state(api.clone(), origin::known_host))
         .layer(CatchPanicLayer::custom(problem::panicked))
@@ -376,9 +381,11 @@ pub async fn work(api: Arc<Api>) {
     );
 }
 
-/// Adds link previews to the pages.
-pub fn with_previews(api: Arc<Api>, pages: Router) -> Router {
-    pages.layer(from_fn_with_state(api, preview::add))
+/// Gives the pages what only the coordinator knows: link previews, and who may frame a card.
+pub fn complete_pages(api: Arc<Api>, pages: Router) -> Router {
+    pages
+        .layer(from_fn_with_state(api.clone(), preview::add))
+        .layer(from_fn_with_state(api, projects::card::add_frame_ancestors))
 }
 
 /// Routes that are in the OpenAPI document, except those of the ledger.
@@ -463,6 +470,7 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(projects::list))
         .routes(routes!(projects::one, projects::change::change))
         .routes(routes!(projects::risk))
+        .routes(routes!(projects::card::card))
         // Standing jobs
         .routes(routes!(
             standing_jobs::show::list,
@@ -511,6 +519,7 @@ fn admin_routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(admin::hiding::hide_name))
         .routes(routes!(admin::hiding::hide_project))
         .routes(routes!(projects::handover::by_admin))
+        .routes(routes!(projects::origins::allow))
         .routes(routes!(projects::list_all))
         .routes(routes!(admin::nodes::pool_members))
         .routes(routes!(invitations::list, invitations::create))

@@ -1,5 +1,6 @@
 //! `project` commands: lasting pages that collect public jobs and recruit volunteers.
 
+mod allow;
 mod batches;
 pub(crate) mod dates;
 mod folder;
@@ -64,6 +65,9 @@ pub(super) enum ProjectCommand {
     /// Delete the page and updates of your project; its jobs stay public
     #[command(before_help = "Examples:\n  manyhands project delete owls")]
     Delete(ProjectArgs),
+    /// Let another site show a project's card and read its public data (admins only)
+    #[command(before_help = allow::EXAMPLES)]
+    Allow(allow::AllowArgs),
     /// Take a project down (admins only); its jobs stay public
     #[command(before_help = "Examples:\n  manyhands project hide owls")]
     Hide {
@@ -128,6 +132,7 @@ impl ProjectCommand {
             Self::Accept(project) => {
                 return handover::take_step(project, Handover::Accept {}, console).await;
             }
+            Self::Allow(args) => return args.run(console).await,
             Self::Hide { undo, project } => return project.hide(!undo, console).await,
             Self::List(coordinator) => return list(&coordinator.connect(console).await?).await,
         };
@@ -217,6 +222,9 @@ impl ShownProject {
                 .offered_to
                 .map(|key| ("offered to", key.to_string())),
         );
+        for origin in &project.origins {
+            rows.push(("allowed site", origin.clone()));
+        }
         rows.extend(self.risk.map(|risk| ("risk", risk_text(risk))));
         for update in &view.updates {
             let (number, at) = (update.number, time(update.at_ms));

@@ -12,6 +12,7 @@ pub mod deletions;
 pub mod disputes;
 pub mod doubts;
 pub mod downloads;
+pub mod embedding;
 pub mod events;
 pub mod feed;
 pub mod gzip;

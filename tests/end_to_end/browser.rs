@@ -4,6 +4,7 @@ mod admin_keys;
 mod at_storage_node;
 mod audience;
 mod bad_ends;
+mod card;
 mod corrections;
 mod data;
 mod deleted;

@@ -45,6 +45,7 @@ mod named_hashes;
 mod names;
 mod notes;
 mod openapi;
+mod origins;
 mod pictures;
 mod policies;
 mod posting;

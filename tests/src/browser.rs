@@ -65,6 +65,8 @@ pub struct Settings {
     pub is_dark: bool,
     /// Whether the test calls [`Browser::requests_of_page`]. The recording costs CPU time.
     pub records_requests: bool,
+    /// Whether its user blocks all site data. The headless shell and WebKit have no such setting.
+    pub blocks_storage: bool,
 }
 
 impl Default for Settings {
@@ -77,6 +79,7 @@ impl Default for Settings {
             width: 1280,
             is_dark: false,
             records_requests: false,
+            blocks_storage: false,
         }
     }
 }

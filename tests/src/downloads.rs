@@ -6,12 +6,15 @@ use std::process::Command;
 
 /// The wheel for Linux in a folder of [`write_example`].
 pub const WHEEL: &str = "manyhands_compute-0.4.0-py3-none-manylinux_2_28_x86_64.whl";
+/// Its npm package.
+pub const TARBALL: &str = "manyhands-compute-0.4.0.tgz";
 /// All files in its list.
-pub const NAMES: [&str; 4] = [
+pub const NAMES: [&str; 5] = [
     "manyhands-0.4.0-x86_64-pc-windows-gnu.zip",
     "manyhands-0.4.0-x86_64-unknown-linux-gnu.tar.gz",
     "manyhands_compute-0.4.0-py3-none-win_amd64.whl",
     WHEEL,
+    TARBALL,
 ];
 
 /// Fills a folder with small files that are named as `cargo xtask dist` names its packages.

@@ -33,6 +33,7 @@ pub mod server;
 mod shifted_clock;
 pub mod shown_ledger;
 mod signal;
+pub mod site;
 pub mod small_disk;
 pub mod spreadsheet;
 pub mod storage_nodes;

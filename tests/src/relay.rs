@@ -1,6 +1,8 @@
 //! Relay between volunteers and the coordinator. A test can restart it like a router.
 
+use std::io::{Read as _, Write as _};
 use std::net::{Ipv4Addr, Shutdown, SocketAddr, TcpListener, TcpStream};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 
 /// Both ends of all connections; `None` while the router is off.
@@ -13,6 +15,7 @@ pub struct Relay {
     address: SocketAddr,
     server: Arc<Mutex<SocketAddr>>,
     open: Open,
+    bytes: Arc<AtomicUsize>,
 }
 
 impl Relay {
@@ -28,16 +31,18 @@ impl Relay {
         let address = address.expect("a bound socket has an address");
         let open = Open::new(Mutex::new(Some(Vec::new())));
         let server = Arc::new(Mutex::new(server));
+        let bytes = Arc::default();
         let relay = Self {
             address,
             server: Arc::clone(&server),
             open: Arc::clone(&open),
+            bytes: Arc::clone(&bytes),
         };
         std::thread::spawn(move || {
             for client in listener.incoming().flatten() {
                 let server = *server.lock().expect("no thread panics");
                 // A client without a server finds its connection closed.
-                let _ = pass_on(&client, from, server, &open);
+                let _ = pass_on(&client, from, server, &open, &bytes);
             }
         });
         relay
@@ -46,6 +51,11 @@ impl Relay {
     /// Address for volunteers, instead of the coordinator's.
     pub fn url(&self) -> String {
         format!("http://{}", self.address)
+    }
+
+    /// Bytes that it has forwarded so far, in both directions.
+    pub fn bytes(&self) -> usize {
+        self.bytes.load(Ordering::SeqCst)
     }
 
     /// Forwards new connections to another server.
@@ -86,6 +96,7 @@ fn pass_on(
     from: Ipv4Addr,
     server: SocketAddr,
     open: &Open,
+    bytes: &Arc<AtomicUsize>,
 ) -> std::io::Result<()> {
     let mut open = open.lock().expect("no thread panics");
     let Some(open) = &mut *open else {
@@ -94,12 +105,25 @@ fn pass_on(
     let server = connect(from, server)?;
     open.extend([client.try_clone()?, server.try_clone()?]);
     for (from, to) in [(client, &server), (&server, client)] {
-        let (mut from, mut to) = (from.try_clone()?, to.try_clone()?);
+        let (from, to) = (from.try_clone()?, to.try_clone()?);
+        let bytes = Arc::clone(bytes);
         std::thread::spawn(move || {
-            let copied = std::io::copy(&mut from, &mut to);
+            let copied = copy(&from, &to, &bytes);
             let _ = to.shutdown(Shutdown::Both);
             copied
         });
     }
     Ok(())
+}
+
+fn copy(mut from: &TcpStream, mut to: &TcpStream, bytes: &AtomicUsize) -> std::io::Result<()> {
+    let mut buffer = [0; 8 << 10];
+    loop {
+        let len = from.read(&mut buffer)?;
+        if len == 0 {
+            return Ok(());
+        }
+        bytes.fetch_add(len, Ordering::SeqCst);
+        to.write_all(buffer.split_at(len).0)?;
+    }
 }

@@ -19,6 +19,10 @@ pub(crate) fn property(of: &JsValue, name: &str) -> JsValue {
     Reflect::get(of, &name.into()).unwrap_or_default()
 }
 
+pub(crate) fn root_attribute(name: &str) -> Option<String> {
+    document().document_element()?.get_attribute(name)
+}
+
 /// Sets an attribute of `<html>`, or removes it.
 pub(crate) fn set_root_attribute(name: &str, value: Option<&str>) {
     if let Some(root) = document().document_element() {
@@ -33,15 +37,18 @@ pub(crate) fn set_root_attribute(name: &str, value: Option<&str>) {
 /// Whether a storage node serves these pages, without a coordinator. `crates/bundle/src/web.rs` sets the
 /// mark.
 pub(crate) fn is_at_storage_node() -> bool {
-    let root = document().document_element();
-    root.is_some_and(|root| root.has_attribute("data-storage-node"))
+    root_attribute("data-storage-node").is_some()
+}
+
+/// The name of the project, if this page is its card. The card's script sets the mark.
+pub(crate) fn card_project() -> Option<String> {
+    root_attribute("data-card")
 }
 
 /// Whether the server has newer pages than this one, as far as is known. `static/loader.js` sets
 /// the mark.
 pub(crate) fn is_outdated() -> bool {
-    let root = document().document_element();
-    root.is_some_and(|root| root.has_attribute("data-outdated"))
+    root_attribute("data-outdated").is_some()
 }
 
 /// URLs that the build passes to the page: a worker's files, a language's texts by its tag, or the

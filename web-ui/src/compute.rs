@@ -62,10 +62,16 @@ pub(crate) struct View {
     pub(crate) last_visit: Option<UnixMs>,
     /// Whether this tab computed until the page was loaded again.
     pub(crate) was_interrupted: bool,
+    /// How many times a worker of this tab has ended, or could not be loaded.
+    pub(crate) ends: u32,
 }
 
 impl View {
     fn initial() -> Self {
+        let of_card = browser::card_project().map(|name| ProjectChoice {
+            name,
+            helps_others: false,
+        });
         Self {
             location: NodeLocation::NotRunning,
             snapshot: Rc::new(match blocking_reason() {
@@ -82,10 +88,11 @@ impl View {
             key_handed_out: false,
             history: Rc::new(memory::history()),
             team: memory::team(),
-            project: memory::project(),
+            project: of_card.or_else(memory::project),
             name_waits: memory::name(),
             last_visit: memory::last_visit(),
             was_interrupted: false,
+            ends: 0,
         }
     }
 

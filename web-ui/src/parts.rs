@@ -30,6 +30,8 @@ use crate::route::Route;
 use crate::texts::LaterTexts;
 use std::cell::RefCell;
 use std::rc::Rc;
+use wasm_bindgen::UnwrapThrowExt as _;
+use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
 use yew::prelude::*;
 
@@ -311,6 +313,20 @@ fn projects_page(route: &Route) -> Html {
         html! { <ProjectsPage /> }
     };
     html! { <LaterTexts>{ page }</LaterTexts> }
+}
+
+/// Fetches and renders the volunteer of a project's card, which is no page.
+pub(crate) fn render_card(root: web_sys::Element) {
+    spawn_local(async move {
+        // The card's script catches the exception, and tells the visitor.
+        let render = embedded().await.ok();
+        render.expect_throw("the card's part cannot be fetched")(root);
+    });
+}
+
+#[wasm_split(embedded, fallible)]
+fn embedded() -> Result<fn(web_sys::Element), SplitLoaderError> {
+    Ok(crate::card::render)
 }
 
 /// The parts that are there. Cheap to clone.

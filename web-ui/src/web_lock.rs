@@ -3,6 +3,7 @@
 use crate::browser;
 use js_sys::{Function, Object, Promise, Reflect};
 use wasm_bindgen::prelude::*;
+use wasm_bindgen_futures::{JsFuture, spawn_local};
 use yew::prelude::*;
 
 /// Nothing waits for this lock. It only has to be held.
@@ -41,9 +42,12 @@ impl SharedLock {
             on_granted();
             JsValue::from(released)
         });
-        request
-            .call3(&locks, &name.into(), &options, &granted)
-            .ok()?;
+        let requested = request.call3(&locks, &name.into(), &options, &granted);
+        let requested = JsFuture::from(requested.ok()?.unchecked_into::<Promise>());
+        spawn_local(async move {
+            // A site that may not store data gets no locks.
+            let _ = requested.await;
+        });
 
         release.map(|release| Self { release })
     }

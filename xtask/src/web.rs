@@ -199,8 +199,7 @@ fn pages(assets: &mut Assets, wasm: &Path, mut names: Names) -> Result<()> {
     let icon = assets.add("icon", "svg", read("icon.svg")?);
     // `crates/bundle/src/web/preview.rs` finds it by its name.
     assets.add("preview", "jpg", read("preview.jpg")?);
-    let style = String::from_utf8(joined(&folder.join("style"))?).context("the style is UTF-8")?;
-    let style = assets.add("style", "css", without_comments(&style).into_bytes());
+    let style = add_style(assets, "style", joined(&folder.join("style"))?)?;
     let early = assets.add("early", "js", read("early.js")?);
     let split = SplitModule::of(wasm, assets)?;
     let bound = Bound::of_first_part(&split.first)?;
@@ -208,8 +207,13 @@ fn pages(assets: &mut Assets, wasm: &Path, mut names: Names) -> Result<()> {
     let glue = assets.add("web-ui-glue", "js", split.with_loader(&bound.glue)?);
     let start = starters::of_first_part(&glue, &split.loader, &module, &names);
     let start = assets.add("web-ui", "js", start);
-    let mut page = String::from_utf8(read("index.html")?).context("index.html is UTF-8")?;
-    for (place, name) in [
+
+    // The card loads the pages' module only after Start, and shares only their basic style.
+    let card_style = [read("style/10-base.css")?, read("card/style.css")?].concat();
+    let card_style = add_style(assets, "card", card_style)?;
+    let card_script = assets.add("card", "js", joined(&folder.join("card/script"))?);
+
+    let places = [
         ("{{icon}}", icon),
         ("{{style}}", style),
         ("{{early}}", early),
@@ -217,11 +221,25 @@ fn pages(assets: &mut Assets, wasm: &Path, mut names: Names) -> Result<()> {
         ("{{glue}}", glue),
         ("{{loader}}", split.loader),
         ("{{start}}", start),
+        ("{{card-style}}", card_style),
+        ("{{card-script}}", card_script),
+    ];
+    for (page, source) in [
+        ("index.html", "index.html"),
+        ("card.html", "card/page.html"),
     ] {
-        page = page.replace(place, &name);
+        let mut text = String::from_utf8(read(source)?).context("pages are UTF-8")?;
+        for (place, name) in &places {
+            text = text.replace(place, name);
+        }
+        assets.add_page(page, text.into_bytes());
     }
-    assets.add_page("index.html", page.into_bytes());
     Ok(())
+}
+
+fn add_style(assets: &mut Assets, stem: &str, style: Vec<u8>) -> Result<String> {
+    let style = String::from_utf8(style).context("the style is UTF-8")?;
+    Ok(assets.add(stem, "css", without_comments(&style).into_bytes()))
 }
 
 /// The programs of the workers' crate; none while there is no such crate.

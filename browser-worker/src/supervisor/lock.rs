@@ -47,9 +47,13 @@ impl NodeLock {
         let held = locks::request(NODE_LOCK, &options, granted.as_ref())?;
         let handle = supervisor.clone();
         spawn_local(async move {
-            if JsFuture::from(held).await.is_err() {
-                handle.send(Message::Lock(LockEvent::Lost));
-            }
+            let event = match JsFuture::from(held).await {
+                Ok(_) => return,
+                // Without storage each tab has a key of its own, so it needs no lock.
+                Err(error) if locks::is_refusal(&error) => LockEvent::Granted,
+                Err(_) => LockEvent::Lost,
+            };
+            handle.send(Message::Lock(event));
         });
         Ok(Self {
             release: release.ok_or("a promise gives its resolver at once")?,

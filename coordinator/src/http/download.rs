@@ -50,7 +50,8 @@ impl Codings {
 
     /// Those that the leader's answer to a follower names.
     pub(super) fn of_leader(headers: &HeaderMap) -> Self {
-        if headers.contains_key(VARY) {
+        let mut varies = headers.get_all(VARY).iter();
+        if varies.any(|name| name == "accept-encoding") {
             return Self::PlainOrGzip;
         }
         Self::Plain

@@ -10,7 +10,7 @@ use crate::store::{BlobInfo, Store};
 use axum::Router;
 use axum::body::Body;
 use axum::extract::{ConnectInfo, Request, State};
-use axum::http::header::{CACHE_CONTROL, CONTENT_LENGTH, RETRY_AFTER};
+use axum::http::header::{CACHE_CONTROL, CONTENT_LENGTH, RETRY_AFTER, VARY};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode};
 use axum::middleware::{Next, from_fn, from_fn_with_state};
@@ -202,9 +202,12 @@ impl Follower {
                 return unavailable(ProblemCode::Busy, "the blob cannot be read; try again");
             }
         };
+        // The leader's answer varies by all that this one does, and may also vary by the origin.
+        let own = answer.headers_mut();
+        own.remove(VARY);
         for (name, value) in of_leader {
-            if name != CONTENT_LENGTH && !answer.headers().contains_key(name) {
-                answer.headers_mut().insert(name, value.clone());
+            if name == VARY || (name != CONTENT_LENGTH && !own.contains_key(name)) {
+                own.append(name, value.clone());
             }
         }
         answer

@@ -1,7 +1,9 @@
 //! Reads projects (`GET projects` and below). `GET jobs/public` lists their jobs.
 
+pub(super) mod card;
 pub(super) mod change;
 pub(super) mod handover;
+pub(super) mod origins;
 mod progress;
 
 use super::auth::Admin;

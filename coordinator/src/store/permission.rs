@@ -32,10 +32,12 @@ pub enum PermissionKind {
     Admissions,
     /// The page of a project, with the key of its owner.
     Project,
+    /// An allowed origin of a project, with the key of the project's owner.
+    ProjectOrigin,
 }
 
 impl PermissionKind {
-    pub(crate) const ALL: [Self; 10] = [
+    pub(crate) const ALL: [Self; 11] = [
         Self::Token,
         Self::ApprovedKey,
         Self::TrustedVolunteer,
@@ -46,6 +48,7 @@ impl PermissionKind {
         Self::SharedInputs,
         Self::Admissions,
         Self::Project,
+        Self::ProjectOrigin,
     ];
 
     pub const fn words(self) -> &'static str {
@@ -60,6 +63,7 @@ impl PermissionKind {
             Self::SharedInputs => "inputs of job",
             Self::Admissions => "keys of study",
             Self::Project => "project of key",
+            Self::ProjectOrigin => "origin for key",
         }
     }
 
@@ -72,6 +76,7 @@ impl PermissionKind {
                 | Self::PublicJob
                 | Self::Admissions
                 | Self::Project
+                | Self::ProjectOrigin
         )
     }
 
@@ -142,6 +147,11 @@ impl PermissionKind {
             Self::Project => (
                 "projects",
                 "SELECT owner_key AS id, name FROM projects WHERE title <> '' AND hidden = 0 ORDER BY num",
+            ),
+            Self::ProjectOrigin => (
+                "project_origins",
+                "SELECT p.owner_key AS id, p.name || ' ' || o.origin AS name FROM project_origins o \
+                 JOIN projects p ON p.name = o.project ORDER BY p.num, o.origin",
             ),
             Self::Admissions => (
                 "studies",

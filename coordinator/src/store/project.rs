@@ -1,4 +1,4 @@
-//! Projects and their updates. A job's listing names its project.
+//! Projects, their updates and their allowed origins. A job's listing names its project.
 
 use super::names::named;
 use super::page::{Page, one_more};
@@ -36,13 +36,20 @@ macro_rules! jobs_of_project {
 }
 pub(super) use jobs_of_project;
 
+/// A query for projects that are not deleted. Their origins are separated by spaces.
+macro_rules! select {
+    ($($rest:literal),+) => {
+        concat!(
+            "SELECT projects.*, COALESCE((SELECT string_agg(origin, ' ' ORDER BY origin) FROM project_origins \
+             WHERE project = projects.name), '') AS origins FROM projects WHERE title <> '' ",
+            $($rest),+
+        )
+    };
+}
+
 macro_rules! page {
     ($condition:literal) => {
-        concat!(
-            "SELECT * FROM projects WHERE title <> '' AND num < $1 ",
-            $condition,
-            " ORDER BY num DESC LIMIT $2"
-        )
+        select!("AND num < $1 ", $condition, " ORDER BY num DESC LIMIT $2")
     };
 }
 const ALL: &str = page!("");
@@ -52,7 +59,7 @@ const WORKING: &str = page!(
     "AND hidden = 0 AND name IN (SELECT f.project FROM jobs j LEFT JOIN jobs p ON p.id = j.parent \
      CROSS JOIN job_faces f WHERE j.state = 'running' AND f.job = COALESCE(p.num, j.num) AND f.hidden = 0)"
 );
-const GET: &str = "SELECT * FROM projects WHERE name = $1 AND title <> ''";
+const GET: &str = select!("AND name = $1");
 const OTHERS: &str = "SELECT COUNT(*) AS total FROM projects WHERE owner_key = $1 AND name <> $2";
 const CREATE: &str = "INSERT INTO projects (name, title, author, purpose, owner_key) VALUES ($1, $2, $3, $4, $5) \
      ON CONFLICT (name) DO UPDATE SET title = $2, author = $3, purpose = $4 \
@@ -61,10 +68,11 @@ const EDIT: &str =
     "UPDATE projects SET title = $2, author = $3, purpose = $4 WHERE name = $1 AND title <> ''";
 const HIDE: &str = "UPDATE projects SET hidden = $2 WHERE name = $1 AND title <> ''";
 /// For one project of the key `$1`, or for all if `$2` is empty.
-const DELETE: [&str; 4] = [
+const DELETE: [&str; 5] = [
     "UPDATE projects SET title = '', author = '', purpose = '', offered_to = NULL, offered_by_admin = 0, \
      previous_owner = NULL WHERE owner_key = $1 AND $2 IN ('', name)",
     "DELETE FROM project_updates WHERE project IN (SELECT name FROM projects WHERE owner_key = $1 AND $2 IN ('', name))",
+    "DELETE FROM project_origins WHERE project IN (SELECT name FROM projects WHERE owner_key = $1 AND $2 IN ('', name))",
     "UPDATE job_faces SET project = '' WHERE project IN (SELECT name FROM projects WHERE owner_key = $1 AND $2 IN ('', name))",
     "UPDATE jobs SET former_project = NULL WHERE former_project IN (SELECT name FROM projects WHERE owner_key = $1 AND $2 IN ('', name))",
 ];
@@ -83,6 +91,12 @@ const ADD_UPDATE: &str = "INSERT INTO project_updates (project, number, at_ms, t
 const REMOVE_UPDATE: &str = "DELETE FROM project_updates WHERE project = $1 AND number = $2";
 const UPDATES: &str =
     "SELECT number, at_ms, text FROM project_updates WHERE project = $1 ORDER BY number DESC";
+/// Locks the project's row, so that a deletion or another origin waits.
+const LOCK: &str = "UPDATE projects SET hidden = hidden WHERE name = $1";
+const ADD_ORIGIN: &str = "INSERT INTO project_origins (project, origin) \
+     SELECT name, $2 FROM projects WHERE name = $1 AND title <> '' \
+     AND (SELECT COUNT(*) FROM project_origins WHERE project = $1) < $3 ON CONFLICT DO NOTHING";
+const REMOVE_ORIGIN: &str = "DELETE FROM project_origins WHERE project = $1 AND origin = $2";
 /// Results of the job `$2` that were taken from other jobs of the project.
 const REUSED: &str = concat!(
     "SELECT COUNT(*) AS total FROM decisions WHERE job = $2 AND idx IS NOT NULL AND of_job IN (",
@@ -185,6 +199,21 @@ impl Store {
         Ok(remove.execute(&self.writer).await?.rows_affected() == 1)
     }
 
+    /// Allows an origin, unless the project has `limit` of them already.
+    pub async fn project_origin_add(&self, name: &str, origin: &str, limit: u32) -> Result<()> {
+        let mut tx = self.tx("project_origin_add").await?;
+        sql!(LOCK, name).execute(tx.conn()).await?;
+        let add = sql!(ADD_ORIGIN, name, origin, limit);
+        add.execute(tx.conn()).await?;
+        tx.commit().await
+    }
+
+    /// Returns `false` if the origin was not allowed.
+    pub async fn project_origin_remove(&self, name: &str, origin: &str) -> Result<bool> {
+        let remove = sql!(REMOVE_ORIGIN, name, origin);
+        Ok(remove.execute(&self.writer).await?.rows_affected() == 1)
+    }
+
     /// Offers a project to a key, or with `None` withdraws the offer. `owner` is `None` for an admin.
     /// Returns `false` if the project is not that owner's, or has an admin's offer.
     pub async fn project_offer(
@@ -239,6 +268,7 @@ impl Store {
 }
 
 fn project(row: &AnyRow) -> Result<Project> {
+    let origins = row.string("origins")?;
     Ok(Project {
         name: row.string("name")?,
         owner_key: row.id("owner_key")?,
@@ -247,5 +277,6 @@ fn project(row: &AnyRow) -> Result<Project> {
         purpose: row.string("purpose")?,
         hidden: row.flag("hidden")?,
         offered_to: row.id_or_null("offered_to")?,
+        origins: origins.split_whitespace().map(str::to_owned).collect(),
     })
 }

@@ -56,6 +56,7 @@ macro_rules! migrations_in {
                 "0029_campaigns.sql",
                 "0030_void_outcomes.sql",
                 "0031_job_ends.sql",
+                "0032_project_origins.sql",
             ]
         })
     };

@@ -1,6 +1,7 @@
 //! Web UI. Storage nodes serve it too, with a mark that tells the pages that there is no
 //! coordinator behind them.
 
+mod card;
 mod preview;
 
 pub(crate) use preview::escaped;
@@ -21,11 +22,12 @@ use shared::ids::Digest;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
-/// Content security policy: scripts, styles and sockets from this site only, no inline code, no
-/// frames. Scripts are sent with it too, because a worker follows the policy of its own script.
+/// Content security policy: scripts, styles, sockets and frames from this site only, no inline code,
+/// and no page around this one. Scripts are sent with it too, because a worker follows the policy of
+/// its own script.
 const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; worker-src 'self'; connect-src 'self'; \
      img-src 'self' data: blob:; style-src 'self'; font-src 'self'; manifest-src 'self'; base-uri 'none'; \
-     form-action 'none'; frame-ancestors 'none'";
+     frame-src 'self'; form-action 'none'; frame-ancestors 'none'";
 
 /// Policy of the worker that runs guests: even code that breaks out of its module reaches no
 /// network.
@@ -84,6 +86,7 @@ pub fn router(behind: Behind) -> Router {
         .route("/help", page())
         .route("/downloads", page())
         .route("/admin", page())
+        .route("/embed/{name}", get(card::page))
         .route("/assets/{name}", get(asset))
         .fallback(not_found)
 }
@@ -108,8 +111,21 @@ fn page(status: StatusCode, request: &Request, behind: Behind) -> Response {
         written(&file, &preview.cloned().unwrap_or_default(), behind)
     });
     let page = page.unwrap_or_else(|| MISSING.to_owned());
-    let etag = format!("\"{}\"", Digest::of(page.as_bytes()));
-    let is_known = status == StatusCode::OK && has_etag(request.headers(), &etag);
+    html(
+        status,
+        request.headers(),
+        page,
+        HeaderValue::from_static(POLICY),
+    )
+}
+
+/// The ETag covers the policy, so that no cache keeps an origin that is no longer allowed.
+fn html(status: StatusCode, request: &HeaderMap, page: String, policy: HeaderValue) -> Response {
+    let etag = format!(
+        "\"{}\"",
+        Digest::of(&[page.as_bytes(), policy.as_bytes()].concat())
+    );
+    let is_known = status == StatusCode::OK && has_etag(request, &etag);
     let caching = [
         (header::CACHE_CONTROL, "no-cache".to_owned()),
         (header::ETAG, etag),
@@ -120,10 +136,7 @@ fn page(status: StatusCode, request: &Request, behind: Behind) -> Response {
         (status, caching, Html(page)).into_response()
     };
     let own = response.headers_mut();
-    own.insert(
-        header::CONTENT_SECURITY_POLICY,
-        HeaderValue::from_static(POLICY),
-    );
+    own.insert(header::CONTENT_SECURITY_POLICY, policy);
     let permissions = HeaderName::from_static("permissions-policy");
     own.insert(permissions, HeaderValue::from_static(PERMISSIONS));
     response
@@ -281,6 +294,7 @@ mod tests {
             (Method::GET, "/api/v2/status", false),
             (Method::GET, "/api", false),
             (Method::GET, "/assets/none.js", false),
+            (Method::GET, "/embed/owls", false),
             (Method::POST, "/nothing", false),
         ] {
             let response = ask(method.clone(), path).await;

@@ -10,6 +10,7 @@ pub mod download;
 pub mod etag;
 pub mod file_limit;
 pub mod forwarded;
+pub mod framing;
 pub mod hosts;
 pub mod listener;
 pub mod migrations;

@@ -4,6 +4,7 @@ use crate::call::{Call, Caller};
 use crate::client::Client;
 use crate::error::ClientError;
 use crate::transport::Transport;
+use shared::api::embedding::AllowOrigin;
 use shared::api::jobs::JobView;
 use shared::api::nodes::{ProjectRisk, Supply};
 use shared::api::projects::{ChangeProject, Handover, Project, ProjectView};
@@ -71,6 +72,16 @@ impl<T: Transport> Client<T> {
         step: &Handover,
     ) -> Result<Project, ClientError> {
         self.request(Caller::Admin, routes::hand_project_over(name, step))
+            .await
+    }
+
+    /// Allows an origin for a project, or takes that back.
+    pub async fn allow_origin(
+        &self,
+        name: &str,
+        body: &AllowOrigin,
+    ) -> Result<Project, ClientError> {
+        self.request(Caller::Admin, routes::allow_origin(name, body))
             .await
     }
 

@@ -34,6 +34,9 @@ pub struct Project {
     /// The key that may take the project over.
     #[serde(default)]
     pub offered_to: Option<SubmitterKey>,
+    /// The origins whose pages may show its card and read what is public of it, sorted.
+    #[serde(default)]
+    pub origins: Vec<String>,
 }
 
 /// A project with its progress, updates and volunteers.

@@ -4,7 +4,7 @@
 use super::doubts::Doubts;
 use super::jobs::{Activity, JobState, TaskCounts, WaitingReason};
 use super::verdict::Verdict;
-use super::{bytes64, json_text, whole_number};
+use super::{bytes64, json_text, routes, whole_number};
 use crate::ids::{JobId, UnixMs};
 use crate::job::Shown;
 use crate::program::picture::PictureShape;
@@ -66,6 +66,19 @@ pub struct PublicJob {
 impl PublicJob {
     pub fn verdict(&self) -> Verdict {
         Verdict::reported(self.verdict.as_ref(), self.doubts)
+    }
+
+    /// Path and query of its public picture, which change with the picture. `None` while that is
+    /// empty or in doubt.
+    pub fn picture_address(&self) -> Option<String> {
+        let verdict = self.verdict();
+        if self.picture.is_none() || self.tasks.stored == 0 || verdict.is_doubted() {
+            return None;
+        }
+
+        let path = routes::picture(self.job_id).target;
+        let (done, replaced) = (self.tasks.stored, verdict.evidence.replaced);
+        Some(format!("{path}?version={done}.{replaced}"))
     }
 }
 

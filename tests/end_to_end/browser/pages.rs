@@ -5,7 +5,7 @@ use serde_json::json;
 use tests::browser::{Browser, Settings};
 use tests::cluster::Cluster;
 use tests::command_line::CommandLine;
-use tests::downloads::{NAMES, WHEEL, write_example};
+use tests::downloads::{NAMES, TARBALL, WHEEL, write_example};
 
 /// An id that no job has.
 const NO_JOB: &str = "5b1e2f3a4c5d6e7f8091a2b3c4d5e6f708192a3b4c5d6e7f8091a2b3c4d5e6f7";
@@ -54,11 +54,13 @@ fn assert_downloads_fit_the_system(browser: &Browser, cluster: &Cluster) {
     let sum = sum.expect("the wheel is listed").trim();
     let pip = format!("pip install \"{url}/downloads/{WHEEL}#sha256={sum}\"");
     assert_eq!(browser.text("#pip-line"), Some(pip));
+    let npm = format!("npm install {url}/downloads/{TARBALL}");
+    assert_eq!(browser.text("#npm-line"), Some(npm));
     assert!(browser.has(".tabs label:first-child #system-linux:checked"));
     browser.until_text("#volunteer-line", &format!("volunteer --url {url}"));
     browser.until_text("#download-trust", "trust this server’s operator");
     browser.until_text("#download-files", sum);
-    let [windows_archive, _, windows_wheel, _] = NAMES;
+    let [windows_archive, _, windows_wheel, ..] = NAMES;
     browser.click("#system-windows");
     browser.until_text("#pip-line", windows_wheel);
     assert!(browser.has(&format!("#archive a[href='/downloads/{windows_archive}']")));

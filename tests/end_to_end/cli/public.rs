@@ -282,6 +282,20 @@ fn a_project_is_run_from_the_command_line() {
         assert_eq!(progress["project"].as_str(), project);
     }
 
+    let allow = |rest: &str| cluster.run_as_admin(&words(&format!("project allow owls {rest}")));
+    let refused = allow("https://*.example.org").ended(2);
+    assert!(refused.stderr.contains("each subdomain"), "{refused:?}");
+    for (rest, origins) in [
+        (
+            "https://Owls.example.org/",
+            &["https://owls.example.org"][..],
+        ),
+        ("https://owls.example.org --undo", &[]),
+    ] {
+        let _ = allow(rest).ended(0);
+        assert_eq!(show()["project"]["origins"], serde_json::json!(origins));
+    }
+
     let listed = || run("project list", 0).json().as_array().unwrap().len();
     for (line, count) in [("project hide owls", 0), ("project hide owls --undo", 1)] {
         let _ = cluster.run_as_admin(&words(line)).ended(0);

@@ -55,6 +55,10 @@ async fn a_large_picture_grows_in_a_small_size_for_those_who_may_see_it() {
     let again = again.send().await;
     assert_eq!((again.status, again.body.len()), (304, 0));
     assert_eq!(ann.get(&path).await.body, grown.body);
+
+    let thumbnail = anyone.get(&format!("{path}?thumbnail=true")).await;
+    assert!(thumbnail.status == 200 && thumbnail.body.len() < grown.body.len());
+    assert_ne!(thumbnail.header("etag"), grown.header("etag"));
 }
 
 #[tokio::test]

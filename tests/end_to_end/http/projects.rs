@@ -18,7 +18,7 @@ fn creation(title: &str, by: &str, purpose: &str) -> Value {
     json!({"create": {"title": title, "by": by, "purpose": purpose}})
 }
 
-async fn change(user: &TestUser, name: &str, body: Value) -> u16 {
+pub(super) async fn change(user: &TestUser, name: &str, body: Value) -> u16 {
     user.post(&format!("projects/{name}"), &body).await.status
 }
 
@@ -29,7 +29,7 @@ pub(super) async fn create(user: &TestUser, name: &str) {
     );
 }
 
-async fn join(user: &TestUser, job: JobId, shown: Shown, name: &str) -> u16 {
+pub(super) async fn join(user: &TestUser, job: JobId, shown: Shown, name: &str) -> u16 {
     let request = SetListing {
         project: Some(name.to_owned()),
         ..user.listing(job, shown)
@@ -56,7 +56,7 @@ async fn owls(server: &TestServer) -> ProjectView {
     server.anyone().get("projects/owls").await.ok()
 }
 
-async fn start(builder: TestServerBuilder) -> TestServer {
+pub(super) async fn start(builder: TestServerBuilder) -> TestServer {
     builder
         .clock(Clock::manual(UnixMs(1_800_000_000_000)))
         .start()

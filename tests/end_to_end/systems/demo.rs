@@ -101,7 +101,7 @@ fn one_command_and_one_click_draw_a_tile_and_every_example_works() {
     browser.close();
 
     let examples = examples();
-    assert_eq!(examples.len(), 8);
+    assert_eq!(examples.len(), 9);
     for example in examples {
         newcomer.assert_example_works(&example);
     }

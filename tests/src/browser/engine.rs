@@ -137,6 +137,10 @@ impl Engine {
                     Self::HeadlessShell => {
                         json!({"args": args, "binary": start_of_headless_shell(profile)})
                     }
+                    // 2 is "block", and the setting for cookies covers all site data.
+                    _ if settings.blocks_storage => json!({"args": args, "prefs": {
+                        "profile.default_content_setting_values.cookies": 2,
+                    }}),
                     _ => json!({"args": args}),
                 };
                 let logs = if settings.records_requests {
@@ -151,6 +155,8 @@ impl Engine {
                     "browser.download.folderList": 2,
                     "browser.download.dir": profile.downloads(),
                     "intl.accept_languages": settings.languages,
+                    // 2 rejects all site data. 5 is the default, which separates it by site.
+                    "network.cookie.cookieBehavior": if settings.blocks_storage { 2 } else { 5 },
                 }},
             }),
             Self::WebKit => json!({

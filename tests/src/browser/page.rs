@@ -63,10 +63,19 @@ impl Browser {
 
     /// Opens an address and waits until its document is loaded.
     pub fn go(&self, url: &str) {
-        if let Some(site) = super::watch::site_of(url) {
-            self.sites.borrow_mut().insert(site);
-        }
+        self.expect_requests_to(url);
         self.must("POST", "/url", &json!({ "url": url }));
+    }
+
+    /// Directs the next commands to the page's first frame.
+    pub fn enter_frame(&self) {
+        self.leave_frame();
+        self.must("POST", "/frame", &json!({"id": 0}));
+    }
+
+    /// Directs the next commands to the page itself.
+    pub fn leave_frame(&self) {
+        self.must("POST", "/frame", &json!({"id": null}));
     }
 
     /// Reloads the page.

@@ -32,6 +32,11 @@ impl Browser {
         self.expected.borrow_mut().push(part.to_owned());
     }
 
+    /// Allows requests to the site of this address, as to the sites that the test has opened.
+    pub fn expect_requests_to(&self, url: &str) {
+        self.sites.borrow_mut().extend(site_of(url));
+    }
+
     /// Reads new messages on the console, from the page and all workers.
     pub(super) fn listen(&self) {
         // A browser that has crashed reports nothing.

@@ -68,3 +68,22 @@ project-of-job = Part of the project { $name }
 project-take-down = Take down
 project-take-down-effect = Its page disappears, and its owner can’t bring it back. Its jobs keep running and stay public, outside the project.
 project-restore = Restore
+
+## The card on other sites
+
+project-embed = Show this project on your own site
+project-embed-how = Paste this line into your page. Your visitors get the card below, and can compute for this project without leaving your site.
+project-embed-nowhere = No site is allowed to show the card yet.
+project-embed-where = These sites are allowed to show the card: { $origins }
+project-embed-ask = To add yours, ask the operator{ $who } to run this command with its address:
+project-embed-guide = Guide to the card
+project-embed-preview = Preview of the card
+project-card-count = Your parts: { $verified } verified, { $pending } waiting
+project-card-temporary = Your browser blocks storage here, so your credit belongs to a temporary key.
+project-sites = Allowed sites
+project-sites-none = None
+project-site-allow = Allow a site
+project-site-allow-effect = Its pages can show this project’s card and read what is public of the project. Allow only sites that you trust not to trick visitors into pressing Start.
+project-site-origin = Address of the site, without a path
+project-site-remove = Remove
+project-site-remove-effect = Its pages can no longer show the card or read the project. Cards that are already open keep working until they are closed.

@@ -64,3 +64,22 @@ project-of-job = 属于项目 { $name }
 project-take-down = 下架
 project-take-down-effect = 页面将不再显示，所有者无法恢复。其作业会继续运行并保持公开，但不再属于该项目。
 project-restore = 恢复
+
+## The card on other sites
+
+project-embed = 在您自己的网站上展示此项目
+project-embed-how = 把这一行粘贴到您的网页里。访客会看到下面这张卡片，不用离开您的网站就能为此项目计算。
+project-embed-nowhere = 还没有网站获准展示这张卡片。
+project-embed-where = 以下网站获准展示这张卡片：{ $origins }
+project-embed-ask = 如需添加您的网站，请让运营者{ $who }用它的地址运行此命令：
+project-embed-guide = 卡片指南（英文）
+project-embed-preview = 卡片预览
+project-card-count = 您的部分：{ $verified } 个已验证，{ $pending } 个待确认
+project-card-temporary = 您的浏览器禁止在这里存储数据，因此积分记在一个临时密钥名下。
+project-sites = 获准的网站
+project-sites-none = 无
+project-site-allow = 允许一个网站
+project-site-allow-effect = 该网站的页面可以展示此项目的卡片，并读取项目的公开内容。请只允许您相信不会诱骗访客点击“开始计算”的网站。
+project-site-origin = 网站地址（不含路径）
+project-site-remove = 移除
+project-site-remove-effect = 该网站的页面将无法再展示卡片或读取项目。已经打开的卡片在关闭前仍可使用。

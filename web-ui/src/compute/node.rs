@@ -7,6 +7,9 @@
 //! shows the node as blocked. Another tab that stays silent for ten seconds counts as stopped.
 //! Recent receipts and today's traffic are in localStorage, so they outlive the worker and the
 //! page.
+//!
+//! In the card of a project, the node helps only that project and never resumes by itself. It
+//! ignores other tabs, and its Start always takes over from them.
 
 mod worker;
 
@@ -70,6 +73,7 @@ struct Inner {
 impl Node {
     /// Listens to the other tabs. Does not start the node.
     pub(super) fn new(settings: Settings, changed: impl Fn(View) + 'static) -> Self {
+        let is_card = is_card();
         let node = Self(Rc::new(RefCell::new(Inner {
             settings,
             supervisor: None,
@@ -85,12 +89,14 @@ impl Node {
             battery_this_time: false,
             traffic: load_traffic(),
             view: View {
-                was_interrupted: memory::take_interruption(),
+                was_interrupted: !is_card && memory::take_interruption(),
                 ..View::initial()
             },
             changed: Rc::new(changed),
         })));
-        node.listen();
+        if !is_card {
+            node.listen();
+        }
         if node.0.borrow().view.was_interrupted {
             let reporter = node.clone();
             // Later, because the pages are being drawn now.
@@ -139,11 +145,15 @@ impl Node {
             (own.phase, own.reason.clone())
         });
         let is_paused = reason == Some(Reason::Paused(PauseCause::User));
-        inner.left_paused = (phase != Phase::Finishing).then_some(is_paused);
-        drop(inner);
-        memory::note_interruption();
-        // Tell the other tabs now. Otherwise they wait for `SILENCE_MS`.
         let gone = Snapshot::off(Reason::StoppedByUser);
+        if is_card() {
+            inner.set_own(gone.clone());
+        } else {
+            inner.left_paused = (phase != Phase::Finishing).then_some(is_paused);
+            memory::note_interruption();
+        }
+        drop(inner);
+        // Tell the other tabs now. Otherwise they wait for `SILENCE_MS`.
         self.post(&ChannelMessage::Snapshot(Box::new(gone)));
     }
 
@@ -231,7 +241,7 @@ impl Node {
         if is_here && location == NodeLocation::ThisTab {
             return self.send(&ToSupervisor::Resume(PauseCause::User));
         }
-        self.0.borrow_mut().takes_over = location == NodeLocation::OtherTab;
+        self.0.borrow_mut().takes_over = location == NodeLocation::OtherTab || is_card();
         if is_here {
             return self.send(&ToSupervisor::TakeOver);
         }
@@ -352,6 +362,7 @@ impl Node {
                 self.count_traffic(&snapshot);
                 let mut inner = self.0.borrow_mut();
                 inner.set_own(*snapshot);
+                inner.view.ends = inner.view.ends.saturating_add(1);
                 let supervisor = inner.supervisor.take();
                 // Dropped later: the worker owns the closure that may be running now.
                 Timeout::new(0, move || drop(supervisor)).forget();
@@ -518,6 +529,10 @@ impl Node {
         .forget();
         let node = self.clone();
         watch_hidden(move |is_hidden| node.pause(PauseCause::HiddenMobile, is_hidden));
+        // Firefox would ask the visitor of another site about this one.
+        if is_card() {
+            return;
+        }
         let node = self.clone();
         browser::ask_to_persist(move |granted| {
             node.0.borrow_mut().view.persisted = Some(granted);
@@ -591,6 +606,10 @@ impl Node {
             self.send_cause(PauseCause::DataCap);
         }
     }
+}
+
+fn is_card() -> bool {
+    browser::card_project().is_some()
 }
 
 /// Minute of the day, in local time.

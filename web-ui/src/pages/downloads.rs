@@ -1,4 +1,4 @@
-//! The command line and the Python client, as the operator offers them with `serve --downloads`.
+//! The command line and the clients, as the operator offers them with `serve --downloads`.
 
 mod system;
 
@@ -44,6 +44,9 @@ pub(crate) fn DownloadsPage() -> Html {
             <>
                 { trust(&texts) }
                 { by_system(&texts, &list.files, &chosen, on_choose) }
+                if let Some(file) = list.files.iter().find(|file| is_npm_package(&file.name)) {
+                    { npm_package(&texts, file) }
+                }
                 { all_files(&texts, &list.files) }
             </>
         },
@@ -144,6 +147,23 @@ fn archive(texts: &Texts, file: &DownloadFile, system: System) -> Html {
             { described(texts, file) }
             <p>{ texts.say("downloads-archive-how") }</p>
             <Command id="checksum-line" line={system.checksum_line(&file.name)} />
+        </section>
+    }
+}
+
+/// `npm pack` names its file `NAME-VERSION.tgz`. The archives of the command end with `.tar.gz`.
+fn is_npm_package(name: &str) -> bool {
+    name.rsplit('.').next() == Some("tgz")
+}
+
+fn npm_package(texts: &Texts, file: &DownloadFile) -> Html {
+    let line = format!("npm install {}/downloads/{}", browser::origin(), file.name);
+    html! {
+        <section class="stack" aria-labelledby="with-node">
+            <h2 id="with-node">{ texts.say("downloads-npm") }</h2>
+            <p>{ texts.say("downloads-npm-how") }</p>
+            <Command id="npm-line" {line} />
+            <p>{ guide_link("node-client.md", &texts.say("downloads-npm-guide")) }</p>
         </section>
     }
 }

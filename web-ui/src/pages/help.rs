@@ -1,13 +1,16 @@
 //! Answers to common questions, and who runs this server.
 
+use crate::browser;
 use crate::components::guide_link::guide_link;
 use crate::shell::page_title::PageTitle;
 use crate::texts::{Texts, use_texts};
 use yew::prelude::*;
+use yew_router::prelude::use_location;
 
 #[component]
 pub(crate) fn HelpPage() -> Html {
     let texts = use_texts();
+    use_scroll_to_privacy(!texts.operator().privacy.is_empty());
     html! {
         <>
             <header class="page-head tight">
@@ -20,6 +23,19 @@ pub(crate) fn HelpPage() -> Html {
             { privacy(&texts) }
         </>
     }
+}
+
+/// The card of a project links to `#privacy`, which is drawn too late for the browser to find it.
+/// The operator's own statement comes first.
+#[hook]
+fn use_scroll_to_privacy(has_statement: bool) {
+    let is_wanted = use_location().is_some_and(|location| location.hash() == "#privacy");
+    let heading = if has_statement { "runs" } else { "privacy" };
+    use_effect_with(is_wanted.then_some(heading), |id| {
+        if let Some(heading) = id.and_then(|id| browser::document().get_element_by_id(id)) {
+            heading.scroll_into_view();
+        }
+    });
 }
 
 fn operator(texts: &Texts) -> Html {

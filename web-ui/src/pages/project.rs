@@ -1,6 +1,7 @@
 //! A project: its purpose, its progress and Start, then its updates, results and volunteers.
 
 pub(super) mod card_list;
+mod embedding;
 pub(super) mod form;
 mod handover;
 mod latest_picture;
@@ -26,6 +27,7 @@ use crate::shell::page_title::PageTitle;
 use crate::submitter::may_have_key;
 use crate::texts::{Texts, use_texts};
 use card_list::use_card_list;
+use embedding::Embedding;
 use latest_picture::LatestPicture;
 use owner::Owner;
 use shared::api::projects::{ProjectView, check_name};
@@ -76,7 +78,8 @@ pub(crate) fn ProjectPage(ProjectPageProps { name }: &ProjectPageProps) -> Html 
                 if may_have_key() {
                     <Owner view={view.clone()} {on_saved} />
                 }
-                <Findings {view} />
+                <Findings view={view.clone()} />
+                <Embedding project={view.project.clone()} />
             </>
         },
     }

@@ -140,9 +140,14 @@ impl Language {
         }
     }
 
-    /// The saved choice, else the first language of the user that the pages have, else English.
+    /// The saved choice, else the first language of the user that the pages have, else English. A
+    /// card has chosen its language already.
     pub(crate) fn of_browser() -> Self {
-        let saved = browser::saved(SAVED_AS).and_then(|tag| Self::of_tag(&tag));
+        let saved = match browser::card_project() {
+            Some(_) => browser::root_attribute("lang"),
+            None => browser::saved(SAVED_AS),
+        };
+        let saved = saved.and_then(|tag| Self::of_tag(&tag));
         let wanted = || {
             let tags = browser::window().navigator().languages();
             tags.iter().find_map(|tag| Self::of_tag(&tag.as_string()?))

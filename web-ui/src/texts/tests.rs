@@ -7,7 +7,8 @@ use fluent_syntax::parser::parse;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Source files whose code is only in later parts of the module, by how their names begin.
-const LATER: [&str; 27] = [
+const LATER: [&str; 28] = [
+    "card.rs",
     "pages/project",
     "pages/stud",
     "components/study",

@@ -4,7 +4,7 @@
 mod jpeg;
 
 use super::super::auth::Viewer;
-use super::super::extract::Path;
+use super::super::extract::{Path, Query};
 use super::super::shares::Network;
 use super::super::{Api, ApiError, verdict};
 use super::program_notes::{notes_of, picture as shape_of};
@@ -16,6 +16,7 @@ use axum::extract::State;
 use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE, ETAG};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
+use serde::Deserialize;
 use server::etag::has_etag;
 use shared::api::problem::Problem;
 use shared::api::verdict::Level;
@@ -43,15 +44,29 @@ pub(in super::super) struct SmallPicture {
     /// Sum of their `taken_back`. If it changes, a part of the picture may be wrong.
     taken_back: u64,
     /// Empty until the picture is drawn for the first time.
+    file: File,
+    /// Made when somebody asks for it.
+    thumbnail: Option<File>,
+}
+
+#[derive(Debug, Clone, Default)]
+struct File {
     jpeg: Bytes,
     etag: String,
+}
+
+/// Size of the picture.
+#[derive(Debug, Clone, Copy, Deserialize, utoipa::IntoParams)]
+pub(in super::super) struct PictureQuery {
+    /// With `true`, the longest side has at most 400 pixels, and the file at most 20 kB.
+    thumbnail: Option<bool>,
 }
 
 /// A small picture of the job, as far as it is done.
 ///
 /// For jobs that draw one, and those who may see its result or picture. Its longest side has at
 /// most 800 pixels. It is up to a second old.
-#[utoipa::path(get, path = "/api/v1/jobs/{id}/picture", tag = "jobs", params(("id" = JobId, Path)),
+#[utoipa::path(get, path = "/api/v1/jobs/{id}/picture", tag = "jobs", params(("id" = JobId, Path), PictureQuery),
     responses(
     (status = 200, content_type = "image/jpeg", body = [u8],
         headers(("manyhands-verdict" = Level, description = "The level of the server's verdict on the job's result"))),
@@ -63,12 +78,13 @@ pub(in super::super) async fn picture(
     viewer: Viewer,
     network: Network,
     Path(id): Path<JobId>,
+    Query(query): Query<PictureQuery>,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
     let record = seen_job(&api, &viewer, id, Sight::Result).await?;
     let _turn = take_turn(&api, &viewer, network, &record).await?;
-    let newest = newest(&api, &record).await?;
-    let (jpeg, etag) = newest.ok_or_else(|| ApiError::not_found("picture"))?;
+    let newest = newest(&api, &record, query).await?;
+    let File { jpeg, etag } = newest.ok_or_else(|| ApiError::not_found("picture"))?;
     let verdict = verdict::header::for_job(&api, &record).await?;
     let is_known = has_etag(&headers, &etag);
     // Who may see it can change at any time.
@@ -92,9 +108,12 @@ pub(in super::super) async fn is_public(
     Ok(shape_of(record, &notes)?.is_some())
 }
 
-/// The file and its ETag. `None` if the job draws no picture, or ended so long ago that its outputs
-/// are deleted.
-async fn newest(api: &Api, record: &JobRecord) -> Result<Option<(Bytes, String)>, ApiError> {
+/// `None` if the job draws no picture, or ended so long ago that its outputs are deleted.
+async fn newest(
+    api: &Api,
+    record: &JobRecord,
+    query: PictureQuery,
+) -> Result<Option<File>, ApiError> {
     let now = api.clock.steady_ms();
     let mut slot = api.pictures.slot(record.job.id, 1, now).await;
     if !slot.is_recent(now) {
@@ -102,8 +121,12 @@ async fn newest(api: &Api, record: &JobRecord) -> Result<Option<(Bytes, String)>
         slot.value = renew(api, record, known).await?;
         slot.set_made(now);
     }
-    let small = slot.value.as_ref();
-    Ok(small.map(|small| (small.jpeg.clone(), small.etag.clone())))
+
+    match &mut slot.value {
+        Some(small) if query.thumbnail == Some(true) => small.thumbnail().await.map(Some),
+        Some(small) => Ok(Some(small.file.clone())),
+        None => Ok(None),
+    }
 }
 
 /// Adds the outputs that are new since `known` was made.
@@ -123,7 +146,7 @@ async fn renew(
     let known = known.filter(|known| known.shape == shape && known.taken_back == taken_back);
     let mut small = known.unwrap_or_else(|| SmallPicture::new(shape, taken_back));
     let outputs = small.read(api, &jobs).await?;
-    if outputs.is_empty() && !small.jpeg.is_empty() {
+    if outputs.is_empty() && !small.file.jpeg.is_empty() {
         return Ok(Some(small));
     }
     let has_files = decode(record)?.files;
@@ -140,9 +163,21 @@ impl SmallPicture {
             picture: GrowingPicture::new(shape),
             drawn: BTreeMap::new(),
             taken_back,
-            jpeg: Bytes::new(),
-            etag: String::new(),
+            file: File::default(),
+            thumbnail: None,
         }
+    }
+
+    async fn thumbnail(&mut self) -> Result<File, ApiError> {
+        if let Some(known) = &self.thumbnail {
+            return Ok(known.clone());
+        }
+
+        let pixels = self.picture.pixels();
+        let encoding = tokio::task::spawn_blocking(move || jpeg::thumbnail(pixels));
+        let encoded = encoding.await.map_err(ApiError::internal)?;
+        let file = File::of(encoded.map_err(ApiError::internal)?);
+        Ok(self.thumbnail.insert(file).clone())
     }
 
     /// Reads the next outputs of these jobs.
@@ -186,9 +221,17 @@ impl SmallPicture {
             // One that is no part of the picture is left out.
             let _ = self.picture.add(stdout);
         }
-        let file = jpeg::encode(self.picture.pixels())?;
-        self.etag = format!("\"{}\"", Digest::of(&file));
-        self.jpeg = file.into();
+        self.file = File::of(jpeg::encode(self.picture.pixels())?);
+        self.thumbnail = None;
         Ok(self)
+    }
+}
+
+impl File {
+    fn of(jpeg: Vec<u8>) -> Self {
+        Self {
+            etag: format!("\"{}\"", Digest::of(&jpeg)),
+            jpeg: jpeg.into(),
+        }
     }
 }

@@ -100,7 +100,7 @@ pub(in super::super) async fn list(
     Ok(Json(page))
 }
 
-async fn read(
+pub(in super::super) async fn read(
     api: &Api,
     filter: PublicFilter<'_>,
     mut before: Option<i64>,

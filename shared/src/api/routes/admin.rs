@@ -4,6 +4,7 @@ use super::Who::Token;
 use super::rows::rows;
 use crate::api::Page;
 use crate::api::audit::AuditView;
+use crate::api::embedding::AllowOrigin;
 use crate::api::health::{Health, History};
 use crate::api::invitations::{CreateInvitation, InvitationCreated, InvitationView};
 use crate::api::keys::{ApproveKey, ApprovedKey, KeyRevocation, PostingRequest, SetStolen};
@@ -42,6 +43,8 @@ rows! {
         hide_project(name: &str) = PUT "admin/projects/{name}/hidden" with Hide => Project;
         hand_project_over(name: &str) = POST "admin/projects/{name}/handover"
             with Handover => Project;
+        allow_origin(name: &str) = POST "admin/projects/{name}/origins"
+            with AllowOrigin => Project;
         take_down_source(name: &str) = POST "sources/{name}/take-down"
             with TakeDownSource => SourcePublished;
         set_preloads() = PUT "admin/preload" with SetPreloads => Preloads;

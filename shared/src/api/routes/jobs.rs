@@ -33,7 +33,7 @@ rows! {
     for [Visitor, AllowedOrigin, Owner, Token(JobsRead), Link] {
         job(id: JobId) = GET "jobs/{id}" => JobView;
         progress(id: JobId) = GET "jobs/{id}/progress" => JobProgress;
-        picture(id: JobId) = GET "jobs/{id}/picture" => Raw;
+        picture(id: JobId) = GET "jobs/{id}/picture" => Raw, query(thumbnail: bool);
         results(id: JobId) = GET "jobs/{id}/results" => ResultsPage,
             query(after: u32, page_size: u32);
     }
@@ -85,7 +85,7 @@ rows! {
     }
 
     // Blobs
-    for [Visitor, Owner, Reader, Token(JobsRead), Volunteer, Link] {
+    for [Visitor, AllowedOrigin, Owner, Reader, Token(JobsRead), Volunteer, Link] {
         blob(sha256: Digest) = GET "blobs/{sha256}" => Raw, query(source: SourceId, job: JobId);
     }
     for [Poster, Token(JobsWrite), Token(ProgramsWrite)] {

@@ -6,6 +6,7 @@ use super::{Raw, Request};
 use crate::api::Page;
 use crate::api::accounts::{AccountView, LinkDevice, NodeWork};
 use crate::api::downloads::DownloadList;
+use crate::api::embedding::ProjectCard;
 use crate::api::invitations::AcceptInvitation;
 use crate::api::nodes::{NodeView, PoolMember, ProjectRisk, Supply};
 use crate::api::programs::{
@@ -79,6 +80,7 @@ rows! {
     }
     for [Anyone, AllowedOrigin] {
         project(name: &str) = GET "projects/{name}" => ProjectView;
+        project_card(name: &str) = GET "projects/{name}/card" => ProjectCard;
     }
     for [Owner, Poster] {
         change_project(name: &str) = POST "projects/{name}" with ChangeProject => ();

@@ -332,7 +332,11 @@ impl Table<'_> {
         self.row("GET projects");
         self.row("GET projects/{name}").of("owls");
         self.row("GET projects/{name}/risk").of("owls");
+        self.row("GET projects/{name}/card").of("owls");
         self.row("GET admin/projects");
+        self.row("POST admin/projects/{name}/origins")
+            .of("owls")
+            .body(json!({"origin": "https://owls.example.org", "allowed": true}));
         self.row("PUT admin/projects/{name}/hidden")
             .of("owls")
             .body(json!({"hidden": false}));

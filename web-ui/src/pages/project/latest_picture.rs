@@ -28,19 +28,14 @@ pub(super) fn LatestPicture(LatestPictureProps { project }: &LatestPictureProps)
         let request = routes::public_jobs().project(project.as_str());
         api::json(&request.page_size(24)).await.ok()
     });
-    let has_picture = |job: &PublicJob| {
-        job.picture.is_some() && job.tasks.stored > 0 && !job.verdict().is_doubted()
-    };
+    let with_picture = |job: PublicJob| Some((job.picture_address()?, job));
     let Some(jobs) = jobs else {
         return Html::default();
     };
-    let Some(job) = jobs.items.into_iter().find(has_picture) else {
+    let Some((src, job)) = jobs.items.into_iter().find_map(with_picture) else {
         return html! { <LatestChart project={project.clone()} /> };
     };
     let (id, verdict) = (job.job_id, job.verdict());
-    // The address changes with the picture, so that the browser fetches it again.
-    let (done, replaced) = (job.tasks.stored, verdict.evidence.replaced);
-    let src = format!("{}?version={done}.{replaced}", routes::picture(id).target);
     html! {
         <figure id="latest-picture" class="tight">
             <img {src} alt={texts.say("project-picture")} />

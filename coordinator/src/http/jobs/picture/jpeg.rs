@@ -7,18 +7,43 @@ use shared::pixels::Pixels;
 const LONGEST: u32 = 800;
 /// Quality from 1 to 100. A file has some 50 kB.
 const QUALITY: u8 = 85;
+/// Longest side of a thumbnail, pixels.
+const THUMBNAIL_LONGEST: u32 = 400;
+/// Largest thumbnail, bytes. With it, the card of a project must stay below 50 kB.
+const THUMBNAIL_BYTES: usize = 20_000;
+const THUMBNAIL_QUALITY: u8 = 70;
 /// Bytes of a pixel.
 const PIXEL: usize = 4;
 
 /// The picture as a file, halved until it is small.
-pub(super) fn encode(mut pixels: Pixels) -> Result<Vec<u8>, EncodingError> {
-    while pixels.width.max(pixels.height) > LONGEST {
+pub(super) fn encode(pixels: Pixels) -> Result<Vec<u8>, EncodingError> {
+    file(&shrunk(pixels, LONGEST), QUALITY)
+}
+
+/// The picture as a file of at most [`THUMBNAIL_BYTES`], even if it is noise.
+pub(super) fn thumbnail(pixels: Pixels) -> Result<Vec<u8>, EncodingError> {
+    let mut pixels = shrunk(pixels, THUMBNAIL_LONGEST);
+    loop {
+        let file = file(&pixels, THUMBNAIL_QUALITY)?;
+        if file.len() <= THUMBNAIL_BYTES {
+            return Ok(file);
+        }
         pixels = halved(&pixels);
     }
+}
+
+fn shrunk(mut pixels: Pixels, longest: u32) -> Pixels {
+    while pixels.width.max(pixels.height) > longest {
+        pixels = halved(&pixels);
+    }
+    pixels
+}
+
+fn file(pixels: &Pixels, quality: u8) -> Result<Vec<u8>, EncodingError> {
     let side = |pixels: u32| u16::try_from(pixels).unwrap_or(u16::MAX);
     let (width, height) = (side(pixels.width), side(pixels.height));
     let mut file = Vec::new();
-    Encoder::new(&mut file, QUALITY).encode(&pixels.rgba, width, height, ColorType::Rgba)?;
+    Encoder::new(&mut file, quality).encode(&pixels.rgba, width, height, ColorType::Rgba)?;
     Ok(file)
 }
 
@@ -75,6 +100,17 @@ mod tests {
         let grey = half.rgba.chunks(PIXEL).map(|pixel| pixel[0]);
         assert_eq!(grey.collect::<Vec<_>>(), [25, 40, 85, 100]);
         assert!(half.rgba.chunks(PIXEL).all(|pixel| pixel[3] == 255));
+    }
+
+    #[test]
+    fn a_thumbnail_of_noise_keeps_to_its_limit() {
+        let noise = || {
+            pixels(400, 400, |x, y| {
+                shared::ids::Digest::of(&(400 * y + x).to_le_bytes()).0[0]
+            })
+        };
+        assert!(file(&noise(), THUMBNAIL_QUALITY).unwrap().len() > THUMBNAIL_BYTES);
+        assert!(thumbnail(noise()).unwrap().len() <= THUMBNAIL_BYTES);
     }
 
     #[test]
