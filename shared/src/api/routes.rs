@@ -1,5 +1,5 @@
-//! The table of routes. It states once, for every route of the coordinator, its method, path, query,
-//! body and answer, and who may call it.
+//! The table of routes. For every route of the coordinator, it states the method, path, query, body
+//! and answer, and who may call it.
 //!
 //! Each row is also a function that builds a [`Request`]. These functions do not refer to the list
 //! of rows, so the pages' WebAssembly contains only those that it calls.
