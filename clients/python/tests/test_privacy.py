@@ -18,7 +18,7 @@ from pathlib import Path
 import pytest
 
 import manyhands
-from manyhands._capture import credentials, own_modules
+from manyhands._capture import credentials, environment, own_modules, pickling
 
 # With these lines, `eager` places the calls. Without a server, jobs run in `without_server`.
 START = f"""
@@ -362,6 +362,27 @@ def test_a_credential_is_named_wherever_it_is_and_its_value_is_not_shown(monkeyp
     assert "STUDY_KEY in the environment looks like a credential" in said
     vocabulary = {"password": 1, "secret": 2, "token": 3}
     assert not warnings_of(id, [vocabulary, list(vocabulary), {"password": None}])
+
+
+def test_a_call_on_scalars_skips_only_checks_that_would_find_nothing(monkeypatch):
+    text = "twice"
+    for args in [
+        (),
+        (7,),
+        (None, True, -0.5, 1 << 70),
+        (text, text, b"\0", "众\ud800"),
+    ]:
+        whole = pickling.Pickles().dumps((None, args, {}), "it", is_call=True)
+        assert pickling.dump_plain_call(args) == whole
+
+    inherited = re.compile(b"value-of-a-variable()"), ["INHERITED"]
+    monkeypatch.setattr(environment, "copy_pattern", lambda: inherited)
+    pem = "-----BEGIN PRIVATE KEY-----\n" + "marker" * 11
+    for one in [pem, "value-of-a-variable", "x" * 5000, [{"password": "marker"}]]:
+        assert pickling.dump_plain_call((one,)) is None
+
+    with pytest.raises(manyhands.CannotTravel, match="passwd in an argument"):
+        manyhands.Executor()._poster._batch_of(lambda passwd: 0, [["marker"]], None)
 
 
 def test_the_tokens_of_a_text_and_a_column_of_keys_are_no_credentials():

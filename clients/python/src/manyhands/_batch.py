@@ -17,7 +17,7 @@ from typing import Any, TypeVar, cast
 from . import _hints, _job_files, _progress, _secrets
 from ._capture import credentials, imports, machine, package_plan, seeds
 from ._capture.changes import Changes
-from ._capture.pickling import PROTOCOL, Outdated, SentGenerator, Store
+from ._capture.pickling import PROTOCOL, Outdated, SentGenerator, Store, dump_plain_call
 from ._capture.snapshot import Rules, Snapshot
 from ._check.comparison import Check
 from ._check.runners import Runners
@@ -286,7 +286,9 @@ class Batch:
         settings, parts = self.settings, (call.function, call.args, call.kwargs)
         if self.mapped is None:
             snapshot.check(settings.initializer)
-        pickled = snapshot.pickles.dumps(parts, "an argument", is_call=True)
+        is_of_map = call.function is None and not call.kwargs
+        pickled = dump_plain_call(call.args) if is_of_map else None
+        pickled = pickled or snapshot.pickles.dumps(parts, "an argument", is_call=True)
         for one in call.separated(self.mapped):
             given = credentials.parameters(one.function, one.args)
             snapshot.pickles.note_credentials(given, "an argument")

@@ -42,6 +42,8 @@ PROTOCOL = 5
 CACHE_WRAPPER = type(functools.cache(len))
 # The pickle of such a value stays the same. Modules are pickled by name.
 IMMUTABLE = (int, float, str, bytes, types.ModuleType)
+# Values of these types contain no other objects, and pickle writes them by itself.
+SCALARS = frozenset([type(None), bool, int, float, str, bytes])
 NO_ENVIRONMENT = (
     'which may have secrets: read each variable by its name, as in os.environ["NAME"]'
 )
@@ -80,6 +82,24 @@ def is_importable(thing: Any) -> bool:
     for name in thing.__qualname__.split("."):
         found = getattr(found, name, None)
     return found is thing and thing.__module__ != "__main__"
+
+
+def dump_plain_call(args: tuple[Any, ...]) -> bytes | None:
+    """The pickle of a call of `map` on a few scalars, equal to that of `Pickles.dumps`.
+
+    None if that method could have anything to note or to refuse. Its bookkeeping takes much
+    longer than pickling such a call.
+    """
+    if not SCALARS.issuperset(map(type, args)):
+        return None
+
+    pickled = pickle.dumps((None, args, {}), PROTOCOL)
+    is_plain = (
+        len(pickled) < large_arguments.LARGE_CALL_BYTES
+        and credentials.KEY_LABEL not in pickled
+        and not environment.copied_in(pickled)
+    )
+    return pickled if is_plain else None
 
 
 class Outdated(Exception):
@@ -261,6 +281,8 @@ class Pickles:
         self, entries: Iterable[credentials.Entry], place: str
     ) -> None:
         for entry in entries:
+            if not credentials.test_for(entry[0]):
+                continue
             self.note_sample(*entry, place)
             for name, secret in credentials.among([entry]):
                 self.credentials.setdefault(name, place)
