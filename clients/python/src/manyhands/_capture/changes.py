@@ -159,7 +159,10 @@ class Changes:
         for tree in [*scripts, *(tree for _, tree in sources)]:
             self.add_writes(tree, is_script=tree in scripts)
         # The script can change a list or an object under any name, once it has it.
-        self.used_here = identifiers.used_outside(scripts, set(code))
+        sent = frozenset(code)
+        self.used_here = {
+            name for tree in scripts for name in identifiers.used_outside(tree, sent)
+        }
         self.settings = list(source_code.settings())
         self.environment = environment.Variables(code, scripts)
         # As in `Pickles`, for the source of the modules that are sent.

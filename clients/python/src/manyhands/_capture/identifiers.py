@@ -2,7 +2,6 @@
 
 import ast
 import functools
-from collections.abc import Iterable
 from dataclasses import dataclass, field
 
 from .source_code import DEFS, FUNCTIONS
@@ -68,9 +67,10 @@ def mentioned(tree: ast.AST) -> frozenset[str]:
     return frozenset(getattr(node, fields[type(node)]) for node in nodes)
 
 
-def used_outside(trees: Iterable[ast.AST], left_out: set[ast.AST]) -> set[str]:
+@functools.lru_cache(maxsize=4096)
+def used_outside(tree: ast.AST, left_out: frozenset[ast.AST]) -> set[str]:
     """The variables and attributes that this code uses, without some of its parts."""
-    nodes = list(trees)
+    nodes = [tree]
     for node in nodes:
         nodes += (one for one in ast.iter_child_nodes(node) if one not in left_out)
     named = (one for one in nodes if isinstance(one, (ast.Name, ast.Attribute)))
