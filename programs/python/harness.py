@@ -205,13 +205,13 @@ def call(function: "Callable[..., object]", given: object, text: str) -> str:
         first_call_ns = swap_clock(0)
     offset_ns = 0
     if "random" in sys.modules:
-        import harness_random
-
+        # An import statement would take longer than a quick function.
+        numbers = sys.modules.get("harness_random") or __import__("harness_random")
         earlier = repeats.get(text, 0)
         repeats[text] = earlier + 1
-        harness_random.begin(f"{text}\n{earlier}" if earlier else text)
+        numbers.begin(f"{text}\n{earlier}" if earlier else text)
         if may_seed:
-            offset_ns = harness_random.clock_offset_ns()
+            offset_ns = numbers.clock_offset_ns()
     if clock_watcher:
         clock_watcher.before_call(given, text)
     swap_clock(first_call_ns + offset_ns)

@@ -196,7 +196,7 @@ def begin(text: str) -> None:
 
 
 def check_generators() -> None:
-    if is_top_level:
+    if is_top_level or not (seeded or numpy):
         return
     # Each point of a sweep is a task. Only the trial knows whether another job has several.
     report = harness.fail if harness.args.get("input") == "sweep" else harness.warn

@@ -84,6 +84,9 @@ def note_date(frame: FrameType) -> None:
 
 def take_readers() -> list[tuple[str, int]]:
     """Empty unless the date is simulated, and the user has not accepted that."""
+    if not date_readers:
+        return []
+
     readers = sorted(date_readers)
     date_readers.clear()
     return readers if swap_clock and "dates" not in state.accepted else []

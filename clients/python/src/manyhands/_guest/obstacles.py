@@ -11,6 +11,7 @@ from . import state
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
+    from types import CodeType
     from typing import Any
 
     # The topic, the reason, and the file and line of the user's code.
@@ -42,26 +43,32 @@ watcher: object = None
 has_audit_hook = False
 
 
-def watch() -> None:
-    """Begins to collect the obstacles of what the caller runs next."""
+def watch(caller: CodeType | None = None) -> None:
+    """Begins to collect the obstacles of what the caller runs next.
+
+    Passing the caller's code saves two audit events, each of which runs all hooks.
+    """
     global watcher, has_audit_hook
     found.clear()
     doubts.clear()
     if not has_audit_hook:
         has_audit_hook = True
         sys.addaudithook(on_audit)
-    watcher = sys._getframe(1).f_code
+    watcher = caller or sys._getframe(1).f_code
 
 
 def stop(ignored: tuple[str, ...] = ()) -> Obstacle | None:
     """Returns the first obstacle whose topic is not ignored."""
     global watcher
     watcher = None
-    return next((found[topic] for topic in found if topic not in ignored), None)
+    for topic in found:
+        if topic not in ignored:
+            return found[topic]
+    return None
 
 
 def first_doubt() -> Obstacle | None:
-    return next(iter(doubts.values()), None)
+    return next(iter(doubts.values())) if doubts else None
 
 
 def note(topic: str, reason: str, *, is_certain: bool = True) -> None:

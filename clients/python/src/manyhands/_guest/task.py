@@ -243,14 +243,14 @@ def run(line: str) -> str:
             randomness.without_seeding(lambda: enter(snapshot_of.get(key, 0)))
         # What modules print when they are imported, the user has seen at home.
         recording.discard()
-        obstacles.watch()
+        obstacles.watch(CODE_OF_RUN)
         function, args, kwargs = load_call(encoded, parts, key)
         watching.end_loading()
         states = begin_random(key)
         recording.record()
         monitor.install()
         watching.begin_call()
-        obstacles.watch()
+        obstacles.watch(CODE_OF_RUN)
         clock.begin_call(key)
         try:
             value = function(*args, **kwargs)
@@ -286,3 +286,6 @@ def run(line: str) -> str:
         answer += f',"missed":{to_json(" ".join(sorted(state.missed_modules)))}'
     end_random(states)
     return f"{key} {{{answer}}}{record}"
+
+
+CODE_OF_RUN = run.__code__

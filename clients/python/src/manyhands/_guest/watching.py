@@ -12,6 +12,11 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from typing import Any
 
+# Modules that are loaded only if a task needs them.
+ARRAY_WIDTHS = f"{__package__}.array_widths"
+FILES = f"{__package__}.files"
+NUMPY_CHOICES = f"{__package__}.numpy_choices"
+
 
 def install(machine: tuple[Any, ...]) -> None:
     """`machine` is the result of `_capture.machine.describe`."""
@@ -54,15 +59,10 @@ def watch_program() -> None:
     wrapping.wrap(harness, "warn", on_warning)
 
 
-def loaded(name: str) -> Any:
-    """A module of this package, or None if no task has needed it yet."""
-    return sys.modules.get(f"{__package__}.{name}")
-
-
 def begin_call() -> None:
-    if choices := loaded("numpy_choices"):
+    if choices := sys.modules.get(NUMPY_CHOICES):
         choices.count = 0
-    if widths := loaded("array_widths"):
+    if widths := sys.modules.get(ARRAY_WIDTHS):
         widths.watch_if_ambiguous()
 
 
@@ -80,8 +80,8 @@ def dated(repeat: Callable[[], object] | None) -> obstacles.Obstacle | None:
 
 def variants(repeat: Callable[[], str]) -> list[str] | None:
     """See `numpy_choices.variants`. A call that has written files is not repeated."""
-    has_written = getattr(loaded("files"), "touched", None)
-    return None if has_written else loaded("numpy_choices").variants(repeat)
+    has_written = getattr(sys.modules.get(FILES), "touched", None)
+    return None if has_written else sys.modules[NUMPY_CHOICES].variants(repeat)
 
 
 def check_versions() -> None:
@@ -116,7 +116,7 @@ def end_call(states: list[Any], home: dict[str, Any]) -> obstacles.Obstacle | No
     `home` has the settings that it has run with.
     """
     check_versions()
-    if choices := loaded("numpy_choices"):
+    if choices := sys.modules.get(NUMPY_CHOICES):
         is_strict = home.get(settings.STRICT_WARNINGS) == "runtime"
         choices.check_float_errors(raises_warnings=is_strict and state.may_catch)
     if states:

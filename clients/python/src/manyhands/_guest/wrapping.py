@@ -28,6 +28,9 @@ def when_loaded(name: str, work: Callable[[Any], object], topic: str = "") -> No
 
 
 def finish_imports() -> None:
+    if sys.modules.keys().isdisjoint(awaited):
+        return
+
     for name in [one for one in awaited if one in sys.modules]:
         module = sys.modules[name]
         # importlib sets this while the module runs (`_load_unlocked` in _bootstrap.py).
