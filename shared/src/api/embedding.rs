@@ -137,7 +137,7 @@ mod tests {
             ("null", "begins with"),
             ("owls.example.org", "begins with"),
             ("ftp://owls.example.org", "begins with"),
-            ("https://", "the host"),
+            ("https://:8443", "the host"),
             ("https://*.example.org", "the host"),
             ("https://owls..example.org", "the host"),
             ("https://owls.example.org.", "the host"),
