@@ -1,7 +1,8 @@
 //! `project allow`: lets another site show a project's card, or takes that back.
 
-use super::ProjectArgs;
+use super::parse_name;
 use crate::console::Console;
+use crate::coordinator_args::CoordinatorArgs;
 use crate::job_page::site_of;
 use crate::print::plain;
 use anyhow::Result;
@@ -14,20 +15,23 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
 
 #[derive(Debug, Args)]
 pub(crate) struct AllowArgs {
-    #[command(flatten)]
-    project: ProjectArgs,
-    /// The site's scheme, host and port, such as `https://owls.example.org`
+    /// Name of the project
+    #[arg(value_parser = parse_name)]
+    name: String,
+    /// The site's scheme, host and port, without a path
     #[arg(value_parser = parse_origin)]
     origin: String,
     /// Take the permission back
     #[arg(long)]
     undo: bool,
+    #[command(flatten)]
+    coordinator: CoordinatorArgs,
 }
 
 impl AllowArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
-        let (name, origin) = (&self.project.name, &self.origin);
-        let session = self.project.coordinator.connect(console).await?;
+        let (name, origin) = (&self.name, &self.origin);
+        let session = self.coordinator.connect(console).await?;
         let request = AllowOrigin {
             origin: origin.clone(),
             allowed: !self.undo,

@@ -4,6 +4,7 @@
 use serde_json::json;
 use shared::api::embedding::card_line;
 use shared::ids::NodeKey;
+use std::cell::Cell;
 use tests::browser::{Browser, Engine, Key, Settings};
 use tests::cluster::Cluster;
 use tests::command_line::words;
@@ -34,6 +35,8 @@ struct World {
     relay: Relay,
     page: String,
     site: String,
+    /// Of the next picture.
+    width: Cell<u32>,
 }
 
 impl World {
@@ -61,15 +64,17 @@ impl World {
             relay,
             page,
             site,
+            width: Cell::new(384),
         }
     }
 
-    /// Posts a picture of four parts.
+    /// Posts a picture of four parts. A project counts equal pictures once, so each is wider.
     fn post(&self) -> String {
-        self.cluster.submit(&words(
-            "--project fractal --show picture --fresh --program mandelbrot --range 0..216 \
-             --chunk 54 --arg width=384 --arg height=216",
-        ))
+        let width = self.width.replace(self.width.get() + 1);
+        self.cluster.submit(&words(&format!(
+            "--project fractal --show result --fresh --program mandelbrot --range 0..216 \
+             --chunk 54 --arg width={width} --arg height=216"
+        )))
     }
 
     /// A browser whose commands go to the card.
@@ -296,15 +301,15 @@ fn computing_goes_on_after_scrolling_and_stops_if_the_host_hides_or_shrinks_the_
 
         let mut styles = vec!["display: none", "visibility: hidden", "width: 100px"];
         styles.extend((engine != Engine::Firefox).then_some("opacity: 0"));
+        host_runs(&browser, "scrollTo(0, 0)");
         for style in styles {
-            host_runs(&browser, "scrollTo(0, 0)");
-            starts(&browser);
             host_runs(&browser, &format!("frame.style.cssText = '{style}'"));
             world.cluster.until_connected(0);
 
             host_runs(&browser, "frame.style.cssText = ''");
             browser.until_text(".message", "hid, covered or shrank");
             assert!(!browser.has(RUNNING), "{style}");
+            starts(&browser);
         }
     }
 }
