@@ -61,7 +61,7 @@ def watch_program() -> None:
 
 def begin_call() -> None:
     if choices := sys.modules.get(NUMPY_CHOICES):
-        choices.count = 0
+        vars(choices)["count"] = 0
     if widths := sys.modules.get(ARRAY_WIDTHS):
         widths.watch_if_ambiguous()
 
