@@ -11,7 +11,7 @@ use super::failure::{Exit, with_exit};
 use super::print::plain;
 use super::servers::ReplayArgs;
 use anyhow::Result;
-use checks::{Finding, Observed, Verdict};
+use checks::{Finding, Observed, Severity};
 use clap::{Args, Subcommand};
 use platform::clock::Clock;
 use platform::remote::address::Address;
@@ -50,7 +50,7 @@ impl DoctorArgs {
         let findings = self.examine(console).await?;
         let text = || findings.iter().map(lines).collect::<Vec<_>>().join("\n");
         self.coordinator.print().show(&findings, text)?;
-        if findings.iter().any(|one| one.verdict == Verdict::Failed) {
+        if findings.iter().any(|one| one.verdict == Severity::Failed) {
             return Err(with_exit(Exit::Failed, "a check has failed"));
         }
         Ok(())
@@ -91,9 +91,9 @@ impl DoctorArgs {
 
 fn lines(finding: &Finding) -> String {
     let verdict = match finding.verdict {
-        Verdict::Ok => "ok",
-        Verdict::Warning => "WARNING",
-        Verdict::Failed => "FAILED",
+        Severity::Ok => "ok",
+        Severity::Warning => "WARNING",
+        Severity::Failed => "FAILED",
     };
     let first = format!("{verdict:<9}{:<13}{}", finding.check, plain(&finding.found));
     match finding.advice {

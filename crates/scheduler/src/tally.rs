@@ -8,7 +8,7 @@ use shared::api::jobs::AttemptReason;
 use shared::vote::cert::{RefereeVote, chosen_seats};
 use shared::vote::fail::FailReason;
 use shared::vote::outcome::Outcome;
-use shared::vote::tally::{Verdict, majority, tally};
+use shared::vote::tally::{Tally, majority, tally};
 use smallvec::SmallVec;
 
 impl Scheduler {
@@ -50,18 +50,18 @@ impl Scheduler {
         let verdict = tally(&outcomes, task.chosen);
         self.update_seal_order(task_at);
         match verdict {
-            Verdict::Ask { more } => {
+            Tally::Ask { more } => {
                 self.ask_for_votes(task_at, if is_first { 1 } else { more });
             }
             _ if awaits_ruling => self.set_phase(task_at, Phase::Disputed),
-            Verdict::Accepted(outcome) => {
+            Tally::Accepted(outcome) => {
                 let awaits_confirmation =
                     had_lone_vote && self.asks_for_confirmation(task_at, outcome);
                 if !awaits_confirmation {
                     self.accept(task_at, outcome);
                 }
             }
-            Verdict::Impossible => self.next_attempt(task_at),
+            Tally::Impossible => self.next_attempt(task_at),
         }
     }
 

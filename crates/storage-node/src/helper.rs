@@ -11,7 +11,7 @@ use crate::db::{Aggregation, Stage};
 use crate::error::{Result, StorageError};
 use crate::node::StorageNode;
 use crate::wire::{
-    CLOSING_MS, HelperTotal, MakeTotal, OpenSum, Refusal, SumOpened, Verdict, VerifyReports,
+    CLOSING_MS, HelperTotal, MakeTotal, OpenSum, Refusal, ReportCheck, SumOpened, VerifyReports,
 };
 use platform::copied;
 use platform::entropy::random_bytes;
@@ -82,7 +82,7 @@ impl Helper<'_> {
         })
     }
 
-    pub(crate) async fn verify(self, request: VerifyReports) -> Result<Vec<Verdict>> {
+    pub(crate) async fn verify(self, request: VerifyReports) -> Result<Vec<ReportCheck>> {
         let (aggregation, sum) = self.load(request.question).await?;
         let Stage::Open(secrets, _) = &aggregation.stage else {
             return Err(refusal(HAS_TOTAL));

@@ -7,7 +7,7 @@ use super::wire::{
     self, BLOBS, CHAIN_HEADER, Identity, MAX_BLOB_BYTES, MAX_MESSAGE_BYTES, MEDIA_TYPE, PROTOCOL,
     Refusal,
 };
-use super::wire::{HelperTotal, MakeTotal, OpenSum, SumOpened, Verdict, VerifyReports};
+use super::wire::{HelperTotal, MakeTotal, OpenSum, ReportCheck, SumOpened, VerifyReports};
 use bytes::{Bytes, BytesMut};
 use platform::clock::Clock;
 use platform::entropy::random_bytes;
@@ -150,7 +150,7 @@ impl RemoteNode {
         self.ask("sums/open", request).await
     }
 
-    pub async fn verify_reports(&self, request: &VerifyReports) -> Result<Vec<Verdict>> {
+    pub async fn verify_reports(&self, request: &VerifyReports) -> Result<Vec<ReportCheck>> {
         self.ask("sums/verify", request).await
     }
 

@@ -7,7 +7,7 @@ mod raw;
 mod sums;
 
 pub use sums::{
-    CLOSING_MS, HelperTotal, MakeTotal, OpenSum, SentReport, SumOpened, Verdict, VerifyReports,
+    CLOSING_MS, HelperTotal, MakeTotal, OpenSum, ReportCheck, SentReport, SumOpened, VerifyReports,
 };
 
 use serde::de::DeserializeOwned;

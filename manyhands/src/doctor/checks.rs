@@ -35,7 +35,7 @@ pub(super) struct Observed {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum Verdict {
+pub(super) enum Severity {
     Ok,
     Warning,
     Failed,
@@ -44,24 +44,24 @@ pub(super) enum Verdict {
 #[derive(Debug, Serialize)]
 pub(super) struct Finding {
     pub(super) check: &'static str,
-    pub(super) verdict: Verdict,
+    pub(super) verdict: Severity,
     pub(super) found: String,
     /// What to do, unless all is well.
     pub(super) advice: Option<&'static str>,
 }
 
 /// A verdict, what was found, and the advice if that is a fault.
-type Judged = (Verdict, String, &'static str);
+type Judged = (Severity, String, &'static str);
 
 fn ok(found: impl Into<String>) -> Judged {
-    (Verdict::Ok, found.into(), "")
+    (Severity::Ok, found.into(), "")
 }
 
 /// The only finding while the coordinator answers 503.
 pub(super) const fn unavailable(cause: String) -> Finding {
     Finding {
         check: "store",
-        verdict: Verdict::Failed,
+        verdict: Severity::Failed,
         found: cause,
         advice: Some(
             "Check the database and its disk, and that this coordinator leads or follows. Then run this again.",
@@ -73,7 +73,7 @@ pub(super) const fn unavailable(cause: String) -> Finding {
 pub(super) fn expired() -> Finding {
     Finding {
         check: "certificate",
-        verdict: Verdict::Failed,
+        verdict: Severity::Failed,
         found: "it has expired".to_owned(),
         advice: Some(RENEW),
     }
@@ -103,7 +103,7 @@ pub(super) fn all(observed: &Observed) -> Vec<Finding> {
                 check,
                 verdict,
                 found,
-                advice: (verdict != Verdict::Ok).then_some(advice),
+                advice: (verdict != Severity::Ok).then_some(advice),
             })
     });
     findings.collect()
@@ -111,9 +111,9 @@ pub(super) fn all(observed: &Observed) -> Vec<Finding> {
 
 fn disk(disk: &DiskHealth) -> Judged {
     let verdict = match disk.free_bytes {
-        free if free <= disk.reserve_bytes => Verdict::Failed,
-        free if free / 2 <= disk.reserve_bytes => Verdict::Warning,
-        _ => Verdict::Ok,
+        free if free <= disk.reserve_bytes => Severity::Failed,
+        free if free / 2 <= disk.reserve_bytes => Severity::Warning,
+        _ => Severity::Ok,
     };
     let found = format!(
         "{}: {} of {} are free; uploads stop at {}",
@@ -138,7 +138,7 @@ fn clocks(Observed { health, now, .. }: &Observed) -> Vec<Judged> {
         let found = format!("the coordinator and {name} are {} s apart", ms / 1000);
         let advice =
             "Set both clocks by NTP: servers refuse signatures with a time far from theirs.";
-        (Verdict::Failed, found, advice)
+        (Severity::Failed, found, advice)
     });
     let mut faults: Vec<Judged> = faults.collect();
     // The coordinator cannot tell a stop from a clock that was set forward.
@@ -153,7 +153,7 @@ fn clocks(Observed { health, now, .. }: &Observed) -> Vec<Judged> {
             time(health.clock_ms)
         );
         let advice = "If that time is wrong, correct its clock. If it is right, this ends by itself within a day.";
-        faults.push((Verdict::Warning, found, advice));
+        faults.push((Severity::Warning, found, advice));
     }
     if faults.is_empty() {
         let mut found = format!("all agree on {} UTC", time(health.clock_ms));
@@ -168,15 +168,15 @@ fn clocks(Observed { health, now, .. }: &Observed) -> Vec<Judged> {
 fn quorum(storage: Option<&StorageView>) -> Vec<Judged> {
     let Some(storage) = storage else {
         let found = "the storage nodes are unknown while the database is unavailable".to_owned();
-        return vec![(Verdict::Failed, found, "Fix the database first.")];
+        return vec![(Severity::Failed, found, "Fix the database first.")];
     };
     let works = |node: &&StorageNodeView| node.blocks.is_some() && !node.wiped;
     let working = storage.nodes.iter().filter(works).count();
     let (all, needed) = (storage.nodes.len(), storage.policy.threshold);
     let verdict = if working < needed as usize {
-        Verdict::Failed
+        Severity::Failed
     } else {
-        Verdict::Ok
+        Severity::Ok
     };
     let found = format!("{working} of {all} storage nodes work; {needed} are needed");
     let advice = "No result is recorded now. Bring the storage nodes below back.";
@@ -204,7 +204,7 @@ fn quorum(storage: Option<&StorageView>) -> Vec<Judged> {
             Some(_) => return None,
         };
         let found = format!("storage node {} {fault}", node.name);
-        Some((Verdict::Warning, found, advice))
+        Some((Severity::Warning, found, advice))
     });
     [(verdict, found, advice)]
         .into_iter()
@@ -216,7 +216,7 @@ fn ledger(health: &Health) -> Judged {
     let Some(seconds) = health.ledger_stalled_seconds else {
         if health.restore_undeclared {
             return (
-                Verdict::Warning,
+                Severity::Warning,
                 "it continues from a backup or a copy, and that is not declared".to_owned(),
                 "Clients that saw later entries refuse this ledger. Start the coordinator once with --declare-restored REASON. That does not affect clients that have lost nothing.",
             );
@@ -224,7 +224,7 @@ fn ledger(health: &Health) -> Judged {
         return ok("it is not stalled");
     };
     (
-        Verdict::Failed,
+        Severity::Failed,
         format!("entries wait, and no block was stored for {seconds} s"),
         "No job can start or finish. Fix the other faults here first; the coordinator's log says why a storage node does not take its block.",
     )
@@ -233,7 +233,7 @@ fn ledger(health: &Health) -> Judged {
 fn referee(health: &Health) -> Judged {
     if let Some(error) = &health.referee_error {
         return (
-            Verdict::Failed,
+            Severity::Failed,
             format!("it cannot sign: {error}"),
             "Liars can outvote honest volunteers now. Put the key back and restart, or run `manyhands ledger policy replace-key referee`.",
         );
@@ -242,7 +242,7 @@ fn referee(health: &Health) -> Judged {
         return ok("it keeps up with all disputes");
     }
     (
-        Verdict::Warning,
+        Severity::Warning,
         format!(
             "it cannot keep up with the disputes of {}",
             counted(health.jobs_behind_referee, "job")
@@ -255,12 +255,12 @@ fn keys(health: &Health) -> Vec<Judged> {
     let faults = health.missing_keys.iter().map(|key| {
         let (verdict, advice) = if key.is_replaced {
             (
-                Verdict::Warning,
+                Severity::Warning,
                 "Put it back from a backup and restart. Built-in programs and new storage nodes need the leader's former keys.",
             )
         } else {
             (
-                Verdict::Failed,
+                Severity::Failed,
                 "Put it back from a backup before the coordinator restarts.",
             )
         };
@@ -278,7 +278,7 @@ fn lost_data(health: &Health) -> Judged {
         .map(|one| format!("{} {}", one.kind, one.name))
         .collect();
     (
-        Verdict::Failed,
+        Severity::Failed,
         format!("lost for {}", names.join(", ")),
         "Copy the blobs back from a backup, or run the jobs and publish the data again. Otherwise delete them with `manyhands job delete` and `source delete`.",
     )
@@ -288,7 +288,7 @@ fn stores(health: &Health) -> Vec<Judged> {
     let mut found = vec![match &health.database_error {
         None => ok("the database takes writes"),
         Some(error) => (
-            Verdict::Failed,
+            Severity::Failed,
             error.clone(),
             "Check the database and its disk. The coordinator then resumes automatically.",
         ),
@@ -300,14 +300,14 @@ fn stores(health: &Health) -> Vec<Judged> {
         (Some(place), None) if !unowned.is_empty() => ok(format!("the blob store {place} answers")),
         (Some(place), None) => ok(format!("the blob store {place} takes writes")),
         (Some(place), Some(error)) => (
-            Verdict::Failed,
+            Severity::Failed,
             format!("{place}: {error}"),
             "Check the store, --s3-endpoint and --s3-credentials. The coordinator's log has the store's answer.",
         ),
     });
     if health.damaged_blobs > 0 {
         found.push((
-            Verdict::Warning,
+            Severity::Warning,
             format!(
                 "damaged blobs that are not repaired yet: {}",
                 health.damaged_blobs
@@ -321,19 +321,19 @@ fn stores(health: &Health) -> Vec<Judged> {
 fn certificate(observed: &Observed) -> Judged {
     let shown = match observed.shown {
         Probe::Certificate(end) => Some(end),
-        Probe::Expired => return (Verdict::Failed, expired().found, RENEW),
+        Probe::Expired => return (Severity::Failed, expired().found, RENEW),
         Probe::Unavailable(_) | Probe::Nothing => None,
     };
     let ends = [shown, observed.health.certificate_end_ms];
     let Some(end) = ends.into_iter().flatten().min() else {
         return match &observed.public {
             Some(public) if public.is_tls() => (
-                Verdict::Warning,
+                Severity::Warning,
                 format!("that of {} cannot be read from here", public.text()),
                 "Check the proxy. Give --ca for a certificate of your own.",
             ),
             Some(public) if public.is_exposed() => (
-                Verdict::Warning,
+                Severity::Warning,
                 format!("there is none, and other machines reach {}", public.text()),
                 "Serve https, with --tls-cert and --tls-key or behind a proxy.",
             ),
@@ -341,9 +341,9 @@ fn certificate(observed: &Observed) -> Judged {
         };
     };
     let verdict = match end.0.checked_sub(observed.now.0) {
-        None => Verdict::Failed,
-        Some(left) if left < CERTIFICATE_WARNING_DAYS * DAY_MS => Verdict::Warning,
-        Some(_) => Verdict::Ok,
+        None => Severity::Failed,
+        Some(left) if left < CERTIFICATE_WARNING_DAYS * DAY_MS => Severity::Warning,
+        Some(_) => Severity::Ok,
     };
     (verdict, format!("valid until {} UTC", time(end)), RENEW)
 }
@@ -353,7 +353,7 @@ fn backup(health: &Health) -> Judged {
     let advice = "Run `manyhands backup` every day. If systemd should do that, read `journalctl -u manyhands-backup`.";
     let Some(last) = health.last_backup else {
         let found = "none is recorded in the coordinator's data directory".to_owned();
-        return (Verdict::Warning, found, advice);
+        return (Severity::Warning, found, advice);
     };
     let age_ms = health.clock_ms.since(last.made_at_ms);
     let lacking = match (last.lacks_database, last.lacks_blobs) {
@@ -368,9 +368,9 @@ fn backup(health: &Health) -> Judged {
         time(last.made_at_ms)
     );
     let verdict = if age_ms > BACKUP_WARNING_DAYS * DAY_MS {
-        Verdict::Warning
+        Severity::Warning
     } else {
-        Verdict::Ok
+        Severity::Ok
     };
     (verdict, found, advice)
 }
@@ -527,7 +527,7 @@ mod tests {
             ..backup_of(5 * 3_600_000)
         });
         let (verdict, found, _) = backup(&health);
-        assert_eq!(verdict, Verdict::Ok);
+        assert_eq!(verdict, Severity::Ok);
         assert!(found.starts_with("the last one is 5 hours old"), "{found}");
         assert!(found.ends_with("save the database separately"), "{found}");
         for last in [None, Some(backup_of(2 * DAY_MS + 1))] {

@@ -1,20 +1,20 @@
 //! Judges servers that do not own their blob stores: copies, and those that a copy has replaced.
 
-use super::checks::Verdict;
+use super::checks::Severity;
 use shared::api::health::UnownedBlobStore;
 
 /// A verdict, what was found and the advice: once for all copies, and once for all former owners.
-pub(super) fn judge(stores: &[UnownedBlobStore]) -> Vec<(Verdict, String, &'static str)> {
+pub(super) fn judge(stores: &[UnownedBlobStore]) -> Vec<(Severity, String, &'static str)> {
     let kinds = [
         (
             false,
-            Verdict::Warning,
+            Severity::Warning,
             "restored or copied, so deletions in the blob store stay pending",
             "In a rehearsal, no action is needed. If the copy replaces the original, stop it and run its command once with --take-over-blobs.",
         ),
         (
             true,
-            Verdict::Failed,
+            Severity::Failed,
             "the blob store was handed over to a copy, so nothing large can be stored",
             "Stop this server, and use the copy that has taken over.",
         ),

@@ -7,7 +7,7 @@ use crate::job::{Job, MAX_TRUST};
 use crate::vote::Vote;
 use crate::vote::counted::{Decided, chosen_seats, decode_dissent, encode_dissent};
 use crate::vote::outcome::Outcome;
-use crate::vote::tally::{Verdict, tally};
+use crate::vote::tally::{Tally, tally};
 use serde::{Deserialize, Serialize};
 
 pub use crate::vote::counted::{BrokenRule, Dissent, SeatVote};
@@ -152,10 +152,10 @@ impl Fail {
     fn check_reason(&self, chosen: u8) -> Result<(), BrokenRule> {
         let outcomes: Vec<Outcome> = self.votes.iter().map(|one| one.outcome).collect();
         match (tally(&outcomes, chosen), self.reason) {
-            (Verdict::Accepted(_), _) => Err(BrokenRule::Reason(
+            (Tally::Accepted(_), _) => Err(BrokenRule::Reason(
                 "more than half of the chosen agree: the task has an answer",
             )),
-            (Verdict::Ask { .. }, FailReason::NoMajority) => Err(BrokenRule::Reason(
+            (Tally::Ask { .. }, FailReason::NoMajority) => Err(BrokenRule::Reason(
                 "an outcome could still reach a majority of 15 seats",
             )),
             _ => Ok(()),

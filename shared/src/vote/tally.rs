@@ -4,7 +4,7 @@ use crate::vote::outcome::Outcome;
 
 /// Result of the votes so far.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Verdict {
+pub enum Tally {
     /// More than half of the chosen seats have this outcome.
     Accepted(Outcome),
     /// Undecided. This many more votes decide the task if they all join the largest group.
@@ -24,7 +24,7 @@ pub const fn majority(chosen: u8) -> u8 {
 /// Accepts an outcome once more than half of the `chosen` seats have it. Seats without a vote count
 /// too. `outcomes` holds at most one outcome per seat.
 #[must_use]
-pub fn tally(outcomes: &[Outcome], chosen: u8) -> Verdict {
+pub fn tally(outcomes: &[Outcome], chosen: u8) -> Tally {
     let needed = usize::from(majority(chosen));
     let size_of = |outcome: &Outcome| outcomes.iter().filter(|other| *other == outcome).count();
     let largest = outcomes
@@ -32,14 +32,14 @@ pub fn tally(outcomes: &[Outcome], chosen: u8) -> Verdict {
         .map(|outcome| (size_of(outcome), outcome))
         .max();
     let size = match largest {
-        Some((size, outcome)) if size >= needed => return Verdict::Accepted(*outcome),
+        Some((size, outcome)) if size >= needed => return Tally::Accepted(*outcome),
         Some((size, _)) => size,
         None => 0,
     };
     let open = usize::from(chosen).saturating_sub(outcomes.len());
     match u8::try_from(needed - size) {
-        Ok(more) if usize::from(more) <= open => Verdict::Ask { more },
-        _ => Verdict::Impossible,
+        Ok(more) if usize::from(more) <= open => Tally::Ask { more },
+        _ => Tally::Impossible,
     }
 }
 
@@ -56,26 +56,26 @@ mod tests {
     fn two_equal_votes_of_three_chosen_accept() {
         assert_eq!(
             tally(&outcomes(&[1, 1]), 3),
-            Verdict::Accepted(outcomes(&[1])[0])
+            Tally::Accepted(outcomes(&[1])[0])
         );
     }
 
     #[test]
     fn a_majority_of_what_came_back_is_not_a_majority_of_the_chosen() {
-        assert_eq!(tally(&outcomes(&[1, 1]), 5), Verdict::Ask { more: 1 });
-        assert_eq!(tally(&outcomes(&[1]), 3), Verdict::Ask { more: 1 });
+        assert_eq!(tally(&outcomes(&[1, 1]), 5), Tally::Ask { more: 1 });
+        assert_eq!(tally(&outcomes(&[1]), 3), Tally::Ask { more: 1 });
     }
 
     #[test]
     fn no_votes_ask_for_a_majority() {
-        assert_eq!(tally(&[], 3), Verdict::Ask { more: 2 });
-        assert_eq!(tally(&[], 15), Verdict::Ask { more: 8 });
+        assert_eq!(tally(&[], 3), Tally::Ask { more: 2 });
+        assert_eq!(tally(&[], 15), Tally::Ask { more: 8 });
     }
 
     #[test]
     fn three_different_votes_of_three_leave_no_majority_possible() {
-        assert_eq!(tally(&outcomes(&[1, 2, 3]), 3), Verdict::Impossible);
-        assert_eq!(tally(&outcomes(&[1, 1, 2, 2, 3]), 5), Verdict::Impossible);
+        assert_eq!(tally(&outcomes(&[1, 2, 3]), 3), Tally::Impossible);
+        assert_eq!(tally(&outcomes(&[1, 1, 2, 2, 3]), 5), Tally::Impossible);
     }
 
     proptest! {
@@ -91,7 +91,7 @@ mod tests {
             let mut asked = 0;
             let step_by_step = loop {
                 match tally(&all[..asked], k) {
-                    Verdict::Ask { more } => asked += usize::from(more),
+                    Tally::Ask { more } => asked += usize::from(more),
                     decided => break decided,
                 }
             };

@@ -11,7 +11,7 @@ use shared::volunteer::protocol::{RejectReason, Settlement, UnableReason};
 use shared::vote::cert::{Relaxed, SeatVote, chosen_seats};
 use shared::vote::fail::FailReason;
 use shared::vote::outcome::{Outcome, Status};
-use shared::vote::tally::{Verdict, majority, tally};
+use shared::vote::tally::{Tally, majority, tally};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// One assignment. It is never removed.
@@ -372,7 +372,7 @@ impl Reference {
             assert_eq!(self.refereed[&(*job, *task)], *outcome);
             let mut outcomes: Vec<_> = dissent.iter().map(|one| one.outcome).collect();
             outcomes.extend(agree.iter().map(|_| *outcome));
-            assert_eq!(tally(&outcomes, 15), Verdict::Impossible);
+            assert_eq!(tally(&outcomes, 15), Tally::Impossible);
         } else {
             assert!(
                 agree.len() * 2 > usize::from(*chosen),
@@ -426,7 +426,7 @@ impl Reference {
         match reason {
             FailReason::NoMajority => {
                 assert_eq!(chosen_seats(trust, *attempt), Some(15));
-                assert_eq!(tally(&outcomes, 15), Verdict::Impossible);
+                assert_eq!(tally(&outcomes, 15), Tally::Impossible);
             }
             FailReason::Unable => {
                 let unable = self.unable.get(&(*job, *task)).map_or(0, BTreeSet::len);

@@ -4,7 +4,7 @@ use super::over_http::serve;
 use super::world::{World, chain, settings};
 use crate::error::{Result, StorageError};
 use crate::helper::{Helper, distrust_if_copied};
-use crate::wire::{HelperTotal, MakeTotal, OpenSum, Refusal, Verdict, VerifyReports};
+use crate::wire::{HelperTotal, MakeTotal, OpenSum, Refusal, ReportCheck, VerifyReports};
 use crate::{LinkError, RemoteNode, RemoteSettings};
 use private_sums::aggregator::{Aggregator, Rejection, Secrets, Waiting};
 use private_sums::encryption::HpkeSecret;
@@ -67,7 +67,7 @@ impl WithStudy {
         leader
     }
 
-    async fn verify(&self, leader: &Aggregator, reports: &[Waiting]) -> Result<Vec<Verdict>> {
+    async fn verify(&self, leader: &Aggregator, reports: &[Waiting]) -> Result<Vec<ReportCheck>> {
         let reports = reports
             .iter()
             .map(|report| report.for_helper.clone().into())
@@ -145,7 +145,7 @@ async fn each_key_counts_once_and_a_repeated_report_gets_the_same_answer() {
     let leader = with.ask(1).await;
     let honest = [1, 2, 3].map(|contributor| report(&leader, contributor, false));
     let first = with.verify(&leader, &honest).await.unwrap();
-    assert!(first.iter().all(Verdict::is_ok), "{first:?}");
+    assert!(first.iter().all(ReportCheck::is_ok), "{first:?}");
     with.world.restart(0).await;
     assert_eq!(with.verify(&leader, &honest).await.unwrap(), first);
 

@@ -26,7 +26,7 @@ pub struct SumOpened {
     pub verify_key: Vec<u8>,
 }
 
-/// Asks the helper to verify and count reports. A repeated report gets the same [`Verdict`].
+/// Asks the helper to verify and count reports. A repeated report gets the same [`ReportCheck`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VerifyReports {
     pub question: QuestionId,
@@ -58,7 +58,7 @@ impl From<SentReport> for ForHelper {
 }
 
 /// The verifier message of a report that counts, or why it does not.
-pub type Verdict = Result<Vec<u8>, Rejection>;
+pub type ReportCheck = Result<Vec<u8>, Rejection>;
 
 /// Asks the helper for its share of the total. A repeated request gets the same answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

@@ -6,7 +6,7 @@ use crate::ids::{ChainId, Digest, JobId, NodeKey};
 use crate::job::{Job, MAX_TRUST};
 use crate::vote::counted::{Decided, SeatVote};
 use crate::vote::outcome::Outcome;
-use crate::vote::tally::{Verdict, majority, tally};
+use crate::vote::tally::{Tally, majority, tally};
 use crate::vote::{REFEREE_SEAT, Vote};
 
 impl Cert {
@@ -126,7 +126,7 @@ impl Cert {
     /// Whether an outcome could still reach a majority if all open seats joined it.
     fn majority_is_possible(&self) -> bool {
         let outcomes: Vec<Outcome> = self.votes().map(|(_, outcome)| outcome).collect();
-        tally(&outcomes, self.chosen) != Verdict::Impossible
+        tally(&outcomes, self.chosen) != Tally::Impossible
     }
 
     fn check_referee_vote(
