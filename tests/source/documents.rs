@@ -119,6 +119,29 @@ fn the_manual_lists_every_page_for_its_reader() {
     }
 }
 
+#[test]
+fn the_operators_contents_list_every_section() {
+    let docs = root().join("docs");
+    let contents = read(&docs.join("operations.md"));
+    let mut missing = Vec::new();
+    for page in pages(&docs.join("operations")) {
+        let name = page.file_name().unwrap().to_string_lossy();
+        if name.ends_with(".zh-CN.md") {
+            continue;
+        }
+
+        // "More" only links to other pages.
+        let is_section = |line: &&str| line.starts_with("## ") && *line != "## More";
+        for heading in read(&page).lines().filter(is_section) {
+            let link = format!("(operations/{name}#{})", heading_id(heading));
+            if !contents.contains(&link) {
+                missing.push(link);
+            }
+        }
+    }
+    assert!(missing.is_empty(), "operations.md lacks {missing:?}");
+}
+
 /// What stands in backticks.
 pub(crate) fn code(text: &str) -> impl Iterator<Item = &str> {
     text.split('`').skip(1).step_by(2)

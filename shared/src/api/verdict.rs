@@ -1,7 +1,8 @@
 //! The verdict on a result, and the evidence for it (TRUST.md, "The verdict").
 //!
-//! [`Verdict::of`] is the only place that decides whether a result may be used. The coordinator
-//! calls it with what it knows, and a reader calls it again with what it has checked itself.
+//! [`Verdict::of`] is the only place that judges the evidence. The coordinator calls it with what
+//! it knows, and a reader calls it again with what it has checked itself. The reader's `Accept`
+//! then decides whether its user gets a result with that verdict.
 
 #[cfg(test)]
 mod tests;
