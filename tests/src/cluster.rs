@@ -531,6 +531,13 @@ pub fn metric(server: SocketAddr, name: &str) -> Option<f64> {
 
 /// Like [`get`], with these header lines.
 pub fn get_with(server: SocketAddr, path: &str, header: &[&str]) -> Option<(u16, Vec<u8>)> {
+    let (head, body) = head_and_body(server, path, header)?;
+    let code = head.split(' ').nth(1)?.parse().ok()?;
+    Some((code, body))
+}
+
+/// Like [`get_with`], but returns the status line and the headers as text.
+pub fn head_and_body(server: SocketAddr, path: &str, header: &[&str]) -> Option<(String, Vec<u8>)> {
     let mut socket = TcpStream::connect(server).ok()?;
     socket.set_read_timeout(Some(Duration::from_mins(1))).ok()?;
     let header = header.join("\r\n");
@@ -539,12 +546,12 @@ pub fn get_with(server: SocketAddr, path: &str, header: &[&str]) -> Option<(u16,
         "GET {path} HTTP/1.1\r\n{header}\r\nConnection: close\r\n\r\n"
     )
     .ok()?;
+
     let mut answer = Vec::new();
     socket.read_to_end(&mut answer).ok()?;
     let head_len = answer.windows(4).position(|four| four == b"\r\n\r\n")?;
-    let head = std::str::from_utf8(answer.get(..head_len)?).ok()?;
-    let code = head.split(' ').nth(1)?.parse().ok()?;
-    Some((code, answer.split_off(head_len + 4)))
+    let body = answer.split_off(head_len + 4);
+    Some((String::from_utf8(answer).ok()?, body))
 }
 
 impl Drop for Cluster {

@@ -2,7 +2,7 @@
 
 use super::{download_with, post_one_blob};
 use shared::ids::Digest;
-use tests::cluster::{Cluster, get, get_with, metric};
+use tests::cluster::{Cluster, get, get_with, head_and_body, metric};
 use tests::postgres::OwnServer;
 
 const SENT: &str = "manyhands_blob_sent_bytes_total";
@@ -65,6 +65,13 @@ fn a_follower_on_postgres_sends_what_the_leader_allows_and_takes_over() {
     let host = format!("Host: {address}");
     let forged = get_with(address, "/api/v1/status", &[&host, &named]);
     assert!(forged.unwrap().1.starts_with(b"{"));
+
+    // No cache may give one origin's answer to another, also if the follower sends the bytes.
+    let token = std::fs::read_to_string(cluster.coordinator.directory().join("admin.token"));
+    let token = format!("Authorization: Bearer {}", token.unwrap().trim());
+    let (head, _) = head_and_body(address, &path, &[&host, &token]).unwrap();
+    assert!(head.starts_with("HTTP/1.1 200"), "{head}");
+    assert!(head.contains("\r\nvary: origin\r\n"), "{head}");
 
     cluster.add_volunteers(&["ann", "bob"]);
     cluster.assert_wordcount(&job);
