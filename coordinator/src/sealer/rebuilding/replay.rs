@@ -4,22 +4,22 @@
 //! Runs of standing jobs are jobs like any other. Chunks of sources are fetched after the last
 //! block. The verifier needs a certificate to check the block that declares it void.
 
+mod shared_data;
+mod standing_jobs;
+
 use super::lists::Lists;
 use super::{RebuildError, Rebuilding};
 use crate::sealer::block::new_block;
 use crate::sealer::waiting::in_queue;
 use crate::store::{
-    CaughtKey, Commit, Committed, Contradicted, EntryKind, GrantAdded, INLINE_BYTES, JobAdded,
-    JobEnd, NewDecision, NewJob, NewStandingJob, NewVersion, NodeDelta, OutputPlace, ProgramAdded,
-    ProgramRecord, PublishedRun, QueuedFact, SourceAdded, StandingJobStage, StoreError, Voided,
-    WhichSource, is_ban_for_lying,
+    CaughtKey, Commit, Committed, Contradicted, EntryKind, INLINE_BYTES, JobAdded, JobEnd,
+    NewDecision, NewJob, NodeDelta, OutputPlace, ProgramAdded, ProgramRecord, QueuedFact, Voided,
+    is_ban_for_lying,
 };
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use shared::api::jobs::{JobReason, Priority};
 use shared::api::nodes::NodeRecord;
-use shared::api::standing_jobs::StandingJobEnd;
-use shared::ids::{Digest, LeaderKey, SourceId, UnixMs};
-use shared::job::leaf::{Leaf, decode_chunk_list};
+use shared::ids::{Digest, LeaderKey, UnixMs};
 use shared::job::{DEFAULT_DEADLINE_MS, Input, Job, SignedJob};
 use shared::ledger::entry::Entry;
 use shared::ledger::entry::ban::Ban;
@@ -28,9 +28,6 @@ use shared::ledger::entry::reuse::Reuse;
 use shared::ledger::entry::void::Void;
 use shared::ledger::entry::withdraw::SignedWithdraw;
 use shared::program::Prog;
-use shared::source::difference::added;
-use shared::source::{SignedGrant, SignedSource};
-use shared::standing_job::{PublishedOutputs, SignedStandingJob};
 use shared::vote::cert::Cert;
 use storage_node::{Proven, VerifiedBlock, VoidPlace};
 
@@ -49,7 +46,8 @@ pub(super) struct BlockContext<'a> {
 
 impl BlockContext<'_> {
     pub(super) fn does_not_fit(&self, what: impl Into<String>) -> RebuildError {
-        let (height, what) = (self.height, what.into());
+        let height = self.height;
+        let what = what.into();
         RebuildError::DoesNotFit { height, what }
     }
 }
@@ -66,6 +64,7 @@ impl Rebuilding {
             // rebuilding left.
             self.store.ledger_take_back(&self.lease).await?;
         }
+
         let header = &followed.block.header;
         let at = BlockContext {
             height: header.height,
@@ -74,6 +73,7 @@ impl Rebuilding {
             lists,
             void,
         };
+
         let mut decisions = Vec::new();
         for (entry, bytes) in followed.block.entries.iter().zip(&followed.bytes.entries) {
             if matches!(entry, Entry::Cert(_) | Entry::Fail(_)) {
@@ -84,6 +84,7 @@ impl Rebuilding {
             self.write_entry(entry, bytes, &at).await?;
         }
         self.decide(decisions, &at).await?;
+
         self.seal(followed, &at).await?;
         self.rebuilt.blocks += 1;
         Ok(())
@@ -173,7 +174,9 @@ impl Rebuilding {
         bytes: &[u8],
         at: &BlockContext<'_>,
     ) -> Result<(), RebuildError> {
-        let (id, job, store) = (signed.id(), signed.job(), &self.store);
+        let id = signed.id();
+        let job = signed.job();
+        let store = &self.store;
         let list = at.lists.get(&job.input_root).map(Vec::as_slice);
         let mut leaves_sha256 = None;
         if let Some(list) = list {
@@ -450,229 +453,6 @@ impl Rebuilding {
         proof.log_note.clone()
     }
 
-    pub(super) async fn write_standing(
-        &self,
-        signed: &SignedStandingJob,
-        bytes: &[u8],
-        at: &BlockContext<'_>,
-    ) -> Result<(), RebuildError> {
-        let (id, standing) = (signed.id(), signed.standing_job());
-        let first = match standing.first_version() {
-            Some(first) => self.store.source_find(WhichSource::Id(first)).await?,
-            None => None,
-        };
-        let first = first.ok_or_else(|| {
-            at.does_not_fit(format!(
-                "it has not the source that standing job {id} reads"
-            ))
-        })?;
-        let publishes = standing.publishes.as_ref();
-        let new = NewStandingJob {
-            id,
-            submitter_key: standing.submitter_key(),
-            signed: bytes.to_vec(),
-            // The ledger has no titles.
-            title: String::new(),
-            program: self.program_of(&standing.job, at).await?,
-            reads: first.source.name,
-            publishes: publishes.map(|published| published.name.clone()),
-            version: first.source.version.saturating_sub(1),
-            created_at_ms: at.time,
-            priority: Priority::Normal,
-            refuses_wrong_input: false,
-        };
-        Ok(self.store.standing_add_again(&self.lease, &new).await?)
-    }
-
-    /// Ends a standing job, as its submitter or the operator did.
-    pub(super) async fn write_standing_done(
-        &self,
-        done: &Done,
-        bytes: &[u8],
-        at: &BlockContext<'_>,
-    ) -> Result<(), RebuildError> {
-        let id = done.standing_id();
-        let end = match done.reason {
-            DoneReason::Cancelled => StandingJobEnd::Cancelled,
-            DoneReason::Complete | DoneReason::Expired | DoneReason::Stopped => {
-                StandingJobEnd::Stopped
-            }
-        };
-        let ending = self.store.standing_end(&self.lease, id, end, Some(bytes));
-        if ending.await? {
-            return Ok(());
-        }
-        Err(at.does_not_fit(format!("standing job {id} has ended otherwise")))
-    }
-
-    /// Records that the outputs of a run were published.
-    pub(super) async fn write_publication(
-        &self,
-        publication: &PublishedOutputs,
-    ) -> Result<(), RebuildError> {
-        let job = publication.made_by;
-        let run = self.store.job_get(job).await?;
-        let published = PublishedRun {
-            job,
-            version: publication.version,
-            root: publication.root,
-            taken_back: run.map_or(0, |run| run.taken_back),
-        };
-        let id = publication.standing.id();
-        let publishing = self.store.standing_published(&self.lease, id, published);
-        Ok(publishing.await?)
-    }
-
-    /// Fetches the files of standing jobs that have not ended.
-    pub(super) async fn fetch_common_files(&self) -> Result<(), RebuildError> {
-        for record in self.store.standing_jobs_open().await? {
-            // One that still waits for its files has only named their hashes.
-            if record.stage == StandingJobStage::Uploading {
-                continue;
-            }
-            let standing = record.posted;
-            let signed = SignedStandingJob::read(&standing.signed);
-            let signed = signed.map_err(|_| StoreError::Corrupt("orders.signed"))?;
-            if let Some(list) = signed.standing_job().job.file_list_sha256() {
-                self.fetch_common_file(&standing, list).await?;
-                // If the database has outlived its blob store, only the list's row is there. A list
-                // that is lost affects only the runs of this standing job.
-                match self.stored(list, u64::MAX).await {
-                    Ok(_) => self.store.standing_add(&standing).await?,
-                    Err(RebuildError::Store(error)) if error.is_damage() => {
-                        tracing::error!(order.id = %standing.id, "no storage node has the file list of this standing job");
-                    }
-                    Err(error) => return Err(error),
-                }
-            }
-            for sha256 in self.store.standing_missing(standing.id).await? {
-                self.fetch_common_file(&standing, sha256).await?;
-            }
-        }
-        Ok(())
-    }
-
-    async fn fetch_common_file(
-        &self,
-        standing: &NewStandingJob,
-        sha256: Digest,
-    ) -> Result<(), RebuildError> {
-        let owner = standing.submitter_key;
-        if self.store.blob_is_owned(owner, sha256).await? {
-            return Ok(());
-        }
-        let Some(file) = self.fetch(sha256).await? else {
-            tracing::error!(
-                order.id = %standing.id,
-                "no storage node has a file of this standing job: its runs wait until its submitter uploads it \
-                 again"
-            );
-            return Ok(());
-        };
-        let now = self.clock.now();
-        self.store.blob_own(owner, sha256, file.len, now).await?;
-        Ok(())
-    }
-
-    pub(super) async fn write_source(
-        &mut self,
-        source: &SignedSource,
-        bytes: &[u8],
-        at: &BlockContext<'_>,
-    ) -> Result<(), RebuildError> {
-        let (mut chunks, mut leaves_sha256) = (Vec::new(), None);
-        if let Some(list) = at.lists.get(&source.root) {
-            chunks = decode_chunk_list(list).unwrap_or_default();
-            leaves_sha256 = Some(self.store.blob_put(list, self.clock.now()).await?.sha256);
-        }
-        let before = self.chunks_of(source.before).await?;
-        let new = NewVersion {
-            id: source.id(self.chain),
-            source,
-            signed: bytes,
-            chunks: &chunks,
-            leaves_sha256,
-            added: added(&before, &chunks),
-            is_by_leader: source.owner_key.0 == at.leader_key.0,
-        };
-        let added = self.add_version(&new, at).await?;
-        // It exists if it was queued here before, also by an interrupted rebuilding.
-        if !matches!(added, SourceAdded::New | SourceAdded::Existing) {
-            let (name, version) = (&source.name, source.version);
-            return Err(at.does_not_fit(format!("it cannot add {name}@{version}: {added:?}")));
-        }
-        // This does not wait for the chunks, because the storage nodes have them.
-        self.store.source_begin(&self.lease, new.id).await?;
-        self.rebuilt.sources += 1;
-        match source.publication() {
-            Some(publication) => self.write_publication(publication).await,
-            None => Ok(()),
-        }
-    }
-
-    /// The chunks of an earlier version. Empty if it takes its source down.
-    async fn chunks_of(&self, version: Option<SourceId>) -> Result<Vec<Leaf>, RebuildError> {
-        let Some(id) = version else {
-            return Ok(Vec::new());
-        };
-        let record = self.store.source_find(WhichSource::Id(id)).await?;
-        let Some(sha256) = record.and_then(|record| record.leaves_sha256) else {
-            return Ok(Vec::new());
-        };
-        let list = self.stored_list(sha256).await?;
-        Ok(decode_chunk_list(&list).unwrap_or_default())
-    }
-
-    async fn add_version(
-        &self,
-        new: &NewVersion<'_>,
-        at: &BlockContext<'_>,
-    ) -> Result<SourceAdded, RebuildError> {
-        let add = || self.store.source_add(&self.lease, new, None, at.time);
-        let added = add().await?;
-        if !matches!(added, SourceAdded::Busy | SourceAdded::NameTaken(_)) {
-            return Ok(added);
-        }
-        // An older copy of the database may have queued a version that was refused later.
-        self.drop_versions(&new.source.name, at).await?;
-        Ok(add().await?)
-    }
-
-    /// Drops what is queued of a source.
-    async fn drop_versions(&self, name: &str, at: &BlockContext<'_>) -> Result<(), RebuildError> {
-        for queued in self.store.ledger_uncut(u32::MAX, u64::MAX).await? {
-            if !matches!(queued.fact, QueuedFact::Source { .. }) {
-                continue;
-            }
-            let source = SignedSource::decode(self.chain, &queued.body);
-            if source.is_ok_and(|source| source.name == name) {
-                let rule = "the ledger has another version of this source";
-                self.store
-                    .ledger_drop(&self.lease, queued.num, rule, at.time)
-                    .await?;
-            }
-        }
-        Ok(())
-    }
-
-    pub(super) async fn write_grant(
-        &self,
-        signed: &SignedGrant,
-        bytes: &[u8],
-        at: &BlockContext<'_>,
-    ) -> Result<(), RebuildError> {
-        let grant = &signed.grant;
-        match self.store.source_grant(&self.lease, grant, bytes).await? {
-            GrantAdded::New => Ok(()),
-            // It is still queued from before. If that is another one, the block cannot be sealed.
-            GrantAdded::NotNext(next) if next > grant.number => Ok(()),
-            other => {
-                let (name, number) = (&grant.name, grant.number);
-                Err(at.does_not_fit(format!("it cannot add Grant {number} of {name}: {other:?}")))
-            }
-        }
-    }
-
     /// Gives the verifier the earlier certificates that the block declares void. Returns their
     /// places.
     pub(super) async fn know_void(
@@ -702,6 +482,7 @@ impl Rebuilding {
             let words = format!("the certificate {index} is declared void in its own block");
             return Err(at.does_not_fit(words));
         };
+
         let cert = self.store.certificate_at(job, task, index).await?;
         let contradicted = Contradicted {
             job,
