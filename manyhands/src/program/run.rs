@@ -2,6 +2,7 @@
 
 mod compare;
 mod task_outputs;
+mod tasks;
 
 use crate::compiling::interpret_if_miscompiled;
 use crate::console::Console;
@@ -15,7 +16,7 @@ use crate::module_file::{find_built_in, is_module_path, original_module, read_mo
 use crate::output_check::{check_writable, write_error};
 use crate::output_dir::check_output_dir;
 use crate::own_function::python::PythonNeeds;
-use crate::own_function::{FunctionArgs, OwnFunction, program_name, with_file_names};
+use crate::own_function::{FunctionArgs, OwnFunction, program_name};
 use crate::print::{Printer, size};
 use crate::program_input::{
     CommandDraft, FilesPlan, InputArgs, InputForm, ProgramInput, ToolArgs, check_common_file,
@@ -30,13 +31,12 @@ use bundle::builtin;
 use bytes::Bytes;
 use clap::Args;
 use compare::{CompareArgs, Comparison};
-use guest_runner::local_run::{GuestFailed, LocalJob, LocalRunError, TaskDone};
+use guest_runner::local_run::LocalJob;
 use python_build::choice::Choice;
 use python_build::linking::Linking;
 use python_build::local;
 use serde_json::json;
 use shared::guest::exit_codes::SuccessCodes;
-use shared::guest::files::TaskLabel;
 use shared::ids::JobSeed;
 use shared::job::split::MAX_CHUNK_LIMIT;
 use shared::job::{Limits, MAX_FUEL, MAX_MEMORY_PAGES, MAX_TASKS};
@@ -46,24 +46,18 @@ use shared::program::manifest::Reduce;
 use shared::program::manifest::{Manifest, MediaType};
 use shared::program::notes::Notes;
 use shared::program::{PYTHON, is_program_name, is_python};
-use shared::vote::outcome::Status;
-use std::collections::VecDeque;
 use std::io::{self, Write};
-use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::Ordering;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use submitter::draft::InputPlan;
-use submitter::input_files::{InputError, InputFiles};
+use submitter::input_files::InputFiles;
 use submitter::local_trial::{LocalTrial, blocking};
 use submitter::output_file::{Output, Written};
 use submitter::submission::SubmissionInput;
 use submitter::trial::TrialInput;
 use submitter_core::folding::joining::Joining;
 use submitter_core::function::{EntryPoint, FunctionInput};
-use submitter_core::input::ChunkPlace;
 use submitter_core::job_request::{self, LimitArg};
-use submitter_core::output_tree::label_text;
 use submitter_core::rows::Layout;
 use submitter_core::sizing::{RangeList, TaskSize};
 use task_outputs::{SweepResult, TaskOutputs};
@@ -164,6 +158,7 @@ impl RunArgs {
             .as_deref()
             .map_or(Ok(()), check_output_dir)?;
         check_common_file(self.common.as_deref())?;
+
         self.input.stay_on_this_machine();
         console.set("Nothing was written.");
         let console = console.clone();
@@ -179,16 +174,16 @@ impl RunArgs {
         self.input
             .check_secrets(common, function.as_ref(), console)?;
         let native_tool = self.compare.find_tool(name)?;
-        let (output, folder) = (self.output.as_deref(), self.output_dir.as_deref());
+
+        let output = self.output.as_deref();
+        let folder = self.output_dir.as_deref();
         let mut plan =
             self.input
                 .plan_files(output, None, folder, function.as_ref(), &self.tool, console)?;
-        let program = match function.as_ref().and_then(|one| one.python.as_ref()) {
-            Some(needs) => self.load_python(needs, plan.as_mut(), console)?,
-            None => self.load(name)?,
-        };
+        let program = self.program_to_run(name, function.as_ref(), plan.as_mut(), console)?;
         let (mut job, entry_point, mut input) =
-            self.prepare((name, &program), function.as_ref(), plan, console)?;
+            self.prepare(name, &program, function.as_ref(), plan, console)?;
+
         let wants_result = self.output.is_some() || self.output_dir.is_none();
         let is_sweep = self.input.for_function() == FunctionInput::Sweep;
         if is_sweep {
@@ -197,7 +192,8 @@ impl RunArgs {
         if !self.whole && !self.no_trial {
             self.try_job(
                 &mut job,
-                (&program.manifest, entry_point),
+                &program.manifest,
+                entry_point,
                 &mut input,
                 function.as_ref(),
                 console,
@@ -206,6 +202,7 @@ impl RunArgs {
         if !wants_result {
             job.reduce = Reduce::None;
         }
+
         let sweep = match &input {
             ProgramInput::Files(files) if wants_result => files.sweep(),
             _ => None,
@@ -217,6 +214,7 @@ impl RunArgs {
         let layout = Layout::of(&notes(name)?, &job.args, is_sweep, "en");
         let wall_ms = job_request::limits(program.manifest.limits, &self.limits).wall_ms;
         let mut comparison = native_tool.map(|tool| self.compare.begin(tool, wall_ms));
+
         let original: &dyn Fn() -> _ = &|| original_module(name);
         let debuggee = Debuggee {
             job: &job,
@@ -243,11 +241,13 @@ impl RunArgs {
                     Ok(tasks)
                 })
         });
+
         // Also after a failure: these notes may explain it.
         tell_notes(&input, console);
         let name = &program.manifest.name;
         self.show_difference(name, comparison.as_ref())?;
         let (tasks, written) = ran?;
+
         read.record_result(self.output.as_deref());
         let written = wants_result.then_some(written);
         let result = written.map_or_else(String::new, |written| {
@@ -257,6 +257,7 @@ impl RunArgs {
         console.say(&format!("{name}: tasks: {tasks}{result}"));
         let file_count = kept.write_files(tasks, job.joining, &read, console)?;
         tell_warnings(&job, console);
+
         if self.json {
             let mut summary = json!({
                 "program": name,
@@ -288,7 +289,8 @@ impl RunArgs {
     fn try_job(
         &self,
         job: &mut LocalJob,
-        (manifest, entry_point): (&Manifest, EntryPoint),
+        manifest: &Manifest,
+        entry_point: EntryPoint,
         input: &mut ProgramInput,
         function: Option<&OwnFunction>,
         console: &Console,
@@ -297,6 +299,7 @@ impl RunArgs {
         if self.input.names_size() && function.is_none() && !is_compiled {
             return Ok(());
         }
+
         let first = match &*input {
             ProgramInput::Files(files) => files.for_trial(),
             ProgramInput::Range(range) => Some(TrialInput::of_range(*range)),
@@ -345,7 +348,8 @@ impl RunArgs {
     /// The job as `job submit` would post it, and its input.
     fn prepare(
         &self,
-        (name, program): (&str, &Runnable),
+        name: &str,
+        program: &Runnable,
         function: Option<&OwnFunction>,
         plan: Option<FilesPlan>,
         console: &Console,
@@ -447,6 +451,19 @@ impl RunArgs {
         Ok(input.into())
     }
 
+    fn program_to_run(
+        &self,
+        name: &str,
+        function: Option<&OwnFunction>,
+        plan: Option<&mut FilesPlan>,
+        console: &Console,
+    ) -> Result<Runnable> {
+        match function.and_then(|one| one.python.as_ref()) {
+            Some(needs) => self.load_python(needs, plan, console),
+            None => self.load(name),
+        }
+    }
+
     fn load(&self, program: &str) -> Result<Runnable> {
         if is_module_path(program) {
             return Ok(read_module(Path::new(program), self.manifest.as_deref())?.into());
@@ -476,14 +493,17 @@ impl RunArgs {
         plan: Option<&mut FilesPlan>,
         console: &Console,
     ) -> Result<Runnable> {
-        let (data, engine) = (self.data.directory()?, &self.engine);
+        let data = self.data.directory()?;
+        let engine = &self.engine;
         let (mut names, sets): (Vec<_>, Vec<_>) = local::sets(&data).into_iter().unzip();
         let (choice, packages) = needs.choose(&sets, engine, console)?;
+
         let program = match choice {
             Choice::Plain => self.load(PYTHON)?,
             Choice::Existing(index) => self.load(&names.swap_remove(index))?,
             Choice::Linked(set, original) => {
-                let (set, sources) = (&set, &needs.options.sources(engine, console)?);
+                let set = &set;
+                let sources = &needs.options.sources(engine, console)?;
                 let manifest = Manifest::parse(set.manifest()?.as_bytes())?;
                 Runnable {
                     module: Linking { set, sources }.rewritten(&original)?,
@@ -492,96 +512,14 @@ impl RunArgs {
                 }
             }
         };
+
         packages.check_version(&program.manifest, console)?;
-        if let Some(plan) = plan.filter(|_| packages.has_files()) {
+        if let Some(plan) = plan
+            && packages.has_files()
+        {
             plan.add(packages.files(&program.module, engine, console)?);
         }
         Ok(program)
-    }
-
-    fn perform(
-        &self,
-        debuggee: &Debuggee<'_>,
-        input: &ProgramInput,
-        (out, kept): (&mut dyn Write, &mut TaskOutputs<'_>),
-        mut comparison: Option<&mut Comparison>,
-        function: Option<&OwnFunction>,
-        console: &Console,
-    ) -> Result<u32> {
-        let (job, mut tasks_done) = (debuggee.job, 0);
-        // Labels of the tasks that are not reported yet.
-        let labels = Mutex::new(VecDeque::new());
-        let open_labels = || labels.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut observed = Ok(());
-        let mut observe = |done: TaskDone<'_>| {
-            tasks_done = done.task.saturating_add(1);
-            let what = with_label(format!("task {}", done.task), open_labels().pop_front());
-            if observed.is_err() {
-                return;
-            }
-            let log = String::from_utf8_lossy(done.stderr_tail);
-            let log = with_file_names(&log, function, input.place(done.task).as_ref());
-            if !log.trim().is_empty() {
-                console.say(&format!("{what}: {}", log.trim_end()));
-            }
-            if let Some(comparison) = &mut comparison {
-                observed = comparison.check(&what, done, console);
-            }
-            if job.files.is_some() && observed.is_ok() {
-                let pushed = kept.push(done.task, done.output, console);
-                observed = pushed.context("cannot keep the output of a task");
-            }
-            job.stop.fetch_or(observed.is_err(), Ordering::Relaxed);
-        };
-        let tasks = match input {
-            ProgramInput::Range(range) => job.run_range(*range, out, &mut observe).map_err(why),
-            ProgramInput::Files(files) if self.whole => {
-                let chunks = |feed: &mut dyn FnMut(Vec<u8>) -> Result<(), _>| {
-                    feed(files.read_whole()?).map_err(|_| InputError::Stopped)
-                };
-                job.run(chunks, out, &mut observe).map_err(why)
-            }
-            ProgramInput::Files(files) => {
-                let chunks = |feed: &mut dyn FnMut(Vec<u8>) -> Result<(), _>| {
-                    let read = files.each_chunk(
-                        |_| {},
-                        |chunk| {
-                            if job.files.is_some()
-                                && let Ok((label, _)) = TaskLabel::split(&chunk)
-                            {
-                                open_labels().push_back(label);
-                            }
-                            match feed(chunk) {
-                                Ok(()) => ControlFlow::Continue(()),
-                                Err(_) => ControlFlow::Break(()),
-                            }
-                        },
-                    );
-                    read.map(drop)
-                };
-                job.run(chunks, out, &mut observe).map_err(why)
-            }
-        };
-        observed?;
-        let mut failed = match tasks.map_err(anyhow::Error::downcast::<GuestFailed>) {
-            Ok(tasks) => {
-                if let Some(comparison) = comparison {
-                    comparison.finish(console);
-                }
-                return Ok(tasks);
-            }
-            Err(error) => error?,
-        };
-        let mut details = debuggee.explain(&mut failed, console);
-        // Tasks are reported in their order, so a failed one is the next.
-        if failed.what.starts_with("task") {
-            failed.what = with_label(failed.what, open_labels().pop_front());
-            if let Some((comparison, spec)) = comparison.zip(job.failed_run()) {
-                details += &comparison.check_failed(&failed, &spec, console);
-            }
-        }
-        let words = failure_words(&failed, function, input.place(tasks_done).as_ref());
-        Err(with_exit(Exit::Failed, words + &details))
     }
 }
 
@@ -606,14 +544,6 @@ fn tell_warnings(job: &LocalJob, console: &Console) {
     }
 }
 
-/// Adds the input and the parameters to the name of a task.
-fn with_label(task: String, label: Option<TaskLabel>) -> String {
-    match label.filter(|label| !label.is_empty()) {
-        Some(label) => format!("{task} ({})", label_text(&label)),
-        None => task,
-    }
-}
-
 fn cut_heavy_work(
     trial: &LocalTrial<'_>,
     program: (&Manifest, EntryPoint),
@@ -630,6 +560,7 @@ fn cut_heavy_work(
         },
         (None, _) => {}
     }
+
     if let Some(task) = sizing.fuel {
         warn_of_long_tasks(
             task,
@@ -649,54 +580,14 @@ fn notes(program: &str) -> Result<Notes> {
     Ok(notes.unwrap_or_default())
 }
 
-/// Error of a failed run. Unsuitable input has the same exit code as in `job submit`.
-fn why<E: std::error::Error + Send + Sync + 'static>(error: LocalRunError<E>) -> anyhow::Error {
-    match error {
-        LocalRunError::Input(error) => error.into(),
-        LocalRunError::Empty => usage(error.to_string()),
-        LocalRunError::Guest(failed) => failed.into(),
-        LocalRunError::Output(error) => error.into(),
-    }
-}
-
-fn failure_words(
-    failed: &GuestFailed,
-    function: Option<&OwnFunction>,
-    place: Option<&ChunkPlace>,
-) -> String {
-    let has_exited = matches!(failed.ended, Some((Status::Exit, _)));
-    match (function.filter(|_| has_exited), advice(failed)) {
-        (Some(function), _) => format!("{}: {}", failed.what, function.explain(failed, place)),
-        (None, Some(advice)) => format!("{failed}; {advice}"),
-        (None, None) => failed.to_string(),
-    }
-}
-
-/// Suggests what may help a failed guest.
-fn advice(failed: &GuestFailed) -> Option<String> {
-    let limit = match failed.ended? {
-        (Status::Exit, code) => {
-            return Some(format!(
-                "if this exit code is a normal result, add --success-exit-codes {code}"
-            ));
-        }
-        (Status::OutOfFuel, _) => "fuel",
-        (Status::OutputTooLarge, _) => "output",
-        (Status::OutOfMemory, _) => "memory",
-        (Status::Ok | Status::Trap, _) => return None,
-    };
-    Some(format!(
-        "smaller tasks (--split or --chunk) or a higher --limit {limit}=… may help"
-    ))
-}
-
 /// Writes the output of `run`. If `run` fails, returns its error and not the write error that
 /// follows.
 fn write_result(
     output: &Output,
     run: impl FnOnce(&mut dyn Write) -> Result<u32>,
 ) -> Result<(u32, Written)> {
-    let (mut tasks, mut failed) = (0, None);
+    let mut tasks = 0;
+    let mut failed = None;
     let written = output.write(|out| match run(out).map_err(anyhow::Error::downcast) {
         Ok(count) => {
             tasks = count;
@@ -708,6 +599,7 @@ fn write_result(
             Err(io::Error::other("the run has failed"))
         }
     });
+
     match (written, failed) {
         (_, Some(error)) => Err(error),
         (Ok(written), None) => Ok((tasks, written)),
