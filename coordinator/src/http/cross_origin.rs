@@ -52,6 +52,7 @@ pub(super) async fn allow(
     let Some(route) = readable_route(&parts) else {
         return Ok(next.run(Request::from_parts(parts, body)).await);
     };
+
     let origin = reader(&parts.headers, route);
     let subject = subject(&mut parts, route).await;
 

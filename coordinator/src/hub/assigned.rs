@@ -117,6 +117,7 @@ impl Assigned {
             return;
         };
         open.is_over = true;
+
         for blob in std::mem::take(&mut open.fetches) {
             self.token.forget(blob);
         }
@@ -132,6 +133,7 @@ impl Assigned {
                 }
             }
         }
+
         let ended = if open.has_vote {
             &mut self.over
         } else {
@@ -169,6 +171,7 @@ impl Assigned {
                 }
                 continue;
             };
+
             let is_other_kind = batch
                 .last()
                 .is_some_and(|last| last.files != assignment.files);
@@ -179,6 +182,7 @@ impl Assigned {
             bytes += size(&assignment);
             batch.push(assignment);
         }
+
         if !batch.is_empty() {
             frames.push(frame(batch));
         }
@@ -204,6 +208,7 @@ impl Assigned {
         let Some(input_sha256) = job.input_sha256(seat.task) else {
             return bug("a seat is of a task that its job does not have");
         };
+
         let mut fetches = Vec::new();
         if let Some(TaskInput::Blob { sha256, len }) = job.input(seat.task)
             && len > MAX_INLINE_BYTES as u64
@@ -216,6 +221,7 @@ impl Assigned {
         for blob in &fetches {
             self.token.allow(*blob);
         }
+
         if let Some(files) = &job.files {
             let readers = self.file_readers.entry(job.job.common_sha256).or_default();
             *readers += 1;
@@ -225,6 +231,7 @@ impl Assigned {
                 }
             }
         }
+
         self.open.insert(
             seat.nonce,
             KnownAssignment {

@@ -62,6 +62,7 @@ impl Verifier {
     {
         let (queue, votes) = mpsc::channel(QUEUE);
         let votes = Arc::new(Mutex::new(votes));
+
         let threads = std::thread::available_parallelism().map_or(1, usize::from);
         for number in 0..threads {
             let votes = votes.clone();
@@ -96,6 +97,7 @@ fn verify_all(
         if taken == 0 {
             return;
         }
+
         let verified = batch
             .drain(..)
             .map(|vote| verify(chain, signatures, vote))
@@ -123,8 +125,13 @@ fn verify(chain: ChainId, signatures: &SignatureMemory, unverified: Unverified) 
         mut stderr_tail,
         ..
     } = vote;
+
     let inline = outcome.output_len <= MAX_INLINE_BYTES as u64;
-    let output = (rejected.is_none() && inline).then_some(output);
+    let output = if rejected.is_none() && inline {
+        Some(output)
+    } else {
+        None
+    };
     stderr_tail.truncate(MAX_STDERR_BYTES);
     Verified {
         node,
@@ -156,6 +163,7 @@ fn find_fault(
     let SignedVote {
         outcome, output, ..
     } = vote;
+
     let limits = &job.job.limits;
     if outcome.check().is_err()
         || outcome.fuel > limits.fuel
@@ -163,6 +171,7 @@ fn find_fault(
     {
         return Some(RejectReason::BadOutcome);
     }
+
     let inline = outcome.output_len <= MAX_INLINE_BYTES as u64;
     let expected_len = if inline { outcome.output_len } else { 0 };
     if output.len() as u64 != expected_len
@@ -170,6 +179,7 @@ fn find_fault(
     {
         return Some(RejectReason::BadOutput);
     }
+
     let message = job
         .vote(*seat, *input_sha256, *outcome, *node_key)
         .encode(chain);

@@ -172,6 +172,7 @@ impl Sealer {
         if !begins && approved.is_none() {
             return Ok(None);
         }
+
         let queued = self.store.ledger_queued_policy().await?;
         let queued = queued.filter(|policy| begins || approved == Some(Digest::of(&policy.body)));
         let has_new_keys = queued.as_ref().is_some_and(|policy| {
@@ -246,6 +247,7 @@ impl Sealer {
             }
             cut.push(CutEntry { num: one.num, body });
         }
+
         let entries: Vec<Vec<u8>> = queued.iter().map(|one| one.body.clone()).collect();
         let leader_key = self.keys.leader.leader_key();
         let made = self.tip.cut(
@@ -259,10 +261,12 @@ impl Sealer {
         let signed = header.sign(chain, &self.keys.leader);
         let tip = made.tip(&self.tip, chain, &signed);
         let block = new_block(&header, chain, &signed, &tip);
+
         match self.store.ledger_cut(&self.lease, &block, &cut).await {
             Err(StoreError::NotQueued) => return Ok(None),
             cut => cut?,
         }
+
         let block = Block::new(&header, chain, signed, queued, leaf_lists, tip);
         Ok(Some(Arc::new(block)))
     }
@@ -277,6 +281,7 @@ impl Sealer {
         self.store
             .ledger_refuse_block(&self.lease, block.header.height, block.header_hash)
             .await?;
+
         let Some(num) = block.nums.get(place as usize) else {
             return Ok(());
         };
@@ -287,6 +292,7 @@ impl Sealer {
             rule,
             "the storage nodes refuse an entry; it is taken back"
         );
+
         self.read_queue_again();
         if let Some(dropped) = dropped {
             self.report(Report::Dropped(dropped)).await?;

@@ -34,6 +34,7 @@ impl Sealer {
             // after its ack (ADR 11).
             self.store.lease_check(&self.lease).await?;
         }
+
         let mut note = self.checkpoint(&block)?;
         let proof = proof.unwrap_or_else(|| CommitProof {
             height: block.header.height,
@@ -42,6 +43,7 @@ impl Sealer {
             log_note: note.to_string(),
         });
         self.send_to_all(&block, Some(&proof));
+
         let mut lines: BTreeMap<String, NoteLine> = BTreeMap::new();
         while lines.len() < self.policy.text.threshold() {
             let answer = self.next_answer(&block).await?;
@@ -55,6 +57,7 @@ impl Sealer {
                 AnswerKind::Ack(_) | AnswerKind::Broken { .. } | AnswerKind::Lacks(_) => {}
             }
         }
+
         for line in lines.into_values() {
             note.push(line);
         }
@@ -67,6 +70,7 @@ impl Sealer {
     /// Collects the acks of a quorum at this leader's ballot.
     pub(super) async fn acks(&mut self, block: &Arc<Block>) -> Result<Vec<Vec<u8>>, RoundExit> {
         self.send_to_all(block, None);
+
         let mut acks: BTreeMap<String, Vec<u8>> = BTreeMap::new();
         let mut broken: BTreeMap<String, (u32, String)> = BTreeMap::new();
         let mut lacking = Lacking::new();
@@ -118,6 +122,7 @@ impl Sealer {
                 && ack.height == block.header.height
                 && ack.header_hash == block.header_hash
         });
+
         if !is_good {
             tracing::warn!(
                 storage.node = member,
@@ -181,6 +186,7 @@ impl Policy {
                 return Some(parsed);
             }
         }
+
         tracing::warn!(
             storage.node = member,
             "a storage node's cosignature does not verify"
@@ -197,6 +203,7 @@ fn refused(block: &Block, broken: BTreeMap<String, (u32, String)>) -> RoundExit 
         let (count, _) = by_place.entry(place).or_insert((0, rule));
         *count += 1;
     }
+
     // `max_by_key` returns the last of equals, which is the first place after `rev`.
     let most = by_place
         .into_iter()

@@ -191,9 +191,11 @@ impl Store {
     ) -> Result<Vec<Committed>> {
         let mut tx = self.tx("commit_decisions").await?;
         lease.check(&mut tx).await?;
+
         let mut jobs = locked_job::lock(&mut tx, commit).await?;
         let missing = rows::keep_outputs(&mut tx, commit, &jobs, now).await?;
         let (mut rows, mut answers) = rows::number(commit, &mut jobs, &missing);
+
         // Of two decisions on one task in this commit, the first is inserted.
         rows.sort_unstable_by_key(|row| (row.job, row.new.task, row.seq));
         let late = rows::insert(&mut tx, &rows, now).await?;
@@ -203,6 +205,7 @@ impl Store {
                 *answer = Committed::AlreadyDecided;
             }
         }
+
         let mut may_repeat_void = Vec::new();
         for row in &rows {
             if let Some(job) = jobs.get_mut(&row.new.job_id) {
@@ -212,9 +215,11 @@ impl Store {
                 }
             }
         }
+
         // Before new doubts, which the end of an earlier dispute must not settle.
         doubt::apply(&mut tx, &commit.reviews).await?;
         doubt::repeated::find(&mut tx, &may_repeat_void).await?;
+
         // The ledger has the entries in the order of the commit.
         rows.sort_unstable_by_key(|row| row.index);
         for (index, earlier) in results::record(&mut tx, &rows, &jobs).await? {
@@ -222,6 +227,7 @@ impl Store {
                 *contradicts = Some(earlier);
             }
         }
+
         let queued = rows.iter().map(|row| {
             let kind = match row.new.decided {
                 Decided::Cert { .. } => EntryKind::Cert,
@@ -236,6 +242,7 @@ impl Store {
         for body in &commit.bans {
             ledger::queue::add(&mut tx, EntryKind::Ban, body).await?;
         }
+
         locked_job::write_counts(&mut tx, &jobs, now).await?;
         rows::insert_logs(&mut tx, &rows).await?;
         let disputes = rows.iter().filter_map(|row| {
@@ -243,6 +250,7 @@ impl Store {
             Some((row.job, row.new.task, dispute))
         });
         dispute::insert(&mut tx, &disputes.collect::<Vec<_>>(), now).await?;
+
         let mut events = Vec::with_capacity(commit.events.len());
         for new in &commit.events {
             if let Some(job) = jobs.get_mut(&new.job_id) {
@@ -250,6 +258,7 @@ impl Store {
             }
         }
         event::insert(&mut tx, &events, now).await?;
+
         node::apply(&mut tx, &commit.nodes, now).await?;
         long_task::apply(&mut tx, &commit.long_tasks).await?;
         doubt::refuted::apply(&mut tx, &commit.refutations).await?;
@@ -260,6 +269,7 @@ impl Store {
         for new in &commit.ends {
             job::close(&mut tx, new.job_id, &new.end, new.reason.as_deref(), new.at).await?;
         }
+
         self.commit_queued(tx).await?;
         Ok(answers)
     }

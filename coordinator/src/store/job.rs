@@ -353,6 +353,7 @@ pub(super) async fn record_job_state(tx: &mut Tx, row: &AnyRow, now: UnixMs) -> 
     let stored: u32 = row.number("stored")?;
     let failed: u32 = row.number("failed")?;
     let count: u32 = row.number("task_count")?;
+
     let event = JobEvent::JobState {
         state: stage.state(),
         tasks: TaskCounts {

@@ -123,6 +123,7 @@ async fn owner_of(
         Caller::Key(signer) => return Ok(signer.key),
         Caller::Token(token) => token,
     };
+
     let owner = for_whom.submitter_key.ok_or_else(|| {
         let id = &token.id;
         let detail = format!(
@@ -147,6 +148,7 @@ async fn check_unused(
     if used.count < limits.unreferenced_blobs && used.bytes < limits.unreferenced_bytes {
         return Ok(u64::MAX);
     }
+
     let mut allowed = u64::MAX;
     for (sha256, len) in blobs {
         match api.store.blob_awaited_bytes(owner, *sha256).await? {

@@ -212,7 +212,8 @@ impl Feed {
         let results = self.results.read(&self.api, self.job).await?;
 
         // A reader who fetches results by itself must ask for doubts and the proof afterwards.
-        let (api, is_fed) = (&*self.api, self.results.are_complete());
+        let api = &*self.api;
+        let is_fed = self.results.are_complete();
         let mut proof = None;
         if has_ended
             && is_fed

@@ -81,11 +81,13 @@ async fn for_visitors(api: &Api, record: &JobRecord, key: ResultsKey) -> Result<
     if let Some(page) = place.get() {
         return Ok(page.bytes.clone());
     }
+
     let page = read(api, record.job.id, key).await?;
     let mut bytes = serde_json::to_vec(&page).map_err(ApiError::internal)?;
     // The cache counts only the length.
     bytes.shrink_to_fit();
     let bytes = Bytes::from(bytes);
+
     if is_final(&page, key.after, record.job.task_count) {
         let bytes = bytes.clone();
         place.keep(CachedPage { bytes, log_size: 0 });
@@ -105,11 +107,13 @@ fn is_final(page: &ResultsPage, after: Option<u32>, task_count: u32) -> bool {
 async fn read(api: &Api, id: JobId, key: ResultsKey) -> Result<ResultsPage, ApiError> {
     let page = api.store.decisions_after(id, key.after, key.limit, true);
     let page = page.await?;
+
     // The store limits small outputs to some 4 MiB in a page. Larger ones are blobs, and share the
     // rest.
     let small = page.items.iter().filter_map(|one| one.output.as_ref());
     let small: u64 = small.map(|output| output.len() as u64).sum();
     let mut room = MAX_INLINE_BYTES.saturating_sub(small);
+
     let earlier = earlier_jobs(api, &page.items).await?;
     let mut room_for_jobs = MAX_JOB_BYTES;
     let mut results = Vec::with_capacity(page.items.len());
@@ -124,6 +128,7 @@ async fn read(api: &Api, id: JobId, key: ResultsKey) -> Result<ResultsPage, ApiE
         let earlier_job = earlier_job.cloned();
         results.push(result(api, decision, earlier_job, &mut room).await?);
     }
+
     Ok(ResultsPage {
         last_task: results.last().map(|last| last.task),
         more: page.next.is_some() || is_full,
@@ -165,6 +170,7 @@ pub(super) async fn result(
         }
         (small, _) => small,
     };
+
     Ok(TaskResult {
         task: decision.task,
         entry: decision.entry,

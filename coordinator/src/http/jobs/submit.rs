@@ -130,6 +130,7 @@ async fn check_earlier_results(
             "a job may read the results of at most {MAX_EARLIER_RESULTS} jobs"
         )));
     }
+
     let viewer = Viewer::Caller(caller);
     for result in results {
         let id = result.job_id;
@@ -157,6 +158,7 @@ async fn answer(api: &Api, job_id: JobId) -> Result<JobSubmitted, ApiError> {
         missing_total: 0,
         view: None,
     };
+
     if record.is_none_or(|record| record.stage != JobStage::Uploading) {
         return Ok(submitted);
     }
@@ -164,6 +166,7 @@ async fn answer(api: &Api, job_id: JobId) -> Result<JobSubmitted, ApiError> {
         start_jobs(api, &[job_id]).await?;
         return Ok(submitted);
     }
+
     let missing = api.store.job_missing_inputs(job_id, None, MAX_MISSING);
     let missing = missing.await?;
     submitted.missing = missing.items;
@@ -174,6 +177,7 @@ async fn answer(api: &Api, job_id: JobId) -> Result<JobSubmitted, ApiError> {
         submitted.missing.splice(..0, common);
         submitted.missing.truncate(MAX_MISSING as usize);
     }
+
     submitted.missing_total = api.store.job_missing_total(job_id).await?;
     Ok(submitted)
 }

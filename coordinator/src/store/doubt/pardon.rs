@@ -86,6 +86,7 @@ async fn voids_signed_by(tx: &mut Tx, key: NodeKey) -> Result<Vec<(i64, i64)>> {
                 signed.push(place);
             }
         }
+
         if rows.len() < AT_ONCE as usize {
             return Ok(signed);
         }

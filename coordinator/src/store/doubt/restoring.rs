@@ -82,6 +82,7 @@ impl Store {
             .map(RefutationChange::Added)
             .collect();
         refuted::apply(&mut tx, &added).await?;
+
         // An admin can only see and unban a node that has a row.
         for one in &restored {
             let row = NodeDelta {

@@ -60,7 +60,8 @@ impl Store {
         trusted_now: UnixMs,
     ) -> Result<bool> {
         if blobs.len() > SMALL_JOB_BLOBS || enclosed.leaves.len() > INLINE_BYTES {
-            let (owner, now) = (job.submitter_key, job.created_at_ms);
+            let owner = job.submitter_key;
+            let now = job.created_at_ms;
             if !enclosed.leaves.is_empty() {
                 self.blob_put(enclosed.leaves, now).await?;
             }
@@ -154,7 +155,8 @@ async fn post_small(
     enclosed: Enclosed<'_>,
     trusted_now: UnixMs,
 ) -> Result<bool> {
-    let (owner, now) = (job.submitter_key, job.created_at_ms);
+    let owner = job.submitter_key;
+    let now = job.created_at_ms;
     if !enclosed.leaves.is_empty() {
         let list = (Digest::of(enclosed.leaves), enclosed.leaves);
         blob::put_inline(tx, &[list], now).await?;

@@ -105,6 +105,7 @@ impl Store {
     ) -> Result<Stored> {
         let mut tx = self.tx("ledger_stored").await?;
         lease.check(&mut tx).await?;
+
         let block = sql!(BLOCK, height, text(certificate));
         let Some(block) = block.fetch_optional(tx.conn()).await? else {
             let again = sqlx::query(CERTIFICATE);
@@ -115,6 +116,7 @@ impl Store {
             tx.commit().await?;
             return Ok(Stored::default());
         };
+
         let cut_at: i64 = block.signed("at_ms")?;
         // Jobs with a void certificate. Those that ran again after their Done may end now.
         let mut again = BTreeSet::new();
@@ -126,6 +128,7 @@ impl Store {
         if results > 0 {
             hour::add(&mut tx, cut_at, results, 0).await?;
         }
+
         let index_of: BTreeMap<i64, u64> = entries.iter().copied().collect();
         let others = sql!(OTHERS, height);
         let mut has_events = false;
@@ -163,11 +166,13 @@ impl Store {
                 _ => other(&mut tx, &row, index, cut_at, now, &mut stored).await?,
             }
         }
+
         let forget = sql!(FORGET, height);
         let forgotten = forget.execute(tx.conn()).await?.rows_affected();
         if forgotten != entries.len() as u64 {
             return Err(StoreError::NotQueued);
         }
+
         stored.reused.sort_unstable();
         stored.reused.dedup();
         taken::forget_decided(&mut tx).await?;
@@ -176,6 +181,7 @@ impl Store {
                 stored.ended.push(id);
             }
         }
+
         tx.commit().await?;
         if has_events {
             self.source_changes.send_replace(());
@@ -213,6 +219,7 @@ async fn decisions(
                 .push((row.number("task")?, row.number("idx")?, failed));
         }
     }
+
     let mut all = Vec::with_capacity(entries.len());
     for (num, mut of_job) in jobs {
         of_job.tasks.sort_unstable();

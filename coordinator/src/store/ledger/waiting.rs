@@ -117,7 +117,8 @@ fn fact(row: &AnyRow) -> Result<WaitingFact> {
         Cert | Fail | Reuse | Void | Done => WaitingFact::OfJob(kind, job(row)?),
         EntryKind::Source => WaitingFact::Source(row.id("source_id")?),
         EntryKind::Withdraw => {
-            let (name, version) = (row.string("name")?, row.string("version")?);
+            let name = row.string("name")?;
+            let version = row.string("version")?;
             WaitingFact::Withdraw(format!("{name}@{version}"))
         }
         EntryKind::Evidence => WaitingFact::Evidence(refuted_job(&row.bytes("body")?)),

@@ -75,6 +75,7 @@ impl NewResults {
         for decision in decisions {
             let earlier_job = decision.of_job.and_then(|job| earlier.get(&job)).cloned();
             let result = result(api, decision, earlier_job, &mut 0).await?;
+
             let optional = [&result.output, &result.earlier_job].into_iter().flatten();
             bytes += result.entry.len() + optional.map(Vec::len).sum::<usize>();
             if bytes > MAX_BYTES {
