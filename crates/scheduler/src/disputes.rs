@@ -57,6 +57,7 @@ impl Scheduler {
         let Some((job, task)) = self.jobs.job_and_task(task_at) else {
             return bug("votes are compared without a task");
         };
+
         let known = job.disputes.get(task_at.number);
         let differs = |one: Dissent| task.counted_votes().any(|vote| vote.outcome != one.outcome);
         if known.is_none() && !task.is_contested() && !late.is_some_and(differs) {
@@ -65,6 +66,7 @@ impl Scheduler {
         if task.check.is_none() && (!self.config.defences.referee || task.is_beyond_referee) {
             return; // further volunteers decide
         }
+
         let (_, mut votes) = task.split(None);
         votes.extend(late);
         votes.retain(|vote| known.is_none_or(|dispute| !dispute.has(vote)));
@@ -85,6 +87,7 @@ impl Scheduler {
         if self.reputations.is_banned(&vote.vote.node_key, self.now) {
             return;
         }
+
         let task_at = self.jobs.find(job).map(|job_at| job_at.task(task));
         if let Some(task_at) = task_at
             && self.jobs.task(task_at).is_some_and(Task::is_undecided)
@@ -124,10 +127,12 @@ impl Scheduler {
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a job has an id but no place");
         };
+
         job.open_restored(number, job.new_task());
         // The certificate may have become void since it was read.
         let is_void = job.task(number).is_some_and(Task::is_undecided);
         let sealed = if is_void { None } else { sealed };
+
         let is_appeal = votes.is_empty();
         self.add_to_dispute(job_at.task(number), votes, sealed);
         self.change_dispute(job_at.task(number), |dispute| {
@@ -148,6 +153,7 @@ impl Scheduler {
                 outcome: *outcome,
             }));
         }
+
         let is_new = self.dispute(task_at).is_none();
         let answer = self.jobs.task(task_at).and_then(Task::answer);
         self.update_dispute(task_at, |dispute| {
@@ -165,6 +171,7 @@ impl Scheduler {
                 dispute.is_appeal = !dispute.has_dissent();
             }
         });
+
         self.forget_caught_votes(task_at);
         let Some(dispute) = self.dispute(task_at) else {
             return; // it has ended without those votes
@@ -186,6 +193,7 @@ impl Scheduler {
         let mut votes = dispute.votes.clone();
         votes.retain(|one| !self.reputations.is_caught(&one.vote.node_key, self.now));
         self.change_dispute(task_at, |dispute| dispute.votes = votes);
+
         let is_over = |dispute: &Dispute| {
             dispute.answer.is_none() && !dispute.is_appeal && !dispute.has_dissent()
         };
@@ -242,6 +250,7 @@ impl Scheduler {
         if !is_sealed {
             return self.resolve(task_at);
         }
+
         let Some(job) = self.jobs.get(task_at.job) else {
             return bug("a dispute has no job");
         };

@@ -95,6 +95,7 @@ impl Scheduler {
         let Some(seat) = seat else {
             return bug("a seat is drawn that is not wanted");
         };
+
         seat.state = SeatState::Drawn(Holder::new(node, SeatNonce([0; SeatNonce::LEN])));
         node.lots.push(Lot {
             task_at,
@@ -131,6 +132,7 @@ impl Scheduler {
         let Some(node) = self.roster.get_mut(at).filter(|node| !node.lots.is_empty()) else {
             return;
         };
+
         let id = node.id;
         let mut lots = std::mem::take(&mut node.lots);
         lots.retain(|lot| {
@@ -140,6 +142,7 @@ impl Scheduler {
             }
             stays
         });
+
         if let Some(node) = self.roster.get_mut(at) {
             node.lots = lots;
         }
@@ -149,6 +152,7 @@ impl Scheduler {
         let (Some(node), Some(job)) = (self.roster.get(at), self.jobs.get(lot.task_at.job)) else {
             return false;
         };
+
         // The reserve never delays a liar that claims many slots, so it must cause no new draw.
         let is_reserved = self.rules().keep_last_slot(node, job) && !node.is_booked();
         is_worth_waiting_for(self.rules(), node, job)
@@ -227,6 +231,7 @@ impl Search<'_> {
         let fits = |at: &NodeIndex| {
             self.admits_among(*at, among) && roster.get(*at).is_some_and(is_worth_it)
         };
+
         if let Some(selection) = &job.selection {
             // Rejection sampling reads fewer nodes than the comparison below.
             for _ in 0..TRIES {
@@ -241,6 +246,7 @@ impl Search<'_> {
                 }
             }
         }
+
         if matches!(job.policy, Policy::Diverse | Policy::Program(_)) {
             let able = self.sample_all(draw, COMPARED, fits);
             return self.choose(draw, &able);
@@ -257,6 +263,7 @@ impl Search<'_> {
     ) -> SmallVec<NodeIndex, COMPARED> {
         let Self { roster, job, .. } = self;
         let places = roster.candidates(job);
+
         // Random tries are quick if many nodes fit.
         if places > TRIES || enough == 1 {
             let tried = (0..TRIES.min(places)).map(|_| roster.candidate(job, draw.below(places)));
@@ -265,6 +272,7 @@ impl Search<'_> {
                 return found;
             }
         }
+
         // Otherwise walk through the nodes in order, from a random place.
         let group = match &job.policy {
             Policy::Pool(name) => roster.pool(name),
@@ -282,6 +290,7 @@ impl Search<'_> {
                 .filter(fits)
                 .collect()
         };
+
         let first = draw.below(found.len());
         found.rotate_left(first);
         found

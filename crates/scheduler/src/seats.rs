@@ -53,6 +53,7 @@ impl Scheduler {
             self.serve_lots(next);
         }
         self.serve_lots(node);
+
         while self.assign_next(node, |_, _| true) {
             assigned += 1;
         }
@@ -85,6 +86,7 @@ impl Scheduler {
         let Some(node) = self.roster.able(at).filter(|node| node.free() > 0) else {
             return false;
         };
+
         let draw = &mut self.draw;
         let is_admitted = |submitter| is_admitted(node, submitter);
         let found = self.jobs.offer_turn(is_admitted, |job_at, job| {
@@ -96,6 +98,7 @@ impl Scheduler {
             if (is_closed && rules.begins_with_proven(job, MAX_TRUST)) || !rules.admit(node, job) {
                 return Turn::NotForThisNode;
             }
+
             if rules.keep_queue_short(node, job) {
                 return Turn::NotForThisNode;
             }
@@ -108,6 +111,7 @@ impl Scheduler {
                 SearchResult::NoWork => Turn::NoWork,
             }
         });
+
         match found {
             Some(Work::Seat(task_at)) => self.assign_to_preferred(at, task_at),
             Some(Work::Check(job_at)) => self.begin_check(job_at),
@@ -122,6 +126,7 @@ impl Scheduler {
         let Some((job, task)) = self.jobs.job_and_task(task_at) else {
             return bug("a seat is assigned without a task");
         };
+
         if task.seating == Seating::ByLot {
             return self.draw_seat(task_at) || self.assign_seat(asking, task_at);
         }
@@ -164,12 +169,14 @@ impl Scheduler {
                 let Some(job) = self.jobs.get(job_at).filter(|job| job.has_work()) else {
                     return;
                 };
+
                 let roster = &self.roster;
                 let may = |at: NodeIndex| {
                     let node = roster.able(at);
                     node.is_some_and(|node| rules.admit(node, job))
                 };
                 let mut able = sample(roster, &mut self.draw, job, group, may);
+
                 let mut has_assigned = false;
                 while let Some(job) = self.jobs.get(job_at)
                     && let Some(node) = choose(&self.roster, &mut self.draw, job, None, &able)
@@ -226,6 +233,7 @@ impl Scheduler {
                 let node = search.pick(&mut self.draw, &Load::ALL);
                 node.is_some_and(|node| self.assign_seat(node, task_at))
             };
+
             if !has_node {
                 break;
             }
@@ -276,6 +284,7 @@ impl Scheduler {
         let Some(seat) = task.seats.get_mut(place) else {
             return bug("a wanted seat does not exist");
         };
+
         let holder = Holder::new(node, self.draw.nonce());
         seat.state = SeatState::Assigned(holder);
         let seat = SeatRef {
@@ -285,14 +294,17 @@ impl Scheduler {
             attempt: seat.attempt,
             seat: u8::try_from(place).expect("a task has at most 15 seats"),
         };
+
         job.refile(task_at.number);
         self.begin_lease(at, holder.key, task_at.job, seat, None);
         self.may_assign = self.may_assign.saturating_sub(1);
+
         self.effects.push(Effect::Assign {
             node: holder.node,
             seat,
         });
         self.record(holder.key, NodeFact::Assigned);
+
         if waited {
             self.say_waiting(task_at.job);
         }
@@ -324,6 +336,7 @@ impl Scheduler {
         let preparation_ms = needs.preparation_ms();
         let given_at = held_since.map_or(self.now, |since| since.min(self.now));
         let hold_until = given_at.plus(length_ms).plus(preparation_ms).plus(longest);
+
         let lease = Lease {
             node: at,
             given_at,
@@ -338,6 +351,7 @@ impl Scheduler {
             job: job_at,
             state: AssignmentState::Assigned(lease),
         });
+
         let held = HeldSeat {
             nonce: seat.nonce,
             task_at: job_at.task(seat.task),
@@ -360,6 +374,7 @@ impl Scheduler {
             return bug("a seat comes back that is not assigned");
         };
         self.roster.returned(lease.node, nonce, self.now);
+
         let key = assignment.key;
         let task_at = assignment.task_at();
         let TaskRef {
@@ -367,6 +382,7 @@ impl Scheduler {
             number,
         } = task_at;
         self.record(key, why.fact());
+
         match why {
             // A submitter must not be able to lower the quota of the nodes that it chooses.
             ReturnReason::Unable(UnableReason::WallClock | UnableReason::HostMemory)
@@ -377,6 +393,7 @@ impl Scheduler {
             ReturnReason::Invalid => self.judge(&key, Conduct::Wrong),
             ReturnReason::Unable(_) | ReturnReason::Left | ReturnReason::Expired => {}
         }
+
         let Some(job) = self.jobs.get_mut(job_at) else {
             return bug("a seat comes back whose job has ended");
         };
@@ -393,6 +410,7 @@ impl Scheduler {
         if let Some(seat) = task.seats.get_mut(usize::from(assignment.seat.seat)) {
             seat.take_run(nonce);
         }
+
         if task.check.is_none() {
             self.effects.push(Effect::Attempt {
                 job: id,
@@ -401,6 +419,7 @@ impl Scheduler {
                 reason: why.reason(),
             });
         }
+
         if why.blames_task(self.now, self.store_failed_at, task) {
             task.count_unable(&key);
         }
@@ -411,6 +430,7 @@ impl Scheduler {
         if task.has_timed_out() {
             job.timed_out.insert(number, None);
         }
+
         self.pauses.begin(self.now, job, number, loss);
         if has_failed {
             self.fail_as_unable(task_at);
@@ -437,6 +457,7 @@ impl Scheduler {
             let id = node.id;
             let (expired, next) = self.assignments.expired(self.now, &node.in_flight);
             self.roster.look_again(at, next);
+
             for nonce in expired {
                 self.effects.push(Effect::Cancel { node: id, nonce });
                 self.take_back(nonce, ReturnReason::Expired);
@@ -468,6 +489,7 @@ impl Scheduler {
             while self.assign_from(at, job_at) {}
             return self.say_idle(at);
         };
+
         let task_at = job_at.task(number);
         let is_free = self.roster.get(at).is_some_and(|node| node.free() > 0);
         let is_wanted = |search: Search<'_>| search.task.wanted().is_some() && search.admits(at);
@@ -481,6 +503,7 @@ impl Scheduler {
 /// Finds a task of the job that the node may vote on.
 fn find(job: &mut Job, node: &Node, draw: &mut Draw, depth: Depth, rules: Rules) -> SearchResult {
     let best = best_suit(job);
+
     // The pool may be full of tasks that this node must wait for. Let it open others instead.
     let ahead = if job.pool().len() >= depth.ahead && job.leavers.waits(node, rules.now) {
         depth.open
@@ -493,6 +516,7 @@ fn find(job: &mut Job, node: &Node, draw: &mut Draw, depth: Depth, rules: Rules)
         depth.pool = 1;
         depth.ahead = depth.open;
     }
+
     let may = |job: &Job, task: &Task| may_take(rules, node, job, task);
     job.find(
         draw,

@@ -18,8 +18,10 @@ impl Scheduler {
         if task.is_none_or(|task| matches!(task.phase, Phase::Decided(_))) {
             return;
         }
+
         self.strike_excluded(task_at);
         self.note_dissent(task_at, None);
+
         let Some(job) = self.jobs.get_mut(task_at.job) else {
             return bug("votes are tallied without a job");
         };
@@ -28,6 +30,7 @@ impl Scheduler {
         let Some(task) = job.task_mut(task_at.number) else {
             return; // it was a check, and the dissent has ended it
         };
+
         if let Some(key) = self.devices.second_voter(task) {
             return self.revoke_vote(&key, task_at);
         }
@@ -37,6 +40,7 @@ impl Scheduler {
             }
             return self.tally_check(task_at);
         }
+
         let outcomes: SmallVec<_, 3> = task.counted_votes().map(|vote| vote.outcome).collect();
         task.seating = if is_together && !task.is_contested() {
             Seating::Together
@@ -48,6 +52,7 @@ impl Scheduler {
         let is_first = task.seating == Seating::First;
         let had_lone_vote = task.had_lone_vote;
         let verdict = tally(&outcomes, task.chosen);
+
         self.update_seal_order(task_at);
         match verdict {
             Tally::Ask { more } => {
@@ -79,6 +84,7 @@ impl Scheduler {
         let Some((job, task)) = self.jobs.open_task(task_at) else {
             return bug("seats are opened without a task");
         };
+
         // A new attempt has been reported already.
         let is_same_attempt = task
             .seats
@@ -92,8 +98,10 @@ impl Scheduler {
                 reason: AttemptReason::VotesDiffer,
             });
         }
+
         self.set_phase(task_at, Phase::Voting);
         self.offer(task_at);
+
         let seats = self.seats_with_extras(task_at);
         while seats > 0
             && let Some(task) = self.jobs.task(task_at)
@@ -110,6 +118,7 @@ impl Scheduler {
         let defences = self.config.defences;
         // Thousandths of the tasks that get one more seat than a majority.
         let share = usize::from(defences.shadows) + usize::from(defences.audits);
+
         let Some(job) = self.jobs.get_mut(task_at.job) else {
             return bug("seats are opened without a job");
         };
@@ -118,6 +127,7 @@ impl Scheduler {
         let Some(task) = job.task_mut(task_at.number) else {
             return bug("seats are opened without a task");
         };
+
         if task.check.is_some() {
             return 1;
         }
@@ -130,6 +140,7 @@ impl Scheduler {
         if share == 0 {
             return 0;
         }
+
         // Drawn once for each task.
         let drawn = *task
             .shadow_draw
@@ -151,6 +162,7 @@ impl Scheduler {
         if task.counted_votes().count() >= seats || matches!(task.phase, Phase::Output(_)) {
             return false;
         }
+
         self.ask_for_votes(task_at, 0);
         self.jobs
             .task(task_at)
@@ -169,6 +181,7 @@ impl Scheduler {
         let Some(task) = job.task(task_at.number) else {
             return bug("an outcome is accepted without a task");
         };
+
         if task
             .answer()
             .is_some_and(|answer| answer.truth.outcome != outcome)
@@ -202,6 +215,7 @@ impl Scheduler {
         let Some(task) = job.task_mut(task_at.number) else {
             return bug("an attempt ends without a task");
         };
+
         let attempt = task.attempt.saturating_add(1);
         if let Some(chosen) = chosen_seats(trust, attempt) {
             task.attempt = attempt;
@@ -215,6 +229,7 @@ impl Scheduler {
             });
             return self.tally_votes(task_at);
         }
+
         if !may_referee || task.is_beyond_referee {
             return self.fail(task_at, FailReason::NoMajority);
         }

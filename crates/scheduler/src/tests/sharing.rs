@@ -63,7 +63,8 @@ impl Busy {
 
     /// How long another key's job of one task takes.
     fn tiny_job_ms(&mut self, number: u8) -> u64 {
-        let (id, posted) = (JobId([number; 32]), self.world.now);
+        let id = JobId([number; 32]);
+        let posted = self.world.now;
         self.world.submit(JobPlan {
             id,
             submitter_key: SubmitterKey([2; 32]),
