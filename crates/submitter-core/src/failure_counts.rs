@@ -104,6 +104,7 @@ mod tests {
             ..low
         };
         assert_eq!(lacking.raise(low, &offered), raised);
+
         let lacking = FailureCounts {
             memory: 1,
             unable: 1,
@@ -115,6 +116,7 @@ mod tests {
             ..low
         };
         assert_eq!(lacking.raise(low, &offered), raised);
+
         let highest = Limits {
             memory_pages: offered.memory_pages,
             ..low

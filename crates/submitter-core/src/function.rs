@@ -123,6 +123,7 @@ impl FunctionNeeds {
         if !runs_functions(manifest) {
             return Ok(());
         }
+
         let input = match self.input {
             FunctionInput::Data => None,
             FunctionInput::Range => Some("range".to_owned()),
@@ -138,6 +139,7 @@ impl FunctionNeeds {
         for (name, value) in JOB_ARGS.into_iter().zip(values) {
             set_arg(manifest, args, name, value.as_deref())?;
         }
+
         match split {
             Some(split) if self.entry_point.reads_rows() && !is_table => {
                 Err(FunctionError::NoTable(split.clone()))
@@ -177,6 +179,7 @@ fn set_arg(
     let Some((spec, arg)) = known.find(|(spec, _)| spec.name == name) else {
         return Err(too_old(manifest));
     };
+
     let default = spec.default.as_deref().unwrap_or_default();
     let wanted = format!("{name}={}", value.unwrap_or(default)).into_bytes();
     if *arg != wanted && *arg != format!("{name}={default}").as_bytes() {

@@ -16,22 +16,27 @@ pub fn read(file: impl Read) -> Result<TableText, FileProblem> {
     fn unreadable(error: impl std::fmt::Display) -> FileProblem {
         FileProblem::Unreadable(error.to_string())
     }
+
     let cutter = InputCutter::whole(&TABLE_SPLIT).map_err(unreadable)?;
     let mut cutter = cutter.with_options(ReadOptions::UNCHECKED);
     cutter.open("", file).map_err(unreadable)?;
-    let (mut bytes, mut pieces) = (Vec::new(), 0);
+
+    let mut bytes = Vec::new();
+    let mut pieces = 0;
     while cutter.read_on(|text| bytes = text).map_err(unreadable)? {
         pieces += 1;
         if pieces > MAX_PIECES {
             return Err(FileProblem::TooLarge(MAX_FILE_MIB));
         }
     }
+
     let lines_above = cutter
         .take_places()
         .first()
         .map_or(0, |place| place.lines_above);
     let text = String::from_utf8(bytes)
         .unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into_owned());
+
     let notes = cutter.notes().list();
     let mut remarks = notes.iter().flat_map(|note| &note.remarks);
     let has_row_names = remarks.any(|(remark, _)| *remark == Remark::RowNames);

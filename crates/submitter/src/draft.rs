@@ -154,6 +154,7 @@ impl JobDraft<'_> {
 
         let plan = self.plan_input(needs);
         let input = host.open(&plan).await.map_err(DraftError::Host)?;
+
         let mut args = self.args;
         if self.may_use_webassembly && (script_needs_webassembly || needs_webassembly(&args)) {
             allow_webassembly(&mut args);
@@ -183,6 +184,7 @@ impl JobDraft<'_> {
         {
             ends.check_rows().map_err(DraftError::Types)?;
         }
+
         needs
             .complete_values(self.manifest, &mut args, values.as_ref())
             .map_err(DraftError::Function)?;
@@ -234,6 +236,7 @@ impl JobDraft<'_> {
             && types
                 .iter()
                 .any(|choice| choice.column_type == ColumnType::Text);
+
         // A tool gets the bytes that it would get on the user's machine.
         let is_tool = self.manifest.argv_mode == ArgvMode::Plain;
         let reading = ReadOptions {

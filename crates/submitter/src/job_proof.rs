@@ -94,6 +94,7 @@ pub(crate) async fn find_all<T: Transport, L: PinnedLog, H: Host>(
     let finding = proof.until_found(client, log, collection, Some(&first));
     let (_, verified) = finding.await?;
     let mut smallest = verified.checkpoint;
+
     while let Some(tasks) = collection.used().next(L::PAGE) {
         let finding = proof.until_found(client, log, collection, Some(&tasks));
         let (_, verified) = finding.await?;
@@ -144,6 +145,7 @@ impl JobProof {
             Some(FeedProof { bundle, parts }) => (Some(bundle.into()), parts),
             None => (None, Vec::new()),
         };
+
         let proven = fetch(client, log, collection, tasks, bundle).await;
         let now = client.transport().elapsed();
         let proven = match proven {
@@ -165,17 +167,20 @@ impl JobProof {
             }
             Err(error) => return Err(error),
         };
+
         let (bundle, verified) = &proven;
         let head = bundle.checkpoint().to_string();
         if self.compared.as_ref() != Some(&head) {
             log.check_head(bundle.checkpoint(), parts).await?;
             self.compared = Some(head);
         }
+
         let under = &verified.checkpoint.checkpoint;
         if !find_alone(client, log.paths(), collection.used_mut(), under).await? {
             self.note_behind(now)?;
             return Ok(None);
         }
+
         let repeated = verified.repeated_outcomes();
         collection.used_mut().repeated.extend(repeated);
         collection.used_mut().set_found(tasks.unwrap_or(&ALL_TASKS));
@@ -243,6 +248,7 @@ async fn fetch<T: Transport, L: PinnedLog, H: Host>(
     let (policy, text) = log.policy();
     let policy = policy.clone();
     let sha256 = Digest::of(text.as_bytes());
+
     let bytes = match delivered {
         Some(bytes) => bytes,
         None => download(client, sha256, collection, tasks, L::MAX_BYTES).await?,
@@ -252,6 +258,7 @@ async fn fetch<T: Transport, L: PinnedLog, H: Host>(
         None => collection.used().all_in_bundle(),
     };
     let has_list = tasks.is_none() && own.job().input.is_chunks() && !own.lacks_list();
+
     let verifying = L::run(move || {
         let mut bundle = job_bundle::read(&bytes, id)?;
         let head: Checkpoint = bundle.checkpoint_text().parse()?;
@@ -279,6 +286,7 @@ async fn download<T: Transport, H: Host>(
 ) -> Result<Bytes, LedgerError> {
     let own = collection.job();
     let id = bundle_job(collection);
+
     // All open pages ask for the same sections, so they can share a bundle. The coordinator does
     // not make that again when a result of a subset job is taken back.
     let has_subsets = id != own.id() || collection.jobs().count() > 1;
@@ -287,6 +295,7 @@ async fn download<T: Transport, H: Host>(
     } else {
         section_len(own.job().task_count)
     };
+
     let section = tasks.filter(|tasks| len == Some(tasks.end.saturating_sub(tasks.start)));
     let newest = section.and_then(|tasks| collection.used().open_in(tasks).newest());
     let min_size = newest.map(|index| index.saturating_add(1));
@@ -320,6 +329,7 @@ async fn find_alone<T: Transport, S: LogPaths>(
         let Some(index) = index.filter(|index| *index < under.size) else {
             return Ok(false);
         };
+
         let leaf = leaf_hash(&next.entry);
         log.check_inclusion(leaf, index, under.root).await?;
         used.set_alone_found();

@@ -246,6 +246,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
             findings: Findings::default(),
             verdict: Verdict::of(Evidence::default()),
         };
+
         reader.begin_sample();
         reader.judge();
         Ok(reader)
@@ -349,6 +350,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         let advanced = Box::pin(self.advance(server, on_progress)).await;
         self.judge();
         let advanced = self.outlast_outage(server, advanced);
+
         // Also after an error, and before a restart forgets the results.
         Box::pin(self.save_disproofs()).await;
         match (advanced, server) {
@@ -371,6 +373,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         if !self.disproofs.is_recalled {
             Box::pin(self.recall_disproofs()).await?;
         }
+
         // Whether results are reviewed and looked up while others are still to come.
         let is_early = server.is_some_and(|server| !matches!(server.pace, Pace::Bulk));
         if let Some(server) = server {
@@ -385,6 +388,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
                 }
             }
         }
+
         self.judge();
         let waiting = self.waiting_stage();
         // Other readers finish their sample first, so that they can report all differences.
@@ -396,6 +400,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         if is_watched && Box::pin(self.appeal(server)).await && !self.options.computes_here {
             return Ok(Stage::Differs);
         }
+
         if is_early && let Some(server) = server {
             Box::pin(self.prove_new(server, on_progress)).await?;
         }
@@ -405,6 +410,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         if let Some(waiting) = waiting {
             return Ok(waiting);
         }
+
         self.is_computing = self.options.computes_here;
         if let Some(computing) = self.compute()? {
             return Ok(computing);
@@ -417,6 +423,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         if let Some(recomputing) = self.recompute()? {
             return Ok(recomputing);
         }
+
         // Runs may have ended while the results were looked up, here or in another reader.
         Box::pin(self.recall_disproofs()).await?;
         self.judge();
@@ -470,6 +477,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         if pause == Some(Duration::ZERO) {
             return None;
         }
+
         let machine = self.runs.shared_machine();
         let paused = wait_for(&*machine, pause);
         // In other stages, the end of the runs changes nothing that the caller waits for.
@@ -483,6 +491,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
                 std::future::pending::<()>().await;
             }
         };
+
         match select(pin!(news), select(pin!(paused), pin!(ran))).await {
             Either::Left((news, _)) => Some(news),
             Either::Right(_) => None,

@@ -132,6 +132,7 @@ impl<P: Piece, R> Reduction<P, R> {
         if collection.is_sweep() {
             return Ok(());
         }
+
         let joining = self.folding.joining();
         let groups = self.folding.groups(collection.tasks());
         collection.set_reduced(self.folding.tasks_folded());
@@ -180,6 +181,7 @@ impl<P: Piece, R> Reduction<P, R> {
                 sweep_table(collection.host(), outputs, texts, self.table_format).await?,
             ]);
         }
+
         let pieces = self.folding.rest(collection.tasks());
         self.reduce_all(collection.host(), pieces).await
     }
@@ -200,6 +202,7 @@ impl<P: Piece, R> Reduction<P, R> {
         else {
             return Ok(pieces);
         };
+
         let joining = self.folding.joining();
         while let Some(groups) = self.folding.round(&pieces) {
             pieces.clear();
@@ -218,6 +221,7 @@ async fn sweep_values<H: Host>(
     texts: TextParameters,
 ) -> Result<Vec<H::Piece>, ClientError> {
     const PIECE_BYTES: usize = 1 << 20;
+
     let mut pieces = Vec::new();
     let mut rows = Vec::new();
     for output in outputs {
@@ -249,6 +253,7 @@ pub async fn sweep_table<H: Host>(
             files: Vec::new(),
         });
     }
+
     let mut bytes = Vec::new();
     table
         .write(format, &mut bytes)

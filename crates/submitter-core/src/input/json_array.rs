@@ -47,6 +47,7 @@ impl ArrayItems {
             (b',' | b']', 1) => lines.push(b'\n'),
             _ => lines.push(byte),
         }
+
         match byte {
             b'[' | b'{' => self.depth += 1,
             b']' | b'}' => self.depth = self.depth.saturating_sub(1),

@@ -77,11 +77,13 @@ impl<'a> OpenFile<'a> {
             items: None,
             piece: Vec::new(),
         };
+
         let Rules::Text(kind) = rules else {
             note_unchanged(name, &head, notes);
             file.head = Some(head);
             return Ok(file);
         };
+
         if let Some(packing) = Packing::of(&head) {
             let packed = Cursor::new(std::mem::take(&mut head)).chain(file.source);
             file.source = packing.unpack(packed);
@@ -89,10 +91,12 @@ impl<'a> OpenFile<'a> {
             fill(&mut file.source, &mut head).map_err(|error| packing.damaged(&error))?;
             notes.add(Remark::Unpacked(packing), name);
         }
+
         file.look_for_lists(&mut head, kind, options, notes)?;
         if let Some((what, way_out)) = non_text::what(&head) {
             return Err(InputProblem::NotText { what, way_out });
         }
+
         let (encoding, mark) = Encoding::of(&head);
         if encoding == Encoding::Utf8 && head.contains(&0) && kind != TextKind::Csv {
             notes.add(Remark::HasNul, name);
@@ -104,12 +108,17 @@ impl<'a> OpenFile<'a> {
         } else if mark > 0 {
             notes.add(Remark::MarkRemoved, name);
         }
+
         let is_unicode = encoding != Encoding::Utf8 || mark > 0;
         head.drain(..mark);
         file.head = Some(head);
         file.text = Some(Text {
             wide: WideDecoder::new(encoding),
-            legacy: legacy.filter(|_| !is_unicode).map(|new| new()),
+            legacy: if is_unicode {
+                None
+            } else {
+                legacy.map(|new| new())
+            },
             is_asked_to_convert: legacy.is_some(),
             has_only_ascii: true,
             is_damaged: false,
@@ -183,6 +192,7 @@ impl<'a> OpenFile<'a> {
         // Only an empty piece means the end. The first piece may be short, because a byte-order
         // mark was removed.
         let has_more = !self.piece.is_empty();
+
         let Some(text) = &mut self.text else {
             return Ok(has_more);
         };
@@ -267,13 +277,17 @@ impl Text {
         }
         if self.legacy.is_some() && self.has_only_ascii && !piece.is_ascii() {
             self.has_only_ascii = false;
-            self.legacy.take_if(|_| is_utf8_beyond_ascii(piece));
+            if is_utf8_beyond_ascii(piece) {
+                self.legacy = None;
+            }
         }
+
         if let Some(legacy) = &mut self.legacy {
             let decoded = legacy.decode(piece, is_last);
             self.is_damaged |= decoded.contains(char::REPLACEMENT_CHARACTER);
             *piece = decoded.into_bytes();
         }
+
         self.line_ends.convert(piece, is_last);
         self.utf8.look_at(piece, is_last);
     }

@@ -71,7 +71,11 @@ impl RowFilter {
         piece.clear();
         for chunk in chunks {
             // Every chunk begins with the header, which is passed on once.
-            let repeated = self.check.as_ref().map_or(0, |_| csv_header_len(&chunk));
+            let repeated = if self.check.is_some() {
+                csv_header_len(&chunk)
+            } else {
+                0
+            };
             let left_out = self.lines_to_leave_out(&chunk)?;
             let kept = without_lines(chunk, &left_out);
             piece.extend_from_slice(kept.split_at(repeated).1);
@@ -116,6 +120,7 @@ impl RowFilter {
             }
             left_out.push(record.line..=last_line);
         }
+
         self.check = Some(check.below_first_rows());
         Ok(left_out)
     }
@@ -167,6 +172,7 @@ fn without_lines(chunk: Vec<u8>, left_out: &[RangeInclusive<usize>]) -> Vec<u8> 
     if left_out.is_empty() {
         return chunk;
     }
+
     let mut left_out = left_out.iter().cloned().flatten().peekable();
     let mut kept = Vec::with_capacity(chunk.len());
     for (number, line) in (1..).zip(chunk.split_inclusive(|byte| *byte == b'\n')) {

@@ -156,7 +156,8 @@ impl CellDoubt {
 impl SheetReport {
     /// Notes for the command line, one per line.
     pub fn lines(&self, file: &str) -> Vec<String> {
-        let (sheet, choice) = (&self.sheet, self.choice());
+        let sheet = &self.sheet;
+        let choice = self.choice();
         let read = format!(
             "Input: sheet {sheet:?} read as CSV, with unformatted numbers and dates as YYYY-MM-DD: {file}{choice}"
         );

@@ -48,6 +48,7 @@ impl Axis {
             let mut columns = choices.iter().map(|choice| choice.column.as_deref());
             columns.any(|column| column.is_none_or(|column| column == name))
         };
+
         let mut axis = Self {
             notes: read.notes,
             ..Self::default()
@@ -131,6 +132,7 @@ fn read_text<'a>(
         while chunks.len() < 2 && cutter.read_on(|chunk| chunks.push(chunk))? {}
         Ok(cutter)
     };
+
     let too_large = || {
         in_file(
             file,

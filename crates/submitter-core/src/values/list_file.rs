@@ -58,6 +58,7 @@ impl ListFile {
         if matches!(source.fill_buf()?, [b'[' | b'{', ..]) {
             return Ok(None);
         }
+
         let mut rows = Vec::new();
         while !is_past_sign(rows.len(), head.len()) {
             let row = read_row(source)?;
@@ -67,6 +68,7 @@ impl ListFile {
             }
             rows.push(String::from_utf8_lossy(&row).into_owned());
         }
+
         if let Some(first) = rows.first_mut().filter(|row| row.starts_with('\u{feff}')) {
             first.remove(0);
         }
@@ -78,7 +80,11 @@ impl ListFile {
         let has_extra_cell = has_extra_cell(&records);
         let has_sign = has_extra_cell || Carriers::ALL.iter().any(|of| of.have_pattern(&records));
         let cells = records.iter().map(|record| record.cells.len()).max()?;
-        has_sign.then(|| Self {
+        if !has_sign {
+            return None;
+        }
+
+        Some(Self {
             separator: rows
                 .iter()
                 .find_map(|row| separator_of(row))
@@ -107,6 +113,7 @@ impl ListFile {
         if self.has_extra_cell || record.text == EMPTY_LIST {
             len -= 1;
         }
+
         if record.width() > len {
             return None;
         }
@@ -177,7 +184,10 @@ impl Carriers {
 
     fn carrier<'a>(self, column: usize, cell: &'a Cell<'_>) -> Option<Carrier<'a>> {
         let is_number = !cell.is_quoted && self.has_number(&cell.text);
-        (is_number || is_word(&cell.exact_text())).then_some(Carrier {
+        if !is_number && !is_word(&cell.exact_text()) {
+            return None;
+        }
+        Some(Carrier {
             column,
             text: &cell.text,
             is_number,
@@ -189,6 +199,7 @@ impl Carriers {
         let cells = records.iter().flat_map(|row| row.cells.iter().enumerate());
         let carriers = cells.filter_map(|(column, cell)| self.carrier(column, cell));
         let expected = PATTERN.into_iter().chain(std::iter::repeat(false));
+
         let mut first = Vec::new();
         for (carrier, is_marked) in carriers.zip(expected) {
             if carrier.is_marked != is_marked {

@@ -40,6 +40,7 @@ pub(super) fn write_table<R: BufRead>(
         has_blank_list |= matches!(value, "[null]" | "[\"\"]");
         Ok(())
     })?;
+
     if columns.is_mostly_empty() {
         let words = "its objects share too few keys for a table: write it as .jsonl";
         return Err(io::Error::other(words));
@@ -53,6 +54,7 @@ pub(super) fn write_table<R: BufRead>(
         has_extra_column: false,
         marked_formulas: 0,
     };
+
     if columns.are_lists() {
         table.has_extra_column = has_blank_list;
         table.write_lists(open()?, out)?;
@@ -94,6 +96,7 @@ impl TableWriter {
         // A reader would take a blank name at the end for the extra column.
         let is_extra = |name: &String| name == "\"\"" || name == EXTRA_CELL;
         let ends_with_name = !cells.last().is_some_and(is_extra);
+
         let with_quotes = |(at, name): (usize, &String)| {
             let mut cells = cells.clone();
             *cells.get_mut(at)? = quoted(name);
@@ -118,6 +121,7 @@ impl TableWriter {
             let Some(rows) = &mut first_rows else {
                 return writeln!(out, "{}", self.row(cells));
             };
+
             first_bytes += cells.iter().map(|cell| cell.len() + 1).sum::<usize>();
             rows.push(cells);
             match first_rows.take_if(|rows| list_file::is_past_sign(rows.len(), first_bytes)) {
@@ -140,6 +144,7 @@ impl TableWriter {
         let Some(mut first) = rows.next() else {
             return Ok(());
         };
+
         self.has_extra_column = true;
         // As with the pattern, the file cannot begin like JSON or with a byte-order mark.
         if let Some(cell) = first.first_mut().filter(|cell| list_file::is_word(cell)) {

@@ -53,6 +53,7 @@ impl Typing {
         if self.need == Need::Always || cell == "null" {
             return;
         }
+
         let (kind, need) = match cell.bytes().next() {
             _ if json::is_bytes(cell) || is_written_as_json(cell) => (Kind::Text, Need::Always),
             Some(b'"') => {

@@ -21,6 +21,7 @@ pub(super) async fn check<T: Transport>(
     if !status.leading {
         return Ok(());
     }
+
     let found = Version::parse(&status.version);
     let found = found.map_err(|error| sender.not_understood(format!("its version: {error}")))?;
     if found >= OLDEST_COORDINATOR {

@@ -165,7 +165,8 @@ fn read(file: &[u8]) -> Option<(Vec<String>, Vec<Vec<String>>)> {
     }
     let schema = Schema::parse(&survey.decide(&[]).ok()?.arg, 9)?;
 
-    let (mut names, mut rows) = (Vec::new(), Vec::new());
+    let mut names = Vec::new();
+    let mut rows = Vec::new();
     for chunk in chunks(file, "csv:count=1")? {
         let text = String::from_utf8(chunk).unwrap();
         let (_, table) = HeaderKey::find(&[schema.header], &text).unwrap();

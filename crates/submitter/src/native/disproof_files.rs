@@ -40,6 +40,7 @@ impl DisproofFiles {
             }
             Err(error) => return Err(ClientError::file(path, error)),
         };
+
         serde_json::from_slice(&text).map_err(|error| {
             let reason = format!(
                 "this list of wrong results is damaged ({error}). Delete it, and read the job with --recompute all"

@@ -45,12 +45,14 @@ impl JobProgram {
         let Some(view) = client.program_of_source(name, job).await? else {
             return Ok(None);
         };
+
         let mut program = Self::without_files(view);
         if !job.common_sha256.is_none() {
             let max = client.status().limits.chunk_bytes;
             let reading = client.source_blob(version.id, job.common_sha256, max);
             program.common = Some(reading.await?);
         }
+
         program.module = client.cached_module(job.module_sha256, cache).await?;
         program.check(job)?;
         Ok(Some(program))
@@ -76,6 +78,7 @@ impl JobProgram {
                 Some(reducer.map_err(ReduceError::from)?)
             }
         };
+
         let joining = Joining::of_job(job, &manifest);
         Ok(Reduction::new(manifest.reduce, joining, reducer))
     }

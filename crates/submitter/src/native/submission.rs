@@ -125,6 +125,7 @@ impl PreparedJob {
             options,
             ..
         } = submission;
+
         let leaves = match &input {
             SubmissionInput::Files(files) => hash_leaves(Arc::clone(files), progress).await?,
             SubmissionInput::Range(_) | SubmissionInput::Source { .. } => Vec::new(),
@@ -134,6 +135,7 @@ impl PreparedJob {
             SubmissionInput::Range(range) => Tasks::Range(*range),
             SubmissionInput::Source { id, source } => Tasks::Source(*id, source),
         };
+
         let mut nonce = JobNonce(random_bytes());
         if let SubmissionInput::Files(files) = &input
             && let Some(sweep) = files.sweep()
@@ -141,6 +143,7 @@ impl PreparedJob {
             nonce = sweep.nonce(nonce);
         }
         let job = request.job(nonce, key, tasks);
+
         Ok(Self {
             upload: JobUpload::sign(client, job, leaves, options, common).await?,
             files,
@@ -257,6 +260,7 @@ impl PreparedJob {
             .upload
             .upload_files(client, submitted, read, on_uploaded);
         let submitted = uploading.await?;
+
         let read = || {
             progress.to_upload(self.input_bytes());
             Ok(self.read_input())

@@ -71,12 +71,14 @@ impl<H: Host, M: Machine> Reader<H, M> {
 
     pub(super) fn take_delivered_doubts(&mut self) -> Option<DoubtsPage> {
         let is_current = self.is_delivery_current();
-        self.delivered.doubts.take().filter(|_| is_current)
+        let doubts = self.delivered.doubts.take();
+        if is_current { doubts } else { None }
     }
 
     pub(super) fn take_delivered_proof(&mut self) -> Option<FeedProof> {
         let is_current = self.is_delivery_current();
-        self.delivered.proof.take().filter(|_| is_current)
+        let proof = self.delivered.proof.take();
+        if is_current { proof } else { None }
     }
 
     /// Whether the last update is recent, and no result or rerun has come in another way since.

@@ -206,6 +206,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         let (Some(known), Some(result)) = (known, self.collection.result_of(task)) else {
             return Vec::new();
         };
+
         let limits = result.job.job().limits;
         let mut against = known.clone();
         against.retain(|disproof| disproof.contradicts(limits, result.backing.outcome));

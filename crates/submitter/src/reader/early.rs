@@ -163,6 +163,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         if self.handed_out.0.is_empty() && !self.collection.takes_unsealed() {
             return Ok(());
         }
+
         let open = self.collection.used().open_tasks();
         let differing = self.differing();
         let collection = &self.collection;

@@ -99,6 +99,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
                 index: notes.index,
             });
         }
+
         let reader = Self::new(
             collection,
             Some(view),
@@ -120,6 +121,7 @@ impl<T: Transport> Client<T> {
             Err(VerifyError::Subset { parent }) => parent,
             checked => return Ok(checked?),
         };
+
         let parent_view = JobView {
             job_id: parent,
             ..self.job(parent).await?

@@ -33,6 +33,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         let (Err(ReadError::Ledger(error)), Some(server)) = (&stepped, server) else {
             return stepped;
         };
+
         let waits = self.options.wait != Wait::No && !matches!(server.pace, Pace::Page(_));
         let evidence = match error.missing_evidence() {
             Some(evidence) if waits => evidence,
@@ -44,6 +45,7 @@ impl<H: Host, M: Machine> Reader<H, M> {
         if since.is_none() {
             transport.notice(&format!("{evidence} (trying again)"));
         }
+
         let since = since.unwrap_or(now);
         if now.saturating_sub(since) > transport.retry_limit().time {
             return stepped;

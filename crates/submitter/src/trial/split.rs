@@ -69,6 +69,7 @@ impl<S: Sandbox> Trial<'_, S> {
         if !self.has_reduce || !(is_resized || input.has_several_tasks()) {
             return Ok(SplitCheck::Passed);
         }
+
         if !input.has_rows() {
             // Files cannot be joined for a probe, but each would get the same random numbers.
             return Ok(if shares_generator(source) {
@@ -144,6 +145,7 @@ impl<S: Sandbox> Trial<'_, S> {
         if !is_by_row && self.is_map_random(&probe, &joined).await? {
             return Ok(Finding::RandomByTask);
         }
+
         if self
             .is_random(Stage::Reduce, joined.output, &of_joined)
             .await?
@@ -233,6 +235,7 @@ impl TrialInput {
             }
             body.extend_from_slice(part.get(header.len()..)?);
         }
+
         let wanted_rows = if most == FEW_ROWS { 0 } else { REPEATED_ROWS };
         let rounds = usize::try_from(wanted_rows / rows.max(1)).ok()?.max(2);
         Some(Probe {

@@ -92,6 +92,7 @@ impl JobUpload {
             let chunk = chunk.filter(|chunk| chunk.leaf() == *leaf);
             enclosure.add(&chunk.ok_or(SubmitError::InputChanged(task))?.bytes);
         }
+
         match chunks.try_next().await? {
             Some(_) => Err(SubmitError::InputChanged(self.job().task_count)),
             None => Ok(()),
@@ -110,6 +111,7 @@ where
     if !enclosure.has_room(list.chunks().iter().map(|chunk| chunk.len.into())) {
         return Ok(());
     }
+
     for (index, chunk) in list.chunks().iter().enumerate() {
         let bytes = read(index).await?;
         if Digest::of(&bytes) != Digest(chunk.sha256) {

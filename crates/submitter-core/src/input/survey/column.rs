@@ -111,6 +111,7 @@ impl ColumnSurvey {
             self.booleans += 1;
             return self.note_quotes(quotes, example);
         }
+
         let reading = self.numbers.add(cell);
         if reading.is_number() {
             self.add_number(cell, reading, &example);
@@ -259,6 +260,7 @@ impl ColumnSurvey {
         } else {
             return Decision::Type(ColumnType::Text);
         };
+
         let decided = match self.first.text.as_ref().or(self.misfit(usual)) {
             _ if numbers == values => self.decide_numbers(name, table),
             Some(cell) => Err(Ambiguity::Misfit(cell.clone())),
@@ -268,8 +270,11 @@ impl ColumnSurvey {
     }
 
     fn check_quotes(&self) -> Result<(), Ambiguity> {
-        let unclear = self.first.unclear.as_ref();
-        let unclear = unclear.filter(|_| self.bare + self.quoted == 0);
+        let unclear = if self.bare + self.quoted == 0 {
+            self.first.unclear.as_ref()
+        } else {
+            None
+        };
         match self.first.kept_text.as_ref().or(unclear) {
             Some(cell) => Err(Ambiguity::MayBeText(cell.clone())),
             None => Ok(()),
@@ -313,6 +318,7 @@ impl ColumnSurvey {
             Ok(Mark::Point) => ColumnType::Number,
             Ok(Mark::Comma) => ColumnType::DecimalComma,
         };
+
         match self.misfit(column_type) {
             Some(cell) => Err(Ambiguity::Misfit(cell.clone())),
             None => Ok(column_type),

@@ -29,6 +29,7 @@ impl FieldSurvey {
             if is_beyond_limit || json::is_bytes(value) {
                 continue;
             }
+
             let field = self.0.entry(name).or_default();
             let inside = value.strip_prefix('"');
             let Some(text) = inside.and_then(|rest| rest.strip_suffix('"')) else {

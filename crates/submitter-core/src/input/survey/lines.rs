@@ -43,6 +43,7 @@ impl LineSurvey {
         {
             self.table_as_lines = Some(name);
         }
+
         let lines = (1..).zip(text.lines());
         for (number, line) in lines.filter(|(_, line)| !line.trim().is_empty()) {
             if !self.wants_more() {
@@ -69,6 +70,7 @@ impl LineSurvey {
         } else if self.first_not_json.is_none() {
             self.fields.add(line, &example);
         }
+
         if !expects_json {
             self.has_plain_number |= is_json
                 && line
@@ -98,6 +100,7 @@ impl LineSurvey {
         if self.expects_json == Some(true) {
             return Err(TypeError::NotJson(line.clone()));
         }
+
         let style = TableStyle::of(std::slice::from_ref(&self.cells), NO_SEPARATOR, false);
         let decision = match self.cells.decide("", style) {
             // `3,5` may also be a pair.
@@ -120,6 +123,7 @@ impl LineSurvey {
         if let Some(line) = &self.cells.first.not_utf8 {
             return self.cells_as(Decision::Ambiguous(Ambiguity::NotUtf8(line.clone())), None);
         }
+
         let (reports, schemas) = self.fields.decide(chosen)?;
         let words =
             std::iter::once("json".to_owned()).chain(schemas.iter().map(ToString::to_string));

@@ -82,6 +82,7 @@ impl TableSurvey {
         let mut survey = Self::new(table);
         let is_sparing = table.quotes_sparingly();
         let quotes_lists = matches!(survey.separator, b',' | NO_SEPARATOR);
+
         for record in table.records() {
             let row_quotes = quotes_in_row(&record, is_sparing, survey.names.len() == 1);
             for (at, column) in survey.columns.iter_mut().enumerate() {

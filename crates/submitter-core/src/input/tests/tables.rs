@@ -155,12 +155,14 @@ fn the_type_date_gives_iso_text_in_the_order_that_the_column_shows() {
             "{cells}"
         );
     }
+
     assert_eq!(
         column("1/31/2024 2:30 PM|2024-02-01T09:00:00.5Z|NA", &["day=date"]),
         r#""2024-01-31T14:30:00" "2024-02-01T09:00:00.5Z" null"#
     );
     assert!(column("01/02/2024", &["day=date"]).contains("day-first or month-first"));
     assert_eq!(column("01/02/2024", &["day=day-first"]), "\"2024-02-01\"");
+
     for cells in [
         "31/01/2024|02/30/2024",
         "2024-01-31|2023-02-29",

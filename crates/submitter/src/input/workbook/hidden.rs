@@ -110,6 +110,7 @@ fn list(indexes: &BTreeSet<u32>, name: fn(u32) -> String) -> String {
         [first, .., last] => format!("{}:{}", name(*first), name(*last)),
         _ => range.iter().copied().map(name).collect(),
     });
+
     let mut words: Vec<_> = words.collect();
     if ranges.next().is_some() {
         words.push("…".to_owned());

@@ -27,6 +27,7 @@ pub(super) fn read(
     } else {
         return Ok(None);
     };
+
     let merged = workbook.merge_cells_by_sheet_name(sheet).map_err(damaged)?;
     if !merged.is_empty() {
         return Ok(None);
@@ -40,6 +41,7 @@ pub(super) fn read(
     let formats: Vec<String> = formats
         .map(|format| format.map_or_default(|format| format.format_code.clone()))
         .collect();
+
     while let Some((cell, style)) = cells.next_cell_with_style_id().map_err(damaged)? {
         let (row, column) = cell.get_position();
         let (row, column) = (row as usize, column as usize);

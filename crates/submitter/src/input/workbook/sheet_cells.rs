@@ -42,6 +42,7 @@ impl SheetCells {
         while let Some(found) = cells.next_cell_with_formula_metadata().map_err(damaged)? {
             let keeps_text = text_columns.contains(&found.pos.1);
             let (text, doubt) = cell::text(&found.value, is_1904, keeps_text);
+
             let column = table_column(found.pos, hidden, choice);
             if column.is_some() {
                 read.formulas.add(&found);
@@ -81,7 +82,10 @@ impl SheetCells {
         while let Some((position, text)) = merged.next_before(end) {
             // A row with nothing else in it is only the lower part of a tall cell.
             let has_others = position.0 == end.0 || self.grid.has_cells_in(position.0);
-            let Some(column) = table_column(position, hidden, choice).filter(|_| has_others) else {
+            if !has_others {
+                continue;
+            }
+            let Some(column) = table_column(position, hidden, choice) else {
                 continue;
             };
             if text.is_empty() {

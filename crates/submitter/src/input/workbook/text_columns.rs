@@ -35,7 +35,9 @@ pub(super) fn find(
     let is_text: Vec<bool> = cells.styles().iter().map(has_text_format).collect();
     let mut columns = BTreeMap::<u32, Column>::new();
     while let Some((cell, style)) = cells.next_cell_with_style_id().map_err(damaged)? {
-        if let Some(text) = text_of(cell.get_value()).filter(|_| may_be_other(cell.get_value())) {
+        if let Some(text) = text_of(cell.get_value())
+            && may_be_other(cell.get_value())
+        {
             let column = columns.entry(cell.get_position().1).or_default();
             column.is_marked |= is_text.get(style) == Some(&true);
             column.add(text.trim());

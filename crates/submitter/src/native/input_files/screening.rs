@@ -104,6 +104,7 @@ impl Screening {
             let Some(secret) = credentials_in(&name, &head) else {
                 continue;
             };
+
             if file.is_named() && !self.unnamed.contains(path) {
                 named.push(fs::canonicalize(path).map_err(|why| unreadable(path, &why))?);
             }
@@ -191,7 +192,8 @@ fn warnings(found: &[Finding]) -> Vec<String> {
 
 /// Clients respell the options in this message (`terminal::remedy`).
 fn refusal(first: &Finding, found: &[Finding]) -> InputError {
-    let (list, path) = (lines(found).join("\n  "), quoted(&first.path));
+    let list = lines(found).join("\n  ");
+    let path = quoted(&first.path);
     let others = match found {
         [_] => "",
         _ => "\nGive one of these options for each file, or for a folder that has several.",

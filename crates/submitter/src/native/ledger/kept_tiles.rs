@@ -55,6 +55,7 @@ impl KeptTiles {
         if old.text() == new.text() {
             return Ok(());
         }
+
         let mut paths = WithTiles::new(source, self.load());
         let mut compared = check_growth(&paths, policy, old, new).await;
         if compared.is_err() && paths.has_used_kept.load(Ordering::Relaxed) {
@@ -173,7 +174,8 @@ mod tests {
 
         let downloads_of_new_command = || {
             let counting = WithTiles::new(&shown, Vec::new());
-            let (tiles, policy) = (KeptTiles::new(file.clone()), quorum_policy());
+            let tiles = KeptTiles::new(file.clone());
+            let policy = quorum_policy();
             at_once(tiles.check_growth(&counting, &policy, &old, &new)).unwrap();
             counting.read.into_inner().unwrap().len()
         };

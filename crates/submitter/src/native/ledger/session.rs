@@ -64,6 +64,7 @@ impl SessionLedger<'_> {
         let Some(kept) = self.known.ledger(self.client.chain())? else {
             return Ok(());
         };
+
         // Another process may have kept a newer one since, which does not mean that the server lags.
         let kept_size = kept.checkpoint().map(|(_, checkpoint)| checkpoint.size);
         let newest = newest.filter(|newest| size_of(newest).ok() >= kept_size);
@@ -161,6 +162,7 @@ impl PinnedLog for OpenLedger<'_> {
         if matches!(error, LedgerError::Client(_)) && !is_behind {
             return Err(error);
         }
+
         match self.ledger.pin_anew(&self.source).await {
             Ok(newest) if is_behind => self.accept(&newest, &self.source, head).await,
             // A contradiction stands even if the server no longer answers.

@@ -35,7 +35,8 @@ fn new_reader() -> TestReader {
         may_appeal: true,
         keeps_proof: false,
     };
-    let (view, machine) = (Some(view(JobState::Running, 0)), TestMachine::default());
+    let view = Some(view(JobState::Running, 0));
+    let machine = TestMachine::default();
     Reader::new(collection(), view, machine, OwnRuns::default(), options).unwrap()
 }
 
