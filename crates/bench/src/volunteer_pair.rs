@@ -57,6 +57,7 @@ impl CpuTimes {
         let ours = all
             .iter()
             .filter(|(id, _)| is_below(&all, **id, std::process::id()));
+
         let (&server, _) = ours
             .clone()
             .find(|(_, process)| process.line.contains("\0serve\0"))

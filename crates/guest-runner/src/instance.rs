@@ -78,6 +78,7 @@ pub(crate) fn run<Instance: GuestInstance>(
     let Ok(fuel) = i64::try_from(limit) else {
         return RunEnd::Unable(UnableReason::Engine);
     };
+
     let files_switch = if spec.files.is_some() {
         runnable.files_switch()
     } else {
@@ -89,6 +90,7 @@ pub(crate) fn run<Instance: GuestInstance>(
         memory_pages: spec.memory_pages.cast_signed(),
         files_switch,
     };
+
     let state = RunState {
         watch: RunWatchdog::start(spec.stop, spec.wall),
         wasi: Wasi::new(WasiConfig {
@@ -107,12 +109,14 @@ pub(crate) fn run<Instance: GuestInstance>(
         side_modules: Instance::side_modules(program),
         shared_exports: runnable.shared_exports(),
     };
+
     let mut instance = match Instance::new(program, state, counters) {
         Ok(instance) => instance,
         // A data or element segment does not fit.
         Err(Stop::Guest(_) | Stop::Trap(_)) => return failed_before_start(Status::Trap),
         Err(Stop::Unable(reason)) => return RunEnd::Unable(reason),
     };
+
     let (halt, trace) = match instance.execute() {
         Stop::Guest(halt) => (halt, None),
         Stop::Trap(trap) => (

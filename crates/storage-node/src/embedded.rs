@@ -107,6 +107,7 @@ impl EmbeddedNode {
             ensure!(!self.has_large_blobs, not_there());
             return Objects::read_only(&Location::Folder(config.data.clone()));
         }
+
         let objects = Objects::read_only(&location)?;
         let owner = shared_blobs_owner(self.founder);
         let is_ours = objects.store().is_claimed_by(&owner).await?;

@@ -73,6 +73,7 @@ fn lead_of(before: &str) -> (Form, &str) {
     if before.ends_with(ADD) {
         return (Form::Add, ADD);
     }
+
     let before_id = before
         .trim_end_matches(' ')
         .trim_end_matches(|one: char| one.is_ascii_hexdigit());
@@ -113,11 +114,11 @@ fn read_option(text: &str) -> Option<(RemedyOption, &str)> {
         // A path may end with a full stop, so it ends its line.
         _ => rest.is_empty() || rest.starts_with('\n'),
     };
-    if is_valid {
-        let value = Some(value);
-        return Some((RemedyOption { name, value }, rest));
+    if !is_valid {
+        return None;
     }
-    None
+    let value = Some(value);
+    Some((RemedyOption { name, value }, rest))
 }
 
 /// Reads a word that `shared::text::shell::quoted` has written. In the middle of a line, a full stop

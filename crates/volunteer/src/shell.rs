@@ -133,6 +133,7 @@ impl Shell {
         let status = watcher
             .map(|watcher| shell.start_watcher(watcher))
             .transpose()?;
+
         let mut is_stopping = false;
         let mut seconds = tokio::time::interval(Duration::from_secs(1));
         seconds.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -145,6 +146,7 @@ impl Shell {
             if let Some(status) = &status {
                 status.send_modify(|status| shell.update_status(status));
             }
+
             let wake = shell.parts.volunteer.next_wake();
             let now = shell.parts.clock.now();
             tokio::select! {
@@ -161,6 +163,7 @@ impl Shell {
                 shell.handle_report(report);
             }
         };
+
         shell.proving.cancel();
         shell.loading.cancel.cancel();
         shell.parts.console.ends(shell.parts.volunteer.record());
@@ -192,6 +195,7 @@ impl Shell {
             while let Some(event) = self.inbox.pop_front() {
                 self.parts.volunteer.on_event(now, event);
             }
+
             let effects = self.parts.volunteer.take_effects();
             if effects.is_empty() {
                 return None;
@@ -414,6 +418,7 @@ impl Shell {
             }
             vote.output.len() as u64 == vote.outcome.output_len
         });
+
         let batches = match &mut self.parts.liar {
             None => vec![votes],
             Some(liar) => liar.votes(votes),
@@ -430,6 +435,7 @@ impl Shell {
                 .push_back(Event::Unprepared(nonce, UnableReason::Fetch));
             return;
         };
+
         let input_cache = Arc::clone(&self.parts.input_cache);
         let reports = self.reports.clone();
         let cancel = self.loading.cancel.clone();
@@ -450,6 +456,7 @@ impl Shell {
             self.inbox.push_back(Event::Ran(nonce, end));
             return;
         };
+
         let lease_ms = self
             .access
             .as_ref()
@@ -468,6 +475,7 @@ impl Shell {
             None => Plan::Honest,
             Some(liar) => liar.plan(means.clock.now(), &prepared.assignment, lease_ms),
         };
+
         let halt = Halt::default();
         let reports = self.reports.clone();
         self.running.insert(nonce, halt.clone());
@@ -488,6 +496,7 @@ impl Shell {
                 return;
             }
         };
+
         let pieces = connection.pieces();
         let sending = Arc::clone(&self.sending);
         tokio::spawn(async move {

@@ -205,6 +205,7 @@ impl Verdict {
             None if evidence.recomputed > 0 || evidence.is_all_computed_here() => Level::Sampled,
             None => Level::Agreed,
         };
+
         Self {
             level,
             reason,
@@ -300,6 +301,7 @@ impl Evidence {
         ] {
             *own = own.saturating_add(other);
         }
+
         self.is_miscompiled |= correction.is_miscompiled;
         self.check = self.check.or(correction.check);
     }
@@ -376,8 +378,9 @@ fn gravest_reason(evidence: &Evidence) -> Option<Reason> {
         (Reason::InputInDoubt, input == InputState::InDoubt),
         (Reason::Other, evidence.check == Some(Check::Unknown)),
     ];
-    let mut applying = reasons.into_iter().filter(|(_, applies)| *applies);
-    applying.next().map(|(reason, _)| reason)
+
+    let gravest = reasons.into_iter().find(|(_, applies)| *applies);
+    gravest.map(|(reason, _)| reason)
 }
 
 fn remedy(reason: Reason, obstacle: Option<Obstacle>) -> Remedy {

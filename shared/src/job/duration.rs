@@ -5,7 +5,8 @@ use crate::ids::UnixMs;
 /// Time during which a job or one of its reruns was open, from their starts and ends, oldest first.
 /// `None` until all have ended.
 pub fn took_ms(jobs: impl IntoIterator<Item = (UnixMs, Option<UnixMs>)>) -> Option<u64> {
-    let (mut total, mut counted_until) = (0, UnixMs(0));
+    let mut total = 0;
+    let mut counted_until = UnixMs(0);
     for (began, ended) in jobs {
         total += ended?.since(began.max(counted_until));
         counted_until = counted_until.max(ended?);

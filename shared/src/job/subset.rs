@@ -83,6 +83,7 @@ pub fn check(
             first,
         });
     }
+
     let equal = [
         (
             "submitter_key",
@@ -110,6 +111,7 @@ pub fn check(
     if let Some((field, _)) = equal.into_iter().find(|(_, is_equal)| !is_equal) {
         return Err(SubsetError::Differs { field });
     }
+
     check_order(tasks)?;
     let task_count = parent.task_count;
     let beyond = tasks.iter().zip(0..).find(|(task, _)| **task >= task_count);
@@ -120,6 +122,7 @@ pub fn check(
             task_count,
         });
     }
+
     // Without the list, only the number of tasks can be checked.
     if subset.task_count > task_count {
         return Err(SubsetError::More {

@@ -103,6 +103,7 @@ pub(super) fn optional_args(manifest: &Manifest) -> Vec<ArgSpec> {
     if !can_compile(manifest) {
         return Vec::new();
     }
+
     let modes = Compile::ALL.map(|mode| mode.as_str().to_owned());
     vec![
         ArgSpec {

@@ -102,6 +102,7 @@ impl Readership {
         if self.reach == Reach::Everybody {
             return None;
         }
+
         let has_new_key = next.keys.iter().any(|key| !self.has_access(*key));
         if next.reach == Some(Reach::Everybody) || has_new_key {
             self.kept_with(next.keep)

@@ -83,6 +83,7 @@ async fn delay(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, time: Duration) 
             sender.send((Instant::now() + time, piece)).await?;
         }
     };
+
     let writing = async move {
         while let Some((due, piece)) = pieces.recv().await {
             sleep_until(due).await;

@@ -52,6 +52,7 @@ impl TinyJobs {
         // At a new address, the first job has to get to know the ledger.
         time_jobs(&distance.url(), 1)?;
         let distant = time_jobs(&distance.url(), rounds)?;
+
         Ok(Self {
             first: early,
             all: times.percentile_ms(50),

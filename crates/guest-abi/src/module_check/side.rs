@@ -32,6 +32,7 @@ pub(crate) fn check_side_module(bytes: &[u8]) -> Result<SideFacts, ModuleRefusal
         if let ValidPayload::Func(function, body) = validator.payload(&payload)? {
             functions.check(function, &body)?;
         }
+
         match payload {
             Payload::TypeSection(reader) => functions.note_types(&reader)?,
             Payload::ImportSection(reader) => {

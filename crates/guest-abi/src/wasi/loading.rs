@@ -103,6 +103,7 @@ impl Loader {
         if !self.is_allowed {
             return Err(Errno::Perm.into());
         }
+
         let (at, len) = args.pair(0);
         let bytes = u64::from(len);
         memory::check(memory, at, bytes)?;

@@ -48,7 +48,8 @@ pub(super) fn cached_files(
 impl ChunkReader for CachedChunks {
     fn read(&self, chunk: usize, offset: u32, into: &mut [u8]) -> Result<(), Unreadable> {
         let listed = self.list.chunks().get(chunk).ok_or(Unreadable)?;
-        let (sha256, start) = (Digest(listed.sha256), offset as usize);
+        let sha256 = Digest(listed.sha256);
+        let start = offset as usize;
         if let Some(kept) = lock(&self.cache).whole.get(&sha256) {
             into.copy_from_slice(kept.get(start..start + into.len()).ok_or(Unreadable)?);
             return Ok(());

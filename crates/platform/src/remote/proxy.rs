@@ -39,6 +39,7 @@ impl ProxyChoice {
         let Some(chosen) = &self.0 else {
             return Ok(client.no_proxy());
         };
+
         let mut proxy = Proxy::all(chosen.uri().to_string())?;
         if let Some(header) = chosen.basic_auth() {
             proxy = proxy.custom_http_auth(header.clone());

@@ -44,12 +44,14 @@ impl StorageNode {
             let promised = state.promised;
             return Ok(AppendAnswer::StaleBallot { promised });
         }
+
         if let Some(previous) = &append.previous
             && previous.height == state.ledger()?.place().next_height
             && let Some(refused) = self.commit_previous(state, &append).await?
         {
             return Ok(refused);
         }
+
         let ledger = state.ledger()?;
         let header = match Self::check_header(ledger, &append) {
             Ok(header) => header,
@@ -58,6 +60,7 @@ impl StorageNode {
             }
             Err(refused) => return Ok(refused),
         };
+
         let approval = match &append.committed {
             Some(proof) if is_committed(ledger, &header, proof) => Approval::Given,
             _ => Approval::Needed,
@@ -67,6 +70,7 @@ impl StorageNode {
         {
             return Ok(refused);
         }
+
         let hash = header.hash(ledger.chain);
         if let Some(accepted) = &state.accepted
             && accepted.height == header.height
@@ -83,11 +87,13 @@ impl StorageNode {
                 return Ok(broken(Broken::new(append.entries.len(), words)));
             }
         }
+
         let inline = InlineBlobs::of(&append.blobs);
         let checked = match self.check(ledger, &append, &inline, approval).await? {
             Ok(checked) => checked,
             Err(refused) => return Ok(refused),
         };
+
         let ballot = Ballot::Leader(append.ballot);
         self.accept(state, &append, checked, &inline, ballot)
             .await?;
@@ -106,8 +112,10 @@ impl StorageNode {
             );
             return Err(of_header(words));
         }
+
         let header = Header::decode_signed(ledger.chain, &append.header);
         let header = header.map_err(|error| of_header(LedgerRule::from(error).to_string()))?;
+
         let place = ledger.place();
         let not_next = |rule: String| AppendAnswer::NotNext { place, rule };
         if header.height != place.next_height {
@@ -137,6 +145,7 @@ impl StorageNode {
             );
             return Err(not_next(words));
         }
+
         if header.epoch > append.ballot {
             let words = format!(
                 "rule epoch: epoch {} is later than ballot {}",
@@ -155,7 +164,10 @@ impl StorageNode {
         let earliest = ledger.tip.head.map(|head| head.time_ms.plus(1));
         let is_ahead =
             header.time_ms.since(node_ms) > MAX_AHEAD_MS && Some(header.time_ms) > earliest;
-        is_ahead.then_some(AppendAnswer::ClockAhead {
+        if !is_ahead {
+            return None;
+        }
+        Some(AppendAnswer::ClockAhead {
             header_ms: header.time_ms.0,
             node_ms: node_ms.0,
         })
@@ -178,9 +190,11 @@ impl StorageNode {
             Ok(decoded) => decoded,
             Err(refusal) => return Ok(Err(broken(refusal.into()))),
         };
+
         if let Err(refused) = self.check_policy(ledger, &decoded, approval) {
             return Ok(Err(refused));
         }
+
         let noting = self
             .blobs
             .note_leaf_lists(&decoded, &append.leaf_lists, inline);
@@ -188,6 +202,7 @@ impl StorageNode {
             BlobCheck::Fine(leaf_lists) => leaf_lists,
             refused => return Ok(Err(refused.into_refusal())),
         };
+
         let inline_lists = inline.lists(&leaf_lists);
         let checking = check::check(
             &self.db,
@@ -207,6 +222,7 @@ impl StorageNode {
             Ok(checked) => checked,
             Err(refusal) => return Ok(Err(broken(refusal))),
         };
+
         let may_lack = match approval {
             Approval::Given => &append.gone[..],
             Approval::Needed => &[],
@@ -219,6 +235,7 @@ impl StorageNode {
             BlobCheck::Fine(gone) => gone,
             refused => return Ok(Err(refused.into_refusal())),
         };
+
         if let Some(refusal) = self.reuse.check(&checked, inline, approval).await? {
             return Ok(Err(broken(refusal)));
         }
@@ -237,6 +254,7 @@ impl StorageNode {
             let Entry::Policy(policy) = entry else {
                 continue;
             };
+
             let sha256 = policy.sha256(ledger.chain);
             let first = ledger.first.policy.sha256;
             if ledger.tip.head.is_none() && sha256 != first {
@@ -268,8 +286,10 @@ impl StorageNode {
             Ballot::Leader(ballot) => (ballot.max(state.promised), ballot),
             Ballot::Others(ballot) => (state.promised, ballot),
         };
+
         let blobs = inline.named_by(&checked.block.entries, &checked.leaf_lists);
         let small = self.db.put_large(blobs, now).await?;
+
         let mut tx = self.db.tx("accept").await?;
         tx.promise(promised).await?;
         tx.put_small(&small, now).await?;
@@ -288,6 +308,7 @@ impl StorageNode {
         };
         tx.accept(&new).await?;
         tx.commit().await?;
+
         state.promised = promised;
         state.accepted = Some(Accepted {
             ballot,
@@ -322,6 +343,7 @@ impl StorageNode {
             accepted.ballot = ballot;
             state.promised = ballot;
         }
+
         let Accepted {
             height,
             header_hash,
@@ -340,6 +362,7 @@ impl StorageNode {
             tx.commit().await?;
             state.promised = ballot;
         }
+
         let head = state.ledger()?.tip.head;
         let head = head.ok_or(StorageError::Corrupt("blocks"))?;
         let ack = self.ack(state, ballot, head.height, head.header_hash)?;
@@ -356,6 +379,7 @@ impl StorageNode {
             Err(StorageError::Damaged { .. }) => return Ok(false),
             Err(error) => return Err(error),
         };
+
         let hashes: Vec<Digest> = entries.iter().map(|entry| leaf_hash(entry)).collect();
         Ok(match &accepted.checked {
             Some(checked) => hashes == checked.block.leaf_hashes,
@@ -380,6 +404,7 @@ impl StorageNode {
         let ledger = state.ledger()?;
         let mut entries = self.db.entries(accepted.height).await?;
         let header = entries.pop().unwrap_or_default();
+
         let append = Arc::new(Append {
             ballot: accepted.ballot,
             leaf_lists: self.log.leaf_lists(ledger.chain, &entries).await?,
@@ -390,6 +415,7 @@ impl StorageNode {
             committed: None,
             gone: self.db.gone_blobs().await?,
         });
+
         let inline = InlineBlobs::default();
         let checked = self
             .check(ledger, &append, &inline, Approval::Given)
@@ -460,6 +486,7 @@ fn is_of_header(ledger: &Ledger, header: &[u8], entries: &[Vec<u8>], hashes: &[D
     let Some((_, of_entries)) = hashes.split_last() else {
         return false;
     };
+
     let mut tree = ledger.tip.tree.clone();
     for hash in of_entries {
         tree.push_hash(*hash);

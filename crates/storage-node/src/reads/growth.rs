@@ -28,6 +28,7 @@ impl LedgerReads {
             if old >= new {
                 return Ok(Vec::new());
             }
+
             let consistency = Plan::consistency(old, new).map_err(ApiError::internal)?;
             let old_root = Plan::root(old);
             let nodes = old_root.needs().chain(consistency.needs());

@@ -175,6 +175,7 @@ impl Flow {
         let Some(label) = self.labels.pop() else {
             return;
         };
+
         self.loop_depth -= usize::from(label.is_loop);
         self.moves += label.paths * label.locals;
         if let Some(outer) = self.labels.last_mut() {

@@ -71,7 +71,8 @@ fn only_a_program_that_can_load_code_loads_it_and_only_if_its_job_allows_that() 
 
 #[test]
 fn a_cached_module_costs_the_same_fuel_and_is_not_compiled_again() {
-    let (cache, module) = (&mut SideCache::default(), side(1));
+    let cache = &mut SideCache::default();
+    let module = side(1);
     let expected = (Load::Link(()), 500 * i64::try_from(module.len()).unwrap());
     for compiled in [Some(()), None] {
         let loaded = load(&mut allowed(), cache, &module, meter_side_module, compiled);
