@@ -65,6 +65,7 @@ impl PoolArgs {
             kept: Arc::new(Kept::new(console)),
             jobs: OwnedJobs::default(),
         });
+
         let mut signals = Signals::stop_requests()?;
         let mut lines = read_lines()?;
         let mut running = Running::new();

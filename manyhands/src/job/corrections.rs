@@ -41,7 +41,8 @@ impl OpenJob {
 
     /// Fails if the result is refused because results of a correction were declared void.
     pub(super) fn check_corrections(&self) -> Result<()> {
-        let (reader, id) = (&self.reader, self.id());
+        let reader = &self.reader;
+        let id = self.id();
         let Some(correction) = reader.corrections().find(|one| one.has_void()) else {
             return Ok(());
         };
@@ -49,7 +50,8 @@ impl OpenJob {
             return Ok(());
         }
 
-        let (of, said) = (correction.job_id, &correction.verdict);
+        let of = correction.job_id;
+        let said = &correction.verdict;
         let advice = if said.remedy == Some(Remedy::Wait) {
             format!(
                 "{} To wait for the repair: manyhands job results {id} --with-corrections --wait",
@@ -82,7 +84,8 @@ impl OpenJob {
     pub(super) fn tell_corrections(&self, console: &Console) {
         let mut has_outputs = false;
         for one in self.reader.corrections() {
-            let (program, id) = (plain(&one.program), one.job_id);
+            let program = plain(&one.program);
+            let id = one.job_id;
             if !one.tasks.is_empty() {
                 let tasks = verdict::listed(&one.tasks.iter().copied().collect());
                 let count = counted(one.tasks.len(), "task");

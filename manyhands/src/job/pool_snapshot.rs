@@ -35,6 +35,7 @@ fn without_file(files: &JobFiles, path: &str) -> Result<JobFiles> {
     let Some(index) = entries.iter().position(|entry| entry.path == path) else {
         return Ok(files.clone());
     };
+
     let gap_at = entries.iter().take(index).map(|entry| entry.len).sum();
     let gap_bytes = entries.remove(index).len;
     let lengths = chunk_lengths(&entries);

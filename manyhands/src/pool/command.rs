@@ -77,6 +77,7 @@ impl Parser {
                 )));
             }
         };
+
         refuse_global_options(rest)?;
         if !folder.is_absolute() && !folder.as_os_str().is_empty() {
             return Err(usage("the folder of a request must be an absolute path"));
@@ -87,6 +88,7 @@ impl Parser {
             .expect("the lists above name only existing commands");
         let command = command.clone().disable_help_flag(true);
         let command = command.mut_args(|arg| with_paths_below(arg, folder));
+
         let own = rest.iter().map(OsString::from);
         let args = [name.into()].into_iter().chain(self.global_flags.clone());
         let matches = clap::Command::new("manyhands")
@@ -100,6 +102,7 @@ impl Parser {
             "job" => JobCommand::from_arg_matches(&matches).map(Command::Job),
             _ => NodeCommand::from_arg_matches(&matches).map(Command::Node),
         };
+
         let given = matches.subcommand_matches(name).unwrap_or(&matches);
         let job = given.try_get_one::<IdArg<JobId>>("job").ok().flatten();
         let waits = matches!(given.try_get_one("wait"), Ok(Some(true)));

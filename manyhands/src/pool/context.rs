@@ -102,6 +102,7 @@ impl Kept {
             });
             session
         };
+
         session.console = console.clone();
         Ok(session)
     }

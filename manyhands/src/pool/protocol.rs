@@ -54,6 +54,7 @@ impl Incoming {
     pub(super) fn parse(line: &[u8]) -> Result<Self, (Option<RequestId>, anyhow::Error)> {
         let invalid = |error| usage(format!("the line is no request: {error}"));
         let value: Value = serde_json::from_slice(line).map_err(|error| (None, invalid(error)))?;
+
         let id = value.get("id").and_then(Value::as_u64);
         let parsed = if value.get("cancel").is_some() {
             serde_json::from_value(value).map(|Cancel { cancel }| Self::Cancel(cancel))

@@ -51,7 +51,8 @@ pub(super) fn spawn(
     stop: &CancellationToken,
     ends: mpsc::Sender<(Replies, End)>,
 ) -> Result<()> {
-    let (runtime, stop) = (tokio::runtime::Handle::current(), stop.clone());
+    let runtime = tokio::runtime::Handle::current();
+    let stop = stop.clone();
     let work = move || {
         let replies = Replies::of(&request);
         let context = Context {
@@ -66,6 +67,7 @@ pub(super) fn spawn(
         // The channel has room for all requests, and closes only when the pool ends.
         let _ = ends.blocking_send((replies, end));
     };
+
     let thread = std::thread::Builder::new().stack_size(STACK_BYTES);
     thread.spawn(work).context("cannot start a thread")?;
     Ok(())
@@ -81,7 +83,11 @@ async fn run(
         Ok(parsed) => parsed,
         Err(error) => return End::Failed(error),
     };
-    if let Some(job) = parsed.job.filter(|_| request.own && parsed.ends_with_job) {
+
+    if request.own
+        && parsed.ends_with_job
+        && let Some(job) = parsed.job
+    {
         pool.jobs.add(job);
     }
     let (report, mut posting) = watch::channel(Posting::Nothing);
@@ -105,7 +111,10 @@ async fn run(
         End::Failed(_) => pool.kept.expire(),
         End::Cancelled => console.remove_temporaries(),
     }
-    if let Some(job) = posted.filter(|_| !matches!(end, End::Done)) {
+
+    if let Some(job) = posted
+        && !matches!(end, End::Done)
+    {
         // The client gets no ID to cancel, and some inputs may be missing.
         pool.jobs.abandon(job, pool).await;
     } else if parsed.ends_with_job

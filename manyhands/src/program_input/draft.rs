@@ -78,6 +78,7 @@ impl CommandDraft<'_> {
                 "the rows of shared data cannot be left out: publish it with --doubtful-rows skip",
             ));
         }
+
         let has_paths = has_files && !is_source && self.input.range.is_none();
         self.input
             .warn_about_braces(self.manifest, &self.args, self.console);
@@ -102,11 +103,13 @@ impl CommandDraft<'_> {
             compile,
             open,
         };
+
         let draft = draft.prepare(&mut host).await;
         let draft = draft.map_err(|error| host.command.refusal(error))?;
         if let Some(values) = &draft.values {
             tell_types(values, host.command.console);
         }
+
         Ok(PreparedCommand {
             draft,
             common: host.command.common,

@@ -30,7 +30,8 @@ pub(crate) struct AllowArgs {
 
 impl AllowArgs {
     pub(super) async fn run(&self, console: &Console) -> Result<()> {
-        let (name, origin) = (&self.name, &self.origin);
+        let name = &self.name;
+        let origin = &self.origin;
         let session = self.coordinator.connect(console).await?;
         let request = AllowOrigin {
             origin: origin.clone(),

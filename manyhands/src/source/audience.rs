@@ -13,6 +13,7 @@ pub(crate) fn refuse_to_open(present: &Readership, next: &NextReaders) -> Result
     let Some(versions) = present.opened_by(next) else {
         return Ok(());
     };
+
     let name = &present.name;
     let readers = if next.reach == Some(Reach::Everybody) {
         "everybody"

@@ -23,6 +23,7 @@ impl SubmitArgs {
             self.input.check()?;
         }
         check_common_file(self.common.as_deref())?;
+
         if self.title.chars().count() > MAX_TITLE_CHARS {
             return Err(usage(format!(
                 "the title has more than {MAX_TITLE_CHARS} characters"
@@ -30,6 +31,7 @@ impl SubmitArgs {
         }
         self.listing.check(&self.title)?;
         self.standing.check()?;
+
         if self.standing.is_given() && self.listing.has_project() {
             return Err(usage(
                 "a standing job cannot join a project: a job becomes public only with your signature, \
@@ -41,11 +43,13 @@ impl SubmitArgs {
                 "--standing runs for each new version: give --source only the NAME of the data",
             ));
         }
+
         if self.is_correction() && (self.output.proof.is_some() || self.output.compute_here) {
             return Err(usage(
                 "--proof and --compute-here cover one program, so they do not work with a correction",
             ));
         }
+
         if !self.wait && self.output.output_dir.is_some() {
             return Err(usage(
                 "--output-dir and other options for the result need --wait. To fetch the tasks' files later, post with --keep-files, \
@@ -57,6 +61,7 @@ impl SubmitArgs {
                 "--output-dir, --output, --partial, --header and --proof need --wait; or read the result later with: manyhands job results",
             ));
         }
+
         let reads = self.wait || self.earlier.is_given() || self.keep_sample.is_some();
         let accepts_results = self.output.checks.accept_doubt && !self.source.is_given();
         if !reads && (self.output.checks.recompute.is_some() || accepts_results) {
@@ -69,6 +74,7 @@ impl SubmitArgs {
                 "--compute-here needs --wait or --input-from; or give it when you read the result: manyhands job results",
             ));
         }
+
         let codes = &self.output.success_exit_codes;
         let is_file = self.program.as_deref().is_some_and(is_module_path);
         let are_kept = is_file && matches!(codes, Some(SuccessCodes::Listed(_)));
@@ -84,6 +90,7 @@ impl SubmitArgs {
                 "--max-failures knows only the exit codes in a program's notes; list them there instead of in --success-exit-codes",
             ));
         }
+
         self.output.check()
     }
 
@@ -101,6 +108,7 @@ impl SubmitArgs {
         if let Some(PolicyArg::File(path)) = &self.policy {
             read.add("--policy", [path]);
         }
+
         read.check_output(self.output.output.as_deref())?;
         read.check_proof(self.output.proof.as_deref())?;
         Ok(read)

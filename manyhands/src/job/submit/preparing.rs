@@ -59,6 +59,7 @@ impl SubmitArgs {
         let Some(local) = local else {
             return Ok(session.program(program).await?);
         };
+
         let limits = job_request::limits(local.manifest.limits, &self.limits);
         let view = if has_files || limits.memory_pages > BASE_MEMORY_PAGES {
             Box::pin(publish_for_files(local, &session.client)).await?
@@ -68,6 +69,7 @@ impl SubmitArgs {
         session
             .console
             .detail(&format!("Published {program} as {}", name(&view)));
+
         match &self.output.success_exit_codes {
             // Saved with the program, so that later commands and the job's page use the same exit
             // codes.
@@ -109,11 +111,13 @@ impl SubmitArgs {
         // Notes of a later release may be unreadable. They are optional.
         let notes = notes.and_then(|signed| Notes::parse(&signed.notes).ok());
         let notes = notes.unwrap_or_default();
+
         // Fails before anything is posted if the result can have no header.
         if self.input.for_function() != FunctionInput::Sweep {
             self.output.header_line(&notes)?;
         }
-        let (status, console) = (session.client.status(), &session.console);
+        let status = session.client.status();
+        let console = &session.console;
         if plan.is_some() {
             check_takes_files(&name(program), program.rewriter)?;
         }
@@ -261,10 +265,12 @@ impl SubmitArgs {
                 "the common file {path} has {size} bytes; this coordinator accepts at most {max}, and larger files with --files"
             )))
         };
+
         if let Some(function) = function {
             check_size(&function.path, function.script.len() as u64)?;
             return Ok(Some(function.script.clone()));
         }
+
         let Some(path) = &self.common else {
             return Ok(None);
         };

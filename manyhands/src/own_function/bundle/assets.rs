@@ -75,6 +75,7 @@ pub(super) fn imported_by_wasm(folder: &Path, wasm: &str) -> BTreeSet<String> {
         let Ok(code) = fs::read_to_string(folder.join(&name)) else {
             continue;
         };
+
         let relative = file_names(&code)
             .into_iter()
             .filter(|name| name.starts_with('.'));
@@ -131,6 +132,7 @@ impl Search<'_> {
         let Ok(real) = fs::canonicalize(self.folder.join(name)) else {
             return false;
         };
+
         // The function's own folder may lie in a package too.
         let common = self
             .folder
@@ -150,6 +152,7 @@ impl Search<'_> {
         if !matches!(ending(name), WASM | "data") || !path.is_file() {
             return false;
         }
+
         let mut magic = [0; 4];
         let module = File::open(path.with_extension(WASM));
         module
