@@ -40,7 +40,9 @@ class Request:
         *,
         has_flags: bool,
     ) -> None:
-        self.receive, self.on_event, self.has_flags = receive, on_event, has_flags
+        self.receive = receive
+        self.on_event = on_event
+        self.has_flags = has_flags
         # Any thread may call it. The request then ends with an error.
         self.interrupt = interrupt
         # For a request whose replies nobody will take.
@@ -62,7 +64,8 @@ class Request:
                     self.job_id = event.job_id
                 self.on_event(event)
             elif "done" in reply or "error" in reply:
-                self.has_ended, self.error = True, reply.get("error")
+                self.has_ended = True
+                self.error = reply.get("error")
 
         if self.error and self.error["kind"] == "ended":
             raise ProcessEnded(self.error["message"])
@@ -95,7 +98,8 @@ class Connection:
         # Without a buffer, a forked process has no half of a request to write when it closes this.
         text: Any = self.process.stdin
         self.input = text.detach().detach()
-        self.output, self.process.stdin = piped(self.process.stdout), None
+        self.output = piped(self.process.stdout)
+        self.process.stdin = None
         keep_from_children(self.input)
 
         # Reentrant, because a finalizer or a signal handler may close the connection at any time.
@@ -117,7 +121,8 @@ class Connection:
         return is_own and not self.input.closed and self.process.poll() is None
 
     def register(self) -> "tuple[int, queue.SimpleQueue[Reply]]":
-        number, replies = next(self.numbers), queue.SimpleQueue[Reply]()
+        number = next(self.numbers)
+        replies = queue.SimpleQueue[Reply]()
         self.open[number] = replies
         if self.failure:
             replies.put({"error": self.failure})
@@ -216,6 +221,7 @@ class PoolProcess:
         place = os.fspath(folder.absolute()) if folder else ""
         message = {"id": number, "run": [*args], "folder": place, "own": owns_job}
         connection.send(message)
+
         request = Request(receive, interrupt, on_event, has_flags=has_flags)
         request.abandon = functools.partial(self.abandon, connection, number)
         return request

@@ -35,9 +35,11 @@ class Runner:
     """See `call_process`."""
 
     def __init__(self, confiner: str | None, variables: dict[str, str]) -> None:
-        self.kind, self.owner = (confiner, variables), os.getpid()
+        self.kind = (confiner, variables)
+        self.owner = os.getpid()
         self.is_reusable = False
         package = str(Path(__file__).absolute().parent)
+
         with NO_FORK:
             reading, writing = os.pipe()
             self.requests = open(writing, "wb", buffering=0)  # noqa: SIM115

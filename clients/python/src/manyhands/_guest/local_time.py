@@ -113,6 +113,7 @@ def mktime(real: Any, fields: Any) -> float:
         moment = wall.replace(tzinfo=zone(), fold=fold)
         if is_summer < 0 or bool(is_summer) == bool(moment.dst()):
             return float(moment.timestamp())
+
     reason = (
         "it gives mktime the wrong tm_isdst, which systems treat differently: use -1"
     )

@@ -81,7 +81,9 @@ def on_raise(code: CodeType, _: int, error: BaseException) -> None:
     """It is called for each frame that an exception reaches, so also for one that catches it."""
     if not isinstance(error, WATCHED):
         return
-    frame, kind = sys._getframe(1), type(error).__name__
+
+    frame = sys._getframe(1)
+    kind = type(error).__name__
     if isinstance(error, (RecursionError, MemoryError)):
         note("system", f"it meets a limit of volunteers: {kind}")
     elif frame.f_globals.get("__name__") == "subprocess":
@@ -125,6 +127,7 @@ def on_call(code: CodeType, _: int, function: Any, first: Any) -> object:
     """Each place in the user's code is looked at once, unless it may be an obstacle."""
     if type(function).__name__ not in CALLABLES:
         return monitoring.DISABLE
+
     name = getattr(function, "__name__", "")
     module = getattr(function, "__module__", None)
     if name in UNAVAILABLE and module not in state.scopes:

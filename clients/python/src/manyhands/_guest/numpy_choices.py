@@ -86,7 +86,8 @@ def load_subpackage(real: Any, name: str) -> Any:
 def variants(repeat: Callable[[], str]) -> list[str] | None:
     """The values of the last call with other choices. None if they cannot be found."""
     global variant, count
-    choices, values = count, []
+    choices = count
+    values = []
     try:
         for variant in (1, 2):  # noqa: B007
             count = 0

@@ -36,6 +36,7 @@ def choose(function: str, result: tuple[Any, ...], variant: int, number: int) ->
         vectors = numpy.asarray(matrix)
         rows, columns = vectors.shape[-2:]
         vectors[..., (numpy.arange(columns) + number) % 3 != variant] *= -1
+
         if columns < rows and not ("svd" in function or function in ITERATIVE):
             # A value of this subset may be repeated outside it, so its vector is unknown.
             vectors[...] = numpy.roll(vectors, 1, -2)

@@ -11,7 +11,8 @@ from .._pool_process import Request
 from .finished import bytes_of
 
 # Seconds: how long a block may take, as in the command, and the pause between two readings.
-BLOCK_S, PAUSE_S = 60.0, 0.25
+BLOCK_S = 60.0
+PAUSE_S = 0.25
 # The sample and the verdict have been dealt with. Only the ledger matters here.
 FLAGS = ("--stream", "--partial", "--accept-doubt", "--recompute=0")
 
@@ -24,7 +25,9 @@ def compare(
     `read` starts `job results` with some flags. It does not wait, because the job may never end.
     Returns the summary of the last reading.
     """
-    end, missing, reason = time.monotonic() + BLOCK_S, sorted(digests), ""
+    end = time.monotonic() + BLOCK_S
+    missing = sorted(digests)
+    reason = ""
     while True:
         try:
             recorded, summary = recorded_outputs(read(FLAGS))
@@ -32,7 +35,8 @@ def compare(
             error.tasks = tuple(missing)
             raise
         except Error as error:
-            recorded, summary, reason = {}, {}, f" ({error})"
+            recorded, summary = {}, {}
+            reason = f" ({error})"
 
         if differing := [
             n for n in missing if recorded.get(n, digests[n]) != digests[n]
