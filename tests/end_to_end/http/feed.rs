@@ -38,7 +38,8 @@ async fn cancel(server: &TestServer, user: &TestUser, job_id: JobId) {
 
 /// Reads a feed to its end. Returns all of its results, and the last update.
 async fn read_to_end(mut feed: EventReader) -> (Vec<TaskResult>, JobUpdate) {
-    let (mut results, mut last) = (Vec::new(), None);
+    let mut results = Vec::new();
+    let mut last = None;
     while let Some(update) = feed.next::<JobUpdate>().await {
         results.extend(update.results.clone());
         last = Some(update);
@@ -52,7 +53,8 @@ async fn a_feed_has_each_stored_result_once_and_ends_with_what_the_other_routes_
     let (user, id, voters) = running(&server, 3).await;
     let policy = Digest::of(b"a policy");
     let query = format!("results=on_ledger&policy={policy}&known_size=1&progress=true");
-    let (feed, bare) = (open(&user, id, &query).await, open(&user, id, "").await);
+    let feed = open(&user, id, &query).await;
+    let bare = open(&user, id, "").await;
 
     voters.accept(2, INPUT, b"two", None).await;
     voters.exit(0, INPUT, 3, b"a warning").await;

@@ -112,7 +112,8 @@ struct World {
 impl World {
     async fn new() -> Self {
         let server = start(TestServer::builder()).await;
-        let (owner, admin) = (server.submitter(), server.token(&[Scope::Admin]).await);
+        let owner = server.submitter();
+        let admin = server.token(&[Scope::Admin]).await;
         for (name, origin) in [("owls", OWLS), ("bats", BATS)] {
             create(&owner, name).await;
             assert_eq!(allow(&admin, name, origin, true).await.status, 200);
@@ -140,7 +141,8 @@ impl World {
     }
 
     fn paths_of_job(&self) -> [String; 5] {
-        let (job, output) = (self.job, self.output);
+        let job = self.job;
+        let output = self.output;
         [
             format!("jobs/{job}"),
             format!("jobs/{job}/progress"),
@@ -203,7 +205,8 @@ async fn only_a_projects_own_origins_read_it_and_only_without_credentials() {
 #[tokio::test]
 async fn naming_an_allowed_project_opens_nothing_else() {
     let world = World::new().await;
-    let (anyone, job) = (world.server.anyone(), world.job);
+    let anyone = world.server.anyone();
+    let job = world.job;
     let public = VersionBuilder::first("logs", &[b"a line"]);
     let public = public.with(|source| source.reach = Reach::Everybody);
     world.owner.publish_version(&public).await;
@@ -234,7 +237,9 @@ async fn naming_an_allowed_project_opens_nothing_else() {
 #[tokio::test]
 async fn an_origin_reads_a_job_only_as_far_as_it_is_public_in_the_project() {
     let world = World::new().await;
-    let (owner, admin, job) = (&world.owner, &world.admin, world.job);
+    let owner = &world.owner;
+    let admin = &world.admin;
+    let job = world.job;
     for path in ["projects/owls".to_owned(), format!("jobs/{job}")] {
         hide(admin, &path, true).await;
         assert_eq!(world.readable().await, [false; 5], "{path}");

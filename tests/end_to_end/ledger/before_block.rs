@@ -21,7 +21,8 @@ fn values_come_before_their_block_and_are_confirmed_after_a_crash() {
         [("early", " --before-block"), ("usual", "")].map(|(name, flag)| {
             let line =
                 format!("job results {job} --wait --stream --recompute 2 --json --url {url}");
-            let (line, log) = (line + flag, format!("{name}.log"));
+            let line = line + flag;
+            let log = format!("{name}.log");
             let running = cluster.user.start_with_output(&words(&line), &log, name);
             cluster.until("the reader listens", |_| {
                 requests.try_iter().find(|one| one.what().contains("/feed"))

@@ -312,7 +312,8 @@ fn an_embedded_node_is_told_where_moved_blobs_are_and_refuses_other_options() {
     let mut cluster = Cluster::start(&["--blobs", "place"]);
     let job = finish_job(&mut cluster);
     stop(&mut cluster);
-    let (user, home) = (&cluster.user, cluster.user.home());
+    let user = &cluster.user;
+    let home = cluster.user.home();
     fs::rename(home.join("place"), home.join("moved")).unwrap();
 
     let start = start.with("DIR", "coordinator");

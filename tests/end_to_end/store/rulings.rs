@@ -207,7 +207,8 @@ on_both_databases! {
 
     async fn a_job_that_has_reached_its_limit_on_failures_is_repaired(db) {
         let job = db.running_job("failing", 1).await;
-        let (lease, reason) = (db.lease().await, Some(JobReason::TooManyFailures.words()));
+        let lease = db.lease().await;
+        let reason = Some(JobReason::TooManyFailures.words());
         db.store.job_close(&lease, job, &JobEnd::Stopped, reason, NOW).await.unwrap();
         db.store_all().await;
         change(&db, job, 0, ReviewChange::Disputed(Vec::new())).await;
