@@ -270,9 +270,19 @@ impl Node {
                 self.send_traffic_limit();
                 self.send_profile();
                 self.watch_machine();
+                self.report_starting();
             }
             None => self.fail(),
         }
+    }
+
+    /// A new worker needs a moment to load. Until then, the state would still say that nothing runs.
+    fn report_starting(&self) {
+        self.0.borrow_mut().own = Some(Rc::new(Snapshot {
+            phase: Phase::Starting,
+            ..Snapshot::off(Reason::Starting)
+        }));
+        self.report();
     }
 
     /// Tells a new worker the name that waited for it, and the team.
