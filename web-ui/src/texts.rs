@@ -26,6 +26,9 @@ use wasm_bindgen_futures::spawn_local;
 use yew::html::ChildrenProps;
 use yew::prelude::*;
 
+/// A language, and those of its texts that are not part of the module.
+type Loaded = (Language, Rc<str>);
+
 /// Texts of one language, and its formats of numbers and times. Cheap to clone.
 #[derive(Clone)]
 pub(crate) struct Texts {
@@ -33,7 +36,7 @@ pub(crate) struct Texts {
     messages: Rc<RefCell<Messages>>,
     /// English texts that came with a later part of the module, whatever the language is.
     later: Rc<Cell<Files>>,
-    choose: Callback<Language>,
+    show: Callback<Loaded>,
     operator: Rc<Operator>,
 }
 
@@ -55,7 +58,7 @@ impl Texts {
         language: Language,
         fetched: &str,
         later: Rc<Cell<Files>>,
-        choose: Callback<Language>,
+        show: Callback<Loaded>,
     ) -> Self {
         let mut messages = Messages::new(language);
         messages.add(language.files());
@@ -67,7 +70,7 @@ impl Texts {
             language,
             messages: Rc::new(RefCell::new(messages)),
             later,
-            choose,
+            show,
             operator: Rc::default(),
         }
     }
@@ -110,9 +113,15 @@ impl Texts {
         })
     }
 
-    /// Switches all pages to another language and saves the choice.
-    pub(crate) fn choose(&self, language: Language) {
-        self.choose.emit(language);
+    /// Switches all pages to another language and saves the choice. Returns `false` and changes
+    /// nothing if its texts cannot be loaded.
+    pub(crate) async fn choose(&self, language: Language) -> bool {
+        let Some(loaded) = load(language).await else {
+            return false;
+        };
+        language.keep();
+        self.show.emit(loaded);
+        true
     }
 
     /// A text without arguments.
@@ -157,23 +166,24 @@ pub(crate) fn use_texts() -> Texts {
 #[component]
 pub(crate) fn TextsProvider(ChildrenProps { children }: &ChildrenProps) -> Html {
     // The language that is shown. It changes once the new texts are loaded.
-    let shown = use_state(|| None::<(Language, Rc<str>)>);
-    let choose = {
-        let shown = shown.setter();
-        use_callback((), move |chosen: Language, ()| {
-            chosen.keep();
-            show(chosen, shown.clone());
-        })
-    };
+    let shown = use_state(|| None::<Loaded>);
+    let setter = shown.setter();
+    let show = Callback::from(move |loaded: Loaded| setter.set(Some(loaded)));
     {
-        let shown = shown.setter();
-        use_effect_with((), move |()| show(Language::of_browser(), shown));
+        let show = show.clone();
+        use_effect_with((), move |()| {
+            spawn_local(async move {
+                let loaded = load(Language::of_browser()).await;
+                show.emit(loaded.unwrap_or_else(|| (Language::English, Rc::from(""))));
+            });
+        });
     }
+
     let language = shown.as_ref().map(|(language, _)| *language);
     let later = use_memo((), |()| Cell::<Files>::default());
     let texts = use_memo(language, |_| {
         let (language, fetched) = shown.as_ref()?;
-        Some(Texts::new(*language, fetched, later, choose.clone()))
+        Some(Texts::new(*language, fetched, later, show))
     });
     use_effect_with(language, |language| {
         if let Some(language) = language {
@@ -210,26 +220,16 @@ fn use_operator() -> Rc<Operator> {
     Rc::clone(&operator)
 }
 
-/// Switches the language once its texts are loaded. Without them, switches to English.
-fn show(language: Language, shown: UseStateSetter<Option<(Language, Rc<str>)>>) {
+/// Fetches the Fluent texts of a language, in one piece. Their URL came with the page, so they are
+/// always of the same build.
+async fn load(language: Language) -> Option<Loaded> {
     if language == Language::English {
-        return shown.set(Some((language, Rc::from(""))));
+        return Some((language, Rc::from("")));
     }
-    spawn_local(async move {
-        let fetched = fetch_texts(language).await;
-        shown.set(Some(match fetched {
-            Some(texts) => (language, texts.into()),
-            None => (Language::English, Rc::from("")),
-        }));
-    });
-}
 
-/// The Fluent texts of a language, in one piece. Their URL came with the page, so they are always
-/// of the same build.
-async fn fetch_texts(language: Language) -> Option<String> {
     let address = asset(language.tag())?.as_string()?;
     let (status, texts) = api::get(&address, false).await?;
-    (status == 200).then_some(texts)
+    (status == 200).then(|| (language, texts.into()))
 }
 
 /// Every other part of the module draws its pages inside this. It has the texts of all of them.

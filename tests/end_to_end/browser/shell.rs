@@ -106,6 +106,22 @@ fn a_chosen_language_is_shown_at_once_and_kept() {
 }
 
 #[test]
+fn a_language_that_cannot_be_loaded_says_so_and_is_not_kept() {
+    let mut cluster = Cluster::start(&[]);
+    let browser = Browser::start_at(&cluster.url());
+    expects_restart(&browser);
+    cluster.kill_server();
+
+    browser.press("中文");
+    browser.until_text("#language-not-loaded:popover-open", "无法从服务器加载");
+    browser.assert_state_is_in_order("language-not-loaded");
+
+    cluster.start_server();
+    browser.reload();
+    browser.until_text("h1", "Some jobs are too big");
+}
+
+#[test]
 fn a_chosen_theme_wins_over_the_system_and_is_kept() {
     let cluster = Cluster::start(&[]);
     let browser = Browser::start_at(&cluster.url());

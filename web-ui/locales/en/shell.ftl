@@ -18,6 +18,7 @@ shell-pill-paused = Paused
 shell-pill-connecting = Connecting
 shell-pill-waiting = Waiting
 shell-pill-more = See what’s running
+shell-language-not-loaded = This language could not be loaded from the server. Check your connection, then try again.
 shell-theme = Theme
 shell-theme-system = System
 shell-theme-light = Light

@@ -18,6 +18,7 @@ shell-pill-paused = 已暂停
 shell-pill-connecting = 正在连接
 shell-pill-waiting = 等待中
 shell-pill-more = 查看正在运行的任务
+shell-language-not-loaded = 无法从服务器加载这种语言。请检查网络连接，然后重试。
 shell-theme = 主题
 shell-theme-system = 跟随系统
 shell-theme-light = 浅色

@@ -7,6 +7,7 @@ use crate::components::icon::{Icon, IconName, LOGO};
 use crate::route::{Route, use_route};
 use crate::texts::{Language, use_texts};
 use crate::theme::Theme;
+use wasm_bindgen_futures::spawn_local;
 use web_sys::{HtmlElement, HtmlSelectElement};
 use yew::prelude::*;
 
@@ -44,6 +45,9 @@ pub(super) fn Header() -> Html {
         let current = shown == to;
         html! { <li><PageLink {to} {current}>{ name }</PageLink></li> }
     };
+    let languages = Language::ALL.into_iter();
+    let languages = languages.filter(|language| *language != texts.language());
+
     html! {
         <header class="site-header">
             <div class="bar">
@@ -55,7 +59,10 @@ pub(super) fn Header() -> Html {
                     <nav aria-label={texts.say("shell-nav")} onclick={close}>
                         <ul role="list">{ pages.into_iter().map(link).collect::<Html>() }</ul>
                     </nav>
-                    <div class="row switches"><LanguageSwitch /><ThemeSwitch /></div>
+                    <div class="row switches">
+                        { for languages.map(|language| html! { <LanguageButton {language} /> }) }
+                        <ThemeSwitch />
+                    </div>
                 </div>
                 if !is_at_storage_node {
                     <ComputePill />
@@ -68,23 +75,44 @@ pub(super) fn Header() -> Html {
     }
 }
 
-/// A button with the name of the other language, in that language.
+#[derive(Properties, PartialEq)]
+struct LanguageButtonProps {
+    language: Language,
+}
+
+/// A button with the name of a language, in that language. A message opens if it cannot be loaded.
 #[component]
-fn LanguageSwitch() -> Html {
+fn LanguageButton(&LanguageButtonProps { language }: &LanguageButtonProps) -> Html {
     let texts = use_texts();
-    let others = Language::ALL
-        .into_iter()
-        .filter(|language| *language != texts.language());
-    let button = |language: Language| {
-        let texts = texts.clone();
-        let choose = Callback::from(move |_: MouseEvent| texts.choose(language));
-        html! {
+    let failure = use_node_ref();
+    let choose = {
+        let (texts, failure) = (texts.clone(), failure.clone());
+        Callback::from(move |_: MouseEvent| {
+            let (texts, failure) = (texts.clone(), failure.clone());
+            spawn_local(async move {
+                if !texts.choose(language).await
+                    && let Some(failure) = failure.cast::<HtmlElement>()
+                {
+                    // Fails only if the header is gone by now.
+                    let _ = failure.show_popover();
+                }
+            });
+        })
+    };
+
+    html! {
+        <>
             <button type="button" class="quiet" lang={language.tag()} onclick={choose}>
                 { language.own_name() }
             </button>
-        }
-    };
-    others.map(button).collect()
+            if let Some(message) = language.not_loaded_message() {
+                <div class="pop tight" id="language-not-loaded" popover="auto" aria-live="assertive" ref={failure}>
+                    <p lang={language.tag()}>{ message }</p>
+                    <p class="note">{ texts.say("shell-language-not-loaded") }</p>
+                </div>
+            }
+        </>
+    }
 }
 
 #[component]

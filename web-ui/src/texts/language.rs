@@ -99,6 +99,15 @@ impl Language {
         }
     }
 
+    /// Says in this language that its texts could not be loaded, so it cannot be one of them.
+    /// `None` for a language that is part of the module.
+    pub(crate) const fn not_loaded_message(self) -> Option<&'static str> {
+        match self {
+            Self::English => None,
+            Self::Chinese => Some("无法从服务器加载中文页面。请检查网络连接，然后重试。"),
+        }
+    }
+
     /// Plural category of a number, as Unicode's CLDR defines and names it.
     pub(super) fn plural_category(self, number: f64) -> &'static str {
         match (self, number.abs()) {
