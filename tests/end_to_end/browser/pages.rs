@@ -122,6 +122,12 @@ fn a_guide_has_the_menu_and_the_chosen_theme_of_the_site() {
     choose("");
     browser.assert_state_is_in_order("guide");
     browser.until_text(".sidebar [aria-current]", "Posting jobs");
+    let stay_in_view = "scrollTo(0, document.body.scrollHeight);
+        const [search, sidebar] = ['[role=search]', '.sidebar']
+            .map(css => document.querySelector(css).getBoundingClientRect());
+        return scrollY > innerHeight && search.top >= 0 && search.bottom <= sidebar.top
+            && sidebar.bottom <= innerHeight + 1";
+    assert_eq!(browser.script(stay_in_view, &json!([])), json!(true));
     for (name, path) in [
         ("manual", ""),
         ("manual-zh-CN", "README.zh-CN.md"),
