@@ -51,6 +51,7 @@ mod sharing;
 mod shell;
 pub(crate) mod side_modules;
 mod standing;
+mod start_screen;
 mod states;
 mod stopping;
 mod strangers;

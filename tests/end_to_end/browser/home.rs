@@ -222,10 +222,10 @@ fn a_volunteer_sees_for_whom_it_computes_and_which_parts_are_its_own() {
     let browser = Browser::start_at(&cluster.url());
     browser.until_text("#public-job", "Our class draws a fractal");
     browser.click("#start");
-    browser.until("own parts are framed", |browser| {
+    browser.until("own parts are marked", |browser| {
         (browser.count("#public-job .tile-mine") > 0).then_some(())
     });
-    browser.until_text("#own-parts", "your latest parts");
+    browser.until_text("#own-parts", "Your latest parts");
     browser.until_text("#helped-list", "Our class draws a fractal");
     browser.until_has(".today .timeline");
     browser.assert_is_in_order_in_both_languages("home-computing");

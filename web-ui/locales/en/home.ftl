@@ -2,11 +2,10 @@
 
 home-title = Volunteer
 home-heading = Some jobs are too big for one computer. Yours can help.
-home-heading-computing = Your browser is computing.
-home-heading-paused = Computing is paused.
-home-heading-ready = Your browser is ready to compute.
 home-lead = People post jobs here. Your browser works on small parts while this page is open.
 home-safety = Jobs can’t see your files and stop when you close this page. No account, nothing to install.
+home-name-section = Name
+home-name-optional = optional
 
 ## Buttons
 
@@ -30,7 +29,9 @@ home-done =
        *[other] { $done } of { $count } parts done
     }
 home-ended = Ended { $time }.
-home-own-parts = Yellow frames: your latest parts.
+home-parts-waiting = Waiting
+home-parts-running = In progress
+home-own-parts = Your latest parts
 home-thanks =
     { $kind ->
         [drawn] Done: you drew
@@ -115,6 +116,7 @@ home-notice = Message:
 home-reason-never-started = Not running. Press Start to begin.
 home-reason-stopped = Stopped. You are disconnected.
 home-reason-starting = Connecting…
+home-reason-joining = Looking for work…
 home-reason-reloaded = Computing stopped when this page was reloaded. Press Start to continue.
 home-reason-other-tab = Another tab is already computing. Continue here instead?
 home-reason-no-work = No work right now. New tasks start automatically.

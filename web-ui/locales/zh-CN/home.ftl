@@ -2,11 +2,10 @@
 
 home-title = 志愿计算
 home-heading = 有些计算，一台电脑做不完。您的电脑可以帮忙。
-home-heading-computing = 您的浏览器正在计算。
-home-heading-paused = 计算已暂停。
-home-heading-ready = 您的浏览器已就绪。
 home-lead = 人们在这里发布作业。此页面打开时，您的浏览器会计算其中一小部分。
 home-safety = 它看不到您的文件，关闭此页面即停止。无需注册，无需安装。
+home-name-section = 名称
+home-name-optional = 可不填
 
 ## 按钮
 
@@ -26,7 +25,9 @@ home-no-job = 目前没有公开作业正在运行。
 home-no-job-start = 按“开始计算”，为下一个作业做好准备。如果您未加限制，浏览器也会计算非公开作业。
 home-done = 共 { $count } 个部分，已完成 { $done } 个
 home-ended = 结束于 { $time }。
-home-own-parts = 黄框：您最近计算的部分。
+home-parts-waiting = 等待中
+home-parts-running = 进行中
+home-own-parts = 您最近计算的部分
 home-thanks =
     { $kind ->
         [drawn] 完成了：您绘制了
@@ -96,6 +97,7 @@ home-notice = 消息：
 home-reason-never-started = 当前未运行。按“开始计算”即可开始。
 home-reason-stopped = 已停止，连接已断开。
 home-reason-starting = 正在连接…
+home-reason-joining = 正在查找任务…
 home-reason-reloaded = 页面重新加载后，计算已停止。按“开始计算”即可继续。
 home-reason-other-tab = 另一个标签页已在计算。改在此处继续？
 home-reason-no-work = 目前没有任务，有新任务时会自动开始。

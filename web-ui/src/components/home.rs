@@ -1,6 +1,7 @@
 //! Parts of the home page.
 
 pub(crate) mod cards;
+mod figure;
 pub(crate) mod hero;
 pub(crate) mod how;
 mod now;

@@ -1,5 +1,5 @@
-//! Marks over the picture of a job: which parts are being computed, wait or failed, and which ones
-//! this browser has computed.
+//! Marks over the picture of a job: which parts wait, are in progress or have failed, and which ones
+//! are this browser's. Each state has its own shape, so none depends on colour.
 
 use crate::compute::use_compute;
 use crate::texts::use_texts;
@@ -11,8 +11,8 @@ use yew::prelude::*;
 
 /// Tasks above which they have no marks, because nobody could tell them apart.
 const MOST_MARKS: usize = 1_000;
-/// Radius of the largest marks, as a part of the picture's longer side.
-const RADIUS: f64 = 1.0 / 80.0;
+/// Half the size of the largest marks, as a part of the picture's longer side.
+const RADIUS: f64 = 1.0 / 110.0;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct TilesProps {
@@ -32,14 +32,23 @@ pub(crate) fn Tiles(
     }: &TilesProps,
 ) -> Html {
     let snapshot = use_compute().view.snapshot;
-    let own = own_tasks(&snapshot, *job);
-    let own = own.into_iter().flat_map(|task| shape.areas_of(task));
-    let radius = f64::from(shape.width.max(shape.height)) * RADIUS;
-    let marked = marked(*shape, squares);
+    let own = own_tasks(&snapshot, *job).into_iter();
+    let own = own.flat_map(|task| shape.areas_of(task));
+    let running = snapshot.running.iter().filter(|task| task.job_id == *job);
+    let running = running.flat_map(|task| shape.areas_of(task.task));
+
+    // The node's state changes far more often than the job's.
+    let parts = use_memo((*shape, squares.clone()), |(shape, squares)| {
+        let parts = parts(*shape, squares).into_iter();
+        let parts = parts.map(|(state, area)| part(state, area, radius(*shape, area)));
+        parts.collect::<Html>()
+    });
+
     html! {
         <svg class="tiles" viewBox={format!("0 0 {} {}", shape.width, shape.height)} aria-hidden="true">
-            { for marked.into_iter().map(|(mark, area)| draw(mark, area, radius)) }
-            { for own.map(|area| outline("tile-mine", area)) }
+            <g>{ (*parts).clone() }</g>
+            { for own.map(|area| corner(area, radius(*shape, area))) }
+            <g class="tile-now">{ for running.map(outline) }</g>
         </svg>
     }
 }
@@ -49,7 +58,7 @@ pub(crate) struct OwnPartsProps {
     pub(crate) job: JobId,
 }
 
-/// Explains the frames around the parts of this browser, if there are some.
+/// Explains the marks on the parts of this browser, if there are some.
 #[component]
 pub(crate) fn OwnParts(OwnPartsProps { job }: &OwnPartsProps) -> Html {
     let texts = use_texts();
@@ -57,11 +66,11 @@ pub(crate) fn OwnParts(OwnPartsProps { job }: &OwnPartsProps) -> Html {
     if own_tasks(&snapshot, *job).is_empty() {
         return Html::default();
     }
-    html! { <p class="note" id="own-parts">{ texts.say("home-own-parts") }</p> }
+    html! { <p class="note swatch swatch-mine" id="own-parts">{ texts.say("home-own-parts") }</p> }
 }
 
 /// Tasks of a job that this browser computes or has computed lately.
-pub(crate) fn own_tasks(snapshot: &Snapshot, job: JobId) -> Vec<u32> {
+fn own_tasks(snapshot: &Snapshot, job: JobId) -> Vec<u32> {
     let running = snapshot.running.iter();
     let running = running.map(|task| (task.job_id, task.task));
     let accepted = snapshot.receipts.iter();
@@ -76,73 +85,77 @@ pub(crate) fn own_tasks(snapshot: &Snapshot, job: JobId) -> Vec<u32> {
     own
 }
 
-/// State of a part that is not drawn yet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Mark {
+enum PartState {
     Waiting,
     Running,
     Failed,
+    Done,
 }
 
-/// The parts with a mark.
-fn marked(shape: PictureShape, squares: &str) -> Vec<(Mark, Area)> {
+/// All parts in the order of their tasks. So each keeps its element, which fades when it is done.
+fn parts(shape: PictureShape, squares: &str) -> Vec<(PartState, Area)> {
     if squares.len() > MOST_MARKS {
         return Vec::new();
     }
+
     // With so few tasks, each has a square.
-    let tasks = squares.bytes().zip(0..).filter_map(|(state, task)| {
-        let mark = match state {
-            b'r' => Mark::Running,
-            b'x' => Mark::Failed,
-            b'0' => Mark::Waiting,
-            _ => return None,
+    let areas = squares.bytes().zip(0..).flat_map(|(square, task)| {
+        let state = match square {
+            b'0' => PartState::Waiting,
+            b'r' => PartState::Running,
+            b'x' => PartState::Failed,
+            _ => PartState::Done,
         };
-        Some((mark, task))
-    });
-    let areas = tasks.flat_map(|(mark, task)| {
         let areas = shape.areas_of(task).into_iter();
-        areas.map(move |area| (mark, area))
+        areas.map(move |area| (state, area))
     });
     areas.collect()
 }
 
-fn outline(class: &'static str, area: Area) -> Html {
-    let [x, y, width, height] = [area.x, area.y, area.width, area.height].map(|at| at.to_string());
-    html! { <rect {class} {x} {y} {width} {height} /> }
+/// Half the size of a mark that fits into the area.
+fn radius(shape: PictureShape, area: Area) -> f64 {
+    let largest = f64::from(shape.width.max(shape.height)) * RADIUS;
+    (f64::from(area.width.min(area.height)) * 0.35).min(largest)
 }
 
-/// The outline of a part with a ring, a wedge or a cross in its middle. The legend beside the
-/// picture has the same shapes.
-fn draw(mark: Mark, area: Area, most: f64) -> Html {
-    let radius = (f64::from(area.width.min(area.height)) * 0.35).min(most);
+/// An outline that is empty, or has a dot or a cross in its middle, like the squares of `TaskGrid`.
+fn part(state: PartState, area: Area, radius: f64) -> Html {
     let x = f64::from(area.x) + f64::from(area.width) / 2.0;
     let y = f64::from(area.y) + f64::from(area.height) / 2.0;
-    let (left, right, top, bottom) = (x - radius, x + radius, y - radius, y + radius);
-    let (class, path) = match mark {
-        Mark::Waiting => {
-            let half = format!("a{radius:.2} {radius:.2} 0 1 0");
-            let path = format!(
-                "M{left:.2} {y:.2}{half} {0:.2} 0{half} -{0:.2} 0",
-                2.0 * radius
-            );
-            ("tile-waiting", path)
-        }
-        Mark::Running => {
-            let path = format!("M{left:.2} {top:.2}V{bottom:.2}L{right:.2} {y:.2}Z");
-            ("tile-running", path)
-        }
-        Mark::Failed => {
+    let (class, mark) = match state {
+        PartState::Waiting => ("tile tile-waiting", None),
+        // A line without length is drawn as its round cap (SVG 2, "Zero-length path segments").
+        PartState::Running => ("tile tile-running", Some(format!("M{x:.2} {y:.2}h0"))),
+        PartState::Failed => {
+            let (left, right, top, bottom) = (x - radius, x + radius, y - radius, y + radius);
             let falling = format!("M{left:.2} {top:.2}L{right:.2} {bottom:.2}");
             let rising = format!("M{left:.2} {bottom:.2}L{right:.2} {top:.2}");
-            ("tile-failed", falling + &rising)
+            ("tile tile-failed", Some(falling + &rising))
         }
+        PartState::Done => ("tile-done", None),
     };
+
     html! {
-        <>
-            { outline("tile", area) }
-            <path {class} d={path} />
-        </>
+        <g {class}>
+            { outline(area) }
+            if let Some(mark) = mark {
+                <path d={mark} />
+            }
+        </g>
     }
+}
+
+fn outline(area: Area) -> Html {
+    let [x, y, width, height] = [area.x, area.y, area.width, area.height].map(|at| at.to_string());
+    html! { <rect {x} {y} {width} {height} /> }
+}
+
+/// A triangle in the top left corner of a part. It hides less of the picture than a frame would.
+fn corner(area: Area, radius: f64) -> Html {
+    let side = 2.0 * radius;
+    let path = format!("M{} {}h{side:.2}l-{side:.2} {side:.2}Z", area.x, area.y);
+    html! { <path class="tile-mine" d={path} /> }
 }
 
 #[cfg(test)]
@@ -158,8 +171,8 @@ mod tests {
     };
 
     #[test]
-    fn parts_that_are_not_drawn_have_a_mark_where_they_will_be() {
-        let marks = marked(SHAPE, "+r0x++");
+    fn each_part_has_the_state_of_its_task_and_its_place_in_the_picture() {
+        let found = parts(SHAPE, "+r0x");
         let area = |x, y| Area {
             x,
             y,
@@ -167,11 +180,12 @@ mod tests {
             height: 20,
         };
         let expected = [
-            (Mark::Running, area(20, 0)),
-            (Mark::Waiting, area(40, 0)),
-            (Mark::Failed, area(0, 20)),
+            (PartState::Done, area(0, 0)),
+            (PartState::Running, area(20, 0)),
+            (PartState::Waiting, area(40, 0)),
+            (PartState::Failed, area(0, 20)),
         ];
-        assert_eq!(marks, expected);
+        assert_eq!(found, expected);
     }
 
     #[test]
@@ -182,7 +196,7 @@ mod tests {
             rows: 2_000,
             ..SHAPE
         };
-        assert!(marked(rows, &"0".repeat(2_000)).is_empty());
-        assert_eq!(marked(rows, &"0".repeat(1_000)).len(), 1_000);
+        assert!(parts(rows, &"0".repeat(2_000)).is_empty());
+        assert_eq!(parts(rows, &"0".repeat(1_000)).len(), 1_000);
     }
 }

@@ -10,6 +10,7 @@ use crate::components::home::cards::JobCards;
 use crate::components::home::hero::Hero;
 use crate::components::home::how::{How, Invitation};
 use crate::components::home::numbers::ServerNumbers;
+use crate::components::one_machine::OneMachine;
 use crate::compute::{NodeLocation, use_compute};
 use crate::parts::{PageOfPart, Part};
 use crate::public_jobs::use_public_feed;
@@ -34,7 +35,15 @@ pub(crate) fn HomePage() -> Html {
         number.is_some() || (!runs && feed.running.as_ref().is_some_and(|jobs| !jobs.is_empty()));
     let has_record = name.is_some();
     let name = html! { <Name {name} /> };
-    let name_above = joins.borrow().then(|| name.clone());
+    let name_above = html! {
+        if *joins.borrow() {
+            // Open for those who were invited by a link, such as a class.
+            <details id="name-section" open={number.is_some()}>
+                <summary>{ texts.say("home-name-section") }{ " " }<small>{ texts.say("home-name-optional") }</small></summary>
+                <div class="stack">{ name.clone() }</div>
+            </details>
+        }
+    };
     let news = html! {
         if view.last_visit.is_some() {
             <PageOfPart part={Part::People} route={Route::Volunteer} is_optional=true />
@@ -52,8 +61,12 @@ pub(crate) fn HomePage() -> Html {
     let has_open_jobs = status.is_some_and(|status| status.jobs_open > 0);
     html! {
         <>
-            <Hero feed={feed.clone()} name={html! { <>{ news }{ name_above.unwrap_or_default() }</> }} />
+            <Hero feed={feed.clone()} {news} name={name_above} />
+            if let Some(status) = feed.status.filter(|_| !has_begun) {
+                <ServerNumbers {status} />
+            }
             <Counts />
+            <OneMachine />
             // Always there: Yew 0.23 panics if an element is inserted before an empty component
             // while the one after it is removed (`Scope::reuse` updates its position later).
             <div class={has_begun.then_some("two")} hidden={!has_begun}>
@@ -64,9 +77,6 @@ pub(crate) fn HomePage() -> Html {
                     }
                 }
             </div>
-            if let Some(status) = feed.status.filter(|_| !has_begun) {
-                <ServerNumbers {status} />
-            }
             if has_open_jobs {
                 <PageOfPart part={Part::Cards} route={Route::Volunteer} is_optional=true />
             }

@@ -81,7 +81,7 @@ fn a_class_sees_its_picture_grow_and_joins_by_the_code_on_the_big_screen() {
     pupil.opens_until_text("#helpers", "Theo");
     pupil.until_text("#signatures", "8 of 8 tasks");
     pupil.until_count(".tile", 0);
-    pupil.until_text("#own-parts", "your latest parts");
+    pupil.until_text("#own-parts", "Your latest parts");
     assert!(pupil.count(".tile-mine") > 0);
     pupil.assert_is_in_order_in_both_languages("job-public-picture");
 

@@ -13,15 +13,23 @@ use shared::volunteer::progress::Progress;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
+/// Why the running job that a page shows may have no work for this browser.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum JobOnPage {
+    /// The server may not have counted this browser yet.
+    Joining,
+    /// It lacks this number of volunteers.
+    Lacks(u32),
+}
+
 #[derive(Properties, PartialEq)]
 pub(crate) struct ReasonLineProps {
-    /// Number of volunteers that the job on this page lacks.
     #[prop_or_default]
-    pub(crate) missing: Option<u32>,
+    pub(crate) job: Option<JobOnPage>,
 }
 
 #[component]
-pub(crate) fn ReasonLine(&ReasonLineProps { missing }: &ReasonLineProps) -> Html {
+pub(crate) fn ReasonLine(&ReasonLineProps { job }: &ReasonLineProps) -> Html {
     let texts = use_texts();
     let compute = use_compute();
     let (view, snapshot) = (&compute.view, &compute.view.snapshot);
@@ -41,20 +49,13 @@ pub(crate) fn ReasonLine(&ReasonLineProps { missing }: &ReasonLineProps) -> Html
         snapshot.reason.clone(),
         snapshot.running.len(),
         texts.clone(),
-        missing,
+        job,
         snapshot.counts.pending > 0,
         view.was_interrupted,
     );
-    let words = match (&snapshot.reason, missing) {
-        (Some(Reason::NeverStarted), _) if view.was_interrupted => {
-            texts.say("home-reason-reloaded")
-        }
-        (Some(Reason::NoWork), _) if snapshot.counts.pending > 0 => {
-            sentence(&texts, &Reason::SeatRules)
-        }
-        (Some(Reason::NoWork), Some(count)) => {
-            texts.say_with("home-reason-missing", [("count", count.into())])
-        }
+    let words = match snapshot.reason {
+        Some(Reason::NeverStarted) if view.was_interrupted => texts.say("home-reason-reloaded"),
+        Some(Reason::NoWork) => no_work_sentence(&texts, snapshot.counts.pending, job),
         _ => state_sentence(&texts, snapshot),
     };
     let announced = use_memo(state, |_| words.clone());
@@ -103,6 +104,18 @@ pub(crate) fn state_sentence(texts: &Texts, snapshot: &Snapshot) -> String {
     }
     let count = snapshot.running.len();
     texts.say_with("home-computing", [("count", count.into())])
+}
+
+/// Why the server has no work for a node that has `pending` unconfirmed results.
+fn no_work_sentence(texts: &Texts, pending: u64, job: Option<JobOnPage>) -> String {
+    match job {
+        _ if pending > 0 => sentence(texts, &Reason::SeatRules),
+        Some(JobOnPage::Joining) => texts.say("home-reason-joining"),
+        Some(JobOnPage::Lacks(count)) => {
+            texts.say_with("home-reason-missing", [("count", count.into())])
+        }
+        None => sentence(texts, &Reason::NoWork),
+    }
 }
 
 /// The progress of a download or compilation, or else the programs that an idle node has preloaded.

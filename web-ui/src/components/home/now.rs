@@ -1,4 +1,5 @@
-//! The jobs for which this browser computes now, and whose they are.
+//! The jobs for which this browser computes now, and whose they are, except the job that the page
+//! draws.
 
 use crate::browser;
 use crate::components::compute::helped::{program_name, title};
@@ -8,6 +9,7 @@ use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
 use page_protocol::volunteer::{Phase, RunningTask};
 use shared::api::public::PublicJob;
+use shared::ids::JobId;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -15,13 +17,15 @@ use yew::prelude::*;
 pub(crate) struct NowProps {
     /// Running public jobs, which say for whom they are.
     pub(crate) jobs: Option<Rc<Vec<PublicJob>>>,
+    /// The job that the page draws already.
+    pub(crate) except: Option<JobId>,
 }
 
 #[component]
-pub(crate) fn Now(NowProps { jobs }: &NowProps) -> Html {
+pub(crate) fn Now(NowProps { jobs, except }: &NowProps) -> Html {
     let texts = use_texts();
     let snapshot = use_compute().view.snapshot;
-    // Between two tasks nothing runs for a moment. The list stays, so that the buttons below it do
+    // Between two tasks nothing runs for a moment. The list stays, so that the settings below it do
     // not move.
     let latest = use_mut_ref(Vec::<RunningTask>::new);
     if !snapshot.running.is_empty() {
@@ -29,10 +33,13 @@ pub(crate) fn Now(NowProps { jobs }: &NowProps) -> Html {
     } else if !matches!(snapshot.phase, Phase::Computing | Phase::Finishing) {
         latest.borrow_mut().clear();
     }
-    let latest = latest.borrow();
-    if latest.is_empty() {
+
+    let mut listed = latest.borrow().clone();
+    listed.retain(|task| Some(task.job_id) != *except);
+    if listed.is_empty() {
         return Html::default();
     }
+
     let public = jobs.as_deref().map_or_default(Vec::as_slice);
     let entry = |task: &RunningTask| {
         let job = public.iter().find(|job| job.job_id == task.job_id);
@@ -40,7 +47,7 @@ pub(crate) fn Now(NowProps { jobs }: &NowProps) -> Html {
     };
     html! {
         <ul class="now-list" role="list" aria-label={texts.say("home-now")}>
-            { latest.iter().map(entry).collect::<Html>() }
+            { listed.iter().map(entry).collect::<Html>() }
         </ul>
     }
 }
@@ -81,7 +88,7 @@ fn entry(texts: &Texts, task: &RunningTask, job: Option<&PublicJob>) -> Html {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use shared::ids::{Digest, JobId, UnixMs};
+    use shared::ids::{Digest, UnixMs};
 
     #[test]
     fn a_job_is_listed_once_however_many_of_its_tasks_run() {
