@@ -71,7 +71,7 @@ pub use decision::{DecisionRecord, TaskEnd, TaskOutput};
 pub use deletion::volunteer_caches::VOLUNTEERS_FOLDER;
 pub use deletion::{DeletionRecord, DeletionScope, NodeDeletion};
 pub use device::DeviceLinked;
-pub use doubt::caught::{BAN_REFUTED, BAN_TWO_VOTES, CaughtKey, is_ban_for_lying};
+pub use doubt::caught::CaughtKey;
 pub use doubt::pardon::Pardoned;
 pub use doubt::reading::DoubtCounts;
 pub use doubt::refuted::{RefutationChange, RefutedKey};

@@ -96,13 +96,16 @@ pub(super) struct ExportArgs {
 pub(super) struct ApproveArgs {
     /// Public key, 64 hex digits, as printed by `key show`
     public_key: SubmitterKey,
-    /// Note, such as the name of the key's owner [default: the note of its request]
+    /// Note, such as the name of the key's owner [default: unchanged, or the note of its request]
     #[arg(long, default_value = "", hide_default_value = true)]
     note: String,
     /// End the approval after this many days; its running jobs continue [default: no limit, or
     /// unchanged if the key is already approved]
     #[arg(long, value_name = "N", value_parser = days_parser())]
     days: Option<u32>,
+    /// Remove the time limit of a key that is already approved
+    #[arg(long, conflicts_with = "days")]
+    permanent: bool,
     #[command(flatten)]
     coordinator: CoordinatorArgs,
 }
@@ -200,10 +203,11 @@ async fn approve(args: &ApproveArgs, console: &Console) -> Result<()> {
         key: args.public_key,
         note: args.note.clone(),
         expires_in_days: args.days,
+        permanent: args.permanent,
     };
     let approved = session.client.approve_key(&request).await?;
     if approved.expires_at_ms.is_some() && args.days.is_none() {
-        console.say("The approval keeps its time limit. To remove the limit, revoke the key and approve it again.");
+        console.say("The approval keeps its time limit. To remove the limit, add --permanent.");
     }
     session.print.show(&approved, || {
         let until = until(approved.expires_at_ms);

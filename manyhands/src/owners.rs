@@ -18,7 +18,7 @@ impl Owners {
             return Self(None);
         }
         // Only admins may read the notes. Everybody else sees the digits alone.
-        let keys = session.client.approved_keys().await.unwrap_or_default();
+        let keys = session.client.noted_keys().await.unwrap_or_default();
         let notes = keys.into_iter().map(|key| (key.key, key.note));
         Self(Some(notes.collect()))
     }

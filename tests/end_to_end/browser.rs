@@ -1,5 +1,6 @@
 //! Tests with real Chromium on real pages. Each person has a browser profile of their own.
 
+mod admin_forms;
 mod admin_keys;
 mod at_storage_node;
 mod audience;

@@ -265,6 +265,7 @@ impl TestUser {
             key,
             note: String::new(),
             expires_in_days: None,
+            permanent: false,
         };
         assert_eq!(self.post("admin/keys", &request).await.status, 200);
     }

@@ -14,7 +14,7 @@ const ALL: &str = "SELECT submitter_key, is_stolen FROM stolen_keys ORDER BY sub
 const END_RIGHTS: [&str; 5] = [
     "UPDATE projects SET offered_to = NULL, offered_by_admin = 0 \
      WHERE offered_to = $1 OR (owner_key = $1 AND offered_by_admin = 0)",
-    "DELETE FROM approved_keys WHERE submitter_key = $1",
+    super::approved_key::REVOKE,
     "DELETE FROM posting_requests WHERE submitter_key = $1",
     "DELETE FROM job_links WHERE job IN (SELECT num FROM jobs WHERE submitter_key = $1)",
     "DELETE FROM job_shared_inputs WHERE job IN (SELECT num FROM jobs WHERE submitter_key = $1)",
@@ -46,7 +46,7 @@ const NAMED: [(&str, &str); 3] = [
 ];
 
 impl Store {
-    /// Marks a key as stolen, and deletes its approval, its links, its shared inputs and its offers
+    /// Marks a key as stolen, and ends its approval, its links, its shared inputs and its offers
     /// of projects. After a failure, call it again.
     pub async fn key_mark_stolen(&self, key: SubmitterKey) -> Result<()> {
         // The mark comes first, so that the thief cannot replace what is deleted.

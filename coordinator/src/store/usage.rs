@@ -60,6 +60,7 @@ const ADD_QUOTA: &str =
 const RUNNING: &str = "SELECT DISTINCT submitter_key FROM jobs WHERE state IN ('recording', 'running') \
      AND ($1 = 1 OR submitter_key IN (SELECT submitter_key FROM quotas))";
 const KNOWN: &str = "SELECT submitter_key FROM (SELECT submitter_key FROM approved_keys \
+     WHERE approved_at_ms > 0 OR note <> '' \
      UNION SELECT submitter_key FROM jobs UNION SELECT owner_key FROM sources UNION SELECT submitter_key FROM quotas \
      UNION SELECT owner_key FROM studies UNION SELECT collector_key FROM questions \
      UNION SELECT submitter_key FROM stolen_keys WHERE is_stolen = 1) k \

@@ -509,6 +509,11 @@ impl<T: Transport> Client<T> {
     pub async fn approved_keys(&self) -> Result<Vec<ApprovedKey>, ClientError> {
         self.admin_list(routes::keys()).await
     }
+
+    /// All keys that have a note, approved or not.
+    pub async fn noted_keys(&self) -> Result<Vec<ApprovedKey>, ClientError> {
+        self.admin_list(routes::keys().noted(true)).await
+    }
 }
 
 /// Size limit for answers that are ignored, bytes.

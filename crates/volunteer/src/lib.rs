@@ -15,8 +15,10 @@ use platform::data_dir::DataDir;
 use platform::known_ledgers::LedgersFile;
 use shared::crypto::SecretKey;
 use shared::crypto::key_file::KeyRole;
-use shared::volunteer::protocol::{Capabilities, Capacity, MAX_OWNERS, ProjectChoice};
-use shared::volunteer::{Event, Settings, Volunteer};
+use shared::volunteer::protocol::{
+    Capabilities, Capacity, MAX_OWNERS, ProjectChoice, RefuseReason,
+};
+use shared::volunteer::{Event, Settings, Volunteer, refusal};
 use std::net::IpAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -110,6 +112,11 @@ pub struct VolunteerConfig {
     pub yielding: Option<Yielding>,
     pub printing: Printing,
 }
+
+/// The error of [`run`] for a node that is banned.
+#[derive(Debug, Clone, Copy, thiserror::Error)]
+#[error("{}", refusal::sentence(RefuseReason::Banned))]
+pub struct Banned;
 
 /// Runs a volunteer until `shutdown` is cancelled. It then says goodbye, returns its assignments
 /// and ends with `Ok`. Fails if the settings or the data directory are unusable, or if the

@@ -30,8 +30,8 @@ use shared::crypto::SecretKey;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{ChainId, ChallengeNonce, Digest, SeatNonce, UnixMs};
 use shared::volunteer::protocol::{
-    Assignment, Capacity, MAX_INLINE_BYTES, OUTPUT_PIECE_BYTES, SignedVote, ToCoordinator,
-    UnableReason, encode,
+    Assignment, Capacity, MAX_INLINE_BYTES, OUTPUT_PIECE_BYTES, RefuseReason, SignedVote,
+    ToCoordinator, UnableReason, encode,
 };
 use shared::volunteer::{Effect, End, Event, Proof, Report, RunEnd, Volunteer};
 use std::collections::{HashMap, HashSet, VecDeque};
@@ -167,6 +167,9 @@ impl Shell {
         shell.proving.cancel();
         shell.loading.cancel.cancel();
         shell.parts.console.ends(shell.parts.volunteer.record());
+        if end == End::Refused(RefuseReason::Banned) {
+            return Err(crate::Banned.into());
+        }
         match end_sentence(&end) {
             None => Ok(()),
             Some(sentence) => anyhow::bail!(sentence),

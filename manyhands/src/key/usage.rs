@@ -35,8 +35,8 @@ pub(crate) struct QuotaArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct ListArgs {
-    /// Also list keys that are not approved but have a job, a source, a quota or an expired
-    /// approval, and stolen keys
+    /// Also list keys that are not approved but have a job, a source, a quota, a note or an
+    /// expired approval, and stolen keys
     #[arg(long)]
     all: bool,
     #[command(flatten)]

@@ -307,7 +307,7 @@ impl SourceMirror<'_> {
         }
         check_next(&self.folder, &version)?;
         if source.takes_down() {
-            let (name, reason) = (&source.name, &source.about);
+            let (name, reason) = (&source.name, line(&source.about));
             self.say(&format!("{name} was taken down: {reason}"));
             let on_event = |event| self.args.tell_room(&self.session.console, event, None);
             self.folder.discard_unfinished(&on_event)?;

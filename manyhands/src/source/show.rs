@@ -92,11 +92,17 @@ fn text(
         // Writing to a String does not fail.
         let _ = writeln!(text, "  {name:<11}{value}");
     };
-    for (name, words) in [("title", &source.title), ("about", &source.about)] {
-        if !words.is_empty() {
-            add(name, &plain(words));
-        }
+    if !source.title.is_empty() {
+        add("title", &plain(&source.title));
     }
+    // Further lines are indented, so that they cannot pass for other fields.
+    for (at, line) in source.about.lines().enumerate() {
+        add(
+            if at == 0 { "about" } else { "" },
+            &plain(&line.replace('\t', " ")),
+        );
+    }
+
     let you = if own_key == Some(owner_key) {
         " (you)"
     } else {

@@ -25,7 +25,7 @@ pub(super) const EXAMPLES: &str = "Examples:\n  \
     manyhands sum ask wards --histogram stay:20 --dry-run\n  \
     manyhands sum ask prices --function regression --wait\n\n\
     The question goes on the public ledger. It closes when all admitted keys have\n\
-    answered, or at its deadline.";
+    answered and there are enough reports for a total, or at its deadline.";
 
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("what").required(true).multiple(true))]

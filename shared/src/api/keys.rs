@@ -13,7 +13,8 @@ use serde::{Deserialize, Serialize};
 pub struct ApproveKey {
     /// The key.
     pub key: SubmitterKey,
-    /// Whose key it is, a note for people of at most 200 characters.
+    /// Whose key it is, a note for people of at most 200 characters. If empty, the key keeps its
+    /// note, or else gets that of its request to post.
     #[serde(default)]
     #[cfg_attr(feature = "openapi", schema(max_length = 200))]
     pub note: String,
@@ -26,6 +27,9 @@ pub struct ApproveKey {
     )]
     #[cfg_attr(feature = "openapi", schema(minimum = 1, maximum = 36525))]
     pub expires_in_days: Option<u32>,
+    /// Removes the expiry time of a key that is approved. Not together with `expires_in_days`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub permanent: bool,
 }
 
 /// An approved key.
@@ -36,7 +40,7 @@ pub struct ApprovedKey {
     pub key: SubmitterKey,
     /// Whose key it is.
     pub note: String,
-    /// When it was approved; 0 for a key that is not, which only `all=true` lists.
+    /// When it was approved; 0 for a key that is not, which only `all` and `noted` list.
     pub approved_at_ms: UnixMs,
     /// When the approval expires, or has expired. Absent if it never does.
     #[serde(default)]
@@ -44,7 +48,7 @@ pub struct ApprovedKey {
     /// What it uses, and its quota. Only in lists with `usage=true`.
     #[serde(default)]
     pub usage: Option<KeyUsage>,
-    /// Whether an admin has revoked it as stolen. Only `all=true` lists such keys.
+    /// Whether an admin has revoked it as stolen. Only `all` and `noted` list such keys.
     #[serde(default)]
     pub stolen: bool,
 }

@@ -186,7 +186,7 @@ pub struct NodeRecord {
 pub struct BanNode {
     /// Whether it is banned from now on.
     pub banned: bool,
-    /// Length of the ban in days. Without it the ban is permanent.
+    /// Length of the ban in days, at least 1. Without it the ban is permanent.
     #[serde(default, deserialize_with = "whole_number::option")]
     pub days: Option<u32>,
     /// Public reason, at most 255 bytes.

@@ -73,8 +73,8 @@ codes! {
     ManifestInvalid = 422, "The program manifest is not valid";
     /// The publication breaks a rule.
     ProgramInvalid = 422, "The publication is not valid";
-    /// The name belongs to another publisher.
-    NameTaken = 409, "The name belongs to another publisher";
+    /// The name belongs to another publisher, or to a study with other rules.
+    NameTaken = 409, "The name is taken";
     /// The version exists with other contents.
     VersionTaken = 409, "The version exists already";
     /// The version of a source, or a Grant, breaks a rule.

@@ -48,6 +48,11 @@ pub fn hidden_in(text: &str) -> Option<String> {
     hidden.map(|character| format!("U+{:04X}", u32::from(character)))
 }
 
+/// Like [`hidden_in`], but allows line feeds and tabs.
+pub fn hidden_in_lines(text: &str) -> Option<String> {
+    text.split(['\n', '\t']).find_map(hidden_in)
+}
+
 /// Replaces every character that is not [plain](is_plain) with U+FFFD.
 pub fn plain(text: &str) -> String {
     replace_hidden(text, &[])
@@ -83,6 +88,12 @@ mod tests {
             assert!(!is_plain(hidden), "{hidden:?}");
         }
         assert_eq!(hidden_in("gnp.\u{202e}exe"), Some("U+202E".to_owned()));
+    }
+
+    #[test]
+    fn lines_may_have_line_feeds_and_tabs_and_no_other_hidden_character() {
+        assert_eq!(hidden_in_lines("a\n\n\tb"), None);
+        assert_eq!(hidden_in_lines("a\nb\rc"), Some("U+000D".to_owned()));
     }
 
     #[test]

@@ -178,7 +178,13 @@ fn the_owner_lets_a_key_in_limits_the_versions_and_takes_the_data_down() {
     browser.open(&format!("{url}/data/diary"));
     let own_key = cluster.user.data().join("submitter.key");
     browser.upload("#load-submitter-key", &own_key);
+    browser.fill("#reader-key", &key.text()[..12]);
+    browser.until_text("#reader-key-fault", "whole key");
     browser.fill("#reader-key", key.text().trim());
+    browser.fill("#reader-days", "99999999");
+    browser.until_text("#reader-days-fault", "from 1 to 36,525");
+    assert!(browser.has("#let-in-now:disabled"));
+    browser.fill("#reader-days", "5");
     browser.click("#let-in-now");
     browser.until_has("#readers li");
     let follow = ["source", "follow", "diary", "--into", "copy", "--once"];
@@ -188,8 +194,10 @@ fn the_owner_lets_a_key_in_limits_the_versions_and_takes_the_data_down() {
     browser.upload("#data-files", &table);
     browser.until_text("#data-files-note", "1 file, ");
     browser.choose("#data-keep", "Only this one");
+    browser.fill("#data-about", "Dust\nby the hour");
     browser.click("#publish-now");
     browser.until_text("#versions", "no longer kept");
+    browser.until_text("#about", "Dust\nby the hour");
     browser.fill("#take-down-reason", "it has names");
     browser.click("#take-down-now");
     browser.until_text("#taken-down", "it has names");

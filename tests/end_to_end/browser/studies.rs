@@ -163,6 +163,7 @@ fn anybody_types_an_answer_to_a_function_and_the_total_states_its_noise() {
     browser.click(".agree");
     browser.until_text(".own-report", "Your answer counts");
     Party::new(&cluster, "habits", None).contributes("sleep\n8\n");
+    browser.press("Close now and get the total…");
     browser.press("Close now and get the total");
     browser.until_text(".total .result", "has short");
     browser.until_text(".total table", "± 1.9");
@@ -205,6 +206,8 @@ fn an_owner_sees_a_waiting_answer_and_discards_it() {
     let (cluster, _nodes) = with_silent_helper();
     let owner = drafts(&cluster.url(), "wards", ["stay", "0", "365", "0"]);
     owner.click("#create-study");
+    owner.until_text(".too-few", "A total needs 5 answers");
+    assert_eq!(owner.value("#link-count"), "5");
     owner.fill("#link-names", "North");
     owner.click("#invite");
     let links = owner.until("there is a link", |owner| owner.text("#links"));
@@ -215,7 +218,15 @@ fn an_owner_sees_a_waiting_answer_and_discards_it() {
     let _sending = north.starts_sending("stay\n3\n");
     owner.until_text(".question .close", "Discard the waiting answers");
     owner.assert_is_in_order_in_both_languages("study-waiting");
+    owner.until_text(".question .too-few", "admitted contributors is 1.");
     owner.click(".question .close");
+    owner.until_text(".closing", "The answers so far (1) are lost");
+    owner.assert_state_is_in_order("study-closing");
+    owner.press("Keep it open");
+    owner.reload();
+    owner.until_text(".question .state", "Open");
+    owner.click(".question .close");
+    owner.click(".closing .danger");
     owner.until_text(".question .state", "Too few answers");
 }
 

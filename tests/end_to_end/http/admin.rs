@@ -150,6 +150,7 @@ async fn a_weak_key_is_not_approved() {
         key: SubmitterKey(identity),
         note: String::new(),
         expires_in_days: None,
+        permanent: false,
     };
     let problem = admin.post("admin/keys", &request).await.problem();
     assert_eq!(problem.errors[0].pointer, "/key");
@@ -196,6 +197,10 @@ async fn a_ban_stands_in_the_record_until_an_admin_lifts_it() {
     joined.await.unwrap();
     let long = "x".repeat(256);
     assert_eq!(ban(true, &long).await.code(), ProblemCode::InvalidRequest);
+    let no_time = serde_json::json!({"banned": true, "days": 0, "reason": "rude"});
+    let refused = admin.ask(Method::PUT, &format!("admin/nodes/{node}/ban"));
+    let refused = refused.json(&no_time).send().await.problem();
+    assert_eq!(refused.errors[0].pointer, "/days");
     let banned: NodeView = ban(true, "rude").await.ok();
     assert_eq!(banned.reputation.banned_until_ms, Some(UnixMs(u64::MAX)));
     let free: NodeView = ban(false, "").await.ok();
@@ -243,6 +248,7 @@ async fn every_change_of_an_admin_is_in_the_audit() {
         key,
         note: "ann".to_owned(),
         expires_in_days: None,
+        permanent: false,
     };
     let created: TokenCreated = admin
         .post("admin/tokens", &request(&[Scope::Admin], None))

@@ -79,6 +79,58 @@ async fn an_approval_expires_on_sqlite() {
 }
 
 #[tokio::test]
+async fn a_permanent_approval_removes_the_time_limit_and_keeps_the_note() {
+    let server = builder().start().await;
+    let (ann, admin) = (server.submitter(), server.token(&[Scope::Admin]).await);
+    approve(&admin, &ann, "Ann", Some(5)).await;
+
+    let both = json!({"key": ann.key(), "permanent": true, "expires_in_days": 5});
+    let refused = admin.post("admin/keys", &both).await.problem();
+    assert_eq!(refused.errors[0].pointer, "/permanent");
+
+    let permanent = json!({"key": ann.key(), "permanent": true});
+    let _: ApprovedKey = admin.post("admin/keys", &permanent).await.ok();
+    let listed: Page<ApprovedKey> = admin.get("admin/keys").await.ok();
+    let listed = listed
+        .items
+        .iter()
+        .find(|one| one.key == ann.key())
+        .unwrap();
+    assert_eq!((listed.note.as_str(), listed.expires_at_ms), ("Ann", None));
+}
+
+#[tokio::test]
+async fn a_revoked_key_keeps_its_note_and_none_of_its_rights() {
+    let server = builder().submitters(Submitters::Approved).start().await;
+    let (ann, admin) = (server.submitter(), server.token(&[Scope::Admin]).await);
+    let listed = async |query: &str| {
+        let page: Page<ApprovedKey> = admin.get(&format!("admin/keys?{query}")).await.ok();
+        let found = page.items.into_iter().find(|one| one.key == ann.key());
+        found.map(|one| (one.note, one.approved_at_ms, one.expires_at_ms))
+    };
+    approve(&admin, &ann, "Ann", Some(5)).await;
+    admin.delete(&format!("admin/keys/{}", ann.key())).await;
+
+    assert!(!may_post(&ann).await && !is_listed(&server, PermissionKind::ApprovedKey).await);
+    let refused = ann.put(b"bytes").send().await.problem();
+    assert!(refused.detail.contains("may not post here"), "{refused:?}");
+    let revoked = Some(("Ann".to_owned(), UnixMs(0), None));
+    assert_eq!(listed("").await, None);
+    assert_eq!(listed("all=true").await, revoked);
+    assert_eq!(listed("noted=true").await, revoked);
+
+    approve(&admin, &ann, "", None).await;
+    assert_eq!(listed("").await, Some(("Ann".to_owned(), NOW, None)));
+
+    server.store.key_mark_stolen(ann.key()).await.unwrap();
+    assert_eq!(listed("noted=true").await, revoked);
+    server.store.key_unmark_stolen(ann.key()).await.unwrap();
+    assert!(!may_post(&ann).await);
+    server.store.person_erase(ann.key(), NOW).await.unwrap();
+    assert_eq!(listed("all=true").await, None);
+}
+
+#[tokio::test]
 async fn a_standing_job_begins_no_run_after_the_approval_of_its_key() {
     let server = builder().submitters(Submitters::Approved).start().await;
     let admin = server.token(&[Scope::Admin]).await;

@@ -177,6 +177,7 @@ async fn who_can_read_the_data_directory_is_an_admin_without_sending_the_token()
         key: server.submitter().key(),
         note: "by proof".to_owned(),
         expires_in_days: None,
+        permanent: false,
     };
     assert_eq!(admin.post("admin/keys", &request).await.status, 200);
     let blob = server.submitter().upload(b"bytes").await;

@@ -110,6 +110,7 @@ async fn an_approved_key_posts_from_anywhere_until_it_is_revoked() {
             key: user.key(),
             note: "ann".to_owned(),
             expires_in_days: None,
+            permanent: false,
         };
         assert_eq!(admin.post("admin/keys", &request).await.status, 200);
         assert_eq!(put().await.status, 200);

@@ -101,7 +101,7 @@ async fn a_version_that_breaks_a_rule_is_refused_with_the_rule() {
     });
     let server = server.start().await;
     let ann = server.submitter();
-    let air = VersionBuilder::first("air", &[b"one"]);
+    let air = VersionBuilder::first("air", &[b"one"]).with(|it| it.about = "two\nlines".into());
     ann.publish_version(&air).await;
     let ten = |byte: u8| vec![byte; 10];
     let (large, many) = ([ten(1), ten(2), ten(3)], [b"1", b"2", b"3", b"4"]);

@@ -61,6 +61,8 @@ on_both_databases! {
         assert!(db.store.key_revoke(ANN).await.unwrap());
         assert!(!db.store.key_revoke(ANN).await.unwrap());
         assert!(!db.store.key_is_approved(ANN, NOW).await.unwrap());
+        let noted = db.store.noted_keys_page(None, 5).await.unwrap().items;
+        assert_eq!(noted.iter().map(|one| one.note.as_str()).collect::<Vec<_>>(), ["Ann of the lab"]);
     }
 
     async fn a_nonce_is_good_once_also_after_a_restart(db) {

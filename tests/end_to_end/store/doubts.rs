@@ -3,8 +3,8 @@
 use crate::store::fixture::{ANN, DAY, Database, NOW, on_both_databases, program, withdrawal};
 use crate::store::sharing::{decision, input, sharing, signed, unsigned};
 use coordinator::store::{
-    BAN_REFUTED, BAN_TWO_VOTES, CaughtKey, Commit, Contradicted, JobEnd, NodeDelta, OutputPlace,
-    RefutationChange, RefutedKey, ReviewChange, ReviewState,
+    CaughtKey, Commit, Contradicted, JobEnd, NodeDelta, OutputPlace, RefutationChange, RefutedKey,
+    ReviewChange, ReviewState,
 };
 use shared::api::deletions::Target;
 use shared::api::doubts::{Obstacle, TaskReview};
@@ -13,6 +13,7 @@ use shared::api::nodes::NodeRecord;
 use shared::crypto::SecretKey;
 use shared::ids::{Digest, JobId, NodeKey, SeatNonce, Signature, SubmitterKey};
 use shared::job::{NotReused, ReuseMode};
+use shared::ledger::entry::ban::{BAN_REFUTED, BAN_TWO_VOTES};
 use shared::ledger::fixture::chain;
 use shared::vote::cert::{Dissent, SeatVote};
 use shared::vote::outcome::Outcome;

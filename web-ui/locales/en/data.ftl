@@ -123,14 +123,16 @@ data-take-back = Revoke
 data-taking-back = After you revoke access, that person can’t read the data or use it in new jobs. Copies they already made are not deleted.
 data-wishes = Access requests
 data-days = Days of access (leave empty for no limit)
+data-wrong-days = Enter the days as a whole number from 1 to { $most }.
 data-let-in = Give access
 data-reader-key = Key of someone who has not requested access
 data-reader-key-what = They can find it under Jobs, in “Your key”, or with: manyhands key show
+data-wrong-key = Enter the whole key. It has 64 hex digits.
 
 ## Taking down
 
 data-remove = Take this data down
-data-remove-what = Nobody will be able to read it or use it in new jobs. Copies that others have made are not deleted.
+data-remove-what = Nobody will be able to read it or use it in new jobs. This cannot be undone for the versions so far. Copies that others have made are not deleted.
 data-remove-reason = Reason, which everybody can read on the ledger
 data-remove-now = Take down
 

@@ -80,6 +80,11 @@ me-certificate-key = Volunteer’s key
 me-certificate-check = Check it at
 me-certificate-limits = Counted from the first { $count } entries of the ledger. The ledger proves the figures for this key. The name is the volunteer’s own choice, and nobody has checked it. The titles of jobs come from the server. Results that came too late to be needed earn credit, but are not on the ledger.
 me-certificate-banned = The ledger also records a ban of this volunteer.
+me-certificate-discarded =
+    { $count ->
+        [one] This volunteer was banned for cheating, so its { $count } earlier result does not count.
+       *[other] This volunteer was banned for cheating, so its { $count } earlier results do not count.
+    }
 me-certificate-revoked =
     { $count ->
         [one] { $count } more result counted at the time, but was later found to be wrong.

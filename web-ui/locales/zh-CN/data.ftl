@@ -107,14 +107,16 @@ data-take-back = 收回
 data-taking-back = 收回后，对方不能再读取数据，也不能再用它发布新作业。此前保存的副本不会被删除。
 data-wishes = 谁请求读取
 data-days = 允许读取的天数（留空即无期限）
+data-wrong-days = 天数须为 1 到 { $most } 之间的整数。
 data-let-in = 允许
 data-reader-key = 未提出请求者的密钥
 data-reader-key-what = 对方可在“作业”页的“您的密钥”中找到，或运行：manyhands key show
+data-wrong-key = 请输入完整的密钥，共 64 位十六进制数字。
 
 ## 下架
 
 data-remove = 下架这份数据
-data-remove-what = 此后任何人都不能读取它，它也不再接受新作业。别人已有的副本不受影响。
+data-remove-what = 此后任何人都不能读取它，它也不再接受新作业。已有的版本无法恢复。别人已有的副本不受影响。
 data-remove-reason = 原因（所有人都能在账本中看到）
 data-remove-now = 下架
 

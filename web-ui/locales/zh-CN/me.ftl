@@ -65,6 +65,7 @@ me-certificate-key = 志愿者的密钥
 me-certificate-check = 核验地址
 me-certificate-limits = 根据账本的前 { $count } 条记录统计。账本证明的是这把密钥的数字。名字由志愿者自己选择，未经核实。作业的标题来自服务器。来得太晚而没有用上的结果也算贡献，但不在账本上。
 me-certificate-banned = 账本中还有这位志愿者被封禁的记录。
+me-certificate-discarded = 这位志愿者曾因作弊被封禁，此前的 { $count } 个结果不再计入。
 me-certificate-revoked = 另有 { $count } 个结果当时算数，但后来被发现是错的。
 
 me-receipts = 最新回执

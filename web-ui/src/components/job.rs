@@ -1,7 +1,6 @@
 //! Parts of the page of a job.
 
 pub(crate) mod actions;
-mod cancel;
 mod chart;
 pub(crate) mod checked;
 mod compute_here;

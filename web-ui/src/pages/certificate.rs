@@ -113,7 +113,15 @@ fn certificate(
     site: &str,
 ) -> Html {
     let Contributor { node_key, entries } = counted.of;
+    let discarded = html! {
+        if counted.discarded > 0 {
+            <p class="notice" role="status" id="discarded">{ texts.say_with("me-certificate-discarded", [("count", counted.discarded.into())]) }</p>
+        }
+    };
     let Some([from, to]) = counted.period.filter(|_| counted.results > 0) else {
+        if counted.discarded > 0 {
+            return discarded;
+        }
         return html! { <p role="status" id="no-contribution">{ texts.say("me-certificate-nothing") }</p> };
     };
     let address = format!("{site}/volunteers/{node_key}?entries={entries}");
@@ -150,6 +158,7 @@ fn certificate(
             if counted.revoked_since > 0 {
                 <p class="notice">{ texts.say_with("me-certificate-revoked", [("count", counted.revoked_since.into())]) }</p>
             }
+            { discarded }
             if counted.was_banned {
                 <p class="notice">{ texts.say("me-certificate-banned") }</p>
             }

@@ -24,6 +24,7 @@ use crate::components::data::{
     versions::Versions,
 };
 use crate::components::error::ErrorBox;
+use crate::components::events::call;
 use crate::components::headline::verdict_headline;
 use crate::components::icon::{IconName, state_mark};
 use crate::components::job::verdict::{explanation, message, renewal};
@@ -37,6 +38,7 @@ use crate::submitter::form::KeyCard;
 use crate::texts::{Texts, use_texts};
 use answers::{Answers, use_answers};
 use page_protocol::requests::data::{Published, SourceAction};
+use page_protocol::submit::PageError;
 use records::{ListPages, Records, use_records};
 use shared::api::verdict::{Remedy, Verdict};
 use yew::prelude::*;
@@ -111,7 +113,7 @@ fn about(texts: &Texts, records: &Records) -> Html {
     } else if about.is_empty() {
         Html::default()
     } else {
-        html! { <p class="lead" id="about">{ about }</p> }
+        html! { <p class="lead as-written" id="about">{ about }</p> }
     }
 }
 
@@ -157,6 +159,20 @@ fn Actions(ActionsProps { records }: &ActionsProps) -> Html {
         });
     }
     actions(&texts, &records.source, &followed, &on_follow)
+}
+
+#[derive(Properties, PartialEq)]
+struct ActionErrorProps {
+    error: PageError,
+}
+
+/// Takes the focus, because the button that was pressed may be far below.
+#[component]
+fn ActionError(ActionErrorProps { error }: &ActionErrorProps) -> Html {
+    let place = use_node_ref();
+    let shown = place.clone();
+    use_effect_with(error.clone(), move |_| call(&shown, "focus"));
+    html! { <div tabindex="-1" ref={place}><ErrorBox error={error.clone()} is_final=true /></div> }
 }
 
 #[derive(Properties, PartialEq)]
@@ -233,7 +249,7 @@ fn Shown(props: &ShownProps) -> Html {
                 <ErrorBox {error} />
             }
             if let Some(error) = answers.act_error.clone() {
-                <ErrorBox {error} is_final=true />
+                <ActionError {error} />
             }
             if needs_permission && is_own {
                 <AccessRequests name={name.clone()} {kept} requests={rights.map_or_default(|rights| rights.requests.clone())} on_decide={on_act.clone()} />

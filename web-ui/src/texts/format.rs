@@ -103,7 +103,8 @@ impl Texts {
             // Cannot fail for a new object.
             let _ = Reflect::set(&options, &name.into(), &value.into());
         }
-        let date = Date::new(&JsValue::from_f64(as_float(at.0)));
+        // Later times give "Invalid Date" (ECMA-262, "Time Values and Time Range").
+        let date = Date::new(&JsValue::from_f64(as_float(at.0).min(8.64e15)));
         date.to_locale_string(&self.language().locale(), &options)
             .into()
     }

@@ -7,7 +7,7 @@ use fluent_syntax::parser::parse;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Source files whose code is only in later parts of the module, by how their names begin.
-const LATER: [&str; 28] = [
+const LATER: [&str; 29] = [
     "card.rs",
     "pages/project",
     "pages/stud",
@@ -21,6 +21,7 @@ const LATER: [&str; 28] = [
     "pages/team",
     "components/audience",
     "components/data",
+    "components/days",
     "components/facts",
     "components/job",
     "components/ledger/",

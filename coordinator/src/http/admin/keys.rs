@@ -24,9 +24,9 @@ const MAX_NOTE_CHARS: usize = 200;
 
 /// Approves a submitter key, so that it may post.
 ///
-/// Approving it again changes the note, and the expiry time if `expires_in_days` is given. An empty
-/// note then keeps the earlier one. An approval that expires ends as if it were revoked. A key
-/// without a note gets that of its request to post.
+/// Approving it again changes only what the request names: the note, and the expiry time. An
+/// approval that expires ends as if it were revoked. A key without a note gets that of its request
+/// to post.
 #[utoipa::path(post, path = "/api/v1/admin/keys", tag = "admin", request_body = ApproveKey,
     responses((status = 200, body = ApprovedKey), (status = 400, body = Problem), (status = 403, body = Problem)))]
 pub(in super::super) async fn approve(
@@ -34,6 +34,40 @@ pub(in super::super) async fn approve(
     Admin(token): Admin,
     Json(request): Json<ApproveKey>,
 ) -> Result<axum::Json<ApprovedKey>, ApiError> {
+    check(&api, &request).await?;
+
+    let (key, days) = (request.key, request.expires_in_days);
+    let now = api.clock.now();
+    let earlier = approval(&api, key).await?;
+    let mut expires_at_ms = expiry(now, days)?;
+    if days.is_none() && !request.permanent && earlier.is_valid(now) {
+        expires_at_ms = earlier.expires_at_ms;
+    }
+
+    let mut note = request.note;
+    if note.is_empty() {
+        note = earlier.note;
+    }
+    if note.is_empty() {
+        note = api.store.posting_note(key).await?.unwrap_or_default();
+    }
+
+    api.store
+        .key_approve(key, &note, now, expires_at_ms)
+        .await?;
+    let detail = format!("{key}{}", audited(days));
+    api.audit(&token.id, "key.approve", &detail).await?;
+    Ok(axum::Json(ApprovedKey {
+        key,
+        note,
+        approved_at_ms: now,
+        expires_at_ms,
+        usage: None,
+        stolen: false,
+    }))
+}
+
+async fn check(api: &Api, request: &ApproveKey) -> Result<(), ApiError> {
     let refused = |pointer, detail| ApiError::field(ProblemCode::InvalidRequest, pointer, detail);
     if !request.key.is_acceptable() {
         let detail = "the key is weak or not an Ed25519 public key";
@@ -44,46 +78,36 @@ pub(in super::super) async fn approve(
         return Err(refused("/key", detail));
     }
     if request.note.chars().count() > MAX_NOTE_CHARS {
-        return Err(refused("/note", "at most 200 characters"));
+        return Err(refused(
+            "/note",
+            "the note must have at most 200 characters",
+        ));
     }
     if hidden_in(&request.note).is_some() {
-        return Err(refused("/note", "plain text only"));
+        return Err(refused("/note", "the note must be plain text"));
     }
-    let now = api.clock.now();
-    let (key, days, mut note) = (request.key, request.expires_in_days, request.note);
-    let expires_at_ms = expiry(now, days)?;
-    if note.is_empty()
-        && days.is_some()
-        && let Some(earlier) = api.store.key_approval(key).await?
-    {
-        note = earlier.note;
+    if request.permanent && request.expires_in_days.is_some() {
+        let detail = "a permanent approval cannot have expires_in_days";
+        return Err(refused("/permanent", detail));
     }
-    if note.is_empty() {
-        note = api.store.posting_note(key).await?.unwrap_or_default();
-    }
-    api.store
-        .key_approve(key, &note, now, expires_at_ms)
-        .await?;
-    let detail = format!("{key}{}", audited(days));
-    api.audit(&token.id, "key.approve", &detail).await?;
+    Ok(())
+}
+
+async fn approval(api: &Api, key: SubmitterKey) -> Result<ApprovedKeyRecord, ApiError> {
     let stored = api.store.key_approval(key).await?;
-    Ok(axum::Json(ApprovedKey {
-        key,
-        note,
-        approved_at_ms: now,
-        expires_at_ms: stored.and_then(|stored| stored.expires_at_ms),
-        usage: None,
-        stolen: false,
-    }))
+    Ok(stored.unwrap_or_else(|| ApprovedKeyRecord::none(key)))
 }
 
 /// Which keys are listed.
 #[derive(Debug, Deserialize, utoipa::IntoParams)]
 pub(in super::super) struct KeyFilter {
-    /// Also keys that are not approved, but have a job, a source, a quota or an expired approval,
-    /// and stolen keys.
+    /// Also keys that are not approved, but have a job, a source, a quota, a note or an expired
+    /// approval, and stolen keys.
     #[serde(default)]
     all: bool,
+    /// Only keys that have a note, whether they are approved or not.
+    #[serde(default)]
+    noted: bool,
     /// Also what each key uses. That takes longer the more it has stored.
     #[serde(default)]
     usage: bool,
@@ -100,21 +124,14 @@ pub(in super::super) async fn list(
 ) -> Result<axum::Json<Page<ApprovedKey>>, ApiError> {
     let after = cursor::read(&query)?;
     let now = api.clock.now();
-    let (records, next) = if filter.all {
+    let (records, next) = if filter.noted {
+        let page = api.store.noted_keys_page(after, query.size()).await?;
+        (page.items, page.next)
+    } else if filter.all {
         let page = api.store.known_keys(after, query.size()).await?;
         let mut records = Vec::new();
         for key in page.items {
-            records.push(
-                api.store
-                    .key_approval(key)
-                    .await?
-                    .unwrap_or(ApprovedKeyRecord {
-                        key,
-                        note: String::new(),
-                        approved_at_ms: UnixMs(0),
-                        expires_at_ms: None,
-                    }),
-            );
+            records.push(approval(&api, key).await?);
         }
         (records, page.next)
     } else {
@@ -191,7 +208,7 @@ pub(super) async fn stop_work(
 
 /// Revokes the approval of a key.
 ///
-/// Its running jobs continue, until `cancel-jobs` stops them.
+/// Its running jobs continue, until `cancel-jobs` stops them. The key keeps its note.
 #[utoipa::path(delete, path = "/api/v1/admin/keys/{key}", tag = "admin", params(("key" = SubmitterKey, Path)),
     responses((status = 204), (status = 404, body = Problem)))]
 pub(in super::super) async fn revoke(

@@ -67,6 +67,14 @@ pub(in super::super) async fn ban(
             detail,
         ));
     }
+    if banned && days == Some(0) {
+        let detail = "a ban lasts at least 1 day; leave the days out for a permanent ban";
+        return Err(ApiError::field(
+            ProblemCode::InvalidRequest,
+            "/days",
+            detail,
+        ));
+    }
     check_text("reason", &reason, 0)?;
     let term = days.map_or_default(|days| format!(" days={days}"));
     let doubted = if doubt { " doubt=true" } else { "" };

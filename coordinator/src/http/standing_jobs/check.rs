@@ -18,7 +18,7 @@ use shared::api::status::Submitters;
 use shared::ids::{SubmitterKey, UnixMs};
 use shared::ledger::feature;
 use shared::standing_job::{MAX_LASTS_MS, PublishedAs, SignedStandingJob, StandingJob};
-use shared::text::plain::hidden_in;
+use shared::text::plain::{hidden_in, hidden_in_lines};
 use std::collections::BTreeMap;
 
 /// Maximum number of standing jobs of one key that have not ended. The coordinator looks at each
@@ -103,11 +103,11 @@ fn check_texts(published: Option<&PublishedAs>) -> Result<(), ApiError> {
     let Some(published) = published else {
         return Ok(());
     };
-    for (what, text) in [
-        ("title", &published.title),
-        ("description", &published.about),
+    for (what, hidden) in [
+        ("title", hidden_in(&published.title)),
+        ("description", hidden_in_lines(&published.about)),
     ] {
-        if let Some(hidden) = hidden_in(text) {
+        if let Some(hidden) = hidden {
             return Err(invalid(format!(
                 "the {what} of its outputs has {hidden}, which cannot be seen: plain text only"
             )));

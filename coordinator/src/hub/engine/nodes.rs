@@ -6,11 +6,11 @@ use crate::hub::job_context::Seat;
 use crate::hub::saved_tasks::SavedConnection;
 use crate::hub::verify::Verified;
 use crate::hub::{AdminDecision, node_kinds};
-use crate::store::{BAN_TWO_VOTES, NodeDelta, TaskLogRecord};
+use crate::store::{NodeDelta, TaskLogRecord};
 use scheduler::{DoubleVote, Event, NodeFact, NodeId, NodeInfo, Reputation, bug};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{NodeKey, Signature, UnixMs};
-use shared::ledger::entry::ban::Ban;
+use shared::ledger::entry::ban::{BAN_DOUBTED, BAN_TWO_VOTES, Ban};
 use shared::ledger::entry::evidence::{Evidence, EvidenceKind};
 use shared::volunteer::protocol::{RefuseReason, Settlement};
 use shared::vote::outcome::Outcome;
@@ -291,6 +291,7 @@ impl Engine {
             } => {
                 if doubt {
                     self.on_caught(key, None);
+                    self.ban_on_ledger(key, Some(until), BAN_DOUBTED.to_owned());
                 }
                 reputation.ban_until(until);
                 self.ban_on_ledger(key, Some(until), reason);

@@ -4,10 +4,11 @@ use super::nodes::NewBan;
 use super::{Engine, ToEngine};
 use crate::hub::referee_run::{self, Judged};
 use crate::hub::void_certificate;
-use crate::store::{BAN_REFUTED, Voided};
+use crate::store::Voided;
 use scheduler::{CaseId, Contradicted, Event, Lie};
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{JobId, NodeKey, UnixMs};
+use shared::ledger::entry::ban::BAN_REFUTED;
 use shared::ledger::entry::evidence::{Evidence, EvidenceKind};
 use shared::vote::{REFEREE_SEAT, Vote};
 

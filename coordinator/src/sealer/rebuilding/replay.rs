@@ -14,7 +14,6 @@ use crate::sealer::waiting::in_queue;
 use crate::store::{
     CaughtKey, Commit, Committed, Contradicted, EntryKind, INLINE_BYTES, JobAdded, JobEnd,
     NewDecision, NewJob, NodeDelta, OutputPlace, ProgramAdded, ProgramRecord, QueuedFact, Voided,
-    is_ban_for_lying,
 };
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use shared::api::jobs::{JobReason, Priority};
@@ -153,7 +152,7 @@ impl Rebuilding {
         if !ban.banned {
             let pardoning = self.store.node_pardon(&self.lease, ban.node_key, at.time);
             pardoning.await?;
-        } else if is_ban_for_lying(ban) {
+        } else if ban.is_for_lying() {
             let mut commit = Commit::default();
             commit.caught.insert(CaughtKey {
                 key: ban.node_key,

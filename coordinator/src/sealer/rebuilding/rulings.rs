@@ -5,7 +5,7 @@
 //! restore refutations.
 
 use super::{RebuildError, Rebuilding};
-use crate::store::{VoidVotes, is_ban_for_lying};
+use crate::store::VoidVotes;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::NodeKey;
 use shared::ledger::entry::Entry;
@@ -37,7 +37,7 @@ impl Rulings {
                 Entry::Ban(ban) if !ban.banned => {
                     self.unbanned.insert(ban.node_key, index);
                 }
-                Entry::Ban(ban) if is_ban_for_lying(ban) => {
+                Entry::Ban(ban) if ban.is_for_lying() => {
                     self.caught.insert(ban.node_key, index);
                 }
                 _ => {}

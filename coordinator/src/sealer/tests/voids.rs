@@ -5,14 +5,14 @@ use super::rebuilding::rebuilding;
 use super::world::{AT_ONCE, Sealing, World};
 use crate::sealer::Rebuilt;
 use crate::store::{
-    BAN_REFUTED, Commit, Committed, Contradicted, EntryKind, JobClosed, JobEnd, JobRecord,
-    JobStage, NewDecision, NewJob, OutputPlace, Store, StoreTarget, Voided,
+    Commit, Committed, Contradicted, EntryKind, JobClosed, JobEnd, JobRecord, JobStage,
+    NewDecision, NewJob, OutputPlace, Store, StoreTarget, Voided,
 };
 use shared::api::jobs::Priority;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{JobId, UnixMs};
 use shared::job::{DEFAULT_DEADLINE_MS, Job};
-use shared::ledger::entry::ban::Ban;
+use shared::ledger::entry::ban::{BAN_REFUTED, Ban};
 use shared::ledger::fixture::{self, BEGAN};
 use shared::vote::cert::Cert;
 

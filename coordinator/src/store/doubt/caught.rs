@@ -6,16 +6,7 @@ use crate::store::names::named;
 use crate::store::{Lease, Result, Store, Tx};
 use server::query::{Columns as _, sql};
 use shared::ids::{JobId, NodeKey};
-use shared::ledger::entry::ban::Ban;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// Reasons of bans for lying. They identify such bans on the ledger, so they must never change.
-pub const BAN_TWO_VOTES: &str = "it signed two different votes on one assignment";
-pub const BAN_REFUTED: &str = "its vote is refuted by the referee and by other volunteers";
-
-pub fn is_ban_for_lying(ban: &Ban) -> bool {
-    ban.banned && [BAN_REFUTED, BAN_TWO_VOTES].contains(&ban.reason.as_str())
-}
 
 /// Tasks that one step searches. Few, so that commits of certificates do not wait for long.
 const AT_ONCE: u32 = 1024;

@@ -25,7 +25,7 @@ pub enum Coverage {
     WholeLedger,
 }
 
-/// The agreeing votes of a volunteer in Certs that are not void.
+/// The agreeing votes of a volunteer in Certs that are not void, since it was last caught lying.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Contribution {
     pub of: Contributor,
@@ -40,13 +40,16 @@ pub struct Contribution {
     pub fuel: u64,
     /// Number of further votes that counted then, but are void now.
     pub revoked_since: u64,
+    /// Number of further votes that no longer count, because of a ban for lying.
+    pub discarded: u64,
     /// Whether the volunteer has a ban that was not lifted, in any entry. It may have expired.
     pub was_banned: bool,
     /// Times of the first and the last block with such a vote.
     pub period: Option<[UnixMs; 2]>,
 }
 
-/// Counts a [`Contribution`]. It must get a Cert before its Void and before its block's header.
+/// Counts a [`Contribution`]. It must get the entries in the order of the ledger, except that a
+/// Void may come at any time after its Cert.
 #[derive(Debug)]
 pub struct ContributionCounter {
     of: Contributor,
@@ -55,6 +58,7 @@ pub struct ContributionCounter {
     /// Time of each block with such a Cert, by the index of its header.
     times: BTreeMap<u64, UnixMs>,
     revoked_since: u64,
+    discarded: u64,
     was_banned: bool,
 }
 
@@ -65,6 +69,7 @@ impl ContributionCounter {
             certs: BTreeMap::new(),
             times: BTreeMap::new(),
             revoked_since: 0,
+            discarded: 0,
             was_banned: false,
         }
     }
@@ -88,6 +93,10 @@ impl ContributionCounter {
             }
             Some(Statement::Ban(ban)) if ban.node_key == self.of.node_key => {
                 self.was_banned = ban.banned;
+                if ban.is_for_lying() {
+                    self.discarded += self.certs.len() as u64;
+                    self.certs.clear();
+                }
             }
             // A header ends its block.
             Some(Statement::Header(header))
@@ -125,6 +134,7 @@ impl ContributionCounter {
                 .values()
                 .fold(0, |sum, (_, fuel)| sum.saturating_add(*fuel)),
             revoked_since: self.revoked_since,
+            discarded: self.discarded,
             was_banned: self.was_banned,
             period: time_of(self.certs.keys().next())
                 .zip(time_of(self.certs.keys().next_back()))
@@ -137,7 +147,7 @@ impl ContributionCounter {
 mod tests {
     use super::*;
     use shared::ids::{Digest, SeatNonce, Signature};
-    use shared::ledger::entry::ban::Ban;
+    use shared::ledger::entry::ban::{BAN_DOUBTED, BAN_REFUTED, Ban};
     use shared::ledger::entry::void::{Void, VoidReason};
     use shared::vote::cert::SeatVote;
     use shared::vote::cert::{Cert, Relaxed};
@@ -202,6 +212,36 @@ mod tests {
                 counter.contribution(2, Coverage::Listed).was_banned,
                 expected
             );
+        }
+    }
+
+    #[test]
+    fn a_ban_for_lying_discards_the_earlier_votes_even_if_it_is_lifted() {
+        let ban = |banned, reason: &str| {
+            Statement::Ban(Ban {
+                node_key: NodeKey([1; 32]),
+                banned,
+                until_ms: None,
+                evidence_index: None,
+                reason: reason.to_owned(),
+            })
+        };
+        for (reason, expected) in [
+            ("rude", (3, 0)),
+            (BAN_DOUBTED, (1, 2)),
+            (BAN_REFUTED, (1, 2)),
+        ] {
+            let mut counter = ContributionCounter::new(Contributor {
+                node_key: NodeKey([1; 32]),
+                entries: u64::MAX,
+            });
+            let vote = || cert(1, 1, [1, 2]);
+            let entries = [vote(), vote(), ban(true, reason), ban(false, ""), vote()];
+            for (index, entry) in (0..).zip(&entries) {
+                counter.push(index, Some(entry));
+            }
+            let found = counter.contribution(5, Coverage::Listed);
+            assert_eq!((found.results, found.discarded), expected, "{reason}");
         }
     }
 

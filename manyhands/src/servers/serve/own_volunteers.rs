@@ -12,9 +12,14 @@ use platform::remote::tls::SELF_SIGNED_CERTIFICATE;
 use shared::volunteer::protocol::Capacity;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::path::PathBuf;
+use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
-use volunteer::{Offer, Printing, VolunteerConfig, machine_bytes};
+use volunteer::{Banned, Offer, Printing, VolunteerConfig, machine_bytes};
+
+/// A banned volunteer tries to join again after the first time, which doubles up to the second.
+const FIRST_RETRY: Duration = Duration::from_secs(1);
+const LAST_RETRY: Duration = Duration::from_mins(1);
 
 #[derive(Debug)]
 pub(super) struct OwnVolunteers {
@@ -97,7 +102,7 @@ impl OwnVolunteers {
             };
             let stop = stop.clone();
             running.spawn(async move {
-                if let Err(error) = volunteer::run(config, stop).await {
+                if let Err(error) = run_through_bans(config, stop).await {
                     tracing::error!(
                         number,
                         error = format!("{error:#}"),
@@ -108,6 +113,24 @@ impl OwnVolunteers {
         }
         running.join_all().await;
         Ok(())
+    }
+}
+
+/// Other volunteers exit when they are banned. These wait for the end of the ban, because only a
+/// restart of the whole server could start them again.
+async fn run_through_bans(config: VolunteerConfig, stop: CancellationToken) -> Result<()> {
+    let mut wait = FIRST_RETRY;
+    loop {
+        match volunteer::run(config.clone(), stop.clone()).await {
+            Err(error) if error.is::<Banned>() => {}
+            ended => return ended,
+        }
+
+        let waiting = stop.run_until_cancelled(tokio::time::sleep(wait));
+        if waiting.await.is_none() {
+            return Ok(());
+        }
+        wait = wait.saturating_mul(2).min(LAST_RETRY);
     }
 }
 

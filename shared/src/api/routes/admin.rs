@@ -30,7 +30,7 @@ rows! {
 
         posting_requests() = GET "admin/requests" => Page<PostingRequest>;
         decline_posting(key: SubmitterKey) = DELETE "admin/requests/{key}" => ();
-        keys() = GET "admin/keys" => Page<ApprovedKey>, query(all: bool, usage: bool);
+        keys() = GET "admin/keys" => Page<ApprovedKey>, query(all: bool, noted: bool, usage: bool);
         approve_key() = POST "admin/keys" with ApproveKey => ApprovedKey;
         revoke_key(key: SubmitterKey) = DELETE "admin/keys/{key}" => ();
         set_stolen(key: SubmitterKey) = PUT "admin/keys/{key}/stolen"

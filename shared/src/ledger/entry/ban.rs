@@ -6,6 +6,14 @@ use crate::ids::{NodeKey, UnixMs};
 /// `evidence_index` of a Ban without evidence on the ledger.
 const NO_EVIDENCE: u64 = u64::MAX;
 
+// Reasons of bans for lying. They identify such bans on the ledger, so they must never change.
+/// The node has contradicted itself.
+pub const BAN_TWO_VOTES: &str = "it signed two different votes on one assignment";
+/// The node has lost a dispute.
+pub const BAN_REFUTED: &str = "its vote is refuted by the referee and by other volunteers";
+/// An admin has cast doubt on the node. A second Ban follows, with the admin's own reason.
+pub const BAN_DOUBTED: &str = "an admin has discarded its earlier votes";
+
 /// Excludes a node from voting or readmits it. The newest Ban of a node applies.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Ban {
@@ -20,6 +28,12 @@ pub struct Ban {
 }
 
 impl Ban {
+    /// Whether the node is caught lying, so that none of its earlier votes counts any longer.
+    #[must_use]
+    pub fn is_for_lying(&self) -> bool {
+        self.banned && [BAN_REFUTED, BAN_TWO_VOTES, BAN_DOUBTED].contains(&self.reason.as_str())
+    }
+
     /// Whether the node may vote in a block made at `block_time`.
     #[must_use]
     pub fn allows_at(&self, block_time: UnixMs) -> bool {

@@ -200,7 +200,8 @@ fn bans(admin: &Browser, cluster: &Cluster) {
     admin.until_text("#volunteers", "Banned until");
     assert_eq!(ban().as_deref(), Some("rude"));
     admin.assert_state_is_in_order("admin-volunteers-en");
-    admin.click("#volunteers .unban");
+    asks(admin, "#volunteers .unban", "may connect again");
+    confirms(admin);
     admin.until_has("#volunteers .ban");
     assert_eq!(ban(), None);
 }

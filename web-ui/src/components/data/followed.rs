@@ -127,7 +127,7 @@ fn about(texts: &Texts, version: &VersionView) -> Html {
     } else if about.is_empty() {
         Html::default()
     } else {
-        html! { <p class="note">{ about }</p> }
+        html! { <p class="note as-written">{ about }</p> }
     }
 }
 

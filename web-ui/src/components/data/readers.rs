@@ -1,6 +1,7 @@
 //! Keys that may read a source. Its owner can take a permission back, and let others in.
 
 use crate::components::audience::{Audience, Subject};
+use crate::components::days::optional_days;
 use crate::components::short::short;
 use crate::components::submit::store_input;
 use crate::texts::use_texts;
@@ -172,6 +173,7 @@ fn LetIn(
     let (permission, days) = use_days("reader-days");
     let reader = typed.trim().parse::<SubmitterKey>().ok();
     let choice: Option<(SubmitterKey, Permission)> = reader.zip(permission);
+    let is_wrong = reader.is_none() && !typed.trim().is_empty();
     let oninput = store_input(&typed);
     let let_in = {
         let (name, on_decide) = (name.clone(), on_decide.clone());
@@ -190,8 +192,9 @@ fn LetIn(
         <form class="stack" id="let-in" onsubmit={let_in}>
             <div class="field">
                 <label for="reader-key">{ texts.say("data-reader-key") }</label>
-                <input id="reader-key" type="text" maxlength="70" value={(*typed).clone()} {oninput} spellcheck="false"
-                    autocomplete="off" aria-describedby="reader-key-what" />
+                <input id="reader-key" type="text" value={(*typed).clone()} {oninput} spellcheck="false"
+                    autocomplete="off" aria-invalid={is_wrong.then_some("true")} aria-describedby="reader-key-fault reader-key-what" />
+                <span id="reader-key-fault" class="is-failed" role="status">{ is_wrong.then(|| texts.say("data-wrong-key")).unwrap_or_default() }</span>
                 <span id="reader-key-what" class="note">{ texts.say("data-reader-key-what") }</span>
             </div>
             { days }
@@ -209,19 +212,18 @@ fn LetIn(
 fn use_days(id: &'static str) -> (Option<Permission>, Html) {
     let texts = use_texts();
     let days = use_state(String::new);
-    let permission = match days.trim() {
-        "" => Some(Permission::WithoutEnd),
-        typed => {
-            let days = typed.parse::<u32>().ok().filter(|days| *days > 0);
-            days.map(Permission::Days)
-        }
-    };
+    let parsed = optional_days(&texts, &days);
+    let permission = parsed.as_ref().ok();
+    let permission = permission.map(|days| days.map_or(Permission::WithoutEnd, Permission::Days));
+
+    let fault = format!("{id}-fault");
     let oninput = store_input(&days);
     let field = html! {
         <div class="field">
             <label for={id}>{ texts.say("data-days") }</label>
             <input {id} type="text" inputmode="numeric" value={(*days).clone()} {oninput} autocomplete="off"
-                aria-invalid={permission.is_none().then_some("true")} />
+                aria-invalid={permission.is_none().then_some("true")} aria-describedby={fault.clone()} />
+            <span id={fault} class="is-failed" role="status">{ parsed.err().unwrap_or_default() }</span>
         </div>
     };
     (permission, field)

@@ -1,9 +1,9 @@
 //! What the submitter can do with a job: copy it, change its priority, cancel or delete it.
 
-use super::cancel::Cancel;
 use super::delete::{DeleteButton, Deletion};
 use super::priority::PriorityForm;
 use super::reuse::use_copying;
+use crate::components::confirm::Confirm;
 use crate::components::error::ErrorBox;
 use crate::route::Route;
 use crate::shell::link::PageLink;
@@ -59,7 +59,10 @@ pub(crate) fn Actions(props: &ActionsProps) -> Html {
                         <PriorityForm current={view.priority} />
                     }
                     <div class="row">
-                        if !props.has_ended { <Cancel on_confirm={cancelling.on_click(CancelJob)} /> }
+                        if !props.has_ended {
+                            <Confirm id="cancel" label={texts.say("job-cancel")} question={texts.say("job-cancel-question")} effect={texts.say("job-cancel-kept")}
+                                yes={texts.say("job-cancel-yes")} no={texts.say("job-cancel-no")} on_confirm={cancelling.on_click(CancelJob)} />
+                        }
                         if is_whole { <DeleteButton deletion={props.deletion.clone()} /> }
                     </div>
                 </div>

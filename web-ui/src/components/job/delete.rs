@@ -1,7 +1,7 @@
 //! Button to delete a job, which asks for confirmation, and how far the deletion is.
 
+use crate::components::confirm::Confirm;
 use crate::components::error::ErrorBox;
-use crate::components::focus::use_question_focus;
 use crate::polling::use_task;
 use crate::route::Route;
 use crate::shell::link::PageLink;
@@ -22,33 +22,15 @@ pub(super) struct DeleteButtonProps {
 #[component]
 pub(super) fn DeleteButton(DeleteButtonProps { deletion }: &DeleteButtonProps) -> Html {
     let texts = use_texts();
-    let is_asking = use_state(|| false);
-    let [open, no] = [use_node_ref(), use_node_ref()];
-    use_question_focus(*is_asking, &open, &no);
-    let ask = |yes: bool| {
-        let is_asking = is_asking.setter();
-        Callback::from(move |_: MouseEvent| is_asking.set(yes))
-    };
-    let delete = {
-        let is_asking = is_asking.setter();
-        deletion
-            .begin
-            .reform(move |_: MouseEvent| is_asking.set(false))
-    };
+    let effect = [
+        texts.say("job-delete-what"),
+        texts.say("access-delete-in-browser"),
+        texts.say("job-delete-kept"),
+    ];
     html! {
         <div class="tight">
-            if *is_asking {
-                <div class="stack" role="alertdialog" aria-labelledby="delete-job-question" aria-describedby="delete-job-what">
-                    <p id="delete-job-question"><strong>{ texts.say("job-delete-question") }</strong></p>
-                    <p id="delete-job-what">{ texts.say("job-delete-what") }{ " " }{ texts.say("access-delete-in-browser") }{ " " }{ texts.say("job-delete-kept") }</p>
-                    <div class="row">
-                        <button type="button" id="delete-job-yes" class="danger" onclick={delete}>{ texts.say("job-delete-yes") }</button>
-                        <button type="button" id="delete-job-no" ref={no} onclick={ask(false)}>{ texts.say("job-delete-no") }</button>
-                    </div>
-                </div>
-            } else {
-                <button type="button" id="delete-job" class="danger" ref={open} onclick={ask(true)}>{ texts.say("job-delete") }</button>
-            }
+            <Confirm id="delete-job" label={texts.say("job-delete")} question={texts.say("job-delete-question")} effect={effect.join(" ")}
+                yes={texts.say("job-delete-yes")} no={texts.say("job-delete-no")} on_confirm={deletion.begin.reform(|_| ())} />
             if let Some(error) = deletion.error.clone() {
                 <ErrorBox {error} is_final=true />
             }

@@ -41,8 +41,12 @@ pub(crate) fn BlockList(props: &BlockListProps) -> Html {
         let subjects = read
             .get(&block.view.height)
             .map(|entries| Subject::all(entries));
-        let about = subjects.map(|subjects| about(&texts, titles, &subjects));
-        row(&texts, block, about.unwrap_or_default())
+        let about = match subjects {
+            _ if block.view.count == 0 => texts.say("ledger-about-empty").into(),
+            Some(subjects) => about(&texts, titles, &subjects).into(),
+            None => html! { <span class="note soon">{ texts.say("ledger-about-unread") }</span> },
+        };
+        row(&texts, block, about)
     };
     html! {
         <>
@@ -83,7 +87,7 @@ fn about(texts: &Texts, titles: &JobTitles, subjects: &[Subject]) -> String {
     named.join(" · ")
 }
 
-fn row(texts: &Texts, block: &ListedBlock, about: String) -> Html {
+fn row(texts: &Texts, block: &ListedBlock, about: Html) -> Html {
     let height = block.view.height;
     let checked = match &block.checked {
         Some(Ok(())) => {

@@ -33,10 +33,14 @@ pub(super) enum Subject {
     Volunteer(NodeKey),
     /// The rules for who must sign the ledger, with their version.
     Policy(u32),
+    /// Results that no longer count.
+    Void,
+    StandingJob,
+    Evidence,
 }
 
 impl Subject {
-    /// `None` for entries that name nothing that people know.
+    /// `None` for the header of a block.
     fn of(statement: &Statement) -> Option<Self> {
         Some(match statement {
             Statement::Job(id, _) => Self::Job(*id),
@@ -55,10 +59,10 @@ impl Subject {
             Statement::Total(total) => Self::Sum(short(&total.question_id.to_string())),
             Statement::Ban(ban) => Self::Volunteer(ban.node_key),
             Statement::Policy(policy) => Self::Policy(policy.version),
-            Statement::Void(_)
-            | Statement::StandingJob(..)
-            | Statement::Evidence(_)
-            | Statement::Header(_) => return None,
+            Statement::Void(_) => Self::Void,
+            Statement::StandingJob(..) => Self::StandingJob,
+            Statement::Evidence(_) => Self::Evidence,
+            Statement::Header(_) => return None,
         })
     }
 
@@ -81,6 +85,9 @@ impl Subject {
             Self::Sum(name) => (texts.say("entry-sum"), name.clone()),
             Self::Volunteer(key) => (texts.say("entry-node"), short(&key.to_string())),
             Self::Policy(version) => (texts.say("entry-policy"), version.to_string()),
+            Self::Void => return texts.say("entry-void"),
+            Self::StandingJob => return texts.say("entry-order"),
+            Self::Evidence => return texts.say("entry-evid"),
         };
         format!("{kind} {name}")
     }

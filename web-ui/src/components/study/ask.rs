@@ -1,7 +1,8 @@
 //! The form with which a collector asks the contributors of a study.
 
+use super::contributors::too_few;
 use super::figures::{Shown, table};
-use super::inputs::{Draft, Field, Kind, checkbox, on_submit, use_draft};
+use super::inputs::{Draft, Field, Kind, checkbox, on_submit, use_draft, whole};
 use super::request::{ShownStudy, StudyProps, use_request};
 use super::total::{SEED, saved_seed};
 use crate::browser;
@@ -120,6 +121,7 @@ pub(crate) fn Ask(StudyProps { study }: &StudyProps) -> Html {
                     }
                     <p class="note">{ if page.form.options.share_total { texts.say("study-ask-what-shared") } else { texts.say("study-ask-what") } }</p>
                     <Audience id="ask-audience" of={Subject::Study { shares_total: page.form.options.share_total }} />
+                    { too_few(&texts, page) }
                     { asking.status(&texts) }
                     <p><button type="submit" id="ask" class="primary" disabled={asking.is_running() || estimating.answer().is_none()}>{ texts.say("study-ask-now") }</button></p>
                 </form>
@@ -256,11 +258,8 @@ async fn post(
     let asked = draft
         .asked()
         .ok_or_else(|| PageError::new(ErrorCode::Rules, ""))?;
-    let open_ms = draft
-        .days
-        .parse::<u64>()
-        .unwrap_or(1)
-        .saturating_mul(DAY_MS);
+    let days = whole(&draft.days).ok_or_else(|| PageError::new(ErrorCode::Rules, ""))?;
+    let open_ms = u64::from(days) * DAY_MS;
     let request = AskQuestion {
         study: study.address(),
         asked,

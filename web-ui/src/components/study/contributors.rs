@@ -1,20 +1,25 @@
 //! The owner admits contributors, by invitation link or by key.
 
-use super::inputs::{Field, Kind, keys, lines, on_submit, use_draft};
+use super::inputs::{Field, Kind, keys, lines, on_submit, use_draft, whole};
 use super::labels::Labels;
 use super::request::{ShownStudy, StudyProps, use_request};
 use crate::browser;
 use crate::components::address::use_address;
 use crate::components::audience::{Audience, Subject};
+use crate::components::confirm::Confirm;
 use crate::submitter::Submitter;
-use crate::texts::use_texts;
+use crate::texts::{Texts, use_texts};
 use page_protocol::requests::sums::{ChangeContributors, Invite};
 use page_protocol::submit::PageError;
+use page_protocol::sum::StudyPage;
 use shared::ids::SubmitterKey;
 use yew::prelude::*;
 
 /// Most keys that the list shows.
 pub(super) const MAX_SHOWN: usize = 500;
+
+/// Most links that one request makes.
+const MAX_LINKS: u32 = 1000;
 
 /// Invitation links, each with its key.
 type Links = Vec<(String, SubmitterKey)>;
@@ -24,7 +29,12 @@ pub(crate) fn Contributors(StudyProps { study }: &StudyProps) -> Html {
     let (texts, address) = (use_texts(), use_address());
     let inviting = use_request::<Links>();
     let changing = use_request();
-    let draft = use_draft(|| ("3".to_owned(), String::new()));
+    let draft = use_draft(|| {
+        (
+            missing(&study.page).clamp(1, MAX_LINKS).to_string(),
+            String::new(),
+        )
+    });
     let (names, labels) = (use_draft(String::new), Labels::read(study.page.view.id));
     // Links of earlier requests stay: they cannot be shown again.
     let links = use_draft(String::new);
@@ -48,11 +58,14 @@ pub(crate) fn Contributors(StudyProps { study }: &StudyProps) -> Html {
         let (study, inviting, count, url) = (
             study.clone(),
             inviting.clone(),
-            count.parse().unwrap_or(1),
+            whole(count).unwrap_or(1),
             address.url.to_string(),
         );
         let (typed, clear) = (lines(names.get()), names.edit(|names, ()| names.clear()));
+        let listed = changing.clone();
         on_submit(move || {
+            // The list of keys would lack the new ones.
+            listed.clear();
             let on_done = study.refresh.reform({
                 let clear = clear.clone();
                 move |()| clear.emit(())
@@ -97,7 +110,7 @@ pub(crate) fn Contributors(StudyProps { study }: &StudyProps) -> Html {
                 <form class="stack" onsubmit={on_invite}>
                     { Field::new("link-names", texts.say("study-link-names"), Kind::Lines, names.get()).note(texts.say("study-link-names-note")).draw(&names.edit(|names, text| *names = text)) }
                     if names.get().trim().is_empty() {
-                        { Field::new("link-count", texts.say("study-link-count"), Kind::Whole(1, 1000), count).note(texts.say("study-link-note")).draw(&draft.edit(|draft, text| draft.0 = text)) }
+                        { Field::new("link-count", texts.say("study-link-count"), Kind::Whole(1, MAX_LINKS), count).note(texts.say("study-link-note")).draw(&draft.edit(|draft, text| draft.0 = text)) }
                     }
                     <p><button type="submit" id="invite" disabled={inviting.is_running() || address.is_pending}>{ texts.say("study-invite") }</button></p>
                     { inviting.status(&texts) }
@@ -127,12 +140,43 @@ pub(crate) fn Contributors(StudyProps { study }: &StudyProps) -> Html {
                         <li class="ends" key={one.key.to_string()}>
                             <span><strong>{ labels.of(one.key) }</strong>{ " " }<samp>{ one.key.to_string() }</samp></span>
                             <span class="note">{ texts.time(one.admitted_at_ms) }</span>
-                            <button type="button" class="quiet danger" onclick={change.reform(move |_| (Vec::new(), vec![one.key]))}>{ texts.say("study-remove-key") }</button>
+                            { remove_button(&texts, one.key, &change) }
                         </li>
                     }
                 </ul>
             }
         </section>
+    }
+}
+
+/// `change` gets the keys to admit and those to remove.
+fn remove_button(
+    texts: &Texts,
+    key: SubmitterKey,
+    change: &Callback<(Vec<SubmitterKey>, Vec<SubmitterKey>)>,
+) -> Html {
+    let words = texts.say("study-remove-key");
+    html! {
+        <Confirm id={format!("remove-{key}")} class={classes!("quiet", "danger")} label={format!("{words}…")}
+            question={texts.say("study-remove-question")} effect={texts.say("study-remove-effect")}
+            yes={words} no={texts.say("admin-no")} on_confirm={change.reform(move |_| (Vec::new(), vec![key]))} />
+    }
+}
+
+/// How many more contributors a total needs than are admitted.
+fn missing(page: &StudyPage) -> u32 {
+    page.rules
+        .min_contributors
+        .saturating_sub(page.view.admitted)
+}
+
+/// Warns if there can be no total, even if all admitted contributors answer.
+pub(super) fn too_few(texts: &Texts, page: &StudyPage) -> Html {
+    let (least, admitted) = (page.rules.min_contributors, page.view.admitted);
+    html! {
+        if !page.rules.is_open && missing(page) > 0 {
+            <p class="notice too-few">{ texts.say_with("study-too-few-admitted", [("least", least.into()), ("count", admitted.into())]) }</p>
+        }
     }
 }
 

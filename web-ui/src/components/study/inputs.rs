@@ -143,3 +143,19 @@ pub(super) fn keys(text: &str) -> Result<Vec<shared::ids::SubmitterKey>, String>
         .map(|word| word.parse().map_err(|_| word.to_owned()))
         .collect()
 }
+
+/// The value of a [`Kind::Whole`] field, in which browsers also accept `7.0` and `1e1`.
+pub(super) fn whole(text: &str) -> Option<u32> {
+    text.parse::<f64>().ok()?.to_string().parse().ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::whole;
+
+    #[test]
+    fn a_whole_number_is_read_in_every_form_that_browsers_accept() {
+        let read = ["7", "7.0", "1e1", "7.5", "-1", ""].map(whole);
+        assert_eq!(read, [Some(7), Some(7), Some(10), None, None, None]);
+    }
+}

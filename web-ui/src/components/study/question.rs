@@ -1,10 +1,11 @@
 //! One question of a study: who asks what, how far it is, and what the user can do about it.
 
 use super::contribute::Contribute;
-use super::contributors::MAX_SHOWN;
+use super::contributors::{MAX_SHOWN, too_few};
 use super::labels::Labels;
 use super::request::{ShownStudy, use_request};
 use super::total::Total;
+use crate::components::confirm::Confirm;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
@@ -72,7 +73,7 @@ fn state(texts: &Texts, state: QuestionState) -> Html {
 
 #[component]
 pub(crate) fn Question(QuestionProps { study, question }: &QuestionProps) -> Html {
-    let (texts, closing) = (use_texts(), use_request());
+    let texts = use_texts();
     let (view, rules) = (&question.view, &study.page.rules);
     let (is_collector, is_open) = (
         study.key == Some(question.collector_key),
@@ -84,19 +85,6 @@ pub(crate) fn Question(QuestionProps { study, question }: &QuestionProps) -> Htm
     let may_count = (question.report).map_or(has_key, |state| state == ReportState::Counted);
     let is_shared = study.page.form.options.share_total;
     let has_enough = view.counted >= rules.min_contributors;
-    let close = {
-        let (study, closing, question) = (study.clone(), closing.clone(), view.id);
-        Callback::from(move |_| {
-            closing.send(
-                &CloseQuestion {
-                    study: study.address(),
-                    question,
-                    without_total: !has_enough,
-                },
-                study.refresh.clone(),
-            );
-        })
-    };
     let reports = texts.say_with(
         "study-reports-count",
         [
@@ -158,13 +146,13 @@ pub(crate) fn Question(QuestionProps { study, question }: &QuestionProps) -> Htm
             if is_open && is_owner && !rules.is_open {
                 <Unanswered study={study.clone()} question={question.clone()} />
             }
-            { closing.status(&texts) }
-            <div class="row">
-                if is_open && (is_collector || is_owner) {
-                    <button type="button" class={classes!("close", (!has_enough).then_some("quiet danger"))} disabled={closing.is_running()} onclick={close}>
-                        { if has_enough { texts.say("study-close") } else if view.waiting > 0 { texts.say("study-close-discard") } else { texts.say("study-close-without") } }
-                    </button>
+            if is_open && (is_collector || is_owner) {
+                if !has_enough {
+                    { too_few(&texts, &study.page) }
                 }
+                <Close study={study.clone()} question={question.clone()} />
+            }
+            <div class="row">
                 if let Some(index) = view.index {
                     <PageLink to={Route::Entry { index }}>{ texts.say("study-question-on-ledger") }</PageLink>
                 }
@@ -173,6 +161,49 @@ pub(crate) fn Question(QuestionProps { study, question }: &QuestionProps) -> Htm
                 }
             </div>
         </article>
+    }
+}
+
+/// Closes an open question, which cannot be opened again.
+#[component]
+fn Close(QuestionProps { study, question }: &QuestionProps) -> Html {
+    let (texts, closing) = (use_texts(), use_request());
+    let view = &question.view;
+    let has_enough = view.counted >= study.page.rules.min_contributors;
+    let on_confirm = {
+        let (study, closing, question) = (study.clone(), closing.clone(), view.id);
+        Callback::from(move |_| {
+            let request = CloseQuestion {
+                study: study.address(),
+                question,
+                without_total: !has_enough,
+            };
+            closing.send(&request, study.refresh.clone());
+        })
+    };
+
+    let words = if has_enough {
+        texts.say("study-close")
+    } else if view.waiting > 0 {
+        texts.say("study-close-discard")
+    } else {
+        texts.say("study-close-without")
+    };
+    let effect = if has_enough {
+        texts.say("study-close-effect")
+    } else {
+        let answers = view.counted.saturating_add(view.waiting);
+        texts.say_with("study-close-without-effect", [("count", answers.into())])
+    };
+    html! {
+        <>
+            { closing.status(&texts) }
+            <div class="closing">
+                <Confirm id={format!("close-{}", view.id)} class={classes!("close", (!has_enough).then_some("quiet danger"))}
+                    disabled={closing.is_running()} label={format!("{words}…")} question={texts.say("study-close-question")} {effect}
+                    yes={words} no={texts.say("study-close-no")} {on_confirm} />
+            </div>
+        </>
     }
 }
 

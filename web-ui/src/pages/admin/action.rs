@@ -12,10 +12,13 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-/// Builds a request from the values of the fields. The error is for the admin.
-type Build = dyn Fn(&[String]) -> Result<Request<()>, String>;
-/// Shows an answer, given its text.
-type Report = dyn Fn(&Texts, &str) -> Html;
+/// Builds a request from the values of the fields. The error is a sentence for the admin.
+type Build = dyn Fn(&Texts, &[String]) -> Result<Request<()>, String>;
+/// Shows an answer, given the values of the fields and its text.
+type Report = dyn Fn(&Texts, &[String], &str) -> Html;
+
+/// An action with the values of its fields, and the texts for what is wrong with those.
+type Sending = (Action, Vec<String>, Texts);
 
 /// One request that changes something.
 #[derive(Clone)]
@@ -45,7 +48,7 @@ pub(super) enum Field {
 impl Action {
     pub(super) fn new<A>(name: &'static str, verb: String, request: Request<A>) -> Self {
         let request = request.untyped();
-        Self::with_fields(name, verb, [], move |_| Ok(request.clone()))
+        Self::with_fields(name, verb, [], move |_, _| Ok(request.clone()))
     }
 
     /// An action whose request depends on what the admin enters in the dialog.
@@ -53,10 +56,10 @@ impl Action {
         name: &'static str,
         verb: String,
         fields: [Field; N],
-        build: impl Fn(&[String; N]) -> Result<Request<A>, String> + 'static,
+        build: impl Fn(&Texts, &[String; N]) -> Result<Request<A>, String> + 'static,
     ) -> Self {
-        Self::with_field_list(name, verb, fields.into(), move |values| {
-            build(values.try_into().expect("each field has one value"))
+        Self::with_field_list(name, verb, fields.into(), move |texts, values| {
+            build(texts, values.try_into().expect("each field has one value"))
         })
     }
 
@@ -65,9 +68,10 @@ impl Action {
         name: &'static str,
         verb: String,
         fields: Vec<Field>,
-        build: impl Fn(&[String]) -> Result<Request<A>, String> + 'static,
+        build: impl Fn(&Texts, &[String]) -> Result<Request<A>, String> + 'static,
     ) -> Self {
-        let request = move |values: &[String]| build(values).map(Request::untyped);
+        let request =
+            move |texts: &Texts, values: &[String]| build(texts, values).map(Request::untyped);
         Self {
             name,
             verb,
@@ -85,7 +89,7 @@ impl Action {
         name: &'static str,
         verb: String,
         fields: [Field; N],
-        build: impl Fn(&[String; N]) -> Result<Request<A>, String> + 'static,
+        build: impl Fn(&Texts, &[String; N]) -> Result<Request<A>, String> + 'static,
         view: fn(&Texts, A) -> Html,
     ) -> Self {
         Self::with_fields(name, verb, fields, build).reports(view)
@@ -96,8 +100,16 @@ impl Action {
         self,
         view: fn(&Texts, A) -> Html,
     ) -> Self {
-        let report = move |texts: &Texts, answer: &str| match parse(answer) {
-            Ok(answer) => view(texts, answer),
+        self.reports_choice(move |texts, _, answer| view(texts, answer))
+    }
+
+    /// Like [`Self::reports`], but `view` also gets the values of the fields.
+    pub(super) fn reports_choice<A: DeserializeOwned>(
+        self,
+        view: impl Fn(&Texts, &[String], A) -> Html + 'static,
+    ) -> Self {
+        let report = move |texts: &Texts, values: &[String], answer: &str| match parse(answer) {
+            Ok(answer) => view(texts, values, answer),
             Err(failure) => failure.show(texts),
         };
         Self {
@@ -162,6 +174,30 @@ impl Admin {
     }
 }
 
+/// What became of an action.
+struct Outcome {
+    action: Action,
+    values: Vec<String>,
+    answer: Result<String, Failure>,
+}
+
+impl Outcome {
+    fn show(&self, texts: &Texts) -> Html {
+        match (&self.answer, &self.action.report) {
+            (Err(failure), _) => failure.show(texts),
+            (Ok(answer), Some(report)) => report(texts, &self.values, answer),
+            (Ok(_), None) => {
+                let verb = self.action.verb.as_str();
+                notice(&texts.say_with("admin-done", [("action", verb.into())]))
+            }
+        }
+    }
+}
+
+pub(super) fn notice(words: &str) -> Html {
+    html! { <p class="notice">{ words }</p> }
+}
+
 #[derive(Properties, PartialEq)]
 pub(super) struct ActionProviderProps {
     pub(super) client: Client,
@@ -175,7 +211,7 @@ pub(super) struct ActionProviderProps {
 pub(super) fn ActionProvider(props: &ActionProviderProps) -> Html {
     let texts = use_texts();
     let asking = use_state(|| None::<Action>);
-    let last = use_state(|| None::<(Action, Result<String, Failure>)>);
+    let last = use_state(|| None::<Outcome>);
     let (changes, is_sending) = (use_mut_ref(|| 0), use_mut_ref(|| false));
     let (dialog, outcome) = (use_node_ref(), use_node_ref());
     let forget = last.setter();
@@ -197,16 +233,16 @@ pub(super) fn ActionProvider(props: &ActionProviderProps) -> Html {
         last.setter(),
         Rc::clone(&changes),
     );
-    let send = use_callback((), move |(action, values): (Action, Vec<String>), ()| {
+    let send = use_callback((), move |(action, values, texts): Sending, ()| {
         let ((client, asking, last, changes), is_sending) = (held.clone(), Rc::clone(&is_sending));
         let is_dialog = action.question.is_some();
         if is_dialog && is_sending.replace(true) {
             return; // a double click
         }
         spawn_local(async move {
-            let answer = match (action.request)(&values) {
+            let answer = match (action.request)(&texts, &values) {
                 Ok(request) => client.send(&request).await,
-                Err(why) => Err(Failure::Refused(why)),
+                Err(why) => Err(Failure::Invalid(why)),
             };
             if is_dialog {
                 is_sending.replace(false);
@@ -217,38 +253,30 @@ pub(super) fn ActionProvider(props: &ActionProviderProps) -> Html {
                 }
                 *changes.borrow_mut() += 1;
             }
-            last.set(Some((action, answer)));
+            last.set(Some(Outcome {
+                action,
+                values,
+                answer,
+            }));
         });
     });
     let (ask, forget, at_once) = (asking.setter(), last.setter(), send.clone());
-    let on_action = use_callback((), move |action: Action, ()| {
+    let on_action = use_callback(texts.clone(), move |action: Action, texts| {
         forget.set(None);
         if action.question.is_some() {
             ask.set(Some(action));
         } else {
-            at_once.emit((action, Vec::new()));
+            at_once.emit((action, Vec::new(), texts.clone()));
         }
     });
-    let (ask, closed) = (asking.setter(), dialog.clone());
+    let (ask, forget, closed) = (asking.setter(), last.setter(), dialog.clone());
     let close = Callback::from(move |()| {
         // Closing it before it is empty returns the focus to the button.
         call(&closed, "close");
         ask.set(None);
+        forget.set(None);
     });
-    let answer = match &*last {
-        None => Html::default(),
-        Some((_, Err(failure))) => failure.show(&texts),
-        Some((
-            Action {
-                report: Some(report),
-                ..
-            },
-            Ok(answer),
-        )) => report(&texts, answer),
-        Some((action, Ok(_))) => {
-            html! { <p class="notice">{ texts.say_with("admin-done", [("action", action.verb.as_str().into())]) }</p> }
-        }
-    };
+    let answer = last.as_ref().map_or_default(|last| last.show(&texts));
     let (inside, outside) = if asking.is_some() {
         (answer, Html::default())
     } else {
@@ -280,11 +308,11 @@ fn form(
     texts: &Texts,
     action: &Action,
     failure: Html,
-    send: &Callback<(Action, Vec<String>)>,
+    send: &Callback<Sending>,
     close: &Callback<()>,
 ) -> Html {
     let (subject, effect) = action.question.clone().unwrap_or_default();
-    let asked = action.clone();
+    let (asked, language) = (action.clone(), texts.clone());
     let onsubmit = send.reform(move |event: SubmitEvent| {
         event.prevent_default();
         let value = |(at, field): (usize, &Field)| {
@@ -299,7 +327,7 @@ fn form(
             .iter()
             .enumerate()
             .map(|field| value(field).unwrap_or_default());
-        (asked.clone(), values.collect())
+        (asked.clone(), values.collect(), language.clone())
     });
     let field = |(at, field): (usize, &Field)| html! { <FieldInput id={field_id(at)} field={field.clone()} /> };
     html! {

@@ -4,7 +4,7 @@ use crate::browser;
 use crate::components::error::english_details;
 use crate::texts::Texts;
 use serde::de::DeserializeOwned;
-use shared::api::problem::Problem;
+use shared::api::problem::{Problem, ProblemCode};
 use shared::api::routes::Request;
 use std::rc::Rc;
 use wasm_bindgen::{JsCast as _, JsValue};
@@ -26,6 +26,8 @@ pub(super) enum Failure {
     Token,
     /// Why, in English.
     Refused(String),
+    /// What is wrong with a field, in the language of the page. Nothing was sent.
+    Invalid(String),
 }
 
 impl Client {
@@ -47,13 +49,8 @@ impl Client {
     pub(super) async fn send(&self, request: &Request<()>) -> Result<String, Failure> {
         match self.fetch(request).await {
             Ok((200..300, text)) => Ok(text),
-            Ok((401 | 403, _)) => Err(Failure::Token),
-            Ok((_, text)) => {
-                let problem: Problem = parse(&text)?;
-                let details = problem.errors.into_iter().map(|error| error.detail);
-                let words: Vec<_> = [problem.detail].into_iter().chain(details).collect();
-                Err(Failure::Refused(words.join("\n")))
-            }
+            Ok((401, _)) => Err(Failure::Token),
+            Ok((_, text)) => Err(Failure::of(parse(&text)?)),
             Err(_) => Err(Failure::Unreachable),
         }
     }
@@ -81,14 +78,52 @@ pub(super) fn parse<T: DeserializeOwned>(text: &str) -> Result<T, Failure> {
 }
 
 impl Failure {
+    fn of(problem: Problem) -> Self {
+        if problem.code == ProblemCode::MissingScope {
+            return Self::Token;
+        }
+
+        // The error of a single field is also the detail of its problem.
+        let mut words = problem.detail;
+        for error in problem.errors {
+            if !words.contains(&error.detail) {
+                words = format!("{words}\n{}", error.detail);
+            }
+        }
+        Self::Refused(words)
+    }
+
     pub(super) fn show(&self, texts: &Texts) -> Html {
         let what = match self {
             Self::Unreachable => html! { <p>{ texts.say("admin-unreachable") }</p> },
             Self::Token => html! { <p>{ texts.say("admin-wrong-token") }</p> },
+            Self::Invalid(what) => html! { <p>{ what }</p> },
             Self::Refused(why) => {
                 html! { <><p>{ texts.say("admin-refused") }</p>{ english_details(texts, why) }</> }
             }
         };
         html! { <div class="problem" role="alert">{ what }</div> }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use shared::api::problem::FieldError;
+
+    #[test]
+    fn a_refusal_says_each_fault_once_and_blames_the_token_only_for_a_missing_scope() {
+        let error = |detail: &str| FieldError {
+            pointer: String::new(),
+            detail: detail.to_owned(),
+        };
+        let problem = Problem {
+            errors: vec![error("too long"), error("not plain")],
+            ..Problem::new(ProblemCode::Forbidden, "too long")
+        };
+        let expected = Failure::Refused("too long\nnot plain".to_owned());
+        assert_eq!(Failure::of(problem), expected);
+        let scope = Problem::new(ProblemCode::MissingScope, "");
+        assert_eq!(Failure::of(scope), Failure::Token);
     }
 }

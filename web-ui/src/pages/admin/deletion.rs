@@ -22,7 +22,7 @@ pub(super) fn delete(texts: &Texts, target: &Target, subject: String, effect: &s
         "delete",
         texts.say("admin-delete"),
         [],
-        move |_| Ok(request.clone()),
+        move |_, _| Ok(request.clone()),
         |_, deletion| html! { <Report number={deletion.id.to_string()} /> },
     )
     .destroys(subject, effect)

@@ -1,6 +1,6 @@
 //! The jobs of all submitters.
 
-use super::action::{Action, Field, use_admin};
+use super::action::{Action, Field, notice, use_admin};
 use super::deletion::delete;
 use super::list::{section, two_lines, use_list, use_read};
 use crate::api;
@@ -14,6 +14,7 @@ use crate::pages::jobs::search::SearchField;
 use crate::polling::use_polled_every;
 use crate::route::Route;
 use crate::texts::{Texts, use_texts};
+use serde::de::IgnoredAny;
 use shared::api::deletions::Target;
 use shared::api::jobs::{CancelJob, Headline, Hold, JobView, PauseJob, WaitingReason};
 use shared::api::keys::ApprovedKey;
@@ -108,20 +109,23 @@ fn about(texts: &Texts, job: &JobView, is_public: bool) -> Html {
 
 /// What is known of the people behind keys. Empty until the server has answered.
 struct Owners {
-    approved: Option<Rc<Page<ApprovedKey>>>,
+    noted: Option<Rc<Page<ApprovedKey>>>,
     /// The newest public jobs, in which owners name themselves.
     public: Rc<Vec<PublicJob>>,
 }
 
 #[hook]
 fn use_owners() -> Owners {
-    let approved = use_read(routes::keys().page_size(MAX_PAGE_SIZE), OWNERS_MS);
+    let noted = use_read(
+        routes::keys().noted(true).page_size(MAX_PAGE_SIZE),
+        OWNERS_MS,
+    );
     let public = use_polled_every(OWNERS_MS, (), async |()| {
         let page = api::json(&routes::public_jobs().page_size(100)).await;
         Some(Rc::new(page.ok()?.items))
     });
     Owners {
-        approved: approved.and_then(Result::ok),
+        noted: noted.and_then(Result::ok),
         public: public.unwrap_or_default(),
     }
 }
@@ -131,8 +135,8 @@ impl Owners {
     /// public. The key always follows, because anybody can choose any name.
     fn name(&self, texts: &Texts, job: &JobView) -> String {
         let key = short(&job.submitter_key.to_string());
-        let mut approved = self.approved.iter().flat_map(|page| &page.items);
-        let noted = approved.find(|one| one.key == job.submitter_key && !one.note.is_empty());
+        let mut noted = self.noted.iter().flat_map(|page| &page.items);
+        let noted = noted.find(|one| one.key == job.submitter_key);
         let mut public = self.public.iter();
         let claimed = public.find(|one| one.job_id == job.job_id && !one.by.is_empty());
         match (noted, claimed) {
@@ -221,9 +225,21 @@ pub(super) fn hide<A>(
     effect: String,
 ) -> Action {
     let fields = [Field::Check(texts.say("admin-hidden"), true)];
-    Action::with_fields("hide", texts.say("admin-hide"), fields, move |[value]| {
-        let hidden = !value.is_empty();
-        Ok(route(&Hide { hidden }))
-    })
+    Action::with_fields(
+        "hide",
+        texts.say("admin-hide"),
+        fields,
+        move |_, [value]| {
+            let hidden = !value.is_empty();
+            Ok(route(&Hide { hidden }))
+        },
+    )
     .asks(subject, effect)
+    .reports_choice(|texts, values, _: IgnoredAny| {
+        if values.iter().all(String::is_empty) {
+            notice(&texts.say("admin-now-shown"))
+        } else {
+            notice(&texts.say("admin-now-hidden"))
+        }
+    })
 }

@@ -5,9 +5,9 @@ mod stolen;
 use super::action::{Action, Field, use_admin};
 use super::deletion::delete;
 use super::list::{OFTEN_MS, section, show, table, two_lines, use_list, use_read};
-use super::volunteers::days;
 use crate::components::bytes::bytes;
 use crate::components::compute::counts::as_number;
+use crate::components::days::{days, optional_days};
 use crate::components::fuel::instructions;
 use crate::components::short::short;
 use crate::texts::{Texts, use_texts};
@@ -40,7 +40,7 @@ pub(super) fn Requests() -> Html {
             routes::decline_posting(key),
         );
         let actions = admin.buttons([
-            Some(approve(&texts, key, &note)),
+            Some(approve(texts.say("admin-approve"), key)),
             Some(approve_for_days(&texts, key, &note)),
             Some(decline),
         ]);
@@ -64,27 +64,27 @@ pub(super) fn Requests() -> Html {
     section("requests-heading", texts.say("admin-requests"), content)
 }
 
+/// With an empty note the key keeps its own. Without days the approval has no time limit.
 fn approval(key: SubmitterKey, note: &str, expires_in_days: Option<u32>) -> Request<ApprovedKey> {
     routes::approve_key(&ApproveKey {
         key,
         note: note.to_owned(),
         expires_in_days,
+        permanent: expires_in_days.is_none(),
     })
 }
 
-fn approve(texts: &Texts, key: SubmitterKey, note: &str) -> Action {
-    let request = approval(key, note, None);
-    Action::new("approve", texts.say("admin-approve"), request)
+fn approve(verb: String, key: SubmitterKey) -> Action {
+    Action::new("approve", verb, approval(key, "", None))
 }
 
 /// Also sets a new end for a key that is approved.
 fn approve_for_days(texts: &Texts, key: SubmitterKey, note: &str) -> Action {
     let subject = format!("{} {note}", short(&key.to_string()));
     let fields = [Field::Text(texts.say("admin-approve-days"), "30".into())];
-    let (verb, note) = (texts.say("admin-approve-for"), note.to_owned());
-    Action::with_fields("approve-for-days", verb, fields, move |[typed]| {
-        let count = days(typed)?.ok_or("write the days as a whole number")?;
-        Ok(approval(key, &note, Some(count)))
+    let verb = texts.say("admin-approve-for");
+    Action::with_fields("approve-for-days", verb, fields, move |texts, [typed]| {
+        Ok(approval(key, "", Some(days(texts, typed)?)))
     })
     .asks(subject, texts.say("admin-approve-for-effect"))
 }
@@ -94,7 +94,7 @@ fn note_with_expiry(texts: &Texts, key: &ApprovedKey) -> String {
     let state = match (is_approved(key), key.expires_at_ms) {
         _ if key.stolen => texts.say("admin-stolen"),
         (true, None) => return key.note.clone(),
-        (false, None) => return texts.say("admin-not-approved"),
+        (false, None) => texts.say("admin-not-approved"),
         (true, Some(at)) => {
             texts.say_with("admin-approved-until", [("time", texts.time(at).into())])
         }
@@ -147,8 +147,9 @@ pub(super) fn Keys() -> Html {
         Field::Text(texts.say("admin-days"), String::new()),
     ];
     let verb = texts.say("admin-approve-key");
-    let add = Action::with_fields("add-key", verb, fields, |[key, note, typed]| {
-        Ok(approval(parse_key(key)?, note, days(typed)?))
+    let add = Action::with_fields("add-key", verb, fields, |texts, [key, note, typed]| {
+        let key = parse_key(texts, key)?;
+        Ok(approval(key, note, optional_days(texts, typed)?))
     })
     .asks(texts.say("admin-key"), texts.say("admin-approve-effect"));
     let buttons = admin.buttons([Some(add), Some(stolen::revoke_typed(&texts))]);
@@ -160,43 +161,51 @@ pub(super) fn Keys() -> Html {
     }
 }
 
-fn parse_key(text: &str) -> Result<SubmitterKey, &'static str> {
-    text.parse().map_err(|_| "a key has 64 hex digits")
+fn parse_key(texts: &Texts, text: &str) -> Result<SubmitterKey, String> {
+    text.parse().map_err(|_| texts.say("data-wrong-key"))
 }
 
 const fn is_approved(key: &ApprovedKey) -> bool {
     key.approved_at_ms.0 > 0
 }
 
-fn actions(texts: &Texts, view: &ApprovedKey, used: Used) -> Vec<Action> {
-    let key = view.key;
-    let subject = || format!("{} {}", short(&key.to_string()), view.note);
+fn quota(texts: &Texts, key: SubmitterKey, subject: String) -> Action {
     let field = |label| Field::Text(label, String::new());
     let fields = [
         field(texts.say("admin-stored")),
         field(texts.say("admin-waiting-tasks")),
         field(texts.say("admin-fuel")),
     ];
-    let verb = texts.say("admin-quota");
-    let quota = Action::with_fields("quota", verb, fields, move |[stored, tasks, fuel]| {
+    let build = move |texts: &Texts, values: &[String; 3]| {
+        if values.iter().all(String::is_empty) {
+            return Err(texts.say("admin-no-quota"));
+        }
+
         let read = |text: &String, number| {
-            (!text.is_empty())
-                .then(|| Limit::parse(text, number))
-                .transpose()
+            let limit = (!text.is_empty()).then(|| Limit::parse(text, number));
+            let wrong = |_| texts.say_with("admin-wrong-quota", [("text", text.as_str().into())]);
+            limit.transpose().map_err(wrong)
         };
+        let [stored, tasks, fuel] = values;
         let quota = SetQuota {
             stored_bytes: read(stored, job_request::size)?,
             waiting_tasks: read(tasks, Limit::count)?,
             fuel_per_day: read(fuel, Limit::count)?,
         };
         Ok(routes::set_quota(key, &quota))
-    })
-    .asks(subject(), texts.say("admin-quota-effect"));
+    };
+    Action::with_fields("quota", texts.say("admin-quota"), fields, build)
+        .asks(subject, texts.say("admin-quota-effect"))
+}
+
+fn actions(texts: &Texts, view: &ApprovedKey, used: Used) -> Vec<Action> {
+    let key = view.key;
+    let subject = || format!("{} {}", short(&key.to_string()), view.note);
     let right = if is_approved(view) {
         Action::new("revoke", texts.say("admin-revoke"), routes::revoke_key(key))
             .destroys(subject(), texts.say("admin-revoke-key-effect"))
     } else {
-        approve(texts, key, &view.note)
+        approve(texts.say("admin-approve"), key)
     };
     let stop = Action::new(
         "stop-jobs",
@@ -223,12 +232,15 @@ fn actions(texts: &Texts, view: &ApprovedKey, used: Used) -> Vec<Action> {
         let undo = stolen::undo(texts, key, subject());
         return vec![stolen::check(texts, key), undo, delete];
     }
-    vec![
-        quota,
+
+    let mut actions = vec![
+        quota(texts, key, subject()),
         right,
         approve_for_days(texts, key, &view.note),
-        stop,
-        stolen::revoke(texts, key, subject()),
-        delete,
-    ]
+    ];
+    if is_approved(view) && view.expires_at_ms.is_some() {
+        actions.push(approve(texts.say("admin-remove-limit"), key));
+    }
+    actions.extend([stop, stolen::revoke(texts, key, subject()), delete]);
+    actions
 }

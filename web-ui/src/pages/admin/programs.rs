@@ -54,9 +54,12 @@ pub(super) fn Programs() -> Html {
 
 fn withdraw(texts: &Texts, name: &str) -> Action {
     let (verb, program) = (texts.say("admin-withdraw"), name.to_owned());
-    Action::with_fields("withdraw", verb, [reason_field(texts)], move |[reason]| {
-        Ok(routes::withdraw_program(&program, &unsigned(reason)))
-    })
+    Action::with_fields(
+        "withdraw",
+        verb,
+        [reason_field(texts)],
+        move |_, [reason]| Ok(routes::withdraw_program(&program, &unsigned(reason))),
+    )
     .destroys(name.to_owned(), texts.say("admin-withdraw-program-effect"))
 }
 
@@ -67,9 +70,17 @@ fn withdraw_by_name(texts: &Texts) -> Action {
         texts.say("admin-withdraw-named"),
         [name, reason_field(texts)],
     );
-    Action::with_fields("withdraw-named", verb, fields, |[program, reason]| {
-        Ok(routes::withdraw_program(program, &unsigned(reason)))
-    })
+    Action::with_fields(
+        "withdraw-named",
+        verb,
+        fields,
+        |texts, [program, reason]| {
+            if !program.contains('@') {
+                return Err(texts.say("admin-wrong-program"));
+            }
+            Ok(routes::withdraw_program(program, &unsigned(reason)))
+        },
+    )
     .destroys(
         texts.say("admin-programs"),
         texts.say("admin-withdraw-program-effect"),

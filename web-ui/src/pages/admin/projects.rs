@@ -42,7 +42,7 @@ pub(super) fn Projects() -> Html {
 fn allow(texts: &Texts, project: &Project) -> Action {
     let name = project.name.clone();
     let field = Field::Text(texts.say("project-site-origin"), "https://".to_owned());
-    let build = move |[origin]: &[String; 1]| {
+    let build = move |_: &Texts, [origin]: &[String; 1]| {
         let body = AllowOrigin {
             origin: origin.clone(),
             allowed: true,

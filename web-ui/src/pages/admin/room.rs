@@ -1,6 +1,6 @@
 //! Trusting the connected volunteers for some hours.
 
-use super::action::{Action, Field, use_admin};
+use super::action::{Action, Field, notice, use_admin};
 use super::list::{OFTEN_MS, show, use_read};
 use super::volunteers::subject;
 use crate::texts::{Texts, use_texts};
@@ -34,8 +34,7 @@ fn trust(texts: &Texts, room: &ConnectedNodes, count: u32) -> Action {
             true,
         ));
     }
-    let invalid = texts.say_with("admin-room-invalid", [("most", MAX_TRUST_HOURS.into())]);
-    let build = move |values: &[String]| {
+    let build = move |texts: &Texts, values: &[String]| {
         let ticked = keys.iter().zip(values.iter().skip(1));
         let ticked = ticked.filter(|(_, tick)| !tick.is_empty());
         let nodes: Vec<_> = ticked.map(|(key, _)| *key).collect();
@@ -43,13 +42,17 @@ fn trust(texts: &Texts, room: &ConnectedNodes, count: u32) -> Action {
             Some(hours @ 0..=MAX_TRUST_HOURS) if !nodes.is_empty() => {
                 Ok(routes::trust_room(&TrustRoom { nodes, hours }))
             }
-            _ => Err(invalid.clone()),
+            _ => Err(texts.say_with("admin-room-invalid", [("most", MAX_TRUST_HOURS.into())])),
         }
     };
     let volunteers = texts.say_with("admin-room-count", [("count", count.into())]);
     Action::with_field_list("trust-room", texts.say("admin-room-trust"), fields, build)
         .asks(volunteers, texts.say("admin-room-effect"))
-        .reports(|texts, room: RoomTrusted| {
+        .reports_choice(|texts, values, room: RoomTrusted| {
+            if values.first().is_some_and(|hours| hours.parse() == Ok(0_u32)) {
+                return notice(&texts.say("admin-room-ended"));
+            }
+
             let count = u32::try_from(room.trusted.len()).unwrap_or(u32::MAX);
             let time = texts.time(room.until_ms);
             html! {

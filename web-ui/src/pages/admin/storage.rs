@@ -1,10 +1,11 @@
 //! Storage nodes, and the proposal that changes who they are.
 
-use super::action::{Action, Admin, Field, use_admin};
+use super::action::{Action, Admin, Field, notice, use_admin};
 use super::list::{OFTEN_MS, section, show, table, two_lines, use_read};
 use crate::components::command::Command;
 use crate::components::icon::{IconName, state_mark};
 use crate::texts::{Texts, use_texts};
+use serde::de::IgnoredAny;
 use shared::api::routes;
 use shared::api::storage::{
     AddStorageNode, ApprovalView, ProposalView, SeatChange, StorageNodeView, StorageView,
@@ -27,7 +28,8 @@ pub(super) fn Storage() -> Html {
                 texts.say("admin-remove"),
                 routes::remove_storage_node(&node.name),
             )
-            .destroys(node.name.clone(), effect);
+            .destroys(node.name.clone(), effect)
+            .reports(proposed);
             let place = node
                 .url
                 .clone()
@@ -50,7 +52,7 @@ pub(super) fn Storage() -> Html {
             "add-node",
             texts.say("admin-add"),
             [Field::Text(texts.say("admin-address"), String::new())],
-            |[url]| {
+            |_, [url]| {
                 let url = url.clone();
                 Ok(routes::add_storage_node(&AddStorageNode { url }))
             },
@@ -58,19 +60,24 @@ pub(super) fn Storage() -> Html {
         .asks(
             texts.say("admin-storage-node"),
             texts.say("admin-add-effect"),
-        );
+        )
+        .reports(proposed);
         html! {
             <>
                 <p>{ texts.say_with("admin-quorum", [("threshold", view.policy.threshold.into()), ("count", view.nodes.len().into())]) }</p>
                 { table("storage-nodes", &columns, String::new(), view.nodes.iter().map(row).collect()) }
                 { admin.buttons([Some(add)]) }
-                if let Some(proposed) = &view.proposal {
-                    { proposal(&texts, &admin, view, proposed) }
+                if let Some(waiting) = &view.proposal {
+                    { proposal(&texts, &admin, view, waiting) }
                 }
             </>
         }
     });
     section("storage-heading", texts.say("admin-storage"), content)
+}
+
+fn proposed(texts: &Texts, _: IgnoredAny) -> Html {
+    notice(&texts.say("admin-proposed"))
 }
 
 fn state(texts: &Texts, node: &StorageNodeView, blocks: u64) -> Html {

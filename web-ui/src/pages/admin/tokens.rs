@@ -4,8 +4,8 @@ mod revocation;
 
 use super::action::{Action, Field, use_admin};
 use super::list::{section, show, two_lines, use_all, use_list};
-use super::volunteers::days;
 use crate::components::copy::CopyField;
+use crate::components::days::optional_days;
 use crate::texts::{Texts, use_texts};
 use revocation::revocation;
 use shared::api::routes;
@@ -100,13 +100,13 @@ fn create(texts: &Texts) -> Action {
         "create-token",
         texts.say("admin-create"),
         [name, lifetime, post, read, publish, ban, measure, all],
-        |[name, lifetime, checked @ ..]| {
+        |texts, [name, lifetime, checked @ ..]| {
             let scopes = Scope::ALL.into_iter().zip(checked);
             let scopes = scopes.filter(|(_, value)| !value.is_empty());
             Ok(routes::create_token(&CreateToken {
                 name: name.clone(),
                 scopes: scopes.map(|(scope, _)| scope).collect(),
-                expires_in_days: days(lifetime)?,
+                expires_in_days: optional_days(texts, lifetime)?,
             }))
         },
         |texts, created| html! { <div class="panel"><CopyField id="new-token" label={texts.say("admin-secret")} value={created.secret} /></div> },

@@ -6,6 +6,7 @@ use super::list::{section, two_lines, use_list};
 use super::room::Room;
 use crate::components::compute::counts::as_number;
 use crate::components::compute::record::LAST_DAY_MS;
+use crate::components::days::optional_days;
 use crate::components::short::short;
 use crate::components::tabs::Tabs;
 use crate::pages::jobs::search::SearchField;
@@ -132,6 +133,7 @@ fn actions(texts: &Texts, node: &NodeView) -> [Option<Action>; 4] {
     });
     let ban = if is_banned {
         Action::new("unban", texts.say("admin-unban"), unban())
+            .asks(subject(node), texts.say("admin-unban-effect"))
     } else {
         let fields = [
             Field::Text(texts.say("admin-ban-reason"), String::new()),
@@ -143,8 +145,9 @@ fn actions(texts: &Texts, node: &NodeView) -> [Option<Action>; 4] {
             "ban",
             texts.say("admin-ban"),
             fields,
-            move |[why, text, doubt]| {
-                Ok(set_ban(true, days(text)?, why.clone(), !doubt.is_empty()))
+            move |texts, [why, days, doubt]| {
+                let days = optional_days(texts, days)?;
+                Ok(set_ban(true, days, why.clone(), !doubt.is_empty()))
             },
         )
         .destroys(subject(node), effect)
@@ -167,11 +170,7 @@ fn actions(texts: &Texts, node: &NodeView) -> [Option<Action>; 4] {
         subject(node),
         texts.say("admin-hide-name-effect"),
     );
-    [Some(ban), overrule, Some(trust), Some(hide_name)]
-}
-
-/// A number of days; `None` for an empty field.
-pub(super) fn days(text: &str) -> Result<Option<u32>, String> {
-    let days = (!text.is_empty()).then(|| text.parse()).transpose();
-    days.map_err(|_| "write the days as a whole number".into())
+    // A banned volunteer is never proven.
+    let trust = (!is_banned || !proven).then_some(trust);
+    [Some(ban), overrule, trust, Some(hide_name)]
 }

@@ -9,7 +9,7 @@ use shared::api::status::ServerLimits;
 use shared::job::leaf::{Leaf, decode_chunk_list};
 use shared::source::difference::added;
 use shared::source::{Source, empty_chunk};
-use shared::text::plain::hidden_in;
+use shared::text::plain::{hidden_in, hidden_in_lines};
 use std::collections::BTreeMap;
 
 /// Decodes a version and checks its signature. The owner must have signed the request too.
@@ -33,12 +33,12 @@ pub(super) fn invalid(detail: impl Into<String>) -> ApiError {
 
 pub(super) fn check_texts(source: &Source) -> Result<(), ApiError> {
     let texts = [
-        ("title", &source.title),
-        ("description", &source.about),
-        ("split", &source.split),
+        ("title", hidden_in(&source.title)),
+        ("description", hidden_in_lines(&source.about)),
+        ("split", hidden_in(&source.split)),
     ];
-    for (what, text) in texts {
-        if let Some(hidden) = hidden_in(text) {
+    for (what, hidden) in texts {
+        if let Some(hidden) = hidden {
             return Err(invalid(format!(
                 "the {what} has {hidden}, which cannot be seen: plain text only"
             )));

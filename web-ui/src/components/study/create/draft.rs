@@ -1,6 +1,6 @@
 //! The rules of a new study as they are typed.
 
-use super::super::inputs::{keys, lines};
+use super::super::inputs::{self, keys, lines};
 use crate::texts::Texts;
 use shared::program::is_program_name;
 use shared::sum::form::{Column, Form, Function, Options, Range, Values};
@@ -109,7 +109,7 @@ impl RulesDraft {
     }
 
     pub(super) fn may_have_exactly_one_row(&self) -> bool {
-        self.max_rows.parse() == Ok(1_u32)
+        inputs::whole(&self.max_rows) == Some(1)
     }
 
     pub(super) fn has_function(&self) -> bool {
@@ -119,8 +119,8 @@ impl RulesDraft {
     /// The rules, or a sentence about what is wrong. The browser has checked the whole numbers.
     pub(super) fn rules(&self, texts: &Texts) -> Result<Rules, String> {
         let whole = |text: &str| {
-            text.parse::<u32>()
-                .map_err(|_| texts.say_with("study-wrong-whole", [("text", text.into())]))
+            inputs::whole(text)
+                .ok_or_else(|| texts.say_with("study-wrong-whole", [("text", text.into())]))
         };
         if !is_program_name(self.name.trim()) {
             return Err(texts.say("study-wrong-name"));

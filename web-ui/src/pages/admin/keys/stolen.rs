@@ -25,7 +25,7 @@ pub(super) fn revoke(texts: &Texts, key: SubmitterKey, subject: String) -> Actio
 pub(super) fn revoke_typed(texts: &Texts) -> Action {
     let verb = texts.say("admin-revoke-stolen-key");
     let fields = [Field::Text(texts.say("admin-key"), String::new())];
-    let build = |[key]: &[String; 1]| Ok(request(parse_key(key)?));
+    let build = |texts: &Texts, [key]: &[String; 1]| Ok(request(parse_key(texts, key)?));
     Action::with_report("revoke-typed-key", verb, fields, build, report).destroys(
         texts.say("admin-key"),
         texts.say("admin-revoke-stolen-effect"),

@@ -59,7 +59,7 @@ fn revoke(texts: &Texts, client: &Client, token: &TokenView) -> Action {
     }
 
     let id = token.id.clone();
-    let request = move |checked: &[String]| {
+    let request = move |_: &Texts, checked: &[String]| {
         let recursive = checked.iter().any(|value| !value.is_empty());
         Ok(routes::revoke_token_and_list(
             &id,
