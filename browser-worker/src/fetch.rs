@@ -22,8 +22,8 @@ use web_sys::{
 const TRIES: u32 = 3;
 /// Pause before the first retry, ms. It doubles each time.
 const FIRST_WAIT_MS: u32 = 200;
-/// Largest refusal that is read, bytes.
-const MAX_REFUSAL_BYTES: u64 = 64 << 10;
+/// Largest answer to a [`post`] that is read, bytes.
+const MAX_ANSWER_BYTES: u64 = 64 << 10;
 /// Timeout without any data while connecting or reading, ms.
 const SILENCE_MS: u32 = 30_000;
 
@@ -133,20 +133,31 @@ async fn read(
     body(&response, &watch, limit, on_progress).await
 }
 
-/// Sends a request with a JSON body. The inner error is the coordinator's refusal, in its words.
-pub async fn post(request: routes::Request<()>) -> Result<Result<(), String>, JsValue> {
+/// The coordinator's refusal of a request.
+#[derive(Debug)]
+pub struct Refusal {
+    pub status: u16,
+    pub words: String,
+}
+
+/// Sends a request with a JSON body, and returns the body of its short answer.
+pub async fn post(request: routes::Request<()>) -> Result<Result<Vec<u8>, Refusal>, JsValue> {
     let init = RequestInit::new();
     init.set_method(request.method);
     init.set_body(&request.json.into());
     let header = ("content-type", "application/json".to_owned());
     let (response, watch) = send(&request.target, &init, &[header], Duration::ZERO).await?;
+
+    let answer = body(&response, &watch, MAX_ANSWER_BYTES, None).await?;
+    let answer = answer.unwrap_or_default();
     if response.ok() {
-        return Ok(Ok(()));
+        return Ok(Ok(answer));
     }
-    let refusal = body(&response, &watch, MAX_REFUSAL_BYTES, None).await?;
-    let refusal = refusal.ok().and_then(|refusal| refusal_words(&refusal));
-    let status = || format!("the coordinator answers {}", response.status());
-    Ok(Err(refusal.unwrap_or_else(status)))
+
+    let status = response.status();
+    let words = refusal_words(&answer);
+    let words = words.unwrap_or_else(|| format!("the coordinator answers {status}"));
+    Ok(Err(Refusal { status, words }))
 }
 
 /// Sends a request, and refuses redirects. The server has `extra_time` more than usual to begin its

@@ -116,14 +116,18 @@ pub async fn load_or_make(name: &str) -> Result<ProfileKey, KeyError> {
 
 /// Makes a new key and [replaces](replace) the stored one with it.
 pub async fn replace_with_new(name: &str) -> Result<ProfileKey, KeyError> {
-    let secret = new_secret()?;
+    Ok(replace_and_keep_seed(name, new_secret()?).await)
+}
+
+/// Like [`replace`], but the key can be saved to a file later.
+pub async fn replace_and_keep_seed(name: &str, secret: SecretKey) -> ProfileKey {
     let key = replace(name, secret.clone()).await;
     if key.storage != KeyStorage::Memory
         && let Ok(Some(database)) = open().await
     {
         unsaved::keep(&database, &secret).await;
     }
-    Ok(key)
+    key
 }
 
 fn new_secret() -> Result<SecretKey, KeyError> {
@@ -257,7 +261,7 @@ async fn key_in(database: &Database, record: &JsValue) -> Result<ProfileKey, Key
 }
 
 /// A key that lasts until the window closes.
-fn in_memory(secret: SecretKey) -> ProfileKey {
+pub fn in_memory(secret: SecretKey) -> ProfileKey {
     ProfileKey {
         public: secret.public_bytes(),
         storage: KeyStorage::Memory,

@@ -10,7 +10,6 @@ mod api;
 mod calls;
 mod chunks;
 mod crash;
-mod device;
 mod disproofs;
 mod draft;
 mod duplicate;

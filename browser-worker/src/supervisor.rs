@@ -10,6 +10,7 @@ mod file_cache;
 mod file_index;
 mod identity;
 mod input_cache;
+mod key;
 mod link;
 mod lock;
 mod offer;
@@ -18,6 +19,7 @@ mod pieces;
 mod pool;
 mod port;
 mod profile;
+mod requests;
 mod shell;
 mod socket;
 mod status;
@@ -28,7 +30,7 @@ use crate::keys::{KeyError, ProfileKey};
 use crate::sandbox_worker::{FromSandbox, SandboxCode, SandboxCodeError};
 use input_cache::Prepared;
 use lock::LockEvent;
-use page_protocol::volunteer::{FromSupervisor, NameState, TabCommand, ToSupervisor};
+use page_protocol::volunteer::{FromSupervisor, TabCommand, ToSupervisor};
 use port::Port;
 use shared::ids::{Digest, SeatNonce};
 use shared::volunteer::Event;
@@ -79,8 +81,6 @@ enum Message {
     Piece(u32, Digest, Option<Vec<u8>>),
     /// A vote could not be signed.
     CannotSign(KeyError),
-    /// What became of this name or team for the node.
-    Answered(profile::Choice, NameState),
     /// A timer has fired.
     Tick,
     /// Every second, unless the browser freezes this worker.
@@ -97,7 +97,7 @@ struct Inner {
     shell: RefCell<Shell>,
 }
 
-/// Handles messages from the page. Nothing else happens until the user presses Start.
+/// Handles messages from the page. Nothing computes until the user presses Start.
 pub fn start() {
     let Some(port) = Port::open() else {
         return; // only a worker can be a supervisor

@@ -30,9 +30,11 @@ mod plain_text;
 mod posted;
 mod posting;
 mod preview;
+mod profile;
 mod programs;
 mod projects;
 mod quotas;
+mod receipts;
 mod recent;
 mod shares;
 mod signed_body;
@@ -193,6 +195,8 @@ pub struct Api {
     is_code_used: AtomicBool,
     metrics: metrics::HttpMetrics,
     nonces: Nonces,
+    /// Kept apart from those of submitters, because anybody can sign an inquiry and fill them.
+    inquiry_nonces: Nonces,
     rate: RateLimit,
     appeals: jobs::doubts::AppealLimits,
     /// Done once a request has come through a proxy that does not say so.
@@ -255,6 +259,7 @@ impl Api {
             is_code_used: AtomicBool::default(),
             metrics: metrics::HttpMetrics::default(),
             nonces: Nonces::of_submitters(),
+            inquiry_nonces: Nonces::of_submitters(),
             rate: RateLimit::default(),
             appeals: jobs::doubts::AppealLimits::default(),
             silent_proxy: Once::new(),
@@ -406,6 +411,8 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(nodes::set_name))
         .routes(routes!(nodes::supply))
         .routes(routes!(nodes::jobs))
+        .routes(routes!(receipts::entry))
+        .routes(routes!(profile::read))
         .routes(routes!(accounts::one))
         .routes(routes!(accounts::link))
         .routes(routes!(teams::one))
@@ -470,6 +477,7 @@ fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(projects::list))
         .routes(routes!(projects::one, projects::change::change))
         .routes(routes!(projects::risk))
+        .routes(routes!(projects::work))
         .routes(routes!(projects::card::card))
         // Standing jobs
         .routes(routes!(

@@ -22,6 +22,7 @@ mod capacity;
 mod connection;
 mod event;
 pub mod hours;
+pub mod inquiry;
 mod link;
 pub mod name;
 pub mod preload;

@@ -19,6 +19,7 @@ mod findings;
 mod followed_data;
 mod function_over_table;
 mod home;
+mod identity;
 mod input_files;
 mod input_from;
 mod job_files;

@@ -50,6 +50,7 @@ mod pictures;
 mod policies;
 mod posting;
 mod priorities;
+mod profile;
 mod programs;
 mod progress;
 mod projects;

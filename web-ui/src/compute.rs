@@ -1,14 +1,16 @@
 //! The node of this browser, as the pages see it. It runs in the supervisor worker.
 //!
-//! `node` starts the worker and talks to it and to the other tabs. `signals` watches battery, CPU
+//! `node` starts the `worker` and talks to it and to the other tabs. `signals` watches battery, CPU
 //! pressure and visibility. `settings` are the user's limits; `schedule` has the hours and the
-//! daily data cap. `memory` keeps history and team between visits.
+//! daily data cap. `identity` uses the key, and `memory` keeps the history between visits.
 
+pub(crate) mod identity;
 pub(crate) mod memory;
 mod node;
 mod schedule;
 mod settings;
 mod signals;
+mod worker;
 
 pub(crate) use schedule::{Hours, format_minute, parse_minute};
 pub(crate) use settings::{DATA_MIB, Settings, cores, memory_choices};
@@ -17,11 +19,11 @@ use crate::browser;
 use crate::components::icon::LOGO;
 use crate::wake_lock::{self, use_wake_lock};
 use crate::web_lock::use_awake_lock;
+use identity::Choices;
 use node::Node;
-use page_protocol::volunteer::{History, Phase, Reason, Snapshot};
-use shared::ids::UnixMs;
+use page_protocol::volunteer::{Choice, History, Phase, Reason, Snapshot};
+use shared::ids::{NodeKey, UnixMs};
 use shared::volunteer::protocol::ProjectChoice;
-use shared::volunteer::team::TeamChoice;
 use std::rc::Rc;
 use yew::html::ChildrenProps;
 use yew::prelude::*;
@@ -44,20 +46,15 @@ pub(crate) struct View {
     pub(crate) persisted: Option<bool>,
     /// `None` if the browser does not tell.
     pub(crate) on_battery: Option<bool>,
-    /// Why the last key file was refused.
-    pub(crate) key_refused: Option<String>,
-    /// A key file is loaded and will be used at the next start.
-    pub(crate) key_waits: bool,
-    /// The key file was downloaded, so the user may have a copy of it.
-    pub(crate) key_handed_out: bool,
+    pub(crate) settings: Settings,
     /// The jobs and receipts of this and earlier visits.
     pub(crate) history: Rc<History>,
-    /// The team that the user chose last. Its name is empty if they left it.
-    pub(crate) team: Option<TeamChoice>,
+    pub(crate) name: Choices,
+    pub(crate) team: Choices,
+    /// Counts the changes of the key or its profile in all tabs. Pages read both again after each.
+    pub(crate) identity_changes: u32,
     /// The project that the user helps. `None`: all jobs alike.
     pub(crate) project: Option<ProjectChoice>,
-    /// A name that the node gets at the next start.
-    pub(crate) name_waits: Option<String>,
     /// When the volunteer was last here before this page was loaded.
     pub(crate) last_visit: Option<UnixMs>,
     /// Whether this tab computed until the page was loaded again.
@@ -74,26 +71,45 @@ impl View {
         });
         Self {
             location: NodeLocation::NotRunning,
-            snapshot: Rc::new(match blocking_reason() {
-                Some(reason) => Snapshot {
-                    phase: Phase::Blocked,
-                    ..Snapshot::off(reason)
-                },
-                None => Snapshot::off(Reason::NeverStarted),
-            }),
+            snapshot: Self::first_snapshot(),
             persisted: None,
             on_battery: None,
-            key_refused: None,
-            key_waits: false,
-            key_handed_out: false,
+            settings: Settings::saved(),
             history: Rc::new(memory::history()),
-            team: memory::team(),
+            name: Choices {
+                waiting: memory::waiting_name(),
+                sent: None,
+            },
+            team: Choices {
+                waiting: memory::waiting_team(),
+                sent: None,
+            },
+            identity_changes: 0,
             project: of_card.or_else(memory::project),
-            name_waits: memory::name(),
             last_visit: memory::last_visit(),
             was_interrupted: false,
             ends: 0,
         }
+    }
+
+    fn first_snapshot() -> Rc<Snapshot> {
+        Rc::new(match blocking_reason() {
+            Some(reason) => Snapshot {
+                phase: Phase::Blocked,
+                ..Snapshot::off(reason)
+            },
+            None => Snapshot::off(Reason::NeverStarted),
+        })
+    }
+
+    /// The volunteer's public key, if this browser has one.
+    pub(crate) fn key(&self) -> Option<NodeKey> {
+        self.history.node_key
+    }
+
+    /// Whether the node runs, in any tab, and the server has admitted it.
+    pub(crate) fn has_joined(&self) -> bool {
+        self.location != NodeLocation::NotRunning && self.snapshot.origin.is_some()
     }
 
     /// Whether the node cannot be started here.
@@ -144,20 +160,16 @@ pub(crate) enum NodeCommand {
     Stop,
     /// Connect now instead of waiting for the next try.
     RetryNow,
-    /// Download the key file.
-    SaveKey,
-    /// The user has a copy of the key file, so the browser can forget the seed.
-    KeyIsSafe,
-    /// Use the key in this key file, now or from the next start on.
-    LoadKey(String),
-    /// Have this name at public jobs, now or from the next start on. An empty one takes it back.
-    Name(String),
-    /// Be in this team, now or from the next start on.
-    Team(TeamChoice),
+    /// Send a name or a team to the server, or keep it until the key has joined for the first time.
+    Choose(Choice),
+    /// Drop a team that has not been sent, because the device has got that of its account.
+    ForgetWaitingTeam,
+    /// The user has switched the browser to this key.
+    KeyReplaced(NodeKey),
+    /// The browser turns out to have this key, or the profile of this key has changed.
+    IdentityChanged(NodeKey),
     /// Help this project or all jobs alike, now and at later visits.
     Project(Option<ProjectChoice>),
-    /// Stop sending the chosen team at each start, because a linked device may change it.
-    ForgetTeam,
     /// Compute on battery until the node stops.
     BatteryThisTime,
     /// Change the limits.
@@ -168,7 +180,6 @@ pub(crate) enum NodeCommand {
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Compute {
     pub(crate) view: View,
-    pub(crate) settings: Settings,
     /// Sends a command to the node.
     pub(crate) on_command: Callback<NodeCommand>,
 }
@@ -184,27 +195,17 @@ pub(crate) fn use_compute() -> Compute {
 #[component]
 pub(crate) fn ComputeProvider(ChildrenProps { children }: &ChildrenProps) -> Html {
     let view = use_state(View::initial);
-    let settings = use_state(Settings::saved);
     let node = {
         let setter = view.setter();
-        use_memo((), |()| {
-            Node::new(Settings::saved(), move |view| setter.set(view))
-        })
+        use_memo((), |()| Node::new(move |view| setter.set(view)))
     };
-    let on_command = {
-        let settings = settings.setter();
-        use_callback((), move |command: NodeCommand, ()| {
-            if let NodeCommand::Set(chosen) = &command {
-                chosen.save();
-                settings.set(*chosen);
-            }
-            // The node may need longer to start than a tap counts.
-            if matches!(command, NodeCommand::Start | NodeCommand::BatteryThisTime) {
-                wake_lock::ask_permission();
-            }
-            node.run(command);
-        })
-    };
+    let on_command = use_callback((), move |command: NodeCommand, ()| {
+        // The node may need longer to start than a tap counts.
+        if matches!(command, NodeCommand::Start | NodeCommand::BatteryThisTime) {
+            wake_lock::ask_permission();
+        }
+        node.run(command);
+    });
     use_effect_with((view.location, view.snapshot.phase), |(location, phase)| {
         show_in_favicon(*location, *phase);
     });
@@ -217,7 +218,6 @@ pub(crate) fn ComputeProvider(ChildrenProps { children }: &ChildrenProps) -> Htm
     use_awake_lock(is_active_here);
     let compute = Compute {
         view: (*view).clone(),
-        settings: *settings,
         on_command,
     };
     html! {

@@ -22,9 +22,10 @@ use crate::pages::downloads::DownloadsPage;
 use crate::pages::{
     admin::AdminPage, certificate::CertificatePage, data::DataPage, help::HelpPage, job::JobPage,
     jobs::JobsPage, ledger::LedgerPage, ledger::block::BlockPage, ledger::entry::EntryPage,
-    me::MePage, me::news::News, programs::ProgramsPage, project::ProjectPage,
-    projects::ProjectsPage, source::SourcePage, status::StatusPage, storage::StoragePage,
-    studies::StudiesPage, study::StudyPage, submit::SubmitPage, team::TeamPage,
+    me::MePage, me::key_file::KeyFile, me::news::News, programs::ProgramsPage,
+    project::ProjectPage, projects::ProjectsPage, source::SourcePage, status::StatusPage,
+    storage::StoragePage, studies::StudiesPage, study::StudyPage, submit::SubmitPage,
+    team::TeamPage,
 };
 use crate::route::Route;
 use crate::texts::LaterTexts;
@@ -58,6 +59,8 @@ pub(crate) enum Part {
     People,
     /// What the home page adds once this browser has computed.
     Record,
+    /// The controls for the file of the volunteer's key, once their section is opened.
+    Key,
     /// The home page's cards of projects, once the server says that it has open jobs.
     Cards,
     /// The programs, help, and downloads.
@@ -114,7 +117,7 @@ impl Part {
             Some(Self::Job | Self::Entry) => Self::Ledger,
             Some(Self::Ledger | Self::Studies) => Self::Entry,
             Some(Self::Data) => Self::Source,
-            None | Some(Self::Source | Self::Record | Self::Cards) => Self::Jobs,
+            None | Some(Self::Source | Self::Record | Self::Key | Self::Cards) => Self::Jobs,
         }
     }
 
@@ -131,6 +134,7 @@ impl Part {
             Self::Status => status().await,
             Self::People => people().await,
             Self::Record => record().await,
+            Self::Key => key_file().await,
             Self::Cards => cards().await,
             Self::Guide => guide().await,
             Self::Admin => admin().await,
@@ -253,6 +257,15 @@ fn record() -> Result<Draw, SplitLoaderError> {
 
 fn record_sections(_: &Route) -> Html {
     html! { <Record /> }
+}
+
+#[wasm_split(key, fallible)]
+fn key_file() -> Result<Draw, SplitLoaderError> {
+    Ok(key_file_controls)
+}
+
+fn key_file_controls(_: &Route) -> Html {
+    html! { <LaterTexts><KeyFile /></LaterTexts> }
 }
 
 #[wasm_split(cards, fallible)]

@@ -1,5 +1,6 @@
-//! Seeds of keys whose files were never saved. A key in WebCrypto cannot be exported, so its seed is
-//! stored beside it, encrypted, until its owner has the file.
+//! Seeds from which key files are written. A key in WebCrypto cannot be exported, so its seed is
+//! stored beside it, encrypted. That of a submitter is deleted once its owner has the file. That of
+//! a volunteer stays, because it protects only credit, and no data.
 
 use super::sealed::Sealed;
 use crate::database::Database;

@@ -2,14 +2,12 @@
 //!
 //! The browser's keys and database are asynchronous, so results arrive as messages.
 
-use super::profile::Profile;
-use super::{Message, Supervisor};
+use super::{Message, Supervisor, key};
 use crate::database::Database;
 use crate::keys::{self, KeyError, ProfileKey};
 use gloo_timers::future::TimeoutFuture;
 use shared::crypto::auth::{Auth, OwnerAuth, solve_work};
 use shared::crypto::codec::Canonical as _;
-use shared::crypto::key_file::{self, KeyRole};
 use shared::ids::{ChainId, ChallengeNonce, NodeKey, SubmitterKey};
 use shared::volunteer::protocol::OwnerProof;
 use shared::volunteer::{Event, Proof};
@@ -29,29 +27,9 @@ pub(super) struct Identity {
     pub(super) key: Option<ProfileKey>,
     /// Origin of the ledger that the node has joined in this session.
     pub(super) origin: Option<String>,
-    pub(super) profile: Profile,
 }
 
 impl Identity {
-    /// The key as a file, if the user has not saved it yet.
-    pub(super) fn unsaved_key_file(&self) -> Option<String> {
-        let secret = self.key.as_ref()?.unsaved.as_ref()?;
-        Some(key_file::write(KeyRole::Node, secret))
-    }
-
-    pub(super) fn forget_seed(&mut self) {
-        if let Some(key) = &mut self.key {
-            key.unsaved = None;
-            spawn_local(keys::forget_seed(key.public));
-        }
-    }
-
-    /// Sends the name and the team, if the coordinator does not have them yet.
-    pub(super) fn send_profile(&mut self, supervisor: &Supervisor, is_joined: bool) {
-        let (key, origin) = (self.key.as_ref(), self.origin.as_deref());
-        self.profile.send(supervisor, is_joined, key, origin);
-    }
-
     /// Solves the coordinator's puzzle, and signs its challenge with the node's and the submitter's
     /// key.
     pub(super) fn answer_challenge(
@@ -86,25 +64,11 @@ impl Identity {
     }
 }
 
-/// Loads the key from this key file, or the profile's own key. The error says why the file is
-/// refused.
-pub(super) fn load_key(supervisor: &Supervisor, file: Option<&str>) -> Result<(), String> {
-    let secret = match file.map(key_file::read) {
-        None => None,
-        Some(Ok((KeyRole::Node, secret))) => Some(secret),
-        Some(Ok(_)) => return Err("this is the key of another role than a volunteer".into()),
-        Some(Err(error)) => return Err(error.to_string()),
-    };
+/// Loads the key, or creates one.
+pub(super) fn load_key(supervisor: &Supervisor, temporary_key: Option<String>) {
     let handle = supervisor.clone();
     spawn_local(async move {
-        let key = match secret {
-            Some(secret) => {
-                let mut key = keys::replace(keys::NODE, secret).await;
-                key.unsaved = None; // the user has its file
-                Ok(key)
-            }
-            None => keys::load_or_make(keys::NODE).await,
-        };
+        let key = key::load_or_make(temporary_key.as_deref()).await;
         let origin = match Database::open().await {
             Ok(database) => database.get(LEDGER).await.ok(),
             Err(_) => None,
@@ -112,7 +76,6 @@ pub(super) fn load_key(supervisor: &Supervisor, file: Option<&str>) -> Result<()
         let origin = origin.and_then(|origin| origin.as_string());
         handle.send(Message::KeyLoaded(key.map(|key| (key, origin))));
     });
-    Ok(())
 }
 
 /// Stores the ledger's origin for the next session.

@@ -72,7 +72,7 @@ impl Link {
     }
 
     /// Drops the connection without an event.
-    pub(super) fn disconnect(&mut self) {
+    fn disconnect(&mut self) {
         self.socket = None;
         self.access = None;
         self.challenge = None;

@@ -69,7 +69,7 @@ impl Channel {
                 Ok(ChannelMessage::LookAtJobs) => supervisor.send(Message::JobsChanged),
                 Ok(ChannelMessage::OwnerChanged) => supervisor.send(Message::OwnerChanged),
                 // For pages, or from another version.
-                Ok(ChannelMessage::Snapshot(_) | ChannelMessage::Project(_)) | Err(_) => {}
+                Ok(ChannelMessage::Snapshot(_) | ChannelMessage::IdentityChanged(_)) | Err(_) => {}
             }
         });
         channel.set_onmessage(Some(on_message.as_ref().unchecked_ref()));

@@ -1,222 +1,130 @@
-//! Tells the coordinator the name and the team that the node's user wants.
+//! Reads and changes what the coordinator stores under the volunteer's key: name, team and account.
 
-use super::{Message, Supervisor};
-use crate::clock;
-use crate::fetch;
-use crate::keys::ProfileKey;
-use page_protocol::volunteer::NameState;
+use super::key;
+use crate::entropy::random_bytes;
+use crate::fetch::{self, Refusal};
+use crate::keys::{KeyError, ProfileKey};
+use page_protocol::volunteer::{Choice, IdentityError, KeyStorage, Obstacle};
+use serde::Deserialize;
+use shared::api::accounts::{LinkDevice, Profile, ReadProfile};
 use shared::api::public::NameNode;
-use shared::api::routes;
+use shared::api::routes::{self, Request};
 use shared::api::teams::JoinTeam;
-use shared::crypto::codec::Canonical as _;
-use shared::ids::{ChainId, NodeKey, UnixMs};
+use shared::crypto::codec::Canonical;
+use shared::ids::{AccountSecret, ChainId, NodeKey, RequestNonce, UnixMs};
+use shared::volunteer::account::Device;
+use shared::volunteer::inquiry::Inquiry;
 use shared::volunteer::name::{NodeName, check_name};
 use shared::volunteer::team::{Membership, TeamChoice};
-use wasm_bindgen_futures::spawn_local;
 
-/// Something that the user wants, and that the node signs.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Choice {
-    /// Empty to take a name back.
-    Name(String),
-    Team(TeamChoice),
+/// Largest status of the coordinator that is read, bytes.
+const MAX_STATUS_BYTES: u64 = 1 << 20;
+
+/// The fields of the coordinator's status that a statement needs. This machine's clock may be wrong.
+#[derive(Deserialize)]
+struct Coordinator {
+    chain_id: ChainId,
+    server_time_ms: UnixMs,
 }
 
-/// The latest choice of one kind.
-#[derive(Debug)]
-struct Wanted {
-    choice: Choice,
-    state: NameState,
-    /// Whether it was sent over the present connection. It is sent again with each new one, because
-    /// a coordinator that was restored from the ledger has forgotten all names and teams.
-    is_sent: bool,
-    /// Repetitions have the first time, so that they do not undo a later choice of a linked device.
-    signed_at: Option<UnixMs>,
-}
+/// Empty if there is no key.
+pub(super) async fn read(temporary: Option<&str>) -> Result<Profile, IdentityError> {
+    let Some(key) = key::load(temporary).await? else {
+        return Ok(Profile::default());
+    };
 
-/// Name and team. Each is `None` until the page says it.
-#[derive(Debug, Default)]
-pub(super) struct Profile {
-    name: Option<Wanted>,
-    team: Option<Wanted>,
-    /// Coordinator's clock minus this machine's clock, ms. This machine's may be wrong.
-    skew_ms: i64,
-}
-
-impl Profile {
-    fn slot(&mut self, choice: &Choice) -> &mut Option<Wanted> {
-        match choice {
-            Choice::Name(_) => &mut self.name,
-            Choice::Team(_) => &mut self.team,
-        }
-    }
-
-    pub(super) fn set(&mut self, choice: Choice) {
-        let slot = self.slot(&choice);
-        *slot = Some(Wanted {
-            choice,
-            state: NameState::Sending,
-            is_sent: false,
-            signed_at: None,
-        });
-    }
-
-    /// Forgets the choices, which were made for another key.
-    pub(super) fn forget(&mut self) {
-        (self.name, self.team) = (None, None);
-    }
-
-    /// What became of the name and of the team, for the page.
-    pub(super) fn states(&self) -> [Option<NameState>; 2] {
-        [&self.name, &self.team].map(|wanted| wanted.as_ref().map(|wanted| wanted.state.clone()))
-    }
-
-    /// Takes the coordinator's time.
-    pub(super) fn set_time(&mut self, coordinator: UnixMs, here: UnixMs) {
-        let skew_ms = i64::try_from(i128::from(coordinator.0) - i128::from(here.0));
-        self.skew_ms = skew_ms.unwrap_or(0);
-    }
-
-    /// The choices to send now. `is_joined`: whether the node has joined.
-    fn take_unsent(&mut self, is_joined: bool) -> Vec<Choice> {
-        let unsent = |wanted: &mut Wanted| {
-            let was_sent = std::mem::replace(&mut wanted.is_sent, is_joined);
-            (is_joined && !was_sent).then(|| wanted.choice.clone())
-        };
-        self.name
-            .iter_mut()
-            .chain(&mut self.team)
-            .filter_map(unsent)
-            .collect()
-    }
-
-    /// Takes the answer to a choice. Answers to earlier or already saved ones are ignored.
-    pub(super) fn answered(&mut self, choice: &Choice, answer: NameState) {
-        if let Some(wanted) = self.slot(choice)
-            && wanted.choice == *choice
-            && !matches!(wanted.state, NameState::Saved(_))
-        {
-            wanted.state = answer;
-        }
-    }
-
-    /// Signs and posts the choices, once the node has joined and when they change.
-    pub(super) fn send(
-        &mut self,
-        supervisor: &Supervisor,
-        is_joined: bool,
-        key: Option<&ProfileKey>,
-        origin: Option<&str>,
-    ) {
-        let unsent = self.take_unsent(is_joined);
-        let (Some(key), Some(origin)) = (key, origin) else {
-            return;
-        };
-        for choice in unsent {
-            let chain = ChainId::of_origin(origin);
-            let now = UnixMs(clock::now().0.saturating_add_signed(self.skew_ms));
-            let wanted = self.slot(&choice).as_mut();
-            let time_ms = wanted.map_or(now, |wanted| *wanted.signed_at.get_or_insert(now));
-            let (key, handle) = (key.clone(), supervisor.clone());
-            spawn_local(async move {
-                let state = post(&key, chain, time_ms, &choice).await;
-                handle.send(Message::Answered(
-                    choice,
-                    state.unwrap_or_else(NameState::Refused),
-                ));
-            });
-        }
-    }
-}
-
-/// Signs and posts a choice. The error says why that is not possible.
-async fn post(
-    key: &ProfileKey,
-    chain: ChainId,
-    time_ms: UnixMs,
-    choice: &Choice,
-) -> Result<NameState, String> {
     let node_key = NodeKey(key.public);
-    let (Choice::Name(name) | Choice::Team(TeamChoice { name, .. })) = choice;
-    check_name(name).map_err(|error| error.to_string())?;
-    let mut statement = match choice.clone() {
-        Choice::Name(name) => NodeName {
-            node_key,
-            time_ms,
-            name,
-        }
-        .encode(chain),
-        Choice::Team(team) => Membership {
-            node_key,
-            time_ms,
-            team,
-        }
-        .encode(chain),
+    let nonce = RequestNonce(random_bytes().ok_or(KeyError::Entropy)?);
+    let inquiry = |time_ms| Inquiry {
+        node_key,
+        time_ms,
+        nonce,
     };
-    let signature = key.sign(statement.clone()).await;
-    statement.extend_from_slice(&signature.map_err(|error| error.to_string())?.0);
-    let request = match choice {
-        Choice::Name(_) => routes::name_node(node_key, &NameNode { statement }).untyped(),
-        Choice::Team(_) => routes::join_team(node_key, &JoinTeam { statement }),
-    };
-    Ok(match fetch::post(request).await {
-        Ok(Ok(())) => NameState::Saved(name.clone()),
-        Ok(Err(refusal)) => NameState::Refused(refusal),
-        Err(_) => NameState::NotSent,
-    })
+    let statement = sign(&key, inquiry).await?;
+
+    let answer = post(routes::read_profile(node_key, &ReadProfile { statement }).untyped()).await?;
+    serde_json::from_slice(&answer).map_err(|_| Obstacle::Unreachable.into())
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use shared::ids::TeamId;
+pub(super) async fn choose(
+    temporary: Option<&str>,
+    choice: Choice,
+) -> Result<NodeKey, IdentityError> {
+    let (Choice::Name(name) | Choice::Team(TeamChoice { name, .. })) = &choice;
+    check_name(name).map_err(|error| Obstacle::Refused.because(error.to_string()))?;
 
-    fn name(name: &str) -> Choice {
-        Choice::Name(name.into())
+    let key = key::load(temporary).await?.ok_or(Obstacle::NotJoined)?;
+    let node_key = NodeKey(key.public);
+    let request = match choice {
+        Choice::Name(name) => {
+            let named = |time_ms| NodeName {
+                node_key,
+                time_ms,
+                name,
+            };
+            let statement = sign(&key, named).await?;
+            routes::name_node(node_key, &NameNode { statement }).untyped()
+        }
+        Choice::Team(team) => {
+            let membership = |time_ms| Membership {
+                node_key,
+                time_ms,
+                team,
+            };
+            let statement = sign(&key, membership).await?;
+            routes::join_team(node_key, &JoinTeam { statement })
+        }
+    };
+
+    post(request).await?;
+    Ok(node_key)
+}
+
+/// Creates the key if there is none, because the link must exist before the device's first task.
+/// Without a secret, unlinks the key.
+pub(super) async fn link(
+    temporary: Option<&str>,
+    secret: Option<AccountSecret>,
+) -> Result<NodeKey, IdentityError> {
+    let key = key::load_or_make(temporary).await?;
+    if key.storage == KeyStorage::Memory {
+        return Err(Obstacle::Browser.because("it cannot store a key"));
     }
 
-    #[test]
-    fn a_choice_is_sent_over_each_connection_and_when_it_changes() {
-        let team = Choice::Team(TeamChoice {
-            id: TeamId([1; 16]),
-            name: "7b".into(),
-            is_ranked: false,
-            is_public: false,
-        });
-        let mut profile = Profile::default();
-        assert_eq!(profile.take_unsent(true), []);
-        profile.set(name("Ana"));
-        assert_eq!(profile.take_unsent(false), []);
-        assert_eq!(profile.take_unsent(true), [name("Ana")]);
-        assert_eq!(profile.take_unsent(true), []);
-        profile.set(team.clone());
-        assert_eq!(profile.take_unsent(true), std::slice::from_ref(&team));
-        profile.set(name(""));
-        assert_eq!(profile.take_unsent(true), [name("")]);
-        assert_eq!(profile.take_unsent(false), []);
-        assert_eq!(profile.take_unsent(true), [name(""), team]);
-    }
+    let node_key = NodeKey(key.public);
+    let device = |time_ms| Device {
+        node_key,
+        time_ms,
+        secret,
+    };
+    let statement = sign(&key, device).await?;
 
-    #[test]
-    fn only_the_answer_to_the_present_name_counts() {
-        let mut profile = Profile::default();
-        assert_eq!(profile.states(), [None, None]);
-        profile.set(name("A\u{200b}"));
-        profile.set(name("Ana"));
-        profile.answered(&name("A\u{200b}"), NameState::Refused("hidden".into()));
-        assert_eq!(profile.states(), [Some(NameState::Sending), None]);
-        let saved = NameState::Saved("Ana".into());
-        profile.answered(&name("Ana"), saved.clone());
-        profile.answered(&name("Ana"), NameState::Refused("outdated".into()));
-        assert_eq!(profile.states(), [Some(saved), None]);
-        profile.set(name("Ben"));
-        assert_eq!(profile.states(), [Some(NameState::Sending), None]);
-    }
+    post(routes::link_device(node_key, &LinkDevice { statement })).await?;
+    Ok(node_key)
+}
 
-    #[test]
-    fn choices_are_signed_with_the_time_of_the_coordinator() {
-        let mut profile = Profile::default();
-        profile.set_time(UnixMs(5), UnixMs(7));
-        assert_eq!(profile.skew_ms, -2);
-    }
+/// Makes a statement at the coordinator's time, and returns its bytes and their signature.
+async fn sign<T: Canonical>(
+    key: &ProfileKey,
+    statement_at: impl FnOnce(UnixMs) -> T,
+) -> Result<Vec<u8>, IdentityError> {
+    let status = fetch::file(&routes::status().target, MAX_STATUS_BYTES).await;
+    let status = status.map_err(|_| Obstacle::Unreachable)?;
+    let coordinator: Coordinator =
+        serde_json::from_slice(&status).map_err(|_| Obstacle::Unreachable)?;
+
+    let mut bytes = statement_at(coordinator.server_time_ms).encode(coordinator.chain_id);
+    let signature = key.sign(bytes.clone()).await?;
+    bytes.extend(signature.0);
+    Ok(bytes)
+}
+
+async fn post(request: Request<()>) -> Result<Vec<u8>, IdentityError> {
+    let answer = fetch::post(request).await;
+    let answer = answer.map_err(|_| Obstacle::Unreachable)?;
+    answer.map_err(|Refusal { status, words }| match status {
+        404 => Obstacle::NotJoined.because(words),
+        429 | 500.. => Obstacle::Unreachable.because(words),
+        _ => Obstacle::Refused.because(words),
+    })
 }

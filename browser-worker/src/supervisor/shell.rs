@@ -4,7 +4,7 @@
 //! States ([`Stage`]): the worker is `Asleep` until the page sends Start. It is then `Preparing`: it
 //! requests the lock that allows one node per browser profile, and loads the key. If another tab
 //! holds the lock, it stays in `OtherTab` until the user takes over. With the key it creates the
-//! state machine and is `Running`. Importing another key replaces the state machine.
+//! state machine and is `Running`. For another key, the page starts another worker.
 //!
 //! Messages come from the page and other tabs (`commands`), and from the parts: the socket
 //! ([`Link`]), downloads and sandboxes ([`Work`]), signing ([`Identity`]) and [`Timers`]. They are
@@ -35,7 +35,7 @@ use page_protocol::volunteer::{Counts, PauseCause, Reason, Snapshot, Start};
 use shared::ids::{NodeKey, UnixMs};
 use shared::volunteer::preload::{PreloadEnd, Preloader};
 use shared::volunteer::progress::ProgressTracker;
-use shared::volunteer::protocol::{Assignment, Capacity, ProjectChoice, ToNode, UnableReason};
+use shared::volunteer::protocol::{Assignment, Capacity, ProjectChoice, UnableReason};
 use shared::volunteer::{Effect, End, Event, Report, Volunteer, WorkMode};
 use std::collections::VecDeque;
 use std::rc::{Rc, Weak};
@@ -109,14 +109,7 @@ impl Shell {
             Message::OwnerChanged => {} // the next connection uses the new key
             Message::Lock(event) => self.handle_lock_event(supervisor, event),
             Message::KeyLoaded(key) => self.start_volunteer(key),
-            Message::Socket(number, event) => {
-                let event = link.receive(number, event);
-                if let Some(Event::Received(ToNode::Challenge { server_time_ms, .. })) = &event {
-                    let profile = &mut self.identity.profile;
-                    profile.set_time(*server_time_ms, clock::now());
-                }
-                events.extend(event);
-            }
+            Message::Socket(number, event) => events.extend(link.receive(number, event)),
             Message::Volunteer(event) => events.push_back(event),
             Message::SandboxLoaded(code) => {
                 if let Err(reason) = work.handle_code(events, supervisor, code) {
@@ -144,7 +137,6 @@ impl Shell {
                 events.extend(link.send_piece(supervisor, &work.outputs, number, sha256, piece));
             }
             Message::CannotSign(error) => self.end_without_key(&error),
-            Message::Answered(choice, state) => self.identity.profile.answered(&choice, state),
             Message::Tick => events.push_back(Event::Tick),
             Message::Heartbeat => {
                 let now = clock::now();
@@ -343,8 +335,6 @@ impl Shell {
             self.end(Reason::StoppedByUser);
             self.run_state_machine(supervisor);
         }
-        let is_joined = self.status.ended.is_none() && self.status.connection == Connection::Joined;
-        self.identity.send_profile(supervisor, is_joined);
         self.preload(supervisor);
         let wake = self.volunteer.as_ref().and_then(Volunteer::next_wake);
         self.timers.set_alarm(supervisor, wake);
@@ -364,7 +354,6 @@ impl Shell {
         let (phase, reason) = self.status.shown(now);
         let record = self.volunteer.as_ref().map(Volunteer::record);
         let record = record.unwrap_or_default();
-        let [name, team] = self.identity.profile.states();
         let (start, key) = (self.start.as_ref(), self.identity.key.as_ref());
         let receipts = self.work.receipts.iter().map(|(_, receipt)| receipt);
         let preloaded = self.preloader.loaded().map(|one| one.program.clone());
@@ -390,15 +379,12 @@ impl Shell {
             memory_pages: start.map_or(0, |start| start.memory_pages),
             node_key: key.map(|key| NodeKey(key.public)),
             key_storage: key.map(|key| key.storage),
-            can_save_key: key.is_some_and(|key| key.unsaved.is_some()),
             guest_us: self.work.guest_us,
             bytes_in: self.link.traffic.received,
             bytes_out: self.link.traffic.sent,
             engine: self.engine.clone(),
             origin: self.identity.origin.clone(),
             notice: self.status.notice.clone(),
-            name,
-            team,
             started_at_ms: self.status.started_at,
         }
     }

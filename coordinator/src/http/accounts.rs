@@ -1,8 +1,8 @@
-//! Linked devices (`GET accounts/{id}`, `POST nodes/{key}/account`). No route lists accounts or says
-//! which one a node is in.
+//! Linked devices (`GET accounts/{id}`, `POST nodes/{key}/account`). No route lists accounts, and
+//! only a node itself learns which one it is in.
 
 use super::extract::{Json, Path};
-use super::node_statement::{check_signed, refused};
+use super::node_statement::{check_signed_now, refused};
 use super::shares::Network;
 use super::{Api, ApiError};
 use crate::store::DeviceLinked;
@@ -10,7 +10,6 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use shared::api::accounts::{AccountView, LinkDevice};
 use shared::api::problem::Problem;
-use shared::crypto::http_auth::MAX_SKEW_MS;
 use shared::ids::{Digest, NodeKey};
 use shared::volunteer::account::{Device, MAX_DEVICES, account_id};
 use std::sync::Arc;
@@ -42,10 +41,7 @@ pub(super) async fn link(
 ) -> Result<StatusCode, ApiError> {
     let device = Device::decode_signed(api.chain, &request.statement);
     let device = device.map_err(|error| refused(format!("the signed device: {error}")))?;
-    check_signed(&api, "device", key, device.node_key, device.time_ms)?;
-    if api.clock.now().since(device.time_ms) > MAX_SKEW_MS {
-        return Err(refused("it is not signed now; check this machine's clock"));
-    }
+    check_signed_now(&api, "device", key, device.node_key, device.time_ms)?;
     let _turn = api.shares.turn(network).await?;
     // A caller who hangs up must not leave a link that the scheduler does not know.
     let linking = tokio::spawn(record(Arc::clone(&api), device));

@@ -1,5 +1,5 @@
-//! Checks what a volunteer signs about itself: its name, its team or its account. The signature is
-//! the only credential of these requests.
+//! Checks what a volunteer signs about itself: its name, its team, its account, or a request for
+//! them. The signature is the only credential of these requests.
 
 use super::{Api, ApiError};
 use shared::api::problem::ProblemCode;
@@ -22,6 +22,21 @@ pub(super) fn check_signed(
     if time.since(api.clock.now()) > MAX_SKEW_MS {
         let detail = format!("the {what} is signed in the future; check this machine's clock");
         return Err(refused(detail));
+    }
+    Ok(())
+}
+
+/// Like [`check_signed`], and also refuses an old statement.
+pub(super) fn check_signed_now(
+    api: &Api,
+    what: &str,
+    key: NodeKey,
+    signer: NodeKey,
+    time: UnixMs,
+) -> Result<(), ApiError> {
+    check_signed(api, what, key, signer, time)?;
+    if api.clock.now().since(time) > MAX_SKEW_MS {
+        return Err(refused("it is not signed now; check this machine's clock"));
     }
     Ok(())
 }

@@ -20,9 +20,9 @@ use progress::CountedBatches;
 use serde::Deserialize;
 use shared::api::nodes::ProjectRisk;
 use shared::api::problem::{Problem, ProblemCode};
-use shared::api::projects::{Project, ProjectTeam, ProjectView, check_name};
+use shared::api::projects::{Project, ProjectTeam, ProjectView, ProjectWork, check_name};
 use shared::api::{Page, PageQuery};
-use shared::ids::{DAY_MS, SubmitterKey, TeamId, UnixMs};
+use shared::ids::{DAY_MS, NodeKey, SubmitterKey, TeamId, UnixMs};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -194,6 +194,26 @@ pub(super) async fn risk(
     let _turn = api.shares.turn(network).await?;
     let owner = find_public(&api, &name).await?.owner_key;
     Ok(Json(api.hub.project_risk(name, owner).await?))
+}
+
+/// The number of a volunteer's results in a project.
+#[utoipa::path(get, path = "/api/v1/projects/{name}/nodes/{key}", tag = "projects",
+    params(("name" = String, Path), ("key" = NodeKey, Path)),
+    responses((status = 200, body = ProjectWork), (status = 404, body = Problem)))]
+pub(super) async fn work(
+    State(api): State<Arc<Api>>,
+    network: Network,
+    Path((name, key)): Path<(String, NodeKey)>,
+) -> Result<Json<ProjectWork>, ApiError> {
+    let _turn = api.shares.turn(network).await?;
+    find_public(&api, &name).await?;
+
+    let jobs = api.store.project_jobs(&name).await?;
+    let jobs: Vec<&JobRecord> = jobs.iter().collect();
+    api.store.count_helpers(&api.lease, &jobs).await?;
+
+    let results = api.store.project_results_of(&name, key).await?;
+    Ok(Json(ProjectWork { results }))
 }
 
 /// A project, even if it was taken down.

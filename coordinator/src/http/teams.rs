@@ -1,5 +1,5 @@
-//! Teams of volunteers (`GET teams/{id}`, `POST nodes/{key}/team`). No route lists teams or says
-//! which one a volunteer is in: only its linked devices and those who have a team's link see it.
+//! Teams of volunteers (`GET teams/{id}`, `POST nodes/{key}/team`). No route lists teams. Only a
+//! volunteer itself and its linked devices learn which one it is in.
 
 use super::extract::{Json, Path, Query};
 use super::node_statement::{check_signed, refused};

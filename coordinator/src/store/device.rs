@@ -1,15 +1,13 @@
 //! Linked devices. An account has no row of its own: it exists while it has devices. Its name and
 //! team are copied to each device that has connected, so they are read like those of any node.
 
-use super::numbers::{Ranking, variant};
-use super::team::keep_contribution;
+use super::team::{keep_contribution, team_choice};
 use super::{Result, Store, Tx};
 use server::query::{Columns as _, sql};
 use shared::api::accounts::{AccountView, DeviceView};
 use shared::crypto::http_auth::MAX_SKEW_MS;
 use shared::ids::{Digest, NodeKey, UnixMs};
 use shared::volunteer::account::MAX_DEVICES;
-use shared::volunteer::team::TeamChoice;
 use std::collections::BTreeMap;
 
 /// Result of [`Store::device_link`].
@@ -148,14 +146,8 @@ impl Store {
         {
             account.name = row.string("name")?;
         }
-        if let Some(row) = sql!(TEAM, id, nobody).fetch_optional(&self.reader).await? {
-            account.team = Some(TeamChoice {
-                id: row.id("team")?,
-                name: row.string("name")?,
-                is_ranked: variant::<Ranking>(&row, "ranked")? != Ranking::None,
-                is_public: variant::<Ranking>(&row, "ranked")? == Ranking::Public,
-            });
-        }
+        let team = sql!(TEAM, id, nobody).fetch_optional(&self.reader).await?;
+        account.team = team.as_ref().map(team_choice).transpose()?;
         Ok(account)
     }
 }

@@ -1,12 +1,16 @@
-//! Erases what the database says about the person behind a key. The key itself and its record stay,
-//! because the ledger has them too.
+//! Reads and erases what the database says about the person behind a key. The key itself and its
+//! record are never erased, because the ledger has them too.
 
 use super::column::text;
 use super::names::named;
+use super::team::team_choice;
 use super::{Result, Store, Tx, device};
 use server::query::{Columns as _, sql};
+use shared::api::accounts::Profile;
 use shared::ids::{NodeKey, SubmitterKey, TeamId, UnixMs};
 
+const ACCOUNT: &str = "SELECT account FROM devices WHERE node_key = $1";
+const TEAM: &str = "SELECT team, name, ranked FROM team_members WHERE node_key = $1";
 const LINKED_DEVICES: &str = "SELECT o.node_key FROM devices d JOIN devices o ON o.account = d.account \
      WHERE d.node_key = $1";
 const UNLINK: &str = "DELETE FROM devices WHERE node_key = $1";
@@ -34,6 +38,32 @@ pub struct PersonErased {
 }
 
 impl Store {
+    /// A linked device has the name and the team of its account, even if it has never connected.
+    pub async fn profile(&self, node: NodeKey) -> Result<Profile> {
+        let record = self.node_get(node).await?;
+        let mut profile = Profile {
+            has_joined: record.is_some(),
+            ..Profile::default()
+        };
+
+        if let Some(row) = sql!(ACCOUNT, node).fetch_optional(&self.reader).await? {
+            let id = row.id("account")?;
+            let account = self.account(id).await?;
+            profile.name = account.name;
+            profile.team = account.team;
+            profile.account_id = Some(id);
+            profile.devices = account.devices;
+        } else {
+            let team = sql!(TEAM, node).fetch_optional(&self.reader).await?;
+            profile.name = record.and_then(|record| record.name).unwrap_or_default();
+            profile.team = team.as_ref().map(team_choice).transpose()?;
+        }
+
+        // A member that has left keeps its row, without a name.
+        profile.team.take_if(|team| team.name.is_empty());
+        Ok(profile)
+    }
+
     /// Erases the admins' notes about a key. If it is a volunteer's key, erases the name and team
     /// of all its linked devices, and unlinks them.
     pub async fn person_erase(&self, key: SubmitterKey, now: UnixMs) -> Result<PersonErased> {

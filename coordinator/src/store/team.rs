@@ -3,11 +3,13 @@
 use super::column::text;
 use super::device::{COPY_TEAM, LOCK, listed_key};
 use super::names::named;
+use super::numbers::{Ranking, variant};
 use super::{Result, Store};
 use server::query::{Columns as _, sql};
 use shared::api::teams::{RankedMember, TeamView};
 use shared::ids::{NodeKey, TeamId};
-use shared::volunteer::team::Membership;
+use shared::volunteer::team::{Membership, TeamChoice};
+use sqlx::any::AnyRow;
 
 /// Result of [`Store::team_join`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -109,4 +111,15 @@ impl Store {
         });
         members.collect()
     }
+}
+
+/// Reads the columns `team`, `name` and `ranked` of a member.
+pub(super) fn team_choice(row: &AnyRow) -> Result<TeamChoice> {
+    let ranking = variant::<Ranking>(row, "ranked")?;
+    Ok(TeamChoice {
+        id: row.id("team")?,
+        name: row.string("name")?,
+        is_ranked: ranking != Ranking::None,
+        is_public: ranking == Ranking::Public,
+    })
 }

@@ -7,15 +7,16 @@ use serde::{Deserialize, Serialize};
 use shared::ids::{Digest, JobId, NodeKey, UnixMs};
 use shared::volunteer::progress::Progress;
 use shared::volunteer::protocol::{ProjectChoice, RefuseReason, Settlement, UnableReason};
-use shared::volunteer::team::TeamChoice;
 
 mod history;
+mod identity;
 mod reason;
 mod session;
 #[cfg(test)]
 mod tests;
 
 pub use history::History;
+pub use identity::{Choice, IdentityError, IdentityRequest, KeyLoaded, Obstacle, VolunteerKey};
 pub use reason::{PauseCause, Reason};
 pub use session::{HelpedJob, Session};
 
@@ -33,7 +34,7 @@ pub const MAX_RECEIPTS: usize = 20;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ToSupervisor {
-    /// The user pressed Start. Nothing runs before this.
+    /// The user pressed Start. Nothing computes before this.
     Start(Start),
     /// Stop computing while this cause lasts.
     Pause(PauseCause),
@@ -49,19 +50,12 @@ pub enum ToSupervisor {
     RetryNow,
     /// Check again whether a page with an unfinished job is open.
     LookAtJobs,
-    /// Return the key file. Possible until [`ToSupervisor::ForgetSeed`].
-    ExportKey,
-    /// Forget the seed of the new key: the user has saved the key file.
-    ForgetSeed,
-    /// Switch to the key in this key file.
-    ImportKey {
-        /// Text of the file.
-        text: String,
+    /// Carry out a request, which needs no Start. [`FromSupervisor::Answer`] follows.
+    Identity {
+        request: IdentityRequest,
+        /// See [`Start::temporary_key`].
+        temporary_key: Option<String>,
     },
-    /// Give the node this name, once it has joined. An empty one takes the name back.
-    Name { name: String },
-    /// Put the node into this team, once it has joined.
-    Team(TeamChoice),
     /// Help this project from now on. It may come before Start.
     Project(Option<ProjectChoice>),
     /// The user's data limit is reached when the traffic of this session has so many bytes.
@@ -81,8 +75,8 @@ pub struct Start {
     /// Whether to take only tasks of jobs in the public list.
     #[serde(default)]
     pub only_public: bool,
-    /// A key file to use instead of the stored key.
-    pub key_file: Option<String>,
+    /// The file of a key that the browser cannot store. It is used instead of a stored key.
+    pub temporary_key: Option<String>,
     /// Pause causes that exist already.
     pub paused: Vec<PauseCause>,
 }
@@ -95,13 +89,11 @@ pub enum FromSupervisor {
     Ready,
     /// The current state.
     Snapshot(Box<Snapshot>),
-    /// The key file to save.
-    KeyFile { text: String },
-    /// The key file cannot be used.
-    KeyRefused {
-        /// Why, in words.
-        why: String,
-    },
+    /// The file of the current key if the browser cannot store it, so that the page keeps it.
+    TemporaryKey(Option<String>),
+    /// The JSON of a `Result` with the answer to an [`IdentityRequest`], or an [`IdentityError`].
+    /// It stays text so that only the pages that need an answer have the code to parse it.
+    Answer(String),
     /// The worker has ended. This is its last message.
     Ended(Box<Snapshot>),
 }
@@ -114,8 +106,8 @@ pub enum ChannelMessage {
     WhoComputes,
     /// State of the tab that computes.
     Snapshot(Box<Snapshot>),
-    /// The user chose a project in another tab. The page that computes tells its worker.
-    Project(Option<ProjectChoice>),
+    /// The browser has this volunteer's key now, or the key has another name, team or account.
+    IdentityChanged(NodeKey),
     /// The user's command in another tab, for the tab that computes.
     TabCommand(TabCommand),
     /// Check again whether a page with an unfinished job is open.
@@ -194,8 +186,6 @@ pub struct Snapshot {
     pub node_key: Option<NodeKey>,
     /// How the browser stores the key.
     pub key_storage: Option<KeyStorage>,
-    /// Whether the key file can still be saved, because it has not been yet.
-    pub can_save_key: bool,
     /// Time that guests have run since Start, in all sandboxes together, microseconds.
     pub guest_us: u64,
     /// Bytes received since Start: frames, modules and inputs.
@@ -208,27 +198,8 @@ pub struct Snapshot {
     pub origin: Option<String>,
     /// The coordinator's last message to the volunteer: plain text.
     pub notice: Option<String>,
-    /// What became of the name that the user gave the node. `None` if there was none since Start.
-    pub name: Option<NameState>,
-    /// The same for the team that the user chose.
-    #[serde(default)]
-    pub team: Option<NameState>,
     /// When Start was pressed.
     pub started_at_ms: Option<UnixMs>,
-}
-
-/// What became of a name for the node, or of its choice of a team.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum NameState {
-    /// The node has not joined yet, or the coordinator has not answered.
-    Sending,
-    /// The coordinator has recorded this name; empty if a name was taken back.
-    Saved(String),
-    /// Why the name is not accepted: plain text, in English.
-    Refused(String),
-    /// The coordinator did not answer.
-    NotSent,
 }
 
 /// A running task.
@@ -322,15 +293,12 @@ impl Snapshot {
             memory_pages: 0,
             node_key: None,
             key_storage: None,
-            can_save_key: false,
             guest_us: 0,
             bytes_in: 0,
             bytes_out: 0,
             engine: String::new(),
             origin: None,
             notice: None,
-            name: None,
-            team: None,
             started_at_ms: None,
         }
     }

@@ -1,10 +1,37 @@
-//! Linked devices, and the jobs that they helped: `accounts/{id}`, `nodes/{key}/account` and
-//! `nodes/{key}/jobs`.
+//! A volunteer's profile, linked devices and work: `nodes/{key}/profile`, `accounts/{id}`,
+//! `nodes/{key}/account`, `nodes/{key}/jobs` and `receipts/{id}/{task}`.
 
 use super::bytes64;
-use crate::ids::{JobId, NodeKey, UnixMs};
+use crate::ids::{Digest, JobId, NodeKey, UnixMs};
 use crate::volunteer::team::TeamChoice;
 use serde::{Deserialize, Serialize};
+
+/// A volunteer's request for its own profile.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct ReadProfile {
+    /// LEDGER.md's Inquiry with the node's signature.
+    #[serde(with = "bytes64")]
+    #[cfg_attr(feature = "openapi", schema(value_type = String, format = Byte, min_length = 1))]
+    pub statement: Vec<u8>,
+}
+
+/// What the server knows about the person behind a volunteer's key.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct Profile {
+    /// Whether the key has ever connected. Until then, it cannot choose a name or a team.
+    pub has_joined: bool,
+    /// Empty if there is none, or if the operator hides it.
+    pub name: String,
+    /// The team that the volunteer is in.
+    pub team: Option<TeamChoice>,
+    /// Id of the account, if the key is linked to one.
+    pub account_id: Option<Digest>,
+    /// The devices of that account, in the order in which they were linked.
+    pub devices: Vec<DeviceView>,
+}
 
 /// Request to link a device to an account, or to unlink it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -63,4 +90,12 @@ pub struct NodeJob {
     pub results: u64,
     /// When the job ended.
     pub ended_at_ms: Option<UnixMs>,
+}
+
+/// Where the ledger records the decision on a task.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct ReceiptEntry {
+    /// Index of the entry. Absent as long as the ledger has none.
+    pub index: Option<u64>,
 }

@@ -74,6 +74,14 @@ pub struct ProjectView {
     pub updates: Vec<ProjectUpdate>,
 }
 
+/// What one volunteer has done for a project.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]
+pub struct ProjectWork {
+    /// Number of its results that counted in the project's jobs.
+    pub results: u64,
+}
+
 /// A team on the page of a project. Its id is left out, because it would let anybody join.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(utoipa::ToSchema))]

@@ -66,17 +66,19 @@ pub fn check_name(name: &str) -> Result<(), DecodeError> {
         return Ok(());
     }
     let found: String = name.chars().take(80).collect();
-    let rule = "must be 1 to 24 letters, digits, spaces and -_.', with a letter or digit at \
-                    both ends";
+    let rule = "must be 1 to 24 letters, digits, spaces and -_.'’·, with a letter or digit at \
+                both ends; a full stop may follow the last one";
     Err(DecodeError::value("name", format!("{found:?}"), rule))
 }
 
-/// Whether a text is a name: letters and digits of any script, and a few marks between them.
+/// Whether a text is a name: letters and digits of any script, and a few marks between them. It may
+/// end with the full stop of an initial. Phones type `’` for an apostrophe, and Chinese separates
+/// the parts of a foreign name with `·`.
 fn is_name(text: &str) -> bool {
     let is_letter = |character: char| character.is_alphanumeric() || is_part_of_letter(character);
-    let is_allowed = |character| is_letter(character) || " -_.'".contains(character);
+    let is_allowed = |character| is_letter(character) || " -_.'’·".contains(character);
     text.starts_with(char::is_alphanumeric)
-        && text.ends_with(is_letter)
+        && text.strip_suffix('.').unwrap_or(text).ends_with(is_letter)
         && text.chars().count() <= MAX_NAME_CHARS
         && text.chars().all(is_allowed)
 }
@@ -121,6 +123,9 @@ mod tests {
             "",
             "7",
             "Ana-Maria O'Neill Jr",
+            "Anna K.",
+            "O’Neill",
+            "玛丽·居里",
             "众手",
             "Жанна",
             "e\u{301}lodie",
@@ -142,6 +147,10 @@ mod tests {
             "Ana ",
             "-",
             ".ana",
+            ".",
+            "Ana..",
+            "Ana .",
+            "Ana·",
             "a\u{200b}b",
             "a\nb",
             "<b>a</b>",

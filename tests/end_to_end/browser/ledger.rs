@@ -260,7 +260,10 @@ fn a_receipt_waits_for_the_storage_quorum_and_then_opens_its_entry() {
     // The server shows a volunteer nothing of this job. The task comes from the ledger.
     browser.expect_on_console("Failed to load resource");
     browser.press("My page");
-    browser.until_text("#receipt-list", "waiting for the storage quorum");
+    browser.until_text("#receipt-list", "not on the ledger yet");
+    // After a reload, no connection tells the browser of the entry.
+    browser.reload();
+    browser.until_text("#receipt-list", "not on the ledger yet");
     nodes.start_again(&cluster.user, "s2");
     browser.until_has("#receipt-list tbody tr:first-child a[href^='/ledger/entries/']");
     browser.click("#receipt-list tr:has(a[href^='/ledger/entries/']) a[href*='?task=']");
@@ -269,6 +272,7 @@ fn a_receipt_waits_for_the_storage_quorum_and_then_opens_its_entry() {
     browser.click("#task-receipt a[href^='/ledger/entries/']");
     until_green(&browser);
     browser.until_text("table", &key);
+    cluster.volunteer("bob", &[]);
     let _ = cluster.result(&job);
     browser.close();
 }

@@ -76,21 +76,4 @@ fn a_profile_keeps_its_key_when_the_browser_is_started_again_and_nothing_runs_by
     browser.click("#start");
     browser.until_connected();
     assert_eq!(browser.node_key(), key);
-    // The key's file can be saved until it has been.
-    browser.opens_all_details();
-    browser.click("#save-key");
-    let _ = browser.downloaded("manyhands-node.key");
-    browser.click("#key-is-safe");
-    browser.until_gone("#save-key");
-    browser.click("#stop");
-    browser.until_reason("off.user");
-    browser.reload();
-    browser.click("#start");
-    browser.until_connected();
-    browser.opens_all_details();
-    let key_section = "section[aria-labelledby=identity]";
-    browser.until_text(key_section, "Your browser ");
-    let words = browser.text(key_section).expect("it is shown");
-    assert!(!words.contains("Save it if"), "{words}");
-    assert!(!browser.has("#save-key"));
 }

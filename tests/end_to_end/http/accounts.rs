@@ -14,9 +14,13 @@ use shared::ids::AccountSecret;
 use shared::volunteer::account::{Device, MAX_DEVICES, account_id};
 use tests::server::TestServer;
 
-const SECRET: AccountSecret = AccountSecret([9; 16]);
+pub(super) const SECRET: AccountSecret = AccountSecret([9; 16]);
 
-async fn link(server: &TestServer, node: &SecretKey, secret: Option<AccountSecret>) -> u16 {
+pub(super) async fn link(
+    server: &TestServer,
+    node: &SecretKey,
+    secret: Option<AccountSecret>,
+) -> u16 {
     let device = Device {
         node_key: node.node_key(),
         time_ms: server.clock.now(),

@@ -2,6 +2,7 @@
 
 use super::Browser;
 use shared::ids::NodeKey;
+use std::path::{Path, PathBuf};
 
 impl Browser {
     /// Starts a browser that [volunteers](Self::volunteers) at this server.
@@ -73,6 +74,26 @@ impl Browser {
         self.until("the key is on the page", |browser| {
             browser.string(script).parse().ok()
         })
+    }
+
+    #[track_caller]
+    pub fn until_node_key(&self, key: NodeKey) {
+        self.until(&format!("the key is {key}"), |browser| {
+            (browser.node_key() == key).then_some(())
+        });
+    }
+
+    /// Saves the volunteer's key, on a page that has its section. Returns the file.
+    pub fn saves_node_key(&self) -> PathBuf {
+        self.opens_until_text("#save-key", "Save the key file");
+        self.click("#save-key");
+        self.downloaded("manyhands-node.key")
+    }
+
+    /// Chooses a file in the section of the volunteer's key.
+    pub fn loads_node_key(&self, file: &Path) {
+        self.opens_until_text("#key-file", "Load a key file");
+        self.upload("#load-key", file);
     }
 
     /// Number of verified tasks in this session, as the page shows it.

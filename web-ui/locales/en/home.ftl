@@ -182,16 +182,18 @@ home-yields = Pause when my computer is busy
 home-at-hours = Only at certain times
 home-hours-from = From
 home-hours-to = to
-home-limits-later = Changes to cores, memory and the kinds of jobs apply the next time you press Start.
+home-limits-restart = Changing cores, memory or the kinds of jobs restarts computing. Running tasks go to others.
 home-consent-what = Uses only the cores, memory and data that you allow.
 home-consent-whom = Runs jobs from this site in a sealed sandbox that can’t reach your files or the internet.
 home-consent-stop = Stops within a second when you press Stop or close the page. Never starts on its own.
 
 ## Results since Start
 
-home-session = Since you pressed Start
+home-session = Since Start, for all jobs
+home-session-over = From Start to Stop, for all jobs
 home-verified = verified: others got the same result
 home-pending = waiting for others to confirm
+home-pending-over = were still waiting when you stopped
 home-rejected = rejected: most others got a different result
 home-minutes = Your verified results per minute
 home-half-hour-ago = 30 minutes ago
@@ -216,7 +218,7 @@ home-unable-output = The server requested a result but did not receive it.
 
 home-helped = Jobs you helped
 home-helped-job = Job
-home-helped-results = Your results
+home-helped-results = This device’s results
 
 ## Record and name
 
@@ -243,27 +245,16 @@ home-name-save = Show this name
 home-name-sending = Saving…
 home-name-saved = Saved.
 home-name-refused = The server did not accept this.
-home-name-not-sent = The server is not responding, so the name was not saved. Try again.
+home-name-not-sent = The server is not responding. Try again later.
 home-name-what = Anyone can see it on the pages of jobs you helped with. Leave it empty to remove it.
 
 ## Key
 
 home-key = Your volunteer key
-home-key-what = Your credit as a volunteer belongs to this key. It is created when you first press Start, and stays in this browser. Jobs that you post have a key of their own.
+home-key-what = Your name, team and credit belong to this key. It is created when you first press Start. Jobs that you post have a key of their own.
 home-key-name = Public key
-home-key-kept = Stored
 home-key-pool = To join the private group { $pool }, press Start once. Then ask the operator{ $who } to run this command:
-home-key-save = Save the key file
-home-key-safe = I’ve saved it
-home-key-save-now = Save it as a backup. Once you confirm that you have saved it, it can’t be exported again.
-home-key-load = Load a key file
-home-key-waits = The key file is valid. It will be used the next time you press Start.
-home-key-refused = This key file can’t be used.
-home-key-in-webcrypto = in this browser, where no script can read it.
-home-key-wrapped = in this browser, encrypted with a key that no script can read.
-home-key-in-memory = only in memory: it is lost when you close this window.
-home-key-persistent = Your browser will keep it.
-home-key-evictable = Your browser may delete it when space is low or after a long time.
+home-key-unusable = Your browser can’t use your volunteer key.
 
 ## Without a browser
 
@@ -278,7 +269,7 @@ home-reason-missing =
        *[other] This job continues when { $count } more people join.
     }
 home-pass-on = Share this link
-home-name-invalid = This name isn’t allowed. Use up to 24 letters, digits, spaces and - _ . ' with a letter or digit at both ends.
+home-name-invalid = This name isn’t allowed. Use up to 24 letters, digits, spaces and - _ . ' · with a letter or digit at both ends. A full stop may follow the last one.
 home-name-waits = This will be saved when you press Start.
 home-to-me = My page: receipts, team and devices
 

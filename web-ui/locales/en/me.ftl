@@ -2,7 +2,7 @@
 
 me-heading = My page
 me-since = You have helped since { $time }. Thank you.
-me-new = This browser has not computed anything yet. Once it has, your results and the jobs you helped will appear here.
+me-new = You have not computed anything here yet. Once you have, your results and the jobs you helped will appear on this page.
 me-no-record = Loading your record…
 me-compute = Volunteer now
 me-results =
@@ -13,11 +13,31 @@ me-results =
 me-credit = of confirmed work, on a typical processor core
 me-more = Show more
 me-name = Name
-me-kept = Your credit and your lists of jobs and receipts belong to a key in this browser. If you clear this site’s data, you lose them. You can save the key on the Volunteer page.
+me-kept = Your name, team and credit belong to a key in this browser. Save it below before you clear this site’s data.
+me-key-persistent = The key is stored in this browser, encrypted.
+me-key-evictable = The key is stored in this browser, encrypted. Your browser may delete it when space is low or after a long time.
+me-key-in-memory = This browser can’t store the key, so it is lost when you close or reload this page.
+me-key-save-why = Save it as a backup, or to load it in another browser. Keep the file private.
+me-key-save = Save the key file
+me-key-saved-before = You saved this key earlier, and the browser kept no copy to export. Load that file once to be able to save it again.
+me-key-load = Load a key file
+me-key-invalid = This is not a valid key file. Nothing was changed.
+me-key-other-role = This is not a volunteer’s key, so nothing was changed. A key for posting jobs is loaded on the Jobs page.
+me-key-question = Replace your key { $current } with { $new }?
+me-key-question-kept = Your name, team and credit stay with the current key. This browser keeps it, so you can switch back.
+me-key-question-lost = Your name, team and credit stay with the current key. This browser can’t keep it, so save it first.
+me-key-replace = Replace the key
+me-key-keep = Keep the current key
+me-key-in-use = This browser now uses the key { $key }
 me-job-results =
     { $count ->
         [one] You computed { $count } result.
        *[other] You computed { $count } results.
+    }
+me-job-results-linked =
+    { $count ->
+        [one] Your devices computed { $count } result.
+       *[other] Your devices computed { $count } results.
     }
 me-jobs-counted = For jobs that aren’t public, these counts include only the results that this browser saw confirmed.
 me-job-result = See the result
@@ -34,7 +54,6 @@ me-team-join = Join this team
 me-team-leave = Leave this team
 me-team-member = You are in this team.
 me-team-other = You are in the team { $name }. If you join this one, you will leave it.
-me-team-waits = Your choice is sent to the server when you press Start.
 me-team-ranked = Show my name and results in the ranking
 me-team-public = Show this team publicly, with my name, on projects that I help
 me-team-members =
@@ -98,7 +117,7 @@ me-what = What you computed
 me-verdict = Result
 me-receipt-task = Task { $task } of { $job }
 me-accepted = Verified
-me-accepted-waits = waiting for the storage quorum
+me-accepted-waits = not on the ledger yet
 me-entry = Entry { $index }
 me-outvoted = Rejected
 me-late = Arrived too late
@@ -127,6 +146,7 @@ me-device-lost = Lost a device?
 me-device-lost-what = Remove all other devices and their results from your totals. You get a new link to open on those that you still have.
 me-device-renew = Remove the other devices
 me-device-link = Open this link on your other device. Keep it private.
+me-device-link-elsewhere = To add a device, get the link from one of your other devices.
 me-device-code = QR code of this link
 me-device-accept = Link this device
 me-device-offer = { $name } created this link. Continue only if that is you: this device will share their name, team and totals.
@@ -149,8 +169,8 @@ me-news-more =
     }
 me-news-waiting =
     { $count ->
-        [one] { $count } result is
-       *[other] { $count } results are
+        [one] { $count } result that you computed while alone is
+       *[other] { $count } results that you computed while alone are
     } still waiting for others to confirm.
 me-news-gone = The project “{ $name }” was deleted or taken down, and has no more work for you.
 me-news-choose = Choose another project

@@ -151,16 +151,18 @@ home-yields = 电脑繁忙时暂停
 home-at-hours = 仅在特定时段计算
 home-hours-from = 从
 home-hours-to = 到
-home-limits-later = 对核心数、内存和作业种类的更改，在您下次按“开始”时生效。
+home-limits-restart = 更改核心数、内存或作业种类会重新开始计算，正在运行的任务将转给别人。
 home-consent-what = 只使用您允许的核心、内存和流量。
 home-consent-whom = 在封闭的沙箱中运行本站的作业，沙箱无法访问您的文件和互联网。
 home-consent-stop = 按“停止”或关闭页面，一秒内即结束。它绝不会自行启动。
 
 ## 自启动以来的结果
 
-home-session = 自您按下开始以来
+home-session = 本次开始以来（所有作业）
+home-session-over = 从开始到停止（所有作业）
 home-verified = 已验证：其他人得出相同的结果
 home-pending = 等待其他人确认
+home-pending-over = 停止时仍在等待确认
 home-rejected = 被否决：多数人的结果不同
 home-minutes = 您每分钟通过验证的结果
 home-half-hour-ago = 30 分钟前
@@ -185,7 +187,7 @@ home-unable-output = 服务器索取一个结果，但没有收到。
 
 home-helped = 您帮助了谁
 home-helped-job = 作业
-home-helped-results = 您的结果
+home-helped-results = 此设备的结果
 
 ## 记录与名称
 
@@ -208,27 +210,16 @@ home-name-save = 显示此名称
 home-name-sending = 正在保存…
 home-name-saved = 已保存。
 home-name-refused = 服务器没有接受。
-home-name-not-sent = 服务器没有响应，名称未保存。请重试。
+home-name-not-sent = 服务器没有响应，请稍后重试。
 home-name-what = 在您帮助过的作业页面上，任何人都能看到它。留空即可取消。
 
 ## 密钥
 
 home-key = 您的志愿者密钥
-home-key-what = 您作为志愿者的积分属于此密钥。它在您首次按下“开始计算”时由浏览器生成并保存。您发布的作业使用另一把密钥。
+home-key-what = 您的名字、团队和贡献都属于此密钥。它在您首次按下“开始计算”时生成。您发布的作业使用另一把密钥。
 home-key-name = 公钥
-home-key-kept = 保存方式
 home-key-pool = 要加入私人群组 { $pool }，请先按一次“开始计算”，再把下面这行发给管理员{ $who }，由其运行：
-home-key-save = 保存密钥文件
-home-key-safe = 我已保存
-home-key-save-now = 请保存一份作为备份。确认已保存后，就无法再次导出。
-home-key-load = 载入密钥文件
-home-key-waits = 密钥文件有效，下次按“开始计算”时使用。
-home-key-refused = 无法使用此密钥文件。
-home-key-in-webcrypto = 在本浏览器中，任何脚本都无法读取。
-home-key-wrapped = 在本浏览器中，用任何脚本都无法读取的密钥加密。
-home-key-in-memory = 未保存：关闭此窗口后即丢失。
-home-key-persistent = 您的浏览器会保留它。
-home-key-evictable = 空间不足或长时间不用时，浏览器可能会删除它。
+home-key-unusable = 浏览器无法使用您的志愿者密钥。
 
 ## 不用浏览器
 
@@ -239,7 +230,7 @@ home-consent-screen = 页面显示并计算时，屏幕保持常亮。
 home-battery-this-time = 这次用电池计算
 home-reason-missing = 再有 { $count } 人加入，这个作业就会继续。
 home-pass-on = 把这个链接转给别人
-home-name-invalid = 不能使用这个名字。最多 24 个字母、汉字、数字、空格和 - _ . '，首尾必须是字母、汉字或数字。
+home-name-invalid = 不能使用这个名字。最多 24 个字母、汉字、数字、空格和 - _ . ' ·，首尾必须是字母、汉字或数字，末尾可以再加一个点。
 home-name-waits = 按“开始”后即会保存。
 home-to-me = 我的页面：回执、团队和设备
 

@@ -1,29 +1,59 @@
 //! What this browser keeps of its volunteer in localStorage, besides the limits.
 
 use crate::browser;
-use page_protocol::volunteer::{History, Snapshot};
-use shared::ids::UnixMs;
+use page_protocol::volunteer::{Choice, History, Snapshot};
+use shared::ids::{AccountSecret, NodeKey, UnixMs};
 use shared::volunteer::protocol::ProjectChoice;
-use shared::volunteer::team::TeamChoice;
 
 const HISTORY: &str = "manyhands.history";
+/// A team that waits to be sent. Versions before 0.7.0 kept it after that, so it is sent once more.
 const TEAM: &str = "manyhands.team";
 const PROJECT: &str = "manyhands.project";
 const NAME: &str = "manyhands.name-waits";
-pub(crate) const ACCOUNT: &str = "manyhands.account";
+const ACCOUNT: &str = "manyhands.account";
 const LAST_VISIT: &str = "manyhands.last-visit";
 const SEEN_RESULTS: &str = "manyhands.seen-results";
 /// In the storage of the tab.
 const INTERRUPTED: &str = "manyhands.interrupted";
 
-/// Empty if there is none, or if it cannot be read.
+/// The history of the current key. Empty if there is none, or if it cannot be read.
 pub(super) fn history() -> History {
-    let saved = browser::saved(HISTORY).and_then(|text| serde_json::from_str(&text).ok());
+    let mut history = read_history(HISTORY);
+    // Before 0.7.0, linking created a key without beginning a history.
+    history.node_key = history.node_key.or_else(|| Some(link()?.0));
+    history
+}
+
+fn read_history(name: &str) -> History {
+    let saved = browser::saved(name).and_then(|text| serde_json::from_str(&text).ok());
     saved.unwrap_or_default()
 }
 
+fn save_history(name: &str, history: &History) {
+    browser::save(name, &serde_json::to_string(history).unwrap_or_default());
+}
+
+/// Makes the history of `key` the current one, and returns it. That of another key is archived, in
+/// case the user returns to that key. `known` is used where the browser stores nothing.
+pub(super) fn switch_history(known: &History, key: NodeKey) -> History {
+    // Another tab may have been the node since this one has read it.
+    let saved = Some(history()).filter(|saved| saved.node_key.is_some());
+    let current = saved.unwrap_or_else(|| known.clone());
+    match current.node_key {
+        Some(same) if same == key => return current,
+        Some(earlier) => save_history(&format!("{HISTORY}.{earlier}"), &current),
+        None => {}
+    }
+
+    let history = History {
+        node_key: Some(key),
+        ..read_history(&format!("{HISTORY}.{key}"))
+    };
+    save_history(HISTORY, &history);
+    history
+}
+
 /// Adds what is new in a state of this tab's worker, and returns the history if that was anything.
-/// `known` is used where the browser stores nothing.
 pub(super) fn add_to_history(
     known: &History,
     before: Option<&Snapshot>,
@@ -36,15 +66,12 @@ pub(super) fn add_to_history(
     if before.is_some_and(is_same) {
         return None;
     }
-    // Another tab may have been the node since this one has read it.
-    let saved = Some(history()).filter(|saved| saved.node_key.is_some());
-    let mut history = saved.unwrap_or_else(|| known.clone());
-    let seen = seen_results().or(history.node_key.is_none().then_some(0));
+
+    let mut history = switch_history(known, now.node_key?);
+    let seen = seen_results().or(known.node_key.is_none().then_some(0));
     let added = history.add(before, now);
-    if now.node_key.is_some() {
-        save_visit(seen.map(|seen| seen.saturating_add(added)));
-    }
-    browser::save(HISTORY, &serde_json::to_string(&history).ok()?);
+    save_visit(seen.map(|seen| seen.saturating_add(added)));
+    save_history(HISTORY, &history);
     Some(history)
 }
 
@@ -88,16 +115,19 @@ pub(super) fn take_interruption() -> bool {
     was_noted
 }
 
-pub(crate) fn is_linked() -> bool {
-    browser::saved(ACCOUNT).is_some()
+/// The key that was linked last in this browser, and the secret of its account. The server keeps
+/// only the hash of the secret.
+pub(crate) fn link() -> Option<(NodeKey, AccountSecret)> {
+    let saved = browser::saved(ACCOUNT)?;
+    let (key, secret) = saved.split_once(' ')?;
+    Some((key.parse().ok()?, secret.parse().ok()?))
 }
 
-pub(super) fn team() -> Option<TeamChoice> {
-    serde_json::from_str(&browser::saved(TEAM)?).ok()
-}
-
-pub(super) fn save_team(team: &TeamChoice) {
-    browser::save(TEAM, &serde_json::to_string(team).unwrap_or_default());
+pub(crate) fn save_link(key: NodeKey, secret: Option<AccountSecret>) {
+    match secret {
+        Some(secret) => browser::save(ACCOUNT, &format!("{key} {secret}")),
+        None => browser::forget(ACCOUNT),
+    }
 }
 
 pub(super) fn project() -> Option<ProjectChoice> {
@@ -111,25 +141,32 @@ pub(super) fn save_project(project: Option<&ProjectChoice>) {
     );
 }
 
-/// A name that the server has not answered to yet.
-pub(super) fn name() -> Option<String> {
-    browser::saved(NAME)
+pub(super) fn waiting_name() -> Option<Choice> {
+    browser::saved(NAME).map(Choice::Name)
 }
 
-pub(super) fn save_name(name: Option<&str>) {
-    match name {
-        Some(name) => browser::save(NAME, name),
-        None => browser::forget(NAME),
+pub(super) fn waiting_team() -> Option<Choice> {
+    let team = serde_json::from_str(&browser::saved(TEAM)?);
+    team.ok().map(Choice::Team)
+}
+
+pub(super) fn save_waiting(choice: &Choice) {
+    match choice {
+        Choice::Name(name) => browser::save(NAME, name),
+        Choice::Team(team) => browser::save(TEAM, &serde_json::to_string(team).unwrap_or_default()),
     }
 }
 
-pub(super) fn forget_team() {
-    browser::forget(TEAM);
+pub(super) fn forget_waiting(of_kind: &Choice) {
+    browser::forget(match of_kind {
+        Choice::Name(_) => NAME,
+        Choice::Team(_) => TEAM,
+    });
 }
 
 /// Forgets what belongs to another key.
 pub(super) fn forget_choices() {
-    for name in [TEAM, NAME, ACCOUNT, SEEN_RESULTS] {
+    for name in [TEAM, NAME, SEEN_RESULTS] {
         browser::forget(name);
     }
 }

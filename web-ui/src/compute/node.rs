@@ -5,21 +5,21 @@
 //! tab's worker, or over a broadcast channel to the tab that computes, and snapshots come back the
 //! same way. A worker that does not stop in time is terminated. If one cannot be loaded, the page
 //! shows the node as blocked. Another tab that stays silent for ten seconds counts as stopped.
-//! Recent receipts and today's traffic are in localStorage, so they outlive the worker and the
-//! page.
+//! Limits, recent receipts and today's traffic are in localStorage, and every tab reads them again
+//! when another one writes there.
 //!
 //! In the card of a project, the node helps only that project and never resumes by itself. It
 //! ignores other tabs, and its Start always takes over from them.
 
-mod worker;
+mod identity;
 
 use super::schedule::DailyTraffic;
-use super::signals::{watch_battery, watch_hidden, watch_leaving, watch_pressure};
+use super::signals::{watch_battery, watch_hidden, watch_leaving, watch_pressure, watch_storage};
+use super::worker::{Supervisor, temporary_key};
 use super::{NodeCommand, NodeLocation, Settings, View, memory};
 use crate::browser;
 use gloo_timers::callback::{Interval, Timeout};
 use js_sys::Date;
-use page_protocol::volunteer::NameState;
 use page_protocol::volunteer::{
     CHANNEL, ChannelMessage, FromSupervisor, PauseCause, Phase, Reason, Snapshot, Start,
     TabCommand, ToSupervisor,
@@ -29,7 +29,6 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::prelude::*;
 use web_sys::{BroadcastChannel, MessageEvent};
-use worker::Supervisor;
 
 /// Time between two requests to the tab that computes, ms.
 const POLL_MS: u32 = 3_000;
@@ -46,7 +45,6 @@ const TRAFFIC_KEY: &str = "manyhands.data";
 pub(super) struct Node(Rc<RefCell<Inner>>);
 
 struct Inner {
-    settings: Settings,
     supervisor: Option<Supervisor>,
     /// Latest state of this tab's worker.
     own: Option<Rc<Snapshot>>,
@@ -58,7 +56,8 @@ struct Inner {
     takes_over: bool,
     /// Set when the page was left while its worker was the node: whether the user had paused it.
     left_paused: Option<bool>,
-    key_file: Option<String>,
+    /// Set while the worker stops to make way for a new one: whether the user has paused it.
+    restart_paused: Option<bool>,
     /// Whether the machine is watched. Begins with the first start.
     is_watching: bool,
     /// Whether the CPU is at its limit. `None` while that is not watched.
@@ -72,10 +71,9 @@ struct Inner {
 
 impl Node {
     /// Listens to the other tabs. Does not start the node.
-    pub(super) fn new(settings: Settings, changed: impl Fn(View) + 'static) -> Self {
+    pub(super) fn new(changed: impl Fn(View) + 'static) -> Self {
         let is_card = is_card();
         let node = Self(Rc::new(RefCell::new(Inner {
-            settings,
             supervisor: None,
             own: None,
             other: None,
@@ -83,7 +81,7 @@ impl Node {
             polling: None,
             takes_over: false,
             left_paused: None,
-            key_file: None,
+            restart_paused: None,
             is_watching: false,
             at_limit: None,
             battery_this_time: false,
@@ -103,6 +101,8 @@ impl Node {
             Timeout::new(0, move || reporter.report()).forget();
         }
         let listener = node.clone();
+        watch_storage(move || listener.read_storage());
+        let listener = node.clone();
         watch_leaving(move |is_back| {
             if is_back {
                 listener.handle_page_shown();
@@ -119,7 +119,7 @@ impl Node {
             let text = event.data().as_string().unwrap_or_default();
             match serde_json::from_str(&text) {
                 Ok(ChannelMessage::Snapshot(snapshot)) => node.handle_other_tab(*snapshot),
-                Ok(ChannelMessage::Project(project)) => node.set_project(project),
+                Ok(ChannelMessage::IdentityChanged(key)) => node.follow_identity(key),
                 _ => {} // for supervisors
             }
         });
@@ -130,12 +130,38 @@ impl Node {
         self.post(&ChannelMessage::WhoComputes);
     }
 
+    /// Applies what other tabs have written.
+    fn read_storage(&self) {
+        let mut inner = self.0.borrow_mut();
+        inner.view.name.waiting = memory::waiting_name();
+        inner.view.team.waiting = memory::waiting_team();
+        if !inner.is_node() {
+            inner.view.history = Rc::new(memory::history());
+            inner.traffic = load_traffic();
+        }
+        let (project, settings) = (inner.view.project.clone(), inner.view.settings);
+        drop(inner);
+
+        let saved_project = memory::project();
+        if saved_project != project && !is_card() {
+            self.set_project(saved_project);
+        }
+        let saved_settings = Settings::saved();
+        if saved_settings != settings {
+            self.apply(saved_settings);
+        }
+
+        self.report();
+        self.send_waiting();
+    }
+
     /// The page is being left. Ending its worker gives the node's seats back at once. A browser
     /// that keeps the page in its cache would freeze the worker, with its seats and its open
     /// socket.
     fn handle_page_left(&self) {
         let mut inner = self.0.borrow_mut();
         let is_node = inner.is_node();
+        inner.restart_paused = None;
         drop(inner.supervisor.take());
         if !is_node {
             return;
@@ -159,6 +185,11 @@ impl Node {
 
     /// The browser shows the page again from its cache. Starts the node again if it ran before.
     fn handle_page_shown(&self) {
+        // A page in the cache gets no events. Without storage, its own state is all there is.
+        if browser::tab_storage().is_some() {
+            self.read_storage();
+        }
+
         let Some(is_paused) = self.0.borrow_mut().left_paused.take() else {
             return self.report();
         };
@@ -170,55 +201,84 @@ impl Node {
     }
 
     pub(super) fn run(&self, command: NodeCommand) {
-        let location = self.0.borrow().view.location;
-        let messages = match command {
-            NodeCommand::Start => return self.start(),
-            NodeCommand::Pause => (
-                ToSupervisor::Pause(PauseCause::User),
-                Some(TabCommand::Pause),
-            ),
-            NodeCommand::Finish => (ToSupervisor::Finish, Some(TabCommand::Finish)),
-            NodeCommand::Stop => (ToSupervisor::Stop, Some(TabCommand::Stop)),
-            NodeCommand::RetryNow => (ToSupervisor::RetryNow, None),
-            NodeCommand::SaveKey => (ToSupervisor::ExportKey, None),
-            NodeCommand::KeyIsSafe => (ToSupervisor::ForgetSeed, None),
-            NodeCommand::Name(name) => {
-                memory::save_name(Some(&name));
-                self.0.borrow_mut().view.name_waits = Some(name.clone());
-                self.report();
-                (ToSupervisor::Name { name }, None)
+        match command {
+            NodeCommand::Start => self.start(),
+            NodeCommand::Pause => {
+                if let Some(is_paused) = &mut self.0.borrow_mut().restart_paused {
+                    *is_paused = true;
+                }
+                self.command(&ToSupervisor::Pause(PauseCause::User), TabCommand::Pause);
             }
-            NodeCommand::ForgetTeam => {
-                self.0.borrow_mut().forget_team();
-                return self.report();
+            NodeCommand::Finish => {
+                self.0.borrow_mut().restart_paused = None;
+                self.command(&ToSupervisor::Finish, TabCommand::Finish);
             }
-            NodeCommand::Team(team) => {
-                memory::save_team(&team);
-                self.0.borrow_mut().view.team = Some(team.clone());
-                self.report();
-                (ToSupervisor::Team(team), None)
+            NodeCommand::Stop => {
+                self.0.borrow_mut().restart_paused = None;
+                self.stop();
             }
+            NodeCommand::RetryNow => self.send(&ToSupervisor::RetryNow),
+            NodeCommand::Choose(choice) => self.choose(choice),
+            NodeCommand::ForgetWaitingTeam => self.forget_waiting_team(),
+            NodeCommand::KeyReplaced(key) => self.replace_key(key),
+            NodeCommand::IdentityChanged(key) => self.announce_identity(key),
             NodeCommand::Project(project) => {
                 memory::save_project(project.as_ref());
-                self.post(&ChannelMessage::Project(project.clone()));
-                return self.set_project(project);
+                self.set_project(project);
             }
             NodeCommand::BatteryThisTime => {
                 self.0.borrow_mut().battery_this_time = true;
-                return self.send_battery();
+                self.send_battery();
             }
-            NodeCommand::LoadKey(text) => return self.load_key(text),
-            NodeCommand::Set(settings) => return self.set(settings),
-        };
-        if location == NodeLocation::ThisTab && messages.1 == Some(TabCommand::Stop) {
+            NodeCommand::Set(settings) => {
+                settings.save_changes(self.0.borrow().view.settings);
+                self.apply(settings);
+                self.report();
+            }
+        }
+    }
+
+    /// Sends a command to the node, in whichever tab it runs.
+    fn command(&self, here: &ToSupervisor, elsewhere: TabCommand) {
+        if self.0.borrow().view.location == NodeLocation::OtherTab {
+            self.post(&ChannelMessage::TabCommand(elsewhere));
+        } else {
+            self.send(here);
+        }
+    }
+
+    fn stop(&self) {
+        if self.0.borrow().view.location == NodeLocation::ThisTab {
             self.end_after_timeout();
         }
-        match (location, messages) {
-            (NodeLocation::OtherTab, (_, Some(command))) => {
-                self.post(&ChannelMessage::TabCommand(command));
-            }
-            (_, (message, _)) => self.send(&message),
+        self.command(&ToSupervisor::Stop, TabCommand::Stop);
+    }
+
+    /// Replaces this tab's worker, which reads the key and some limits only when it starts.
+    fn restart(&self) {
+        let mut inner = self.0.borrow_mut();
+        if !inner.is_node() {
+            // A worker that waits for another tab is started again when it is needed.
+            inner.supervisor = None;
+            return;
         }
+        if inner.is_ending() {
+            return;
+        }
+
+        let is_paused = inner.view.snapshot.reason == Some(Reason::Paused(PauseCause::User));
+        inner.restart_paused = Some(is_paused);
+        drop(inner);
+        self.stop();
+        self.report_starting();
+    }
+
+    fn finish_restart(&self, is_paused: bool) {
+        let battery_this_time = self.0.borrow().battery_this_time;
+        self.start_worker(battery_this_time);
+        // The previous worker may still hold the lock.
+        self.0.borrow_mut().takes_over = true;
+        self.pause(PauseCause::User, is_paused);
     }
 
     /// Ends a worker that does not stop in time.
@@ -245,30 +305,35 @@ impl Node {
         if is_here {
             return self.send(&ToSupervisor::TakeOver);
         }
+        self.0.borrow_mut().forget_deliveries();
+        self.start_worker(false);
+    }
+
+    fn start_worker(&self, battery_this_time: bool) {
         let start = {
             let mut inner = self.0.borrow_mut();
-            inner.view.key_refused = None;
-            inner.view.key_waits = false;
-            inner.battery_this_time = false;
+            inner.battery_this_time = battery_this_time;
             inner.traffic.start_session();
             inner.traffic.start_day(&today());
-            let paused = inner.pause_causes();
+            let settings = inner.view.settings;
             Start {
-                slots: inner.settings.slots,
-                memory_pages: inner.settings.memory_pages(),
-                large_tasks: inner.settings.large_tasks,
-                only_public: inner.settings.only_public,
-                key_file: inner.key_file.take(),
-                paused,
+                slots: settings.slots,
+                memory_pages: settings.memory_pages(),
+                large_tasks: settings.large_tasks,
+                only_public: settings.only_public,
+                temporary_key: temporary_key(),
+                paused: inner.pause_causes(),
             }
         };
+
         let node = self.clone();
-        match Supervisor::start(start, move |message| node.handle_message(message)) {
+        let on_message = Box::new(move |message| node.handle_message(message));
+        match Supervisor::start(&ToSupervisor::Start(start), on_message) {
             Some(supervisor) => {
                 self.0.borrow_mut().supervisor = Some(supervisor);
                 self.send(&ToSupervisor::Project(self.0.borrow().view.project.clone()));
                 self.send_traffic_limit();
-                self.send_profile();
+                self.send_pressure();
                 self.watch_machine();
                 self.report_starting();
             }
@@ -283,18 +348,6 @@ impl Node {
             ..Snapshot::off(Reason::Starting)
         }));
         self.report();
-    }
-
-    /// Tells a new worker the name that waited for it, and the team.
-    fn send_profile(&self) {
-        let name = self.0.borrow().view.name_waits.clone();
-        if let Some(name) = name {
-            self.send(&ToSupervisor::Name { name });
-        }
-        let team = memory::team().or_else(|| self.0.borrow().view.team.clone());
-        if let Some(team) = team {
-            self.send(&ToSupervisor::Team(team));
-        }
     }
 
     fn set_project(&self, project: Option<ProjectChoice>) {
@@ -312,8 +365,12 @@ impl Node {
         self.handle_message(Some(FromSupervisor::Ended(Box::new(snapshot))));
     }
 
-    fn set(&self, settings: Settings) {
-        self.0.borrow_mut().settings = settings;
+    fn apply(&self, settings: Settings) {
+        let before = std::mem::replace(&mut self.0.borrow_mut().view.settings, settings);
+        if !settings.takes_same_tasks(before) {
+            self.restart();
+        }
+
         self.send_battery();
         self.send_pressure();
         self.send_schedule();
@@ -322,37 +379,15 @@ impl Node {
         }
     }
 
-    fn load_key(&self, text: String) {
-        if shared::crypto::key_file::role(&text).is_ok() {
-            memory::forget_choices();
-            let view = &mut self.0.borrow_mut().view;
-            (view.team, view.name_waits) = (None, None);
-        }
-        self.0.borrow_mut().view.key_refused = None;
-        if self.0.borrow().supervisor.is_some() {
-            self.send(&ToSupervisor::ImportKey { text });
-        } else {
-            // Reports a wrong file now, not at the next start. Only the worker can check whether
-            // the keys in it belong together.
-            let mut inner = self.0.borrow_mut();
-            match shared::crypto::key_file::role(&text) {
-                Ok(_) => {
-                    inner.key_file = Some(text);
-                    inner.view.key_waits = true;
-                }
-                Err(error) => inner.view.key_refused = Some(error.to_string()),
-            }
-        }
-        self.report();
-    }
-
     /// Handles a message of the worker. `None` means that the worker cannot be loaded.
     fn handle_message(&self, message: Option<FromSupervisor>) {
         let Some(message) = message else {
             return self.fail();
         };
         match message {
-            FromSupervisor::Ready => {} // handled in `worker.rs`
+            // `worker.rs` handles the first two, and this worker gets no requests to answer.
+            FromSupervisor::Ready | FromSupervisor::TemporaryKey(_) | FromSupervisor::Answer(_) => {
+            }
             FromSupervisor::Snapshot(snapshot) => {
                 self.count_traffic(&snapshot);
                 let is_second = snapshot.reason == Some(Reason::OtherTab);
@@ -361,26 +396,30 @@ impl Node {
                     self.send(&ToSupervisor::TakeOver);
                 }
             }
-            FromSupervisor::KeyFile { text } => {
-                self.0.borrow_mut().view.key_handed_out = true;
-                browser::download("manyhands-node.key", &text);
-            }
-            FromSupervisor::KeyRefused { why } => {
-                self.0.borrow_mut().view.key_refused = Some(why);
-            }
-            FromSupervisor::Ended(snapshot) => {
-                self.count_traffic(&snapshot);
-                let mut inner = self.0.borrow_mut();
-                inner.set_own(*snapshot);
-                inner.view.ends = inner.view.ends.saturating_add(1);
-                let supervisor = inner.supervisor.take();
-                // Dropped later: the worker owns the closure that may be running now.
-                Timeout::new(0, move || drop(supervisor)).forget();
-                drop(inner);
-                self.post(&ChannelMessage::WhoComputes);
-            }
+            FromSupervisor::Ended(snapshot) => self.handle_end(*snapshot),
         }
         self.report();
+        self.send_waiting();
+    }
+
+    fn handle_end(&self, snapshot: Snapshot) {
+        self.count_traffic(&snapshot);
+        let mut inner = self.0.borrow_mut();
+        let supervisor = inner.supervisor.take();
+        // Dropped later: the worker owns the closure that may be running now.
+        Timeout::new(0, move || drop(supervisor)).forget();
+
+        if let Some(is_paused) = inner.restart_paused.take()
+            && snapshot.reason == Some(Reason::StoppedByUser)
+        {
+            drop(inner);
+            return self.finish_restart(is_paused);
+        }
+
+        inner.set_own(snapshot);
+        inner.view.ends = inner.view.ends.saturating_add(1);
+        drop(inner);
+        self.post(&ChannelMessage::WhoComputes);
     }
 
     /// Handles the state of a worker of this profile. It may be this tab's own.
@@ -390,7 +429,6 @@ impl Node {
             if inner.is_node() {
                 return;
             }
-            inner.view.history = Rc::new(memory::history());
             let computes = !matches!(snapshot.phase, Phase::Off | Phase::Blocked);
             inner.other = computes.then(|| (Rc::new(snapshot), Date::now()));
             let node = self.clone();
@@ -454,18 +492,8 @@ impl Node {
 impl Inner {
     /// Takes a state of this tab's worker.
     fn set_own(&mut self, snapshot: Snapshot) {
-        let is_answered = matches!(
-            snapshot.name,
-            Some(NameState::Saved(_) | NameState::Refused(_))
-        );
-        if is_answered && self.view.name_waits.take().is_some() {
-            memory::save_name(None);
-        }
-        if let (Some(NameState::Saved(name)), Some(team)) = (&snapshot.team, &self.view.team)
-            && *name == team.name
-            && memory::is_linked()
-        {
-            self.forget_team();
+        if self.restart_paused.is_some() {
+            return; // the last states of a worker that is being replaced
         }
         if let Some(history) =
             memory::add_to_history(&self.view.history, self.own.as_deref(), &snapshot)
@@ -475,9 +503,11 @@ impl Inner {
         self.own = Some(Rc::new(snapshot));
     }
 
-    fn forget_team(&mut self) {
-        memory::forget_team();
-        self.view.team = None;
+    /// Whether this tab's worker stops anyway.
+    fn is_ending(&self) -> bool {
+        let is_stopping = |supervisor: &Supervisor| supervisor.stop_limit.is_some();
+        self.view.snapshot.phase == Phase::Finishing
+            || self.supervisor.as_ref().is_some_and(is_stopping)
     }
 
     /// Whether the worker of this tab is the node.
@@ -498,7 +528,7 @@ impl Inner {
 
     /// Reasons to pause that are known even before the node runs.
     fn pause_causes(&self) -> Vec<PauseCause> {
-        let (settings, mut causes) = (self.settings, Vec::new());
+        let (settings, mut causes) = (self.view.settings, Vec::new());
         if self.view.on_battery == Some(true) && !settings.on_battery && !self.battery_this_time {
             causes.push(PauseCause::Battery);
         }
@@ -539,6 +569,10 @@ impl Node {
         .forget();
         let node = self.clone();
         watch_hidden(move |is_hidden| node.pause(PauseCause::HiddenMobile, is_hidden));
+        self.ask_to_persist();
+    }
+
+    fn ask_to_persist(&self) {
         // Firefox would ask the visitor of another site about this one.
         if is_card() {
             return;
@@ -554,7 +588,7 @@ impl Node {
     fn watch_pressure(&self) {
         {
             let mut inner = self.0.borrow_mut();
-            if !inner.settings.yields || inner.at_limit.is_some() {
+            if !inner.view.settings.yields || inner.at_limit.is_some() {
                 return;
             }
             inner.at_limit = Some(false);
@@ -569,7 +603,7 @@ impl Node {
     fn send_pressure(&self) {
         let is_paused = {
             let inner = self.0.borrow();
-            inner.settings.yields && inner.at_limit == Some(true)
+            inner.view.settings.yields && inner.at_limit == Some(true)
         };
         self.pause(PauseCause::Pressure, is_paused);
     }
@@ -594,7 +628,7 @@ impl Node {
     }
 
     fn send_traffic_limit(&self) {
-        let data_mib = self.0.borrow().settings.data_mib;
+        let data_mib = self.0.borrow().view.settings.data_mib;
         let limit = data_mib.map(|mib| self.0.borrow().traffic.session_limit(mib));
         self.send(&ToSupervisor::TrafficLimit(limit));
     }

@@ -68,21 +68,35 @@ impl Settings {
         }
     }
 
-    pub(super) fn save(self) {
-        browser::save(SLOTS, &self.slots.to_string());
-        browser::save(MEMORY, &self.memory_mib.to_string());
-        for (name, is_on) in [
-            (ON_BATTERY, self.on_battery),
-            (YIELDS, self.yields),
-            (ONLY_PUBLIC, self.only_public),
-            (LARGE_TASKS, self.large_tasks),
-        ] {
-            browser::save(name, if is_on { "yes" } else { "no" });
+    /// Writes only what differs, so that it cannot undo a change in another tab.
+    pub(super) fn save_changes(self, before: Self) {
+        for (entry, old) in self.entries().into_iter().zip(before.entries()) {
+            if entry != old {
+                browser::save(entry.0, &entry.1);
+            }
         }
-        let hours = self.hours.map(|hours| hours.to_string());
-        browser::save(HOURS, &hours.unwrap_or_default());
-        let data = self.data_mib.map(|mib| mib.to_string());
-        browser::save(DATA, &data.unwrap_or_default());
+    }
+
+    fn entries(self) -> [(&'static str, String); 8] {
+        let word = |is_on| String::from(if is_on { "yes" } else { "no" });
+        [
+            (SLOTS, self.slots.to_string()),
+            (MEMORY, self.memory_mib.to_string()),
+            (ON_BATTERY, word(self.on_battery)),
+            (YIELDS, word(self.yields)),
+            (ONLY_PUBLIC, word(self.only_public)),
+            (LARGE_TASKS, word(self.large_tasks)),
+            (HOURS, self.hours.map_or_default(|hours| hours.to_string())),
+            (DATA, self.data_mib.map_or_default(|mib| mib.to_string())),
+        ]
+    }
+
+    /// Whether both allow the same kinds and numbers of tasks. The other limits only pause the node.
+    pub(super) const fn takes_same_tasks(self, other: Self) -> bool {
+        self.slots == other.slots
+            && self.memory_mib == other.memory_mib
+            && self.large_tasks == other.large_tasks
+            && self.only_public == other.only_public
     }
 
     /// Maximum memory of one task, pages of 64 KiB.

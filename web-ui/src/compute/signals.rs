@@ -88,3 +88,13 @@ pub(super) fn watch_leaving(report: impl Fn(bool) + 'static) {
     }
     happened.forget(); // listens as long as the page lives
 }
+
+/// Reports each change that another tab makes to localStorage. The new value can be read by then
+/// (HTML Standard, "The Storage interface", broadcast).
+pub(super) fn watch_storage(report: impl Fn() + 'static) {
+    let changed = Closure::<dyn Fn()>::new(report);
+    // Cannot fail: the name is a constant.
+    let _ = browser::window()
+        .add_event_listener_with_callback("storage", changed.as_ref().unchecked_ref());
+    changed.forget(); // listens as long as the page lives
+}

@@ -3,14 +3,16 @@
 
 pub(crate) mod account;
 mod devices;
+pub(crate) mod key_file;
 pub(crate) mod news;
 mod receipts;
 
 use crate::api::{self, NotRead};
 use crate::browser::{self, property};
 use crate::components::compute::counts::as_number;
-use crate::components::compute::helped::title;
-use crate::components::compute::name::Name;
+use crate::components::compute::helped::{all_jobs, title};
+use crate::components::compute::key::Key;
+use crate::components::compute::name::{Name, identity_problem};
 use crate::components::compute::record::{record_lines, use_own_record};
 use crate::components::headline::{headline, verdict_line};
 use crate::components::job::time_line::time;
@@ -21,13 +23,13 @@ use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
 use crate::texts::{Texts, use_texts};
-use account::{keys, use_account, work};
+use account::{OwnProfile, keys, use_profile, work};
 use devices::{Devices, Offer, PREFIX};
 use js_sys::{Function, Uint8Array};
 use news::News;
-use page_protocol::volunteer::HelpedJob;
+use page_protocol::volunteer::{Choice, HelpedJob};
 use receipts::Receipts;
-use shared::api::accounts::{AccountView, NodeJob};
+use shared::api::accounts::DeviceView;
 use shared::api::jobs::Headline;
 use shared::api::nodes::NodeView;
 use shared::api::public::JobProgress;
@@ -51,13 +53,16 @@ pub(crate) fn MePage() -> Html {
     let view = use_compute().view;
     let record = use_own_record();
     let location = use_location().expect("every page is drawn inside the router");
-    let (account, team) = use_account();
-    let totals = account
+    let own = use_profile();
+    let profile = own.profile.clone();
+    let totals = profile
         .as_ref()
-        .and_then(|account| totals(account, record.as_ref()));
-    let account = account.unwrap_or_default();
-    let is_linked = !account.devices.is_empty();
-    let public = use_polled_every(EVERY_MS, keys(&account, view.history.node_key), work);
+        .and_then(|profile| totals(&profile.devices, record.as_ref()));
+    let is_new = profile.as_ref().is_some_and(|profile| !profile.has_joined);
+    let name = profile.as_ref().map(|profile| profile.name.clone());
+    let profile = profile.unwrap_or_default();
+    let has_others = profile.devices.len() > 1;
+    let public = use_polled_every(EVERY_MS, keys(&profile.devices, view.key()), work);
     use_effect_with(totals, |totals| {
         if let Some((results, _)) = totals {
             memory::save_visit(Some(*results));
@@ -76,21 +81,15 @@ pub(crate) fn MePage() -> Html {
         let shown = shown.clone();
         Callback::from(move |_: MouseEvent| shown.set(*shown + JOBS))
     };
-    let name = record
-        .as_ref()
-        .map(|node| node.name.clone().unwrap_or_default());
-    let name = is_linked.then(|| account.name.clone()).or(name);
     let heading = name.clone().filter(|name| !name.is_empty());
     let heading = heading.unwrap_or_else(|| texts.say("me-heading"));
     let lead = match &record {
-        _ if account.devices.len() > 1 => {
-            texts.say_with("me-linked", [("count", account.devices.len().into())])
-        }
+        _ if has_others => texts.say_with("me-linked", [("count", profile.devices.len().into())]),
         Some(node) => texts.say_with(
             "me-since",
             [("time", texts.time(node.first_seen_ms).into())],
         ),
-        None if view.history.receipts.is_empty() => texts.say("me-new"),
+        None if is_new || view.key().is_none() => texts.say("me-new"),
         None => texts.say("me-no-record"),
     };
     let public = public.unwrap_or_default();
@@ -121,7 +120,7 @@ pub(crate) fn MePage() -> Html {
                     <h2 id="helped">{ texts.say("home-helped") }</h2>
                     <ul class="cards" role="list" id="helped-jobs">
                         for job in jobs.iter().take(*shown) {
-                            <JobCard key={job.job_id.to_string()} job={job.clone()} />
+                            <JobCard key={job.job_id.to_string()} job={job.clone()} {has_others} />
                         }
                     </ul>
                     <p class="note">{ texts.say("me-jobs-counted") }</p>
@@ -135,47 +134,26 @@ pub(crate) fn MePage() -> Html {
                     <h2 id="name-heading">{ texts.say("me-name") }</h2>
                     <Name {name} stays_open=true />
                 </section>
-                <OwnTeam {team} />
+                <OwnTeam {own} />
             </div>
             if totals.is_some() {
-                <Devices {account} />
+                <Devices {profile} />
             }
             <Receipts />
             <p class="note">{ texts.say("me-kept") }</p>
+            <Key />
         </>
     }
 }
 
 /// Verified results and credit of all devices. `own` is more recent than the account's figures.
-fn totals(account: &AccountView, own: Option<&NodeView>) -> Option<(u64, u64)> {
+fn totals(devices: &[DeviceView], own: Option<&NodeView>) -> Option<(u64, u64)> {
     let key = own.map(|node| node.node_key);
-    let others = account
-        .devices
-        .iter()
-        .filter(|one| Some(one.node_key) != key);
+    let others = devices.iter().filter(|one| Some(one.node_key) != key);
     others
         .map(|device| (device.results, device.credit))
         .chain(own.map(|node| (node.record.accepted, node.record.credit)))
         .reduce(|sum, one| (sum.0 + one.0, sum.1 + one.1))
-}
-
-/// Adds the server's public jobs to those that this browser remembers.
-fn all_jobs(mut jobs: Vec<HelpedJob>, public: Vec<NodeJob>) -> Vec<HelpedJob> {
-    for job in public {
-        match jobs.iter_mut().find(|known| known.job_id == job.job_id) {
-            Some(known) => {
-                known.results = known.results.max(job.results);
-                known.title = job.title;
-            }
-            None => jobs.push(HelpedJob {
-                job_id: job.job_id,
-                title: job.title,
-                program: String::new(),
-                results: job.results,
-            }),
-        }
-    }
-    jobs
 }
 
 /// Votes record no times, so this is what the credit would take a typical core.
@@ -224,14 +202,13 @@ fn standing(texts: &Texts, node: &NodeView) -> String {
 
 #[derive(Properties, PartialEq)]
 struct OwnTeamProps {
-    team: Option<TeamChoice>,
+    own: OwnProfile,
 }
 
 #[component]
-fn OwnTeam(OwnTeamProps { team }: &OwnTeamProps) -> Html {
+fn OwnTeam(OwnTeamProps { own }: &OwnTeamProps) -> Html {
     let texts = use_texts();
     let compute = use_compute();
-    let team = team.clone().filter(|team| !team.name.is_empty());
     let on_command = compute.on_command;
     let navigator = use_navigator().expect("every page is drawn inside the router");
     let field = use_node_ref();
@@ -250,12 +227,12 @@ fn OwnTeam(OwnTeamProps { team }: &OwnTeamProps) -> Html {
             else {
                 return is_invalid.set(true);
             };
-            on_command.emit(NodeCommand::Team(TeamChoice {
+            on_command.emit(NodeCommand::Choose(Choice::Team(TeamChoice {
                 id,
                 name: name.to_owned(),
                 is_ranked: false,
                 is_public: false,
-            }));
+            })));
             // Cannot fail for strings.
             drop(navigator.push_with_query(&Route::Team { id }, &[("name", name)]));
         })
@@ -263,9 +240,12 @@ fn OwnTeam(OwnTeamProps { team }: &OwnTeamProps) -> Html {
     html! {
         <section class="stack" aria-labelledby="team-heading">
             <h2 id="team-heading">{ texts.say("me-team") }</h2>
-            if let Some(team) = team {
-                <p id="own-team"><PageLink to={Route::Team { id: team.id }}>{ team.name }</PageLink></p>
-            } else {
+            if let Some(error) = &own.error {
+                { identity_problem(&texts, error) }
+            }
+            if let Some(team) = &own.team {
+                <p id="own-team"><PageLink to={Route::Team { id: team.id }}>{ team.name.clone() }</PageLink></p>
+            } else if own.profile.is_some() {
                 <p>{ texts.say("me-team-what") }</p>
                 <form class="field" onsubmit={found}>
                     <label for="team-name">{ texts.say("me-team-name") }</label>
@@ -296,11 +276,13 @@ const EVERY_MS: u32 = 30_000;
 #[derive(Properties, PartialEq)]
 struct JobCardProps {
     job: HelpedJob,
+    /// Whether the count includes other devices.
+    has_others: bool,
 }
 
 /// A job that this browser has helped, with what everybody may see of it now.
 #[component]
-fn JobCard(JobCardProps { job }: &JobCardProps) -> Html {
+fn JobCard(JobCardProps { job, has_others }: &JobCardProps) -> Html {
     let texts = use_texts();
     let id = job.job_id;
     let found = use_polled_every(EVERY_MS, id, async |id| {
@@ -327,7 +309,11 @@ fn JobCard(JobCardProps { job }: &JobCardProps) -> Html {
                         <p class="note">{ &public.by }</p>
                     }
                 </div>
-                <p>{ texts.say_with("me-job-results", [("count", job.results.into())]) }</p>
+                if *has_others && public.is_some() {
+                    <p>{ texts.say_with("me-job-results-linked", [("count", job.results.into())]) }</p>
+                } else {
+                    <p>{ texts.say_with("me-job-results", [("count", job.results.into())]) }</p>
+                }
                 <p class="ends note">
                     if let Some(public) = &public {
                         { headline(&texts, Headline::of(public.state, public.tasks.failed, public.task_count).with_reason(public.waiting)) }

@@ -20,7 +20,7 @@ use crate::components::ledger::joined;
 use crate::components::qr::qr_code;
 use crate::compute::{NodeCommand, use_compute};
 use crate::pages::me::news::News;
-use crate::polling::use_polled;
+use crate::polling::{use_polled, use_polled_every};
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::shell::page_title::PageTitle;
@@ -39,6 +39,8 @@ use yew::prelude::*;
 
 /// A longer purpose is clipped at first, so that Start is on a phone's first screen, bytes.
 const SHORT_PURPOSE: usize = 240;
+/// Longest time between two requests for the volunteer's own count, ms.
+const OWN_RESULTS_MS: u32 = 30_000;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ProjectPageProps {
@@ -96,7 +98,7 @@ fn FirstScreen(ViewProps { view }: &ViewProps) -> Html {
     let (address, record) = (use_address(), use_own_record());
     let link = format!("{}/projects/{}", address.url, project.name);
     let is_long = project.purpose.len() > SHORT_PURPOSE || project.purpose.lines().count() > 2;
-    let snapshot = &compute.view.snapshot;
+    let own_results = use_own_results(view);
     let is_expanded = use_state(|| false);
     let is_clipped = is_long && !*is_expanded;
 
@@ -130,8 +132,8 @@ fn FirstScreen(ViewProps { view }: &ViewProps) -> Html {
                 </header>
                 { progress(&texts, view) }
                 <Buttons project={choice(checked)} />
-                if snapshot.started_at_ms.is_some() {
-                    <p id="own-count"><strong>{ texts.say_with("project-own-count", [("count", snapshot.counts.verified.into())]) }</strong></p>
+                if let Some(count) = own_results {
+                    <p id="own-count"><strong>{ texts.say_with("project-own-count", [("count", count.into())]) }</strong></p>
                 }
                 <label class="choice">
                     <input id="help-others" type="checkbox" {checked} {onchange} />
@@ -156,6 +158,24 @@ fn FirstScreen(ViewProps { view }: &ViewProps) -> Html {
             </div>
         </div>
     }
+}
+
+/// The server's count of this key's results in the project. It is read again when that advances.
+#[hook]
+fn use_own_results(view: &ProjectView) -> Option<u64> {
+    let key = use_compute().view.key();
+    let question = (view.project.name.clone(), key, view.tasks_done);
+    let answer = use_polled_every(
+        OWN_RESULTS_MS,
+        question,
+        async |(name, key, _): (String, _, _)| {
+            let work = api::json(&routes::project_work(&name, key?)).await.ok()?;
+            Some((key, work.results))
+        },
+    );
+
+    let (of, results) = answer?;
+    (of == key).then_some(results)
 }
 
 /// An owner's text, in which web addresses can be clicked.

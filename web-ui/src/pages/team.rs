@@ -5,17 +5,18 @@ use crate::components::address::use_address;
 use crate::components::compute::{
     buttons::Buttons,
     counts::as_number,
-    name::{Name, answer},
+    name::{Name, delivery, identity_problem},
     reason::ReasonLine,
-    record::use_own_record,
 };
 use crate::components::copy::CopyField;
-use crate::compute::{NodeCommand, NodeLocation, use_compute};
+use crate::compute::{NodeCommand, use_compute};
 use crate::pages::jobs::search::use_query_text;
-use crate::pages::me::{account::use_account, credit_time};
+use crate::pages::me::account::{OwnProfile, use_profile};
+use crate::pages::me::credit_time;
 use crate::polling::use_polled;
 use crate::shell::page_title::PageTitle;
 use crate::texts::{Texts, use_texts};
+use page_protocol::volunteer::Choice;
 use shared::api::routes;
 use shared::api::teams::{RankedMember, TeamView};
 use shared::ids::TeamId;
@@ -34,11 +35,12 @@ pub(crate) struct TeamPageProps {
 pub(crate) fn TeamPage(&TeamPageProps { id }: &TeamPageProps) -> Html {
     let texts = use_texts();
     let address = use_address();
-    let (_, chosen) = use_account();
-    let own = chosen.clone().filter(|team| team.id == id);
-    let is_member = own.as_ref().is_some_and(|team| !team.name.is_empty());
+    let volunteer = use_profile();
+    let changes = use_compute().view.identity_changes;
+    let own = volunteer.team.clone().filter(|team| team.id == id);
+    let is_member = own.is_some();
     let linked = use_query_text("name").filter(|name| check_name(name).is_ok());
-    let found = use_polled(id, async |id| {
+    let found = use_polled((id, changes), async |(id, _)| {
         match api::json(&routes::team(id).allow_empty(true)).await {
             Ok(team) => Some((!team.name.is_empty()).then_some(team)),
             Err(NotRead::NotFound) => Some(None),
@@ -73,7 +75,7 @@ pub(crate) fn TeamPage(&TeamPageProps { id }: &TeamPageProps) -> Html {
                 <p class="lead">{ texts.say("me-team-lead") }</p>
             </header>
             <div class="two">
-                <Membership {id} {name} {chosen} />
+                <Membership {id} {name} {volunteer} />
                 <div class="stack">
                     { sums(&texts, team.as_ref(), is_member) }
                     <CopyField id="team-link" label={texts.say("me-team-link")} value={link} />
@@ -88,26 +90,40 @@ pub(crate) fn TeamPage(&TeamPageProps { id }: &TeamPageProps) -> Html {
 struct MembershipProps {
     id: TeamId,
     name: String,
-    /// The volunteer's latest choice, on any device.
-    chosen: Option<TeamChoice>,
+    volunteer: OwnProfile,
 }
 
 #[component]
-fn Membership(MembershipProps { id, name, chosen }: &MembershipProps) -> Html {
+fn Membership(
+    MembershipProps {
+        id,
+        name,
+        volunteer,
+    }: &MembershipProps,
+) -> Html {
     let texts = use_texts();
     let compute = use_compute();
-    let record = use_own_record();
     let (id, view) = (*id, &compute.view);
-    let present = chosen.as_ref().filter(|team| !team.name.is_empty());
+    let present = volunteer.team.as_ref();
     let own = present.filter(|team| team.id == id);
+
+    // Two requests at once could arrive in the wrong order. A member whose profile is still on its
+    // way must not join again, which would take it out of the ranking.
+    let is_busy = view.team.is_sending() || volunteer.profile.is_none();
+    let busy = is_busy.then_some("true");
+    let redraw = use_force_update();
     let choose = |name: String| {
-        compute.on_command.reform(move |(is_ranked, is_public)| {
-            NodeCommand::Team(TeamChoice {
+        let (on_command, redraw) = (compute.on_command.clone(), redraw.clone());
+        Callback::from(move |(is_ranked, is_public)| {
+            if is_busy {
+                return redraw.force_update(); // resets the checkbox
+            }
+            on_command.emit(NodeCommand::Choose(Choice::Team(TeamChoice {
                 id,
                 name: name.clone(),
                 is_ranked,
                 is_public,
-            })
+            })));
         })
     };
     let is_checked = |event: Event| event.target_unchecked_into::<HtmlInputElement>().checked();
@@ -118,7 +134,13 @@ fn Membership(MembershipProps { id, name, chosen }: &MembershipProps) -> Html {
         Some(_) => (texts.say("me-team-leave"), choose(String::new())),
         None => (texts.say("me-team-join"), choose(name.clone())),
     };
-    let is_chosen_here = chosen.as_ref().is_some_and(|team| team.id == id);
+    let sent = view.team.sent.as_ref().map(|(choice, _)| choice);
+    let latest = sent.or(view.team.waiting.as_ref());
+    let is_chosen_here = matches!(latest, Some(Choice::Team(team)) if team.id == id);
+    let profile = volunteer.profile.as_ref();
+    // Versions before 0.7.0 kept a team after sending it.
+    let is_known =
+        sent.is_none() && own.is_some() && own == profile.and_then(|one| one.team.as_ref());
     html! {
         <section class="stack" aria-label={texts.say("me-team-join")}>
             if own.is_some() {
@@ -126,28 +148,28 @@ fn Membership(MembershipProps { id, name, chosen }: &MembershipProps) -> Html {
             } else if let Some(other) = present {
                 <p>{ texts.say_with("me-team-other", [("name", other.name.as_str().into())]) }</p>
             }
-            <p><button type="button" id="join-team" class={own.is_none().then_some("primary")} onclick={onclick.reform(|_| (false, false))}>{ words }</button></p>
+            <p><button type="button" id="join-team" aria-disabled={busy} class={own.is_none().then_some("primary")} onclick={onclick.reform(|_| (false, false))}>{ words }</button></p>
             <div id="team-state" role="status">
-                if is_chosen_here && view.location == NodeLocation::ThisTab {
-                    { answer(&texts, view.snapshot.team.as_ref()) }
-                } else if is_chosen_here && view.team.is_some() {
-                    <p class="note">{ texts.say("me-team-waits") }</p>
+                if is_chosen_here && !is_known {
+                    { delivery(&texts, view, &view.team) }
+                } else if let Some(error) = &volunteer.error {
+                    { identity_problem(&texts, error) }
                 }
             </div>
             if let Some(own) = own {
                 <label class="choice">
-                    <input id="ranked" type="checkbox" checked={own.is_ranked} onchange={rank} />
+                    <input id="ranked" aria-disabled={busy} type="checkbox" checked={own.is_ranked} onchange={rank} />
                     <span>{ texts.say("me-team-ranked") }</span>
                 </label>
                 if own.is_ranked {
                     <label class="choice">
-                        <input id="team-public" type="checkbox" checked={own.is_public} onchange={publish} />
+                        <input id="team-public" aria-disabled={busy} type="checkbox" checked={own.is_public} onchange={publish} />
                         <span>{ texts.say("me-team-public") }</span>
                     </label>
-                    <Name name={record.map(|node| node.name.unwrap_or_default())} />
+                    <Name name={profile.map(|profile| profile.name.clone())} />
                 }
             }
-            if is_chosen_here {
+            if is_chosen_here || own.is_some() {
                 <ReasonLine />
                 <Buttons />
                 <p class="note">{ texts.say("home-safety") }</p>
@@ -156,7 +178,7 @@ fn Membership(MembershipProps { id, name, chosen }: &MembershipProps) -> Html {
     }
 }
 
-/// The server learns of a new team only when a member computes. Until then, this browser is the
+/// The server learns of a new team only from a key that has connected. Until then, this browser is the
 /// only member that the page can count.
 fn sums(texts: &Texts, team: Option<&TeamView>, is_member: bool) -> Html {
     let (members, results, credit) = team.map_or((u32::from(is_member), 0, 0), |team| {

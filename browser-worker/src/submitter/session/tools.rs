@@ -2,11 +2,11 @@
 
 use crate::spreadsheet;
 use crate::submitter::calls::{Answer, Router};
+use crate::submitter::chunks;
 use crate::submitter::secrets::ClearedFiles;
-use crate::submitter::{chunks, device};
 use page_protocol::call::Attachment;
 use page_protocol::requests::secrets::FindSecrets;
-use page_protocol::requests::tools::{DrawQrCode, LinkDevice, QrCode, ReadSheet};
+use page_protocol::requests::tools::{DrawQrCode, QrCode, ReadSheet};
 use page_protocol::submit::{ErrorCode, PageError, SheetAnswer};
 use shared::text::qr;
 use submitter::input::workbook::{HEAD_BYTES, MAX_FILE_BYTES, begins_like_workbook};
@@ -16,7 +16,6 @@ pub(super) fn add_handlers(router: &mut Router) {
     router.on_stateless(read_sheet);
     router.on_stateless(find_secrets);
     router.on_stateless(draw_qr_code);
-    router.on_stateless(link_device);
 }
 
 async fn read_sheet(request: ReadSheet) -> Answer<ReadSheet> {
@@ -42,8 +41,4 @@ async fn draw_qr_code(DrawQrCode { text }: DrawQrCode) -> Answer<DrawQrCode> {
     let (side, path) = qr::path(&text)
         .ok_or_else(|| PageError::new(ErrorCode::TooLarge, "the text is too long for a QR code"))?;
     Ok(QrCode { side, path })
-}
-
-async fn link_device(LinkDevice(secret): LinkDevice) -> Answer<LinkDevice> {
-    device::link(secret).await
 }

@@ -7,12 +7,9 @@ use crate::keys::{KeyError, ProfileKey};
 use crate::supervisor::input_cache::InputCache;
 use crate::supervisor::lock::{LockEvent, NodeLock, check_open_jobs};
 use crate::supervisor::offer::Offer;
-use crate::supervisor::profile::Choice;
 use crate::supervisor::status::{Connection, Stage};
-use crate::supervisor::{Supervisor, identity};
-use page_protocol::volunteer::{
-    FromSupervisor, PauseCause, Reason, Start, TabCommand, ToSupervisor,
-};
+use crate::supervisor::{Supervisor, identity, key, requests};
+use page_protocol::volunteer::{PauseCause, Reason, Start, TabCommand, ToSupervisor};
 use shared::ids::NodeKey;
 use shared::volunteer::protocol::Capabilities;
 use shared::volunteer::{Event, Settings, Volunteer, WorkMode};
@@ -46,18 +43,13 @@ impl Shell {
             ToSupervisor::RetryNow => self.events.push_back(Event::Retry),
             ToSupervisor::LookAtJobs => check_open_jobs(supervisor),
             ToSupervisor::TakeOver => {} // already the node, or not started
-            ToSupervisor::ExportKey => {
-                if let Some(text) = self.identity.unsaved_key_file() {
-                    self.display.port.post(&FromSupervisor::KeyFile { text });
-                }
+            ToSupervisor::Identity {
+                request,
+                temporary_key,
+            } => {
+                let port = self.display.port.clone();
+                spawn_local(requests::answer(port, request, temporary_key));
             }
-            ToSupervisor::ForgetSeed => self.identity.forget_seed(),
-            ToSupervisor::ImportKey { text } => {
-                self.identity.profile.forget();
-                self.load_key(supervisor, Some(&text));
-            }
-            ToSupervisor::Name { name } => self.identity.profile.set(Choice::Name(name)),
-            ToSupervisor::Team(team) => self.identity.profile.set(Choice::Team(team)),
         }
     }
 
@@ -118,21 +110,15 @@ impl Shell {
                 }
             }
             LockEvent::Granted => {
-                let file = self.start.as_mut().and_then(|start| start.key_file.take());
-                self.load_key(supervisor, file.as_deref());
+                let start = self.start.as_mut();
+                identity::load_key(
+                    supervisor,
+                    start.and_then(|start| start.temporary_key.take()),
+                );
                 let input_cache = Rc::clone(&self.input_cache);
                 spawn_local(async move {
                     input_cache.open().await;
                 });
-            }
-        }
-    }
-
-    fn load_key(&mut self, supervisor: &Supervisor, file: Option<&str>) {
-        if let Err(why) = identity::load_key(supervisor, file) {
-            self.display.port.post(&FromSupervisor::KeyRefused { why });
-            if self.volunteer.is_none() {
-                self.end(Reason::StoppedByUser);
             }
         }
     }
@@ -149,8 +135,7 @@ impl Shell {
         let Some(start) = &self.start else {
             return;
         };
-        self.work.clear();
-        self.link.disconnect();
+        key::keep_if_temporary(&self.display.port, &key);
         self.volunteer = Some(Volunteer::new(Settings {
             node_key: NodeKey(key.public),
             capabilities: Capabilities {

@@ -92,6 +92,12 @@ const OF_PROJECT: (&str, &str) = helper_queries!(
     ") p LEFT JOIN team_members m ON m.node_key = p.node_key AND m.ranked = {Ranking::Public} \
      ORDER BY p.total DESC, p.name"
 );
+const OF_NODE_IN_PROJECT: &str = concat!(
+    "SELECT CAST(COALESCE(SUM(h.results), 0) AS BIGINT) AS total FROM job_helpers h \
+     WHERE h.node_key = $2 AND h.job IN (",
+    jobs_of_project!("$1"),
+    ")"
+);
 /// Few jobs are public, and with `CROSS JOIN` SQLite reads their listings first.
 const UNCOUNTED: &str = named!(
     "SELECT j.id FROM job_faces f CROSS JOIN jobs j WHERE j.num = f.job \
@@ -189,6 +195,12 @@ impl Store {
         let rows = sql!(OF_PROJECT.1, name, NAMED).fetch_all(&self.reader);
         let named = rows.await?.iter().map(team_helper).collect::<Result<_>>()?;
         Ok((total.number("total")?, named))
+    }
+
+    /// The counted results of a node in all jobs of a project.
+    pub async fn project_results_of(&self, name: &str, node: NodeKey) -> Result<u64> {
+        let query = sql!(OF_NODE_IN_PROJECT, name, node);
+        query.fetch_one(&self.reader).await?.number("total")
     }
 
     /// The newest public jobs that a node has helped.

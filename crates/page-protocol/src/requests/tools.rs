@@ -4,7 +4,6 @@
 use crate::call::{Attachment, request};
 use crate::submit::SheetAnswer;
 use serde::{Deserialize, Serialize};
-use shared::ids::{AccountSecret, NodeKey};
 use submitter_core::input::SheetOptions;
 
 /// Reads a sheet of a workbook. If that succeeds, the sheet comes with the answer, as CSV.
@@ -28,8 +27,3 @@ pub struct QrCode {
     /// SVG path of the dark modules.
     pub path: String,
 }
-
-/// Links the volunteer's key to the account with this secret, or to none. Returns that key.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LinkDevice(pub Option<AccountSecret>);
-request!(LinkDevice -> NodeKey);

@@ -14,7 +14,6 @@ fn every_message_reads_back_from_its_json() {
         verdict: Settlement::Accepted { ledger_index: None },
         at_ms: UnixMs(5),
     });
-    snapshot.name = Some(NameState::Saved("Ana".into()));
     let messages = [
         ChannelMessage::WhoComputes,
         ChannelMessage::TabCommand(TabCommand::Stop),
@@ -32,10 +31,13 @@ fn every_message_reads_back_from_its_json() {
         memory_pages: 1024,
         large_tasks: true,
         only_public: true,
-        key_file: None,
+        temporary_key: None,
         paused: vec![PauseCause::Battery],
     });
-    let name = ToSupervisor::Name { name: "Ana".into() };
+    let name = ToSupervisor::Identity {
+        request: IdentityRequest::Choose(Choice::Name("Ana".into())),
+        temporary_key: None,
+    };
     for message in [start, name] {
         let text = serde_json::to_string(&message).unwrap();
         let read = serde_json::from_str::<ToSupervisor>(&text).unwrap();

@@ -4,7 +4,7 @@ use super::Who::{AllowedOrigin, Anyone, Key, Owner, Poster, ThisMachine, Token};
 use super::rows::rows;
 use super::{Raw, Request};
 use crate::api::Page;
-use crate::api::accounts::{AccountView, LinkDevice, NodeWork};
+use crate::api::accounts::{AccountView, LinkDevice, NodeWork, Profile, ReadProfile, ReceiptEntry};
 use crate::api::downloads::DownloadList;
 use crate::api::embedding::ProjectCard;
 use crate::api::invitations::AcceptInvitation;
@@ -12,12 +12,12 @@ use crate::api::nodes::{NodeView, PoolMember, ProjectRisk, Supply};
 use crate::api::programs::{
     PolicyReach, Preloads, ProgramView, PublishProgram, SignedNotes, WithdrawProgram,
 };
-use crate::api::projects::{ChangeProject, Project, ProjectView};
+use crate::api::projects::{ChangeProject, Project, ProjectView, ProjectWork};
 use crate::api::public::NameNode;
 use crate::api::status::{Operator, Status};
 use crate::api::teams::{JoinTeam, TeamView};
 use crate::api::tokens::Scope::{Admin, JobsWrite, MetricsRead, ProgramsWrite};
-use crate::ids::{Digest, NodeKey, SubmitterKey, TeamId};
+use crate::ids::{Digest, JobId, NodeKey, SubmitterKey, TeamId};
 
 rows! {
     // The server
@@ -60,6 +60,8 @@ rows! {
         nodes() = GET "nodes" => Page<NodeView>, query(name: str, once_banned: bool);
         node(key: NodeKey) = GET "nodes/{key}" => NodeView;
         node_work(key: NodeKey) = GET "nodes/{key}/jobs" => NodeWork;
+        receipt_entry(id: JobId, task: u32) = GET "receipts/{id}/{task}" => ReceiptEntry;
+        read_profile(key: NodeKey) = POST "nodes/{key}/profile" with ReadProfile => Profile;
         name_node(key: NodeKey) = POST "nodes/{key}/name" with NameNode => NodeView;
         join_team(key: NodeKey) = POST "nodes/{key}/team" with JoinTeam => ();
         link_device(key: NodeKey) = POST "nodes/{key}/account" with LinkDevice => ();
@@ -77,6 +79,7 @@ rows! {
     for [Anyone] {
         projects() = GET "projects" => Page<Project>, query(working: bool, owner: SubmitterKey);
         project_risk(name: &str) = GET "projects/{name}/risk" => ProjectRisk;
+        project_work(name: &str, key: NodeKey) = GET "projects/{name}/nodes/{key}" => ProjectWork;
     }
     for [Anyone, AllowedOrigin] {
         project(name: &str) = GET "projects/{name}" => ProjectView;

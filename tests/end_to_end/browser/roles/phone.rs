@@ -109,7 +109,6 @@ fn a_phone_computes_on_battery_and_finds_its_work_again() {
     browser.until_text("main", "verified after joining");
     browser.assert_is_in_order_in_both_languages("team");
     browser.click("#join-team");
-    browser.click("#start");
     browser.until("it has left", |browser| {
         (browser.text("#team-members")? == "0").then_some(())
     });

@@ -45,7 +45,7 @@ fn a_recruiter_gets_a_page_whose_start_helps_that_project() {
     cluster.add_volunteers(&["ann"]);
     visitor.until_text("#project-progress", "1 of 1 part done");
     visitor.until_text("#helpers", "Theo");
-    visitor.until_text("#own-count", "Your verified parts since Start: 1");
+    visitor.until_text("#own-count", "verified parts for this project: 1");
     owner.until_has("#updates a[href='https://example.org/owls']");
     owner.until_text("#risk", "2, on 2 networks. If 50% cheat");
 

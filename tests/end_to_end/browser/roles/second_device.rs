@@ -44,6 +44,8 @@ fn a_returning_volunteer_reads_the_news_and_links_a_phone() {
     phone.until_text("#device-offer", "Theo created this link");
     assert!(phone.workers().is_empty(), "nothing runs before the click");
     checks_look(&phone, "device-offer");
+    // The server has no record of a key that has never connected.
+    phone.expect_on_console("404");
     phone.click("#link-device");
     phone.until_text("h1", "Theo");
     assert_eq!(phone.string("return location.hash"), "");
@@ -106,14 +108,14 @@ fn computes_alone_and_comes_back(cluster: &mut Cluster, laptop: &Browser) -> Nod
     laptop.fill("#team-name", "Class 8b");
     laptop.click("#found-team");
     laptop.until_has("#is-member");
+    let team = laptop.string("return location.pathname");
     laptop.press("Volunteer");
     laptop.fill("#node-name", "Theo");
     laptop.click("#start");
     laptop.until_text("#own-name", "Theo");
     let key = laptop.node_key();
-    let team = laptop.string("return JSON.parse(localStorage['manyhands.team']).id");
     cluster.until("the server has its team and a vote", |cluster| {
-        let (status, _) = cluster.get(&format!("/api/v1/teams/{team}"))?;
+        let (status, _) = cluster.get(&format!("/api/v1{team}"))?;
         (status == 200 && work(cluster, key).unconfirmed > 0).then_some(())
     });
     assert!(!laptop.has("#news"));

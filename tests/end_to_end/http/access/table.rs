@@ -186,9 +186,12 @@ impl Table<'_> {
         let node = world.volunteer.key.node_key();
         self.row("GET nodes/{key}").of(node);
         self.row("GET nodes/{key}/jobs").of(node);
+        self.row("GET receipts/{id}/{task}")
+            .of("00".repeat(32))
+            .of(0);
         // Only the volunteer's signature in the body counts.
         let unsigned = json!({"statement": "AAAA"});
-        for part in ["name", "team", "account"] {
+        for part in ["name", "team", "account", "profile"] {
             self.row(&format!("POST nodes/{{key}}/{part}"))
                 .of(node)
                 .body(&unsigned)
@@ -332,6 +335,9 @@ impl Table<'_> {
         self.row("GET projects");
         self.row("GET projects/{name}").of("owls");
         self.row("GET projects/{name}/risk").of("owls");
+        self.row("GET projects/{name}/nodes/{key}")
+            .of("owls")
+            .of("00".repeat(32));
         self.row("GET projects/{name}/card").of("owls");
         self.row("GET admin/projects");
         self.row("POST admin/projects/{name}/origins")

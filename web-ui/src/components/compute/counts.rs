@@ -17,16 +17,25 @@ pub(crate) fn Counts() -> Html {
         return Html::default();
     }
     let counts = snapshot.counts;
+    // A stopped node does not hear what becomes of its results.
+    let (heading, pending) = if is_over(&snapshot) {
+        (
+            texts.say("home-session-over"),
+            texts.say("home-pending-over"),
+        )
+    } else {
+        (texts.say("home-session"), texts.say("home-pending"))
+    };
     let fact = |id: &'static str, name: String, value: u64| {
         html! { <div><dt>{ name }</dt><dd {id}>{ texts.number(as_number(value)) }</dd></div> }
     };
     html! {
         <section class="today" aria-labelledby="session">
-            <h2 id="session">{ texts.say("home-session") }</h2>
+            <h2 id="session">{ heading }</h2>
             <div class="two">
                 <dl class="numbers">
                     { fact("verified", texts.say("home-verified"), counts.verified) }
-                    { fact("pending", texts.say("home-pending"), counts.pending) }
+                    { fact("pending", pending, counts.pending) }
                     { fact("rejected", texts.say("home-rejected"), counts.rejected) }
                 </dl>
                 <Timeline
@@ -48,6 +57,10 @@ pub(crate) fn Counts() -> Html {
     }
 }
 
+const fn is_over(snapshot: &Snapshot) -> bool {
+    matches!(snapshot.phase, Phase::Off | Phase::Blocked)
+}
+
 fn guest_time(texts: &Texts, seconds: u64) -> String {
     let (unit, count) = match seconds {
         0..120 => ("seconds", seconds),
@@ -61,12 +74,11 @@ fn guest_time(texts: &Texts, seconds: u64) -> String {
 }
 
 fn traffic(texts: &Texts, snapshot: &Snapshot) -> String {
-    let is_over = matches!(snapshot.phase, Phase::Off | Phase::Blocked);
     let (down, up) = (
         bytes(texts, snapshot.bytes_in),
         bytes(texts, snapshot.bytes_out),
     );
-    if is_over {
+    if is_over(snapshot) {
         texts.say_with(
             "home-traffic-was",
             [("down", down.into()), ("up", up.into())],

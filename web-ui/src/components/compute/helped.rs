@@ -1,25 +1,31 @@
 //! The jobs that this browser has helped with.
 
 use super::counts::as_number;
+use crate::api;
 use crate::components::short::short_id;
 use crate::compute::use_compute;
+use crate::polling::use_polled_every;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
 use page_protocol::volunteer::HelpedJob;
+use shared::api::accounts::NodeJob;
+use shared::api::routes;
 use shared::ids::JobId;
 use shared::program::is_ad_hoc_name;
 use yew::prelude::*;
 
 /// Maximum number of rows.
 const SHOWN: usize = 8;
+/// Time between two requests for the server's counts, ms.
+const REFRESH_MS: u32 = 10_000;
 
 /// Shows nothing before the first verified result.
 #[component]
 pub(crate) fn Helped() -> Html {
     let texts = use_texts();
-    let history = use_compute().view.history;
-    if history.jobs.is_empty() {
+    let jobs = use_helped_jobs(Some(use_compute().view.snapshot.phase));
+    if jobs.is_empty() {
         return Html::default();
     }
     let results = texts.say("home-helped-results");
@@ -40,10 +46,50 @@ pub(crate) fn Helped() -> Html {
                     <th scope="col">{ texts.say("home-helped-job") }</th>
                     <th scope="col" class="num">{ &results }</th>
                 </tr></thead>
-                <tbody>{ history.jobs.iter().take(SHOWN).map(row).collect::<Html>() }</tbody>
+                <tbody>{ jobs.iter().take(SHOWN).map(row).collect::<Html>() }</tbody>
             </table>
         </section>
     }
+}
+
+/// The jobs that this browser's key has helped with. The server is asked again whenever `occasion`
+/// changes, and not at all without one.
+#[hook]
+pub(crate) fn use_helped_jobs<T>(occasion: Option<T>) -> Vec<HelpedJob>
+where
+    T: Clone + PartialEq + 'static,
+{
+    let view = use_compute().view;
+    let answer = use_polled_every(REFRESH_MS, view.key().zip(occasion), async |question| {
+        let (key, _) = question?;
+        Some((key, api::json(&routes::node_work(key)).await.ok()?.jobs))
+    });
+
+    let public = answer.filter(|(key, _)| Some(*key) == view.key());
+    all_jobs(
+        view.history.jobs.clone(),
+        public.map_or_default(|(_, jobs)| jobs),
+    )
+}
+
+/// The server's public jobs, and the others that this browser remembers. The server's count is the
+/// one that is shown, because a browser misses the results that are confirmed after Stop.
+pub(crate) fn all_jobs(mut jobs: Vec<HelpedJob>, public: Vec<NodeJob>) -> Vec<HelpedJob> {
+    for job in public {
+        match jobs.iter_mut().find(|known| known.job_id == job.job_id) {
+            Some(known) => {
+                known.results = job.results;
+                known.title = job.title;
+            }
+            None => jobs.push(HelpedJob {
+                job_id: job.job_id,
+                title: job.title,
+                program: String::new(),
+                results: job.results,
+            }),
+        }
+    }
+    jobs
 }
 
 /// What a job is called. One without a title is called by its program, `name@version`, and the
@@ -75,6 +121,26 @@ pub(crate) fn program_name(texts: &Texts, program: &str) -> String {
 mod tests {
     use super::*;
     use crate::texts::Language;
+
+    #[test]
+    fn the_server_counts_public_jobs_and_the_browser_the_others() {
+        let remembered = [1, 2, 3].map(|id| HelpedJob {
+            job_id: JobId([id; 32]),
+            title: String::new(),
+            program: String::new(),
+            results: 6,
+        });
+        let public = [(1, 9), (2, 5), (4, 3)].map(|(id, results)| NodeJob {
+            job_id: JobId([id; 32]),
+            title: String::new(),
+            results,
+            ended_at_ms: None,
+        });
+
+        let jobs = all_jobs(remembered.into(), public.into());
+        let counts: Vec<u64> = jobs.iter().map(|job| job.results).collect();
+        assert_eq!(counts, [9, 5, 6, 3]);
+    }
 
     #[test]
     fn a_job_without_a_title_is_called_by_its_program() {

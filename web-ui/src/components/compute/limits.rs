@@ -11,10 +11,12 @@ use yew::prelude::*;
 pub(crate) fn Limits() -> Html {
     let texts = use_texts();
     let compute = use_compute();
-    let (settings, view) = (compute.settings, &compute.view);
+    let (settings, view) = (compute.view.settings, &compute.view);
     let choose_cores = on_setting(&compute, |settings, event| {
         let input: HtmlInputElement = event.target_unchecked_into();
-        settings.slots = input.value().parse().unwrap_or(1).clamp(1, cores());
+        settings.slots = typed_cores(&input.value(), cores()).unwrap_or(settings.slots);
+        // The page is not drawn again if the number in use stays the same.
+        input.set_value(&settings.slots.to_string());
     });
     let choose_memory = on_setting(&compute, |settings, event| {
         let select: HtmlSelectElement = event.target_unchecked_into();
@@ -63,7 +65,7 @@ pub(crate) fn Limits() -> Html {
                     <ScheduleHours />
                 </div>
                 if view.location != NodeLocation::NotRunning {
-                    <p class="note">{ texts.say("home-limits-later") }</p>
+                    <p class="note">{ texts.say("home-limits-restart") }</p>
                     <p class="note">
                         { texts.say("home-at-once") }
                         <button type="button" id="finish" class="quiet" onclick={compute.on_command.reform(|_| NodeCommand::Finish)}>{ texts.say("home-finish") }</button>
@@ -80,6 +82,12 @@ pub(crate) fn Limits() -> Html {
     }
 }
 
+/// The allowed number of cores that is nearest to a typed one. `None` if that is no whole number.
+fn typed_cores(text: &str, most: u16) -> Option<u16> {
+    let typed: i64 = text.parse().ok()?;
+    typed.clamp(1, most.into()).try_into().ok()
+}
+
 /// The limits that matter most, in one line.
 fn summary(texts: &Texts, settings: Settings) -> String {
     let battery = if settings.on_battery { "yes" } else { "no" };
@@ -92,4 +100,23 @@ fn summary(texts: &Texts, settings: Settings) -> String {
             ("battery", battery.into()),
         ],
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::typed_cores;
+
+    #[test]
+    fn a_typed_number_of_cores_is_brought_into_the_range() {
+        for (text, cores) in [
+            ("3", Some(3)),
+            ("0", Some(1)),
+            ("-2", Some(1)),
+            ("99999", Some(8)),
+            ("", None),
+            ("2.5", None),
+        ] {
+            assert_eq!(typed_cores(text, 8), cores, "{text}");
+        }
+    }
 }

@@ -51,11 +51,13 @@ struct Named {
 pub(crate) fn use_own_name() -> Option<String> {
     let view = use_compute().view;
     let is_joining = matches!(view.snapshot.phase, Phase::Starting | Phase::Offline);
-    let question = (known_key(&view), view.snapshot.name.clone(), is_joining);
-    use_polled_every(3 * REFRESH_MS, question, async |(key, ..)| {
+    let question = (known_key(&view), view.identity_changes, is_joining);
+    let answer = use_polled_every(3 * REFRESH_MS, question, async |(key, ..)| {
         let node: Named = api::json(&routes::node(key?).read_as()).await.ok()?;
-        Some(node.name.unwrap_or_default())
-    })
+        Some((key, node.name.unwrap_or_default()))
+    });
+    let (key, name) = answer?;
+    (key == view.key()).then_some(name)
 }
 
 /// The coordinator does not know a key that has never joined.
@@ -79,23 +81,24 @@ pub(crate) fn use_own_record() -> Option<NodeView> {
     let verified = use_mut_ref(|| 0);
     *verified.borrow_mut() = snapshot.counts.verified;
     let (key, history) = (known_key(&view), &view.history);
-    // Once a name is saved, the server's answer has it.
-    let name = snapshot.name.clone();
-    use_effect_with((key, snapshot.phase, name), move |(key, ..)| {
-        let polling = key.map(|key| {
-            let ask = move || {
-                let (setter, verified) = (setter.clone(), verified.clone());
-                spawn_local(async move {
-                    if let Some(node) = api::node(&key).await {
-                        setter.set(Some((node, *verified.borrow())));
-                    }
-                });
-            };
-            ask();
-            Interval::new(REFRESH_MS, ask)
-        });
-        move || drop(polling)
-    });
+    use_effect_with(
+        (key, snapshot.phase, view.identity_changes),
+        move |(key, ..)| {
+            let polling = key.map(|key| {
+                let ask = move || {
+                    let (setter, verified) = (setter.clone(), verified.clone());
+                    spawn_local(async move {
+                        if let Some(node) = api::node(&key).await {
+                            setter.set(Some((node, *verified.borrow())));
+                        }
+                    });
+                };
+                ask();
+                Interval::new(REFRESH_MS, ask)
+            });
+            move || drop(polling)
+        },
+    );
     let (mut node, verified_then) = (*node)
         .clone()
         .filter(|(node, _)| Some(node.node_key) == history.node_key)?;

@@ -12,7 +12,7 @@ pub(super) fn on_setting(
     compute: &Compute,
     change: impl Fn(&mut Settings, &Event) + 'static,
 ) -> Callback<Event> {
-    let (on_command, settings) = (compute.on_command.clone(), compute.settings);
+    let (on_command, settings) = (compute.on_command.clone(), compute.view.settings);
     Callback::from(move |event: Event| {
         let mut changed = settings;
         change(&mut changed, &event);
@@ -24,7 +24,7 @@ pub(super) fn on_setting(
 pub(crate) fn DataCap() -> Html {
     let texts = use_texts();
     let compute = use_compute();
-    let settings = compute.settings;
+    let settings = compute.view.settings;
     let choose = on_setting(&compute, |settings, event| {
         let select: HtmlSelectElement = event.target_unchecked_into();
         settings.data_mib = select.value().parse().ok();
@@ -53,7 +53,7 @@ pub(crate) fn ScheduleSwitch() -> Html {
         let input: HtmlInputElement = event.target_unchecked_into();
         settings.hours = input.checked().then_some(Hours::NIGHT);
     });
-    let is_chosen = compute.settings.hours.is_some();
+    let is_chosen = compute.view.settings.hours.is_some();
     html! {
         <label class="choice">
             <input id="at-hours" type="checkbox" checked={is_chosen} onchange={choose} />
@@ -67,7 +67,7 @@ pub(crate) fn ScheduleSwitch() -> Html {
 pub(crate) fn ScheduleHours() -> Html {
     let texts = use_texts();
     let compute = use_compute();
-    let Some(hours) = compute.settings.hours else {
+    let Some(hours) = compute.view.settings.hours else {
         return Html::default();
     };
     let choose_from = on_setting(&compute, |settings, event| {

@@ -1,6 +1,6 @@
 //! Says what this browser has contributed to a job, once there is no more to do for it.
 
-use crate::components::compute::helped::title;
+use crate::components::compute::helped::{title, use_helped_jobs};
 use crate::compute::use_compute;
 use crate::public_jobs::PublicFeed;
 use crate::texts::use_texts;
@@ -28,11 +28,11 @@ pub(super) fn use_thanks(feed: &PublicFeed) -> Html {
     let complete = complete.map(|job| (job.job_id, job.picture.map_or("computed", |_| "drawn")));
     let thanked = choose(latest.take(), &view.snapshot, complete);
     *latest.borrow_mut() = thanked;
+    let jobs = use_helped_jobs(thanked);
     let Some((id, kind)) = thanked else {
         return Html::default();
     };
-    // The history also counts what was computed before a reload.
-    let Some(job) = view.history.jobs.iter().find(|job| job.job_id == id) else {
+    let Some(job) = jobs.iter().find(|job| job.job_id == id) else {
         return Html::default();
     };
     let name = title(&texts, &job.title, &job.program, id);

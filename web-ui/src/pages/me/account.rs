@@ -1,26 +1,68 @@
 //! What the server knows of this volunteer on all linked devices.
 
-use crate::compute::{memory, use_compute};
-use crate::polling::use_polled;
-use crate::{api, browser};
-use shared::api::accounts::{AccountView, NodeWork};
+use crate::api;
+use crate::compute::identity::{Delivery, ask};
+use crate::compute::{View, use_compute};
+use crate::polling::use_polled_every;
+use page_protocol::volunteer::{Choice, IdentityError, IdentityRequest};
+use shared::api::accounts::{AccountView, DeviceView, NodeWork, Profile};
 use shared::api::routes;
 use shared::ids::{AccountSecret, NodeKey};
 use shared::volunteer::account::account_id;
 use shared::volunteer::team::TeamChoice;
 use yew::prelude::*;
 
-/// This device's key and the secret of its account, if it was linked.
-pub(super) fn saved_link() -> Option<(NodeKey, AccountSecret)> {
-    let saved = browser::saved(memory::ACCOUNT)?;
-    let (key, secret) = saved.split_once(' ')?;
-    Some((key.parse().ok()?, secret.parse().ok()?))
+/// Time between two requests for the profile, ms. Only changes on other devices wait for that.
+const PROFILE_MS: u32 = 10_000;
+
+/// The profile of this browser's key.
+#[derive(Clone, PartialEq)]
+pub(crate) struct OwnProfile {
+    /// `None` until the server has answered.
+    pub(crate) profile: Option<Profile>,
+    /// The team of the profile, unless the user has just chosen another.
+    pub(crate) team: Option<TeamChoice>,
+    /// Why the latest request has failed.
+    pub(crate) error: Option<IdentityError>,
 }
 
-pub(super) fn save_link(key: NodeKey, secret: Option<AccountSecret>) {
-    match secret {
-        Some(secret) => browser::save(memory::ACCOUNT, &format!("{key} {secret}")),
-        None => browser::forget(memory::ACCOUNT),
+#[hook]
+pub(crate) fn use_profile() -> OwnProfile {
+    let view = use_compute().view;
+    let error = use_state_eq(|| None);
+    let set_error = error.setter();
+
+    let question = (view.key(), view.identity_changes, view.has_joined());
+    let answer = use_polled_every(PROFILE_MS, question, async move |(key, changes, _)| {
+        let answer = match key {
+            Some(_) => ask::<Profile>(IdentityRequest::ReadProfile).await,
+            None => Ok(Profile::default()),
+        };
+        set_error.set(answer.as_ref().err().cloned());
+        Some((key, changes, answer.ok()?))
+    });
+
+    // The empty profile stays while the first Start creates a key.
+    let answer = answer.filter(|(key, ..)| key.is_none() || *key == view.key());
+    let changes = answer.as_ref().map(|(_, changes, _)| *changes);
+    let profile = answer.map(|(.., profile)| profile);
+    let team = match newer_choice(&view, changes) {
+        Some(Choice::Team(team)) => Some(team.clone()).filter(|team| !team.name.is_empty()),
+        _ => profile.as_ref().and_then(|profile| profile.team.clone()),
+    };
+    OwnProfile {
+        profile,
+        team,
+        error: (*error).clone(),
+    }
+}
+
+/// A choice of a team that a profile cannot have yet if it was read after so many changes.
+fn newer_choice(view: &View, changes: Option<u32>) -> Option<&Choice> {
+    match &view.team.sent {
+        Some((choice, Delivery::Sending)) => Some(choice),
+        Some((choice, Delivery::Saved)) if changes != Some(view.identity_changes) => Some(choice),
+        _ => view.team.waiting.as_ref(),
     }
 }
 
@@ -28,40 +70,10 @@ pub(super) async fn read(secret: AccountSecret) -> Option<AccountView> {
     api::json(&routes::account(account_id(secret))).await.ok()
 }
 
-/// Empty if this device is in no account, which also happens when the server's database is rebuilt.
-pub(super) async fn read_own() -> Option<AccountView> {
-    let Some((key, secret)) = saved_link() else {
-        return Some(AccountView::default());
-    };
-    let has_key = |account: &AccountView| account.devices.iter().any(|one| one.node_key == key);
-    Some(
-        Some(read(secret).await?)
-            .filter(has_key)
-            .unwrap_or_default(),
-    )
-}
-
-/// The account, once the server has answered, and the team. A choice that this browser holds comes
-/// before the account's team.
-#[hook]
-pub(crate) fn use_account() -> (Option<AccountView>, Option<TeamChoice>) {
-    let chosen = use_compute().view.team;
-    // A choice is part of the answer, so that it stays in view until a later answer has it.
-    let answer = use_polled((saved_link(), chosen.clone()), async |(_, chosen)| {
-        let account = read_own().await?;
-        let team = Option::or(chosen, account.team.clone());
-        Some((Some(account), team))
-    });
-    let (account, team) = answer.unwrap_or_default();
-    (account, chosen.or(team))
-}
-
-/// The keys of all devices of the account, or else this browser's.
-pub(super) fn keys(account: &AccountView, own: Option<NodeKey>) -> Vec<NodeKey> {
-    let linked = account.devices.iter().map(|device| device.node_key);
-    linked
-        .chain(own.filter(|_| account.devices.is_empty()))
-        .collect()
+/// The keys of all linked devices, or else this browser's.
+pub(super) fn keys(devices: &[DeviceView], own: Option<NodeKey>) -> Vec<NodeKey> {
+    let linked = devices.iter().map(|device| device.node_key);
+    linked.chain(own.filter(|_| devices.is_empty())).collect()
 }
 
 /// What these devices together have done for public jobs.

@@ -1,20 +1,21 @@
 //! Linking and unlinking devices. The link has its secret in the fragment, which browsers do not
 //! send to the server.
 
-use super::account::{read, read_own, save_link, saved_link};
+use super::account::read;
 use super::random_id;
 use crate::components::address::use_address;
-use crate::components::{copy::CopyField, error::ErrorBox, qr::qr_code, short::short};
-use crate::compute::{NodeCommand, use_compute};
+use crate::components::compute::name::identity_problem;
+use crate::components::{copy::CopyField, qr::qr_code, short::short};
+use crate::compute::identity::ask;
+use crate::compute::{NodeCommand, memory, use_compute};
 use crate::polling::use_polled;
 use crate::route::Route;
 use crate::shell::link::PageLink;
-use crate::submitter::use_submitter;
 use crate::texts::use_texts;
-use page_protocol::requests::tools::LinkDevice;
-use page_protocol::submit::PageError;
-use shared::api::accounts::{AccountView, DeviceView};
+use page_protocol::volunteer::{IdentityError, IdentityRequest};
+use shared::api::accounts::{AccountView, DeviceView, Profile};
 use shared::ids::AccountSecret;
+use shared::volunteer::account::account_id;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 use yew_router::history::{BrowserHistory, History as _};
@@ -24,20 +25,29 @@ pub(super) const PREFIX: &str = "#mhd_";
 
 #[derive(Properties, PartialEq)]
 pub(super) struct DevicesProps {
-    pub(super) account: AccountView,
+    pub(super) profile: Profile,
 }
 
 #[component]
-pub(super) fn Devices(DevicesProps { account }: &DevicesProps) -> Html {
+pub(super) fn Devices(DevicesProps { profile }: &DevicesProps) -> Html {
     let texts = use_texts();
     let address = use_address();
-    let (own, secret) = saved_link().unzip();
-    let link = secret.filter(|_| !account.devices.is_empty());
+    let own = use_compute().view.key();
+    let is_linked = profile.account_id.is_some();
+
+    // A key that was linked in another browser comes without the secret.
+    let saved = memory::link().map(|(_, secret)| secret);
+    let link = saved.filter(|secret| Some(account_id(*secret)) == profile.account_id);
     let link = link.map(|secret| format!("{}/me{PREFIX}{secret}", address.url));
-    let new = use_memo(secret, |_| random_id().map(AccountSecret));
-    let (secret, label) = match link {
-        Some(_) => (None, texts.say("me-device-unlink")),
-        None => (secret.or(*new), texts.say("me-device-add")),
+
+    // After a rebuild of the server's database, the saved secret revives the link.
+    let own_secret = memory::link().filter(|(key, _)| Some(*key) == own);
+    let new = use_memo(saved, |_| random_id().map(AccountSecret));
+    let (secret, label) = if is_linked {
+        (None, texts.say("me-device-unlink"))
+    } else {
+        let secret = own_secret.map(|(_, secret)| secret).or(*new);
+        (secret, texts.say("me-device-add"))
     };
     let line = |device: &DeviceView| {
         let (key, count) = (device.node_key, device.results);
@@ -54,12 +64,15 @@ pub(super) fn Devices(DevicesProps { account }: &DevicesProps) -> Html {
             <div class="stack">
                 <h2 id="devices-heading">{ texts.say("me-devices") }</h2>
                 <p>{ texts.say("me-devices-what") }</p>
-                if link.is_some() {
-                    <ul id="device-list">{ for account.devices.iter().map(line) }</ul>
+                if is_linked {
+                    <ul id="device-list">{ for profile.devices.iter().map(line) }</ul>
+                    if link.is_none() {
+                        <p class="note">{ texts.say("me-device-link-elsewhere") }</p>
+                    }
                 }
                 <LinkButton {secret} {label} />
                 // A lost device knows the secret, so only a new secret keeps it out.
-                if link.is_some() {
+                if is_linked {
                     <details id="lost-device">
                         <summary>{ texts.say("me-device-lost") }</summary>
                         <div class="stack">
@@ -123,28 +136,27 @@ struct LinkButtonProps {
 
 #[component]
 fn LinkButton(props: &LinkButtonProps) -> Html {
-    let (submitter, compute) = (use_submitter(), use_compute());
-    let error = use_state(|| None::<PageError>);
+    let (texts, compute) = (use_texts(), use_compute());
+    let error = use_state(|| None::<IdentityError>);
     let is_busy = use_state(|| false);
     let (secret, setters) = (props.secret, (error.setter(), is_busy.setter()));
-    // A key file that waits for Start will replace the key that would be linked.
-    let is_blocked = *is_busy || compute.view.key_waits;
-    let onclick = (!is_blocked).then_some(Callback::from(move |_: MouseEvent| {
-        let (submitter, on_command) = (submitter.clone(), compute.on_command.clone());
-        let (chosen, (error, is_busy)) = (compute.view.team.clone(), setters.clone());
+    let onclick = (!*is_busy).then_some(Callback::from(move |_: MouseEvent| {
+        let on_command = compute.on_command.clone();
+        let (error, is_busy) = setters.clone();
         is_busy.set(true);
         spawn_local(async move {
-            let former = read_own().await.and_then(|account| account.team);
-            let answer = submitter.call(&LinkDevice(secret)).await;
+            let answer = ask(IdentityRequest::LinkDevice(secret)).await;
             if let Ok(key) = answer {
-                save_link(key, secret);
-                // The server keeps the team of an account, and the browser that of a lone device.
-                let now = read_own().await.unwrap_or_default();
-                if now.team.is_some() && (now.devices.len() > 1 || now.team == chosen) {
-                    on_command.emit(NodeCommand::ForgetTeam);
-                } else if let (None, None, Some(team)) = (secret, chosen, former) {
-                    on_command.emit(NodeCommand::Team(team));
+                memory::save_link(key, secret);
+                if let Some(secret) = secret
+                    && read(secret)
+                        .await
+                        .is_some_and(|account| account.team.is_some())
+                {
+                    on_command.emit(NodeCommand::ForgetWaitingTeam);
                 }
+                on_command.emit(NodeCommand::IdentityChanged(key));
+
                 // Takes the secret out of the address, and draws the page again.
                 let history = BrowserHistory::new();
                 history.replace(history.location().path());
@@ -155,9 +167,9 @@ fn LinkButton(props: &LinkButtonProps) -> Html {
     }));
     html! {
         <>
-            <p><button type="button" id={props.id} class={props.class.clone()} aria-disabled={is_blocked.then_some("true")} {onclick}>{ &props.label }</button></p>
-            if let Some(error) = (*error).clone() {
-                <ErrorBox {error} is_final=true />
+            <p><button type="button" id={props.id} class={props.class.clone()} aria-disabled={is_busy.then_some("true")} {onclick}>{ &props.label }</button></p>
+            if let Some(error) = &*error {
+                { identity_problem(&texts, error) }
             }
         </>
     }

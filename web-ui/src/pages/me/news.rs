@@ -1,16 +1,16 @@
 //! What has happened since the volunteer's last visit.
 
-use super::account::{keys, read_own, work};
+use super::account::{self, keys, work};
 use crate::api::{self, NotRead, Remote};
 use crate::compute::{View, memory, use_compute};
 use crate::polling::{retry, spawn_effect, use_polled_every};
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::use_texts;
-use shared::api::accounts::NodeWork;
+use shared::api::accounts::{DeviceView, NodeWork};
 use shared::api::projects::ProjectView;
 use shared::api::routes;
-use shared::ids::UnixMs;
+use shared::ids::{NodeKey, UnixMs};
 use std::cell::RefCell;
 use yew::prelude::*;
 
@@ -31,7 +31,7 @@ struct Changes {
 
 thread_local! {
     /// Reading the changes marks them as seen, so they are kept for the other pages of this visit.
-    static CHANGES: RefCell<Option<Changes>> = const { RefCell::new(None) };
+    static CHANGES: RefCell<Option<(Option<NodeKey>, Changes)>> = const { RefCell::new(None) };
 }
 
 #[derive(Properties, PartialEq)]
@@ -54,7 +54,8 @@ pub(crate) fn News(&NewsProps { has_waiting }: &NewsProps) -> Html {
     let gone = gone.filter(|name| *name == chosen).flatten();
     let changes = use_state(|| Remote::<Changes>::Loading);
     let setter = changes.setter();
-    use_effect_with((), move |()| {
+    use_effect_with(view.key(), move |_| {
+        setter.set(Remote::Loading);
         let seen = memory::seen_results();
         spawn_effect(Box::pin(async move {
             if let Some(since) = view.last_visit {
@@ -105,15 +106,19 @@ pub(crate) fn News(&NewsProps { has_waiting }: &NewsProps) -> Html {
 
 /// `seen` is the total that the volunteer saw last.
 async fn read(view: &View, since: UnixMs, seen: Option<u64>) -> Option<Changes> {
-    if let Some(known) = CHANGES.with_borrow(Clone::clone) {
+    let own = view.key();
+    if let Some((key, known)) = CHANGES.with_borrow(Clone::clone)
+        && key == own
+    {
         return Some(known);
     }
-    let (account, own) = (read_own().await?, view.history.node_key);
-    let total = match own.filter(|_| account.devices.is_empty()) {
+
+    let devices = linked_devices(own).await?;
+    let total = match own.filter(|_| devices.is_empty()) {
         Some(key) => api::node(&key).await?.record.accepted,
-        None => account.devices.iter().map(|device| device.results).sum(),
+        None => devices.iter().map(|device| device.results).sum(),
     };
-    let mut work = work(keys(&account, own)).await?;
+    let mut work = work(keys(&devices, own)).await?;
     work.jobs.retain(|job| job.ended_at_ms > Some(since));
     let project: Option<ProjectView> = match &view.project {
         Some(chosen) => api::json(&routes::project(&chosen.name)).await.ok(),
@@ -122,10 +127,21 @@ async fn read(view: &View, since: UnixMs, seen: Option<u64>) -> Option<Changes> 
     let project = project.filter(|found| found.updates.iter().any(|one| one.at_ms > since));
     let results = seen.map_or(0, |seen| total.saturating_sub(seen));
     memory::save_visit(Some(total));
-    CHANGES.set(Some(Changes {
+    let changes = Changes {
         results,
         work,
         project,
-    }));
-    CHANGES.with_borrow(Clone::clone)
+    };
+    CHANGES.set(Some((own, changes.clone())));
+    Some(changes)
+}
+
+/// Uses the secret of the link instead of the key, so that the home page starts no worker.
+async fn linked_devices(own: Option<NodeKey>) -> Option<Vec<DeviceView>> {
+    let Some((_, secret)) = memory::link() else {
+        return Some(Vec::new());
+    };
+    let devices = account::read(secret).await?.devices;
+    let is_linked = devices.iter().any(|device| Some(device.node_key) == own);
+    Some(if is_linked { devices } else { Vec::new() })
 }

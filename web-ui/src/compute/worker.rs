@@ -2,8 +2,18 @@
 
 use crate::worker::WorkerConnection;
 use gloo_timers::callback::Timeout;
-use page_protocol::volunteer::{FromSupervisor, Start, ToSupervisor};
+use page_protocol::volunteer::{FromSupervisor, ToSupervisor};
+use std::cell::RefCell;
 use wasm_bindgen::JsValue;
+
+thread_local! {
+    /// The file of the volunteer's key, if the browser cannot store it. It lasts as long as the page.
+    static TEMPORARY_KEY: RefCell<Option<String>> = const { RefCell::new(None) };
+}
+
+pub(super) fn temporary_key() -> Option<String> {
+    TEMPORARY_KEY.with_borrow(Clone::clone)
+}
 
 /// A running supervisor. Dropping it ends the worker and its tasks.
 pub(super) struct Supervisor {
@@ -14,18 +24,22 @@ pub(super) struct Supervisor {
 }
 
 impl Supervisor {
-    /// Starts the worker. `on_message` gets its messages, and `None` if it cannot be loaded.
-    /// Returns `None` if that is known at once.
+    /// Starts the worker with a first message. `on_message` gets its messages, and `None` if it
+    /// cannot be loaded. Returns `None` if that is known at once.
     pub(super) fn start(
-        start: Start,
-        on_message: impl Fn(Option<FromSupervisor>) + 'static,
+        first: &ToSupervisor,
+        on_message: Box<dyn Fn(Option<FromSupervisor>)>,
     ) -> Option<Self> {
+        let on_message = move |message| match message {
+            Some(FromSupervisor::TemporaryKey(file)) => TEMPORARY_KEY.set(file),
+            other => on_message(other),
+        };
         let worker = WorkerConnection::start("supervisor", read, is_ready, on_message)?;
         let supervisor = Self {
             worker,
             stop_limit: None,
         };
-        supervisor.send(&ToSupervisor::Start(start));
+        supervisor.send(first);
         Some(supervisor)
     }
 
