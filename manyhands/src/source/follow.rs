@@ -9,7 +9,7 @@ use super::on_ledger::chunks_of;
 use crate::console::Console;
 use crate::coordinator_args::{CoordinatorArgs, Session};
 use crate::failure::{BadResults, Exit, is_outage, usage, with_exit};
-use crate::print::{line, size, time};
+use crate::print::{line, plain, size, time};
 use anyhow::Result;
 use clap::Args;
 use serde_json::json;
@@ -307,7 +307,7 @@ impl SourceMirror<'_> {
         }
         check_next(&self.folder, &version)?;
         if source.takes_down() {
-            let (name, reason) = (&source.name, line(&source.about));
+            let (name, reason) = (&source.name, plain(&source.about));
             self.say(&format!("{name} was taken down: {reason}"));
             let on_event = |event| self.args.tell_room(&self.session.console, event, None);
             self.folder.discard_unfinished(&on_event)?;

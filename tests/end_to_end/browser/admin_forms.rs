@@ -32,8 +32,8 @@ fn a_key_gets_the_time_limit_that_was_entered_and_keeps_its_name() {
     let cluster = Cluster::start(&[]);
     cluster.text_file(100);
     cluster.count_words_later("lines:1KiB");
-    let key = cluster.user.run(&["key", "show"]).ended(0).text();
-    let key = key.trim();
+    let key = cluster.user.run(&["key", "show"]).ended(0);
+    let key = key.text().trim();
     let stored = || {
         let listed = cluster.run_as_admin(&["key", "list"]).ended(0).json();
         (

@@ -194,7 +194,7 @@ fn LetIn(
                 <label for="reader-key">{ texts.say("data-reader-key") }</label>
                 <input id="reader-key" type="text" value={(*typed).clone()} {oninput} spellcheck="false"
                     autocomplete="off" aria-invalid={is_wrong.then_some("true")} aria-describedby="reader-key-fault reader-key-what" />
-                <span id="reader-key-fault" class="is-failed" role="status">{ is_wrong.then(|| texts.say("data-wrong-key")).unwrap_or_default() }</span>
+                <span id="reader-key-fault" class="is-failed" role="status">if is_wrong { { texts.say("data-wrong-key") } }</span>
                 <span id="reader-key-what" class="note">{ texts.say("data-reader-key-what") }</span>
             </div>
             { days }
