@@ -9,6 +9,10 @@ use std::collections::VecDeque;
 const MAX_JOBS: usize = 256;
 /// Number of a program's newest jobs that its speed is computed from.
 const JOBS_OF_PROGRAM: usize = 8;
+/// Lowest speed that is believed, a hundredth of the usual one. Even interpreters are faster. A job
+/// seems slower if its tasks are so short that their time is mostly that of the network, or if liars
+/// have claimed to use almost no fuel.
+const MIN_FUEL_PER_MS: u64 = 40_000;
 
 /// Total work of a job's accepted tasks.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -75,7 +79,7 @@ impl Speeds {
             [least.min(fuel), most.max(fuel)]
         });
         Some(ProgramSpeed {
-            fuel_per_second: newest.fuel_per_ms.saturating_mul(1000),
+            fuel_per_second: newest.fuel_per_ms.max(MIN_FUEL_PER_MS).saturating_mul(1000),
             fuel_per_1024: range,
         })
     }
@@ -102,12 +106,32 @@ mod tests {
             })
         };
         // Newer measurements of a job replace the older ones.
-        assert_eq!(ran(one, 2, 300, 1024, 5), speed(5000, [300, 300]));
-        assert_eq!(ran(one, 3, 200, 2048, 6), speed(6000, [100, 300]));
+        assert_eq!(
+            ran(one, 2, 300, 1024, 500_000),
+            speed(500_000_000, [300, 300])
+        );
+        assert_eq!(
+            ran(one, 3, 200, 2048, 600_000),
+            speed(600_000_000, [100, 300])
+        );
         for job in 4..11 {
-            ran(one, job, 200, 1024, 6);
+            ran(one, job, 200, 1024, 600_000);
         }
-        assert_eq!(ran(one, 11, 200, 1024, 6), speed(6000, [200, 200]));
+        assert_eq!(
+            ran(one, 11, 200, 1024, 600_000),
+            speed(600_000_000, [200, 200])
+        );
+    }
+
+    #[test]
+    fn a_job_that_claims_almost_no_fuel_does_not_make_its_program_seem_to_take_hours() {
+        let module = Digest([1; 32]);
+        let mut speeds = Speeds::default();
+        speeds.learn(module, JobId([1; 32]), Work { fuel: 1, parts: 20 }, 1);
+
+        // About the fuel of a JavaScript function on a table of two rows.
+        let seconds = 30_000_000 / speeds.of(&module).unwrap().fuel_per_second;
+        assert_eq!(seconds, 0);
     }
 
     #[test]
