@@ -146,6 +146,10 @@ pub struct JobView {
     pub submitter_key: SubmitterKey,
     /// Title of the job, plain text.
     pub title: String,
+    /// Title in the job's latest listing, even if that shows nothing. Only its submitter and admins
+    /// are told.
+    #[serde(default)]
+    pub listing_title: Option<String>,
     /// The program as `name@version`.
     pub program: String,
     /// Why this version of the program was withdrawn. Absent while it takes new jobs.
@@ -245,6 +249,11 @@ pub struct JobView {
 }
 
 impl JobView {
+    /// The title that its submitter has chosen last. It may be empty.
+    pub fn latest_title(&self) -> &str {
+        self.listing_title.as_deref().unwrap_or(&self.title)
+    }
+
     pub fn verdict(&self) -> Verdict {
         Verdict::reported(self.verdict.as_ref(), self.doubts)
     }

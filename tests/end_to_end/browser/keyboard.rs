@@ -34,6 +34,7 @@ fn a_job_is_posted_cancelled_in_thought_and_downloaded_by_keyboard_alone() {
     browser.until_has("#audience [data-who=link]");
     browser.until_has("#share-dialog :focus");
     at(&browser, "#unshare", Key::Enter);
+    at(&browser, "#unshare-yes", Key::Enter);
     browser.until_gone("#audience [data-who=link]");
     browser.key(Key::Escape);
     browser.until_has("#open-share:focus");

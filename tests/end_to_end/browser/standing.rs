@@ -146,6 +146,7 @@ fn renews_and_ends(browser: &Browser, cluster: &Cluster) {
     empties_the_data(browser, cluster);
     browser.open(&format!("{url}/jobs?whose=standing"));
     browser.click("#standing-jobs > ul .end");
+    browser.click("[role=alertdialog] .danger");
     browser.until_gone("#standing-jobs > ul");
 }
 

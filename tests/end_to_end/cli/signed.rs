@@ -171,6 +171,7 @@ impl SignedWork {
             leaves_sha256: Some(Digest::of(&Self::leaf_list())),
             verdict: None,
             corrections: Vec::new(),
+            listing_title: None,
             corrects: None,
             project: None,
         }

@@ -337,6 +337,22 @@ async fn the_nonce_of_a_key_that_only_watches_is_not_remembered() {
 }
 
 on_both_databases! {
+    async fn only_the_submitter_gets_the_title_of_a_listing_that_shows_nothing(server) {
+        let (ann, program) = server.publisher().await;
+        let id = post(&server, &ann, &program).await;
+        let path = format!("jobs/{id}");
+        assert_eq!(ann.get(&path).await.ok::<JobView>().listing_title, None);
+
+        ann.show(id, Shown::Nothing).await;
+        let listed: Page<JobView> = ann.get("jobs").await.ok();
+        let titles = (listed.items[0].title.as_str(), listed.items[0].latest_title());
+        assert_eq!(titles, ("a job of a test", "shown"));
+
+        let friend = with_link(&server, &ann, id).await;
+        let view: JobView = friend.get(&path).await.ok();
+        assert_eq!(view.listing_title, None);
+    }
+
     async fn a_job_has_one_link_until_it_is_taken_back_and_the_next_one_differs(server) {
         let (ann, program) = server.publisher().await;
         let id = post(&server, &ann, &program).await;

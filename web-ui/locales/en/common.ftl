@@ -17,7 +17,7 @@ common-job-some-failed =
 common-job-failed = Failed
 common-job-cancelled = Cancelled
 common-job-expired = Expired
-common-job-stopped = Stopped by the server
+common-job-stopped = Stopped
 common-unknown = Unknown
 
 ## The verdict on a result

@@ -13,7 +13,7 @@ common-job-some-failed = 已完成，{ $failed } 个任务失败
 common-job-failed = 失败
 common-job-cancelled = 已取消
 common-job-expired = 已过期
-common-job-stopped = 被服务器停止
+common-job-stopped = 已停止
 common-unknown = 未知
 
 ## 对结果的结论

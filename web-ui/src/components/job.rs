@@ -25,6 +25,7 @@ pub(crate) mod preview;
 pub(crate) mod priority;
 pub(crate) mod progress;
 mod proof;
+pub(crate) mod reason;
 pub(crate) mod receipt;
 pub(crate) mod rerun;
 pub(crate) mod result;

@@ -119,6 +119,7 @@ pub(in super::super) async fn one(
     view.inputs_shared = gets_inputs;
     if turn.is_some() {
         view.verdict = view.verdict.map(Verdict::without_step);
+        view.listing_title = None;
         view.corrects = None;
         view.corrections = shown_corrections(&api, &viewer, &view).await?;
     }

@@ -109,6 +109,7 @@ async fn view_with(
         job_id: record.job.id,
         submitter_key: record.job.submitter_key,
         title: record.job.title,
+        listing_title: links.listing_title,
         program: record.job.program,
         program_withdrawn: program.withdrawn(),
         program_newer: program.newer,

@@ -1,5 +1,6 @@
-//! What a job belongs to beside the ledger: its project, and the job that it corrects.
+//! What a job belongs to beside the ledger: its listing and project, and the job that it corrects.
 
+use super::listing;
 use crate::store::column::{concat, with_digests};
 use crate::store::{Result, Store};
 use server::query::{Columns as _, sql};
@@ -9,6 +10,8 @@ use std::collections::BTreeMap;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct JobLinks {
+    /// Title in its listing, unless the operator hides that.
+    pub listing_title: Option<String>,
     /// Name of its project, unless that was taken down.
     pub project: Option<String>,
     /// The job whose tasks it runs with a corrected program.
@@ -17,11 +20,11 @@ pub struct JobLinks {
     pub corrections: Vec<JobId>,
 }
 
-/// A rerun is in the project of the job whose tasks it runs again.
-const PROJECTS: &str = with_digests!(
-    "SELECT j.id, c.name FROM jobs j LEFT JOIN jobs p ON p.id = j.parent \
+/// A rerun has the listing and the project of the job whose tasks it runs again.
+const LISTINGS: &str = with_digests!(
+    "SELECT j.id, f.signed, c.name FROM jobs j LEFT JOIN jobs p ON p.id = j.parent \
      LEFT JOIN job_faces f ON f.job = COALESCE(p.num, j.num) AND f.hidden = 0 \
-     JOIN projects c ON c.name = COALESCE(f.project, j.former_project) AND c.hidden = 0 \
+     LEFT JOIN projects c ON c.name = COALESCE(f.project, j.former_project) AND c.hidden = 0 \
      WHERE j.id IN (SELECT d.sha256 FROM digests d)"
 );
 const CORRECTIONS: &str = with_digests!(
@@ -46,9 +49,12 @@ impl Store {
         }
         let ids: Vec<Digest> = jobs.iter().map(|id| Digest(id.0)).collect();
         let query = |sql| sql!(sql, concat(&ids), ids.len()).fetch_all(&self.reader);
-        for row in query(PROJECTS).await? {
+        for row in query(LISTINGS).await? {
             if let Some(job) = links.get_mut(&row.id("id")?) {
-                job.project = Some(row.string("name")?);
+                let signed = row.bytes_or_null("signed")?;
+                let listing = signed.as_deref().map(listing::decode).transpose()?;
+                job.listing_title = listing.map(|listing| listing.title);
+                job.project = row.string_or_null("name")?;
             }
         }
         for row in query(CORRECTIONS).await? {

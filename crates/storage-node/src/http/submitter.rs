@@ -132,6 +132,7 @@ fn view(id: JobId, stored: StoredJob, keep_days: u32) -> JobView {
         parent: stored.parent,
         subsets: stored.subsets,
         project: None,
+        listing_title: None,
         corrects: None,
         corrections: Vec::new(),
         reuse: None,

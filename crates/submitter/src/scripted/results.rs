@@ -94,6 +94,7 @@ pub(crate) fn view(state: JobState, stored: u32) -> JobView {
         doubts: None,
         verdict: None,
         corrections: Vec::new(),
+        listing_title: None,
         corrects: None,
         project: None,
     }

@@ -193,6 +193,7 @@ fn a_visitor_with_the_link_sees_the_result_until_it_is_taken_back() {
     assert!(colleague.result_of(&job) == result, "after a reload");
 
     owner.click("#unshare");
+    owner.click("#unshare-yes");
     owner.until_has("#share");
     colleague.expect_on_console("Failed to load resource");
     colleague.reload();

@@ -167,7 +167,8 @@ fn hands_over_and_gets_back(owner: &Browser, cluster: &Cluster) {
 }
 
 fn takes_down_and_deletes(owner: &Browser, cluster: &Cluster, link: &str) {
-    owner.press("Remove this update");
+    owner.press("Remove this update…");
+    owner.press("Remove the update");
     owner.until_gone("#updates");
     owner.press("Admin");
     owner.upload(

@@ -1,6 +1,7 @@
 //! State of a job in a line, its buttons, and how old the report is.
 
 use super::known::{KnownJob, decided};
+use super::reason::reason_words;
 use super::share::Share;
 use crate::browser;
 use crate::components::error::error_sentence;
@@ -12,7 +13,7 @@ use crate::submitter::use_submitter;
 use crate::texts::{Texts, use_texts};
 use page_protocol::requests::job::RetryNow;
 use page_protocol::submit::{ErrorCode, ResultState};
-use shared::api::jobs::{Headline, JobReason};
+use shared::api::jobs::Headline;
 use yew::prelude::*;
 
 /// Screen readers hear of progress this many times per job.
@@ -52,7 +53,7 @@ pub(crate) fn Head(HeadProps { job, address }: &HeadProps) -> Html {
             if let Some(found) = job.headline() {
                 <p>
                     <span id="job-state">{ state(&texts, job, found) }</span>
-                    if let Some(reason) = reason(job) { { " · " }{ reason_words(&texts, &reason) } }
+                    if let Some(reason) = reason(&texts, job) { { " · " }{ reason } }
                     // Readers of the result get a notice with the details instead.
                     if let (None, Some(known)) = (&job.update, &job.progress) { { verdict_line(&texts, &known.job.verdict()) } }
                 </p>
@@ -89,11 +90,15 @@ fn state(texts: &Texts, job: &KnownJob, found: Headline) -> Html {
     }
 }
 
-/// Why the job has ended, if the state does not say it.
-fn reason(job: &KnownJob) -> Option<String> {
-    let known = job.progress.as_ref().map(|known| &known.reason);
-    let update = job.update.as_ref().map(|update| &update.view.reason);
-    known.or(update)?.clone()
+/// Why the job has ended, if the state does not say it. A storage node knows no reasons.
+fn reason(texts: &Texts, job: &KnownJob) -> Option<Html> {
+    let (state, reported) = match (&job.progress, &job.update) {
+        _ if browser::is_at_storage_node() => return None,
+        (Some(known), _) => (known.job.state, &known.reason),
+        (None, Some(update)) => (update.view.state, &update.view.reason),
+        (None, None) => return None,
+    };
+    reason_words(texts, state, reported.as_deref())
 }
 
 /// Progress for screen readers. Changes rarely, so that they do not talk all the time.
@@ -109,23 +114,4 @@ fn announced(texts: &Texts, job: &KnownJob) -> String {
             texts.say_with("job-announced", [("percent", percent.into())])
         }
     }
-}
-
-/// Why a job has ended or runs again, as the server reports it. Unknown reasons stay in English.
-fn reason_words(texts: &Texts, reported: &str) -> Html {
-    let words = match JobReason::from_words(reported) {
-        None => return html! { <span lang="en">{ reported }</span> },
-        Some(JobReason::Cancelling) => texts.say("job-reason-cancelling"),
-        Some(JobReason::Expiring | JobReason::Expired) => texts.say("job-reason-expired"),
-        Some(JobReason::Stopping) => texts.say("job-reason-stopping"),
-        Some(JobReason::LateInputs) => texts.say("job-reason-inputs"),
-        Some(JobReason::UnreadableSource) => texts.say("job-reason-source"),
-        Some(JobReason::WithdrawnProgram) => texts.say("job-reason-program"),
-        Some(JobReason::WithdrawnPolicy) => texts.say("job-reason-policy"),
-        Some(JobReason::Deleted) => texts.say("job-reason-deleted"),
-        Some(JobReason::Lost) => texts.say("job-reason-lost"),
-        Some(JobReason::TooManyFailures) => texts.say("job-reason-failures"),
-        Some(JobReason::Contradicted) => texts.say("job-reason-contradicted"),
-    };
-    html! { words }
 }

@@ -34,8 +34,8 @@ impl KnownJob {
             update.map(|update| update.view.title.as_str()),
             self.progress.as_ref().map(|known| known.job.title.as_str()),
         ];
-        let mut titles = titles.into_iter().flatten();
-        titles.find(|title| !title.is_empty())
+        let latest = titles.into_iter().flatten().next();
+        latest.filter(|title| !title.is_empty())
     }
 
     /// Who posted the job, and what it is for. If the signed job is known, these are only words

@@ -127,10 +127,14 @@ fn Form(FormProps { name, jobs }: &FormProps) -> Html {
         _ => None,
     };
 
-    let is_ready = draft.is_some() && !action.is_running();
+    // A second click must not start the same standing job again.
+    let sent = use_state(|| None::<StandingJobDraft>);
+    let is_started = action.is_done() && *sent == draft;
+    let is_ready = draft.is_some() && !action.is_running() && !is_started;
     let begin = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
         if let Some(draft) = draft.clone() {
+            sent.set(Some(draft.clone()));
             action.run(&StandingJobAction::Begin(Box::new(draft)));
         }
     });

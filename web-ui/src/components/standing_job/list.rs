@@ -4,6 +4,7 @@ use super::bounds::use_bounds;
 use super::words::{newest_run, standing_problem, standing_runs, standing_state};
 use crate::components::audience::{Audience, NextVersion, Subject, use_readership};
 use crate::components::compute::helped::program_name;
+use crate::components::confirm::Confirm;
 use crate::components::error::ErrorBox;
 use crate::components::focus::use_focus_after_press;
 use crate::route::Route;
@@ -74,7 +75,7 @@ pub(crate) fn StandingJobs(StandingJobsProps { own_key }: &StandingJobsProps) ->
     let is_acting = action.is_running();
     let item = |standing: &StandingJobView| {
         let form = (*renewed == Some(standing.standing_id)).then(|| {
-            html! { <Renew standing={standing.clone()} on_act={on_act.clone()} /> }
+            html! { <Renew standing={standing.clone()} {is_acting} on_act={on_act.clone()} /> }
         });
         html! {
             <li key={standing.standing_id.to_string()} class="stack">
@@ -178,7 +179,9 @@ fn buttons(
         <div class="row">
             <button type="button" class="renew" disabled={is_acting} onclick={renew}>{ texts.say("standing-renew") }</button>
             if has_end_button(standing) {
-                <button type="button" class="end danger" disabled={is_acting} onclick={end}>{ texts.say("standing-cancel") }</button>
+                <Confirm id={format!("end-{id}")} class={classes!("end", "danger")} disabled={is_acting} label={texts.say("standing-cancel")}
+                    question={texts.say("standing-cancel-question")} effect={texts.say("standing-cancel-effect")}
+                    yes={texts.say("standing-cancel-yes")} no={texts.say("standing-cancel-no")} on_confirm={end} />
             }
         </div>
     }
@@ -187,12 +190,20 @@ fn buttons(
 #[derive(Properties, PartialEq)]
 struct RenewProps {
     standing: StandingJobView,
+    /// Whether a request is on its way. A second one would start a second standing job.
+    is_acting: bool,
     on_act: Callback<StandingJobAction>,
 }
 
 /// Form that signs a standing job again with new bounds.
 #[component]
-fn Renew(RenewProps { standing, on_act }: &RenewProps) -> Html {
+fn Renew(
+    RenewProps {
+        standing,
+        is_acting,
+        on_act,
+    }: &RenewProps,
+) -> Html {
     let texts = use_texts();
     let (bounds, fields) = use_bounds();
     // The version that was withdrawn runs no more.
@@ -227,7 +238,7 @@ fn Renew(RenewProps { standing, on_act }: &RenewProps) -> Html {
             if let Some(of) = audience {
                 <Audience id="renew-audience" {of} />
             }
-            <button id="renew-now" class="primary" disabled={bounds.is_none()}>{ texts.say("standing-renew-now") }</button>
+            <button id="renew-now" class="primary" disabled={bounds.is_none() || *is_acting}>{ texts.say("standing-renew-now") }</button>
         </form>
     }
 }

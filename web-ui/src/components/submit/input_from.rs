@@ -15,7 +15,7 @@ use crate::polling::{Task, TaskSlot};
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::submitter::form::Change;
-use crate::submitter::{Submitter, use_answer, use_submitter};
+use crate::submitter::{Submitter, use_polled_answer, use_submitter};
 use crate::texts::{Texts, use_texts};
 use futures_util::StreamExt as _;
 use js_sys::Array;
@@ -31,6 +31,9 @@ use shared::text::plain::plain;
 use std::rc::Rc;
 use web_sys::{Blob, File, FilePropertyBag};
 use yew::prelude::*;
+
+/// Time between two requests for the list of jobs, ms.
+const REFRESH_MS: u32 = 30_000;
 
 /// What the worker has last said of the earlier job.
 type Report = Result<Rc<JobUpdate>, PageError>;
@@ -89,8 +92,8 @@ pub(super) fn InputFrom(props: &PartProps) -> Html {
 
 /// A job without a title is named after its program.
 fn job_name(texts: &Texts, job: &JobView, programs: &[ProgramLine]) -> String {
-    if !job.title.is_empty() {
-        return job.title.clone();
+    if !job.latest_title().is_empty() {
+        return job.latest_title().to_owned();
     }
     let line = programs
         .iter()
@@ -151,7 +154,7 @@ fn state(texts: &Texts, report: Option<&Report>) -> Html {
 #[hook]
 fn use_own_jobs() -> Vec<JobView> {
     let key = use_key().key.map(|facts| facts.key);
-    let listed = use_answer(key.map(|_| ListJobs), key);
+    let listed = use_polled_answer(REFRESH_MS, key, Some(ListJobs), ());
     let jobs = listed.answer.iter().flat_map(|listed| &listed.jobs);
     jobs.filter(|job| may_have_result(job)).cloned().collect()
 }

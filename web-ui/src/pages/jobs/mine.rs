@@ -31,7 +31,7 @@ pub(super) fn MyJobs(MyJobsProps { card, filter }: &MyJobsProps) -> Html {
     let state = use_polled_answer(REFRESH_MS, key, Some(ListJobs), ());
     let mut listed = state.answer.iter().flat_map(|listed| &listed.jobs);
     // Jobs without a title are named after their programs.
-    let has_untitled = listed.any(|job| job.title.is_empty());
+    let has_untitled = listed.any(|job| job.latest_title().is_empty());
     let programs = use_answer(has_untitled.then_some(ListPrograms), ());
     let programs = programs.answer.unwrap_or_default();
     let has_no_key = card.is_known && card.key.is_none();

@@ -2,6 +2,7 @@
 
 use crate::components::compute::helped::program_name;
 use crate::components::headline::{headline, verdict_line};
+use crate::components::job::reason::reason_words;
 use crate::components::segments::Progress;
 use crate::components::short::short_id;
 use crate::route::Route;
@@ -23,6 +24,8 @@ pub(super) struct Row {
     /// Who posted it, or its program.
     note: String,
     pub(super) headline: Headline,
+    /// Why it has ended. The public list does not say.
+    reason: Option<Html>,
     verdict: Verdict,
     /// Tasks whose exit code is an answer count as stored.
     tasks: TaskCounts,
@@ -40,6 +43,7 @@ impl Row {
             note: job.by.clone(),
             headline: Headline::of(job.state, job.tasks.failed, job.task_count)
                 .with_reason(job.waiting),
+            reason: None,
             verdict: job.verdict(),
             tasks: job.tasks,
             task_count: job.task_count,
@@ -52,11 +56,11 @@ impl Row {
     /// the other jobs of that program.
     pub(super) fn of_own(texts: &Texts, job: &JobView, programs: &[ProgramLine]) -> Self {
         let program = program_name(texts, &job.program);
-        let (title, note) = if job.title.is_empty() {
+        let (title, note) = if job.latest_title().is_empty() {
             let note = format!("{program} · {}", short_id(job.job_id));
             (program_title(texts, &job.program, programs), note)
         } else {
-            (job.title.clone(), program)
+            (job.latest_title().to_owned(), program)
         };
         let tasks = TaskCounts {
             stored: job.tasks.stored.saturating_add(job.answers),
@@ -69,6 +73,7 @@ impl Row {
             note,
             headline: Headline::of(job.state, tasks.failed, job.task_count)
                 .with_reason(job.waiting),
+            reason: reason_words(texts, job.state, job.reason.as_deref()),
             verdict: job.verdict(),
             tasks,
             task_count: job.task_count,
@@ -129,7 +134,13 @@ fn line(texts: &Texts, row: &Row) -> Html {
                 <PageLink to={Route::Job { id }}>{ row.title.clone() }</PageLink><br />
                 <span class="note">{ &row.note }</span>
             </th>
-            <td>{ headline(texts, row.headline) }{ verdict_line(texts, &row.verdict) }</td>
+            <td>
+                { headline(texts, row.headline) }
+                if let Some(reason) = row.reason.clone() {
+                    <br /><span class="note">{ reason }</span>
+                }
+                { verdict_line(texts, &row.verdict) }
+            </td>
             <td class="progress-column">
                 <Progress tasks={row.tasks} label={done.clone()} />
                 <span class="note">{ done }</span>

@@ -3,7 +3,7 @@
 use crate::browser;
 use crate::components::audience::{Audience, Subject};
 use crate::components::error::ErrorBox;
-use crate::components::submit::store_input;
+use crate::components::submit::input_value;
 use crate::route::Route;
 use crate::submitter::use_submitter;
 use crate::texts::use_texts;
@@ -31,11 +31,22 @@ pub(crate) fn ProjectForm(ProjectFormProps { project, on_saved }: &ProjectFormPr
     let texts = use_texts();
     let saved =
         |field: fn(&Project) -> &String| project.as_ref().map(field).cloned().unwrap_or_default();
-    let name = use_state(|| saved(|project| &project.name));
-    let title = use_state(|| saved(|project| &project.title));
-    let by = use_state(|| saved(|project| &project.by));
-    let purpose = use_state(|| saved(|project| &project.purpose));
-    let (send, outcome) = use_change((*name).clone(), on_saved.clone());
+    let (name, on_name) = use_field(saved(|project| &project.name));
+    let (title, on_title) = use_field(saved(|project| &project.title));
+    let (by, on_by) = use_field(saved(|project| &project.by));
+    let (purpose, on_purpose) = use_field(saved(|project| &project.purpose));
+
+    let (send, outcome) = use_change(name.clone(), on_saved.clone());
+    // The outcome is about what was sent, and not about later edits.
+    let is_edited = use_state_eq(|| false);
+    let set_edited = is_edited.setter();
+    let oninput = Callback::from(move |_: InputEvent| set_edited.set(true));
+    let set_edited = is_edited.setter();
+    let send = send.reform(move |change| {
+        set_edited.set(false);
+        change
+    });
+
     let typed = ProjectTexts {
         title: title.trim().to_owned(),
         by: by.trim().to_owned(),
@@ -46,32 +57,51 @@ pub(crate) fn ProjectForm(ProjectFormProps { project, on_saved }: &ProjectFormPr
         None => (ChangeProject::Create(typed), texts.say("project-create")),
     };
     html! {
-        <form class="panel prose" onsubmit={on_submit(&send, change)}>
+        <form class="panel prose" onsubmit={on_submit(&send, change)} {oninput}>
             <div class="field">
                 <label for="project-title">{ texts.say("project-title") }</label>
-                <input id="project-title" required=true maxlength={MAX_TITLE_CHARS.to_string()} value={(*title).clone()} oninput={store_input(&title)} />
+                <input id="project-title" required=true maxlength={MAX_TITLE_CHARS.to_string()} value={title} oninput={on_title} />
             </div>
             <div class="field">
                 <label for="project-purpose">{ texts.say("project-purpose") }</label>
-                <textarea id="project-purpose" required=true rows="4" maxlength={MAX_PURPOSE_CHARS.to_string()} value={(*purpose).clone()} oninput={store_input(&purpose)} />
+                <textarea id="project-purpose" required=true rows="4" maxlength={MAX_PURPOSE_CHARS.to_string()} value={purpose} oninput={on_purpose} />
             </div>
             <div class="field">
                 <label for="project-by">{ texts.say("submit-face-by") }</label>
-                <input id="project-by" maxlength={MAX_BY_CHARS.to_string()} value={(*by).clone()} oninput={store_input(&by)} />
+                <input id="project-by" maxlength={MAX_BY_CHARS.to_string()} value={by} oninput={on_by} />
             </div>
             if project.is_none() {
                 <div class="field">
                     <label for="project-name">{ texts.say("project-name") }</label>
                     <input id="project-name" required=true maxlength={MAX_NAME_CHARS.to_string()} pattern="[a-z0-9]+(-[a-z0-9]+)*"
-                        autocapitalize="none" aria-describedby="project-name-note" value={(*name).clone()} oninput={store_input(&name)} />
+                        autocapitalize="none" aria-describedby="project-name-note" value={name} oninput={on_name} />
                     <span id="project-name-note" class="note">{ texts.say("project-name-what") }</span>
                 </div>
             }
             <Audience id="project-audience" of={Subject::Project} />
             <button id="save-project" class="primary">{ verb }</button>
-            { outcome }
+            if !*is_edited {
+                { outcome }
+            }
         </form>
     }
+}
+
+/// The text of a field, and its handler. The field shows the server's text unless the user has typed
+/// another one, so saving does not undo what was changed elsewhere in other fields.
+#[hook]
+fn use_field(saved: String) -> (String, Callback<InputEvent>) {
+    let typed = use_state(|| None::<String>);
+    let state = typed.clone();
+    use_effect_with(saved.clone(), move |saved| {
+        if state.as_deref().map(str::trim) == Some(saved.as_str()) {
+            state.set(None);
+        }
+    });
+
+    let setter = typed.setter();
+    let oninput = Callback::from(move |event| setter.set(Some(input_value(&event))));
+    ((*typed).clone().unwrap_or(saved), oninput)
 }
 
 pub(super) fn on_submit(

@@ -3,6 +3,7 @@
 use super::form::{ProjectForm, on_submit, use_change};
 use super::handover::{Accept, Offer};
 use crate::components::audience::{Audience, Subject};
+use crate::components::confirm::Confirm;
 use crate::components::job::key_notice::KeyNotice;
 use crate::components::submit::key::use_key;
 use crate::components::submit::store_input;
@@ -87,7 +88,9 @@ pub(super) fn Owner(OwnerProps { view, on_saved }: &OwnerProps) -> Html {
                     for update in &view.updates {
                         <li key={update.number} class="ends">
                             <span class="clipped as-written">{ &update.text }</span>
-                            <button type="button" class="danger" onclick={on_remove(update.number)}>{ texts.say("project-update-remove") }</button>
+                            <Confirm id={format!("remove-update-{}", update.number)} label={texts.say("project-update-remove")}
+                                question={texts.say("project-update-remove-question")} effect={texts.say("project-update-remove-effect")}
+                                yes={texts.say("project-update-remove-yes")} no={texts.say("project-update-remove-no")} on_confirm={on_remove(update.number)} />
                         </li>
                     }
                 </ul>

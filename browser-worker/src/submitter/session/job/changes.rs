@@ -165,7 +165,7 @@ async fn rerun_tasks(
         policy: job.policy.clone(),
         deadline_ms: default_deadline(&view, api.now()),
         unsigned: UnsignedOptions {
-            title: view.title,
+            title: view.latest_title().to_owned(),
             ..UnsignedOptions::default()
         },
     };

@@ -46,11 +46,11 @@ pub(super) fn InputSharing(props: &InputSharingProps) -> Html {
             </label>
         }
     };
-    let sent = use_state(|| None::<InputReaders>);
-    let is_saved = *sent == Some(readers) && readers == shared.readers && !props.has_failed;
+    let sent = use_state(|| None::<(InputReaders, Option<u32>)>);
+    let is_saved = *sent == Some((readers, days)) && readers == shared.readers && !props.has_failed;
     let onsubmit = props.on_change.reform(move |event: SubmitEvent| {
         event.prevent_default();
-        sent.set(Some(readers));
+        sent.set(Some((readers, days)));
         let days = if readers == InputReaders::Nobody {
             None
         } else {

@@ -2,6 +2,7 @@
 
 use super::expiry::use_days;
 use crate::components::audience::{Audience, JobSharing, Subject};
+use crate::components::confirm::Confirm;
 use crate::components::copy::CopyField;
 use crate::components::error::ErrorBox;
 use crate::components::focus::use_focus_after_press;
@@ -68,7 +69,9 @@ pub(super) fn LinkForm(
                 { days_field }
                 if has_link {
                     <button key="limit" type="submit" id="limit-link" disabled={days.is_none()}>{ texts.say("job-share-limit") }</button>
-                    <button key="revoke" type="button" id="unshare" onclick={revoke}>{ texts.say("job-share-end") }</button>
+                    <Confirm key="revoke" id="unshare" class={Classes::new()} label={texts.say("job-share-end")} on_confirm={revoke}
+                        question={texts.say("job-share-end-question")} effect={texts.say("job-share-end-effect")}
+                        yes={texts.say("job-share-end-yes")} no={texts.say("job-share-end-no")} />
                 } else {
                     <button key="create" type="submit" id="share" class="primary" disabled={link.is_none() && error.is_none()}>{ texts.say("job-share-make") }</button>
                 }
