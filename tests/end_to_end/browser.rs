@@ -41,6 +41,7 @@ mod own_function;
 mod pages;
 mod parts;
 mod policies;
+mod posting;
 mod private_data;
 mod publishing;
 mod quiet;

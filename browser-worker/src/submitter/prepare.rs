@@ -27,6 +27,7 @@ use shared::api::jobs::EarlierResult;
 use shared::api::status::Status;
 use shared::guest::wasi::allows_loading;
 use shared::ids::{Digest, JobId, JobNonce, SubmitterKey, UnixMs};
+use shared::job::split::SplitSpec;
 use shared::job::{ArgvMode, Job, ReuseMode};
 use shared::program::compiling::{Compile, allow_webassembly, can_compile};
 use shared::program::function::{TABLE_SPLIT, runs_functions};
@@ -37,7 +38,7 @@ use submitter::draft::{CompileChoice, DraftError, JobDraft};
 use submitter::trial::TrialInput;
 use submitter_core::compiling::{NotCompiled, may_use_webassembly, requested_mode};
 use submitter_core::function::{EntryPoint, FunctionError, FunctionInput};
-use submitter_core::input::{InputNotes, SHARED_FILE, TypeError, note_unchanged};
+use submitter_core::input::{FirstRows, InputNotes, SHARED_FILE, TypeError, note_unchanged};
 use submitter_core::job_request::{self, JobRequest, LimitArg, Tasks};
 use submitter_core::sizing::TaskSize;
 use submitter_core::time_estimate::{Cut, TrialRun, volunteer_ms};
@@ -218,6 +219,9 @@ impl Prepared {
         request.args = job.args;
         let (input, mut facts, trial_input) = job.input;
         facts.values = job.values.map(|values| values.report).or(sweep_types);
+        if matches!(input.split(), Some(SplitSpec::Csv { .. })) {
+            facts.first_rows = Some(FirstRows::of(trial_input.first.parts().1));
+        }
 
         let mut prepared = Self {
             draft: draft.clone(),

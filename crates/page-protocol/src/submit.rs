@@ -17,6 +17,7 @@ mod table;
 mod tests;
 mod tool_command;
 mod trial;
+mod unused;
 
 pub use chart::{Chart, ChartChoice, ChartKind};
 pub use command::command_line;
@@ -46,6 +47,7 @@ pub use submitter_core::reports::{
 pub use table::{ColumnKind, ResultTable, RowsPage, RowsQuery, TableExport};
 pub use tool_command::{ShellError, ToolCommand, tool_name};
 pub use trial::{ErrorPlace, Findings, TryReport, function_file};
+pub use unused::UnusedEntries;
 
 use super::volunteer::KeyStorage;
 use serde::{Deserialize, Serialize};

@@ -6,6 +6,7 @@
 
 mod doubt;
 mod encoding;
+mod first_rows;
 mod header;
 mod json;
 mod json_array;
@@ -29,6 +30,7 @@ mod utf8;
 
 pub use doubt::{Doubt, DoubtfulLine};
 pub use encoding::Encoding;
+pub use first_rows::FirstRows;
 pub use legacy::{LegacyDecoder, LegacyEncoding, NewDecoder};
 pub use lists::has_lists;
 pub use notes::{InputNote, InputNotes, PASTED_TEXT, Remark, RemarkedFiles, SHARED_FILE};

@@ -28,9 +28,7 @@ fn choosing_programs_brings_no_alarm_and_no_example_of_another_stays() {
         browser.click("#use-example");
         browser.until_text("#task-count", "task");
     }
-    browser.press("Files");
-    browser.press("Text");
-    browser.until_has("#input-text");
+    browser.fill("#input-text", "");
     browser.until_text("#submit-lacks", "Choose your data first");
     assert!(!browser.has_had("main [role=alert]"));
 }

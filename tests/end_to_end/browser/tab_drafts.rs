@@ -148,6 +148,7 @@ fn tabs_keep_their_own_drafts_and_a_new_tab_gets_only_that_of_a_closed_one() {
     browser.until_has("#draft-recovered");
     browser.assert_is_in_order_in_both_languages("draft-recovered");
     browser.click("#discard-draft");
+    browser.click("#discard-draft-yes");
     browser.until_gone("#draft-recovered");
     assert_is_empty(&browser);
     let kept = records(&browser, "manyhands-drafts");

@@ -19,8 +19,8 @@ fn the_form_shows_the_types_of_columns_and_lets_the_user_choose_an_ambiguous_one
         "#input-text",
         "zip;kg;boxes\n01067;1.200;NA\n10115;2.500;3\n",
     );
-    browser.until_text("#column-types", "“1.200” in line 2 of");
-    browser.until_text("#column-types", "Missing values: 1");
+    browser.until_text("#table-preview", "“1.200” in line 2 of");
+    browser.until_text("#table-preview", "Missing values: 1");
     browser.until_text("#tried", "choose its type under “Column types”");
     browser.assert_is_in_order_in_both_languages("column-types");
     browser.choose("#column-type-1", "Number (1,5)");

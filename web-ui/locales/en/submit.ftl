@@ -8,8 +8,13 @@ submit-step-post = Post it
 ## Draft
 
 submit-draft-recovered = This is a draft that you have not posted. Check its files and who may see the job.
-submit-draft-discard = Discard this draft
+submit-draft-discard = Discard this draft…
 submit-draft-set-aside = Your earlier draft is kept. To go on with it, open “Post a job” in a new tab.
+submit-draft-discard-question = Discard this draft?
+submit-draft-discard-effect = Everything that you have entered in this form is deleted.
+submit-draft-discard-yes = Discard the draft
+submit-draft-discard-no = Keep the draft
+submit-draft-example = The program is chosen, but your draft has kept its own data and settings. To replace them, press “Fill in an example”.
 
 ## Approval
 
@@ -112,6 +117,10 @@ submit-input-parameters = Parameters
 submit-input-source = Published data
 submit-input-text-paste = Paste your text here
 submit-input-example = Fill in an example
+submit-example-question = Replace what you have entered?
+submit-example-effect = The example overwrites your text or numbers, and your settings for this program.
+submit-example-yes = Use the example
+submit-example-no = Keep my entries
 submit-no-data = No data? Each program has an example.
 submit-adapt-example = This function is an example. Adapt it to your data.
 submit-files-choose = Choose files

@@ -1,6 +1,8 @@
 ## What a function on values gets from the data
 
 types-title = Column types
+types-first-rows = First rows
+types-columns = { $count } columns
 types-text = Text
 types-integer = Integer
 types-number = Number (1.5)

@@ -8,8 +8,13 @@ submit-step-post = 发布
 ## 草稿
 
 submit-draft-recovered = 这是您尚未发布的草稿。请检查其中的文件，以及谁可以查看该作业。
-submit-draft-discard = 丢弃此草稿
+submit-draft-discard = 丢弃此草稿…
 submit-draft-set-aside = 您之前的草稿已保留。要继续填写，请在新标签页中打开“发布作业”。
+submit-draft-discard-question = 丢弃此草稿？
+submit-draft-discard-effect = 您在此表单中填写的所有内容都会被删除。
+submit-draft-discard-yes = 丢弃草稿
+submit-draft-discard-no = 保留草稿
+submit-draft-example = 已选好程序，但草稿保留了您自己的数据和设置。要替换它们，请点击“填入示例”。
 
 ## 批准
 
@@ -100,6 +105,10 @@ submit-input-parameters = 参数扫描
 submit-input-source = 已发布的数据
 submit-input-text-paste = 在此粘贴文本
 submit-input-example = 填入示例
+submit-example-question = 要替换您已填写的内容吗？
+submit-example-effect = 示例会覆盖您的文本或数字，以及您为此程序填写的设置。
+submit-example-yes = 使用示例
+submit-example-no = 保留我的内容
 submit-no-data = 没有数据？每个程序都带有示例。
 submit-adapt-example = 此函数只是示例，请根据您的数据修改。
 submit-files-choose = 选择文件

@@ -1,6 +1,8 @@
 ## What a function on values gets from the data
 
 types-title = 列的类型
+types-first-rows = 开头几行
+types-columns = 共 { $count } 列
 types-text = 文本
 types-integer = 整数
 types-number = 数字（1.5）

@@ -29,6 +29,7 @@ pub(crate) mod select;
 mod source;
 mod split;
 mod sweep;
+mod table_preview;
 mod task_files;
 mod time;
 mod tool_command;

@@ -84,7 +84,7 @@ fn JobForm(props: &JobFormProps) -> Html {
                 <p id="draft-purged" class="notice" role="status">{ texts.say("access-draft-purged") }</p>
             }
             <fieldset disabled={!form.is_loaded() || !form.knows_programs() || is_posting}>
-                <div hidden={!needs_data}>
+                <div class="data-step" hidden={!needs_data}>
                     if needs_data {
                         <Step number={1_u8} heading={texts.say("submit-step-data")}>
                             <Input form={form.clone()} />
@@ -106,11 +106,13 @@ fn JobForm(props: &JobFormProps) -> Html {
 }
 
 /// Fills in what the page's address names: `?source=logs`, `?project=NAME`, the result of the job
-/// `?from=ID`, or `?example=wordcount`, which does not replace what the user has begun.
+/// `?from=ID`, or the program `?example=wordcount` with its example.
 #[hook]
 fn use_address(form: &UseReducerHandle<Form>) {
     let part = PartProps { form: form.clone() };
-    let source = part.edit(|draft, source| draft.input = InputDraft::Source { source });
+    let source = part.edit(|draft, source| {
+        draft.replace_input(InputDraft::Source { source });
+    });
     let project = part.edit(|draft, name| {
         draft.listing = in_project(draft.listing.clone(), name, false);
     });
@@ -118,13 +120,14 @@ fn use_address(form: &UseReducerHandle<Form>) {
     let job = move |job: String| dispatcher.dispatch(Change::InputFrom(job.parse().ok()));
     let example = move |wanted: String| {
         let form = &part.form;
-        if let Some(program) = form.newest(&wanted).filter(|_| !form.has_draft()) {
+        if let Some(program) = form.newest(&wanted) {
             form.dispatch(Change::ProgramWithExample(program.name.clone()));
         }
     };
     // The saved draft would replace them.
     let is_loaded = form.is_loaded();
-    let has_programs = is_loaded && form.knows_programs();
+    // Only the program of the draft can tell whether the draft has its example.
+    let has_programs = is_loaded && form.knows_programs() && form.knows_chosen_program();
     use_parameter("source", is_loaded, source);
     use_parameter("project", is_loaded, project);
     use_parameter("from", is_loaded, job.into());

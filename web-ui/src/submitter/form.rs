@@ -1,18 +1,20 @@
 //! State of the submit page: the draft, and what the worker reports about it.
 
+mod program;
 #[cfg(test)]
 mod tests;
 mod trial;
 
+pub(crate) use program::takes_sweep;
 pub(crate) use trial::Trial;
 
-use super::function::{Example, FunctionLanguage, TypedFunctions};
+use super::function::{Example, FunctionLanguage};
 use page_protocol::call::ByteProgress;
 use page_protocol::requests::form::{Preparation, SavedDraft};
 use page_protocol::requests::secrets::{FoundSecret, RemainingFiles};
 use page_protocol::submit::{
     CheckedPolicy, Draft, DraftNotice, ErrorCode, FileFacts, InputDraft, KeyFacts, PageError,
-    PolicySource, ProgramChoice, ProgramFacts, ProgramLine, SplitFacts, ToolCommand,
+    PolicySource, ProgramChoice, ProgramFacts, ProgramLine, SplitFacts,
 };
 use shared::api::keys::PostingRight;
 use shared::api::status::Status;
@@ -81,9 +83,8 @@ pub(crate) struct Form {
     pub(crate) folder: Option<String>,
     /// The job whose result will be the input file, until that result is here.
     pub(crate) input_from: Option<JobId>,
-    /// The user's text, while a program is chosen that takes none.
-    unused_text: Option<InputDraft>,
-    pub(crate) typed: TypedFunctions,
+    /// Whether pasted code has changed the function's language, and has not been edited since.
+    pub(crate) is_language_guessed: bool,
     pub(crate) common: Option<FileFacts>,
     /// Progress of splitting the input: bytes done, and all bytes.
     pub(crate) preparing: Option<(u64, u64)>,
@@ -127,6 +128,12 @@ pub(crate) enum Change {
     ProgramWithExample(String),
     /// The user writes a function for this program, `NAME@VERSION`.
     Function(String),
+    /// The user pasted code into the editor, which now has this text.
+    Pasted(String),
+    /// The user says that the code in the editor is in this language.
+    Language(FunctionLanguage),
+    /// The user wants the example of the chosen program, even instead of their own data.
+    FillInExample,
     /// The user chose an example of a function, or their own text again.
     Example(Option<Example>),
     /// The user chose input files, all of them from `folder` if it has a name.
@@ -182,10 +189,10 @@ impl Reducible for Form {
         match change {
             Change::Draft(draft) => form.edit(*draft),
             Change::Program(choice) => form.choose_program(choice),
-            Change::ProgramWithExample(name) => {
-                form.choose_program(ProgramChoice::Published(name));
-                form.awaits_example = true;
-            }
+            Change::ProgramWithExample(name) => form.try_program(name),
+            Change::Pasted(code) => form.paste(code),
+            Change::Language(language) => form.set_language(language),
+            Change::FillInExample => form.fill_in_example(),
             Change::Function(name) => form.write_function(name),
             Change::Example(example) => form.choose_example(example),
             Change::Files { files, folder } => form.choose_files(files, folder),
@@ -310,9 +317,7 @@ impl Form {
         if !matches!(draft.input, InputDraft::Files { .. }) {
             self.input_from = None;
         }
-        if draft.input != self.draft.input {
-            self.unused_text = None;
-        }
+        self.is_language_guessed &= draft.function == self.draft.function;
         let is_same_work = trial::is_same_work(&self.draft, &draft);
         let trial = std::mem::take(&mut self.trial);
         self.draft = draft;
@@ -353,72 +358,6 @@ impl Form {
         self.draft_changed();
     }
 
-    fn choose_program(&mut self, choice: ProgramChoice) {
-        // An input that came from the old program would be wrong for the new one.
-        if self.has_program_input() {
-            self.draft.input = InputDraft::default();
-        }
-        Example::remove_input(&mut self.draft);
-        if let Some(text) = self.unused_text.take() {
-            self.draft.input = text;
-        }
-        self.replace_program(choice);
-    }
-
-    fn replace_program(&mut self, choice: ProgramChoice) {
-        self.draft.program = choice;
-        self.program_choices += 1;
-        self.draft.args.clear();
-        // The files that `{}` has turned on go with the command line.
-        self.draft.output_files &= !self.draft.tool_command().has_braces();
-        self.draft.command = ToolCommand::default();
-        self.draft.plain_args.clear();
-        self.program = None;
-        self.program_error = None;
-        self.awaits_example = false;
-        self.draft_changed();
-    }
-
-    /// Chooses a program that runs functions. Begins with an example, unless the user has written a
-    /// function in its language.
-    fn write_function(&mut self, name: String) {
-        let before = FunctionLanguage::of(&self.draft);
-        if self.draft.own_function().is_some() {
-            // Only the language or the packages change, so the input stays.
-            self.replace_program(ProgramChoice::Published(name));
-        } else {
-            self.choose_program(ProgramChoice::Published(name));
-        }
-        let language = FunctionLanguage::of(&self.draft);
-        if language != before || self.draft.function.trim().is_empty() {
-            let example = Example::of(&self.draft.function).unwrap_or(Example::Days);
-            self.typed.keep(before, &self.draft.function);
-            let typed = self.typed.take(language);
-            self.draft.function = typed.unwrap_or_else(|| example.function(language).to_owned());
-        }
-        self.use_example_input();
-    }
-
-    fn choose_example(&mut self, example: Option<Example>) {
-        let language = FunctionLanguage::of(&self.draft);
-        if let Some(example) = example {
-            self.typed.keep(language, &self.draft.function);
-            example
-                .function(language)
-                .clone_into(&mut self.draft.function);
-        } else {
-            self.typed.go_back(language, &mut self.draft.function);
-        }
-        self.use_example_input();
-        self.draft_changed();
-    }
-
-    /// Lets an example run at once: it gets its own data, unless the user has chosen some.
-    fn use_example_input(&mut self) {
-        let has_files = self.has_files();
-        Example::fit_to_input(&mut self.draft, has_files);
-    }
-
     /// Whether the user has chosen input files, or a job whose result becomes one.
     fn has_files(&self) -> bool {
         self.file_choice == FileChoice::Made || !self.files.is_empty() || self.input_from.is_some()
@@ -431,12 +370,7 @@ impl Form {
             return;
         }
         if !matches!(self.draft.input, InputDraft::Files { .. }) {
-            self.draft.input = InputDraft::Files {
-                split: String::new(),
-            };
-            self.draft.sweep.clear();
-            self.draft.sweep_file = None;
-            self.draft.sweep_sheet.clear();
+            self.draft.switch_input(InputDraft::default());
             Example::fit_to_input(&mut self.draft, true);
         }
         self.files.clear();
@@ -513,40 +447,6 @@ impl Form {
         !(defines_range && matches!(self.draft.input, InputDraft::Range { .. }))
     }
 
-    /// Whether the input is an example, or the whole range that the program's args define.
-    fn has_program_input(&self) -> bool {
-        let Some(program) = &self.program else {
-            return false;
-        };
-        let whole = program.whole_range_end(&self.draft.args);
-        let is_whole = match &self.draft.input {
-            InputDraft::Range { end, .. } => whole.is_some_and(|whole| *end == whole.to_string()),
-            InputDraft::Files { .. }
-            | InputDraft::Text { .. }
-            | InputDraft::Source { .. }
-            | InputDraft::Parameters => false,
-        };
-        is_whole || self.draft.input == program.example_input
-    }
-
-    /// Keeps a whole range whole when the args change.
-    fn fit_range(&self, draft: &mut Draft) {
-        let (Some(program), InputDraft::Range { start, end, .. }) =
-            (&self.program, &mut draft.input)
-        else {
-            return;
-        };
-        let before = program.whole_range_end(&self.draft.args);
-        let now = program.whole_range_end(&draft.args);
-        let was_whole = before.is_some_and(|before| *end == before.to_string());
-        if before != now && (was_whole || end.is_empty()) {
-            *end = now.map_or_default(|now| now.to_string());
-            if start.is_empty() {
-                "0".clone_into(start);
-            }
-        }
-    }
-
     fn restore(&mut self, saved: SavedDraft) {
         self.notice = saved.notice;
         self.draft = saved.draft;
@@ -571,61 +471,6 @@ impl Form {
                 self.error = Some(error);
             }
         }
-    }
-
-    fn set_program(&mut self, program: ProgramFacts) {
-        let before = self.program.as_ref().map(|before| before.module_sha256);
-        let is_other = before != Some(program.module_sha256);
-        let is_untouched = !self.has_files() && self.draft.input == InputDraft::default();
-        // A range was made for the program before. Files and texts are the user's own and stay.
-        let is_of_another = before.is_some()
-            && self.draft.own_function().is_none()
-            && matches!(self.draft.input, InputDraft::Range { .. });
-        let wants_range = (is_untouched && program.default_split.is_none())
-            || matches!(&self.draft.input, InputDraft::Range { start, end, .. } if start.is_empty() && end.is_empty());
-        if is_other && (is_of_another || wants_range || !input_fits(&self.draft, &program)) {
-            let whole = program.whole_range_end(&self.draft.args);
-            if matches!(self.draft.input, InputDraft::Text { .. }) {
-                self.unused_text = Some(self.draft.input.clone());
-            }
-            self.draft.input = if program.takes_range() {
-                InputDraft::Range {
-                    start: whole.map_or_default(|_| "0".to_owned()),
-                    end: whole.map_or_default(|end| end.to_string()),
-                    chunk: String::new(),
-                }
-            } else {
-                InputDraft::default()
-            };
-        }
-        if let InputDraft::Files { split } | InputDraft::Text { split, .. } = &mut self.draft.input
-            && is_other
-            && !program.splits.iter().any(|kind| split.starts_with(kind))
-        {
-            split.clear();
-        }
-        if std::mem::take(&mut self.awaits_example) {
-            self.draft.input = program.example_input.clone();
-            self.draft.args.clone_from(&program.example_args);
-        }
-        self.program = Some(Rc::new(program));
-        self.program_error = None;
-        self.draft_changed();
-    }
-}
-
-/// Whether the program gives an answer for each point of a sweep.
-pub(crate) fn takes_sweep(draft: &Draft, program: &ProgramFacts) -> bool {
-    draft.own_function().is_some() || program.reduce == "none"
-}
-
-fn input_fits(draft: &Draft, program: &ProgramFacts) -> bool {
-    match draft.input {
-        InputDraft::Parameters => takes_sweep(draft, program),
-        InputDraft::Files { .. } | InputDraft::Text { .. } => program.takes_data(),
-        InputDraft::Range { .. } => program.takes_range(),
-        // The user has come for this data. Another program can be chosen.
-        InputDraft::Source { .. } => true,
     }
 }
 

@@ -1,6 +1,8 @@
 //! The user's own function: its language, examples, editing, packages, and where it failed.
 
+pub(crate) mod earlier;
 mod example;
+mod guess;
 mod highlight;
 mod indent;
 mod packages;
@@ -10,7 +12,7 @@ pub(crate) use highlight::{TokenKind, highlight};
 pub(crate) use indent::{Edit, IndentKey};
 pub(crate) use packages::{ADD_PYTHON, MissingPackages, Packages};
 
-use page_protocol::submit::{Draft, ProgramChoice};
+use page_protocol::submit::Draft;
 use shared::program::{JAVASCRIPT, PYTHON};
 
 /// Language of a function.
@@ -27,20 +29,19 @@ impl FunctionLanguage {
     /// Language of the function in a draft. While the draft has another program, only the text
     /// tells it. A new function is in Python.
     pub(crate) fn of(draft: &Draft) -> Self {
-        let is_python = match &draft.program {
-            ProgramChoice::Published(name) if draft.own_function().is_some() => {
-                name.starts_with(PYTHON)
-            }
-            _ => {
-                let words = ["def ", "lambda "];
-                let has_word = words.iter().any(|word| draft.function.contains(*word));
-                has_word || draft.function.trim().is_empty()
-            }
-        };
-        if is_python {
+        if draft.has_python() {
             Self::Python
-        } else {
+        } else if draft.has_javascript() {
             Self::JavaScript
+        } else {
+            Self::of_code(&draft.function).unwrap_or(Self::Python)
+        }
+    }
+
+    pub(crate) const fn other(self) -> Self {
+        match self {
+            Self::JavaScript => Self::Python,
+            Self::Python => Self::JavaScript,
         }
     }
 
@@ -91,61 +92,10 @@ impl FunctionLanguage {
     }
 }
 
-/// Functions that the user has typed and that the draft does not have now, because it has an
-/// example or another function. The latest comes last.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct TypedFunctions {
-    javascript: Vec<String>,
-    python: Vec<String>,
-}
-
-impl TypedFunctions {
-    /// Whether there is one in this language.
-    pub(crate) fn has(&self, language: FunctionLanguage) -> bool {
-        let text = match language {
-            FunctionLanguage::JavaScript => &self.javascript,
-            FunctionLanguage::Python => &self.python,
-        };
-        !text.is_empty()
-    }
-
-    /// Keeps a function, unless it is an example or empty.
-    pub(crate) fn keep(&mut self, language: FunctionLanguage, function: &str) {
-        if is_own(function) {
-            self.texts(language).push(function.to_owned());
-        }
-    }
-
-    /// Removes the latest function in this language and returns it.
-    pub(crate) fn take(&mut self, language: FunctionLanguage) -> Option<String> {
-        self.texts(language).pop()
-    }
-
-    /// Replaces `function` by the latest one. Repeating this goes through all of them.
-    pub(crate) fn go_back(&mut self, language: FunctionLanguage, function: &mut String) {
-        if let Some(earlier) = self.take(language) {
-            let replaced = std::mem::replace(function, earlier);
-            if is_own(&replaced) {
-                self.texts(language).insert(0, replaced);
-            }
-        }
-    }
-
-    fn texts(&mut self, language: FunctionLanguage) -> &mut Vec<String> {
-        match language {
-            FunctionLanguage::JavaScript => &mut self.javascript,
-            FunctionLanguage::Python => &mut self.python,
-        }
-    }
-}
-
-fn is_own(function: &str) -> bool {
-    !function.trim().is_empty() && Example::of(function).is_none()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use page_protocol::submit::ProgramChoice;
 
     #[test]
     fn the_language_follows_the_program_and_without_it_the_text() {

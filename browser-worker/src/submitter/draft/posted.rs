@@ -4,7 +4,7 @@
 use super::records::{self, array, blobs, field, record};
 use super::{DraftFiles, Kind, Snapshot};
 use crate::database::{Database, DatabaseError};
-use page_protocol::submit::Draft;
+use page_protocol::submit::{Draft, UnusedEntries};
 use shared::ids::JobId;
 
 /// The record with the files. It names their job, so they cannot pass for those of another.
@@ -15,7 +15,11 @@ const JOB: &str = "job";
 const SETTINGS: &str = "draft-";
 
 pub(in crate::submitter) async fn keep(job: JobId, posted: &Snapshot) {
-    if let Ok(text) = serde_json::to_string(&posted.draft)
+    let used = Draft {
+        unused: UnusedEntries::default(),
+        ..posted.draft.clone()
+    };
+    if let Ok(text) = serde_json::to_string(&used)
         && let Ok(database) = Database::open().await
     {
         let _ = database.put(&settings_name(job), &text.into()).await;

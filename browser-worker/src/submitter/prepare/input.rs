@@ -248,6 +248,7 @@ pub(in crate::submitter) fn empty_facts(split: String) -> SplitFacts {
         total_bytes: 0,
         longest_bytes: 0,
         first: Vec::new(),
+        first_rows: None,
         split,
         source: None,
         notes: Vec::new(),

@@ -1,6 +1,6 @@
 //! Draft of a job, and what the page knows about programs, files and tasks.
 
-use super::{FileFacts, PolicySource, ToolCommand};
+use super::{FileFacts, PolicySource, ToolCommand, UnusedEntries};
 use serde::{Deserialize, Serialize};
 use shared::api::jobs::Priority;
 use shared::api::programs::ProgramSpeed;
@@ -14,7 +14,7 @@ use shared::text::shell::quoted;
 use shared::text::size_words;
 use std::collections::BTreeMap;
 use submitter_core::compiling::NotCompiled;
-use submitter_core::input::{DoubtfulRows, HiddenCells, InputNote, ValueReport};
+use submitter_core::input::{DoubtfulRows, FirstRows, HiddenCells, InputNote, ValueReport};
 use submitter_core::job_request::{self, LimitArg};
 use submitter_core::sample::Recompute;
 use submitter_core::sizing::{TaskFuel, TaskSize};
@@ -31,6 +31,8 @@ pub enum DraftNotice {
     Recovered,
     /// It is the copy of a job, and the tab's earlier draft is kept for a new tab.
     SetAside,
+    /// An example was asked for, and was not filled in because the draft has the user's own data.
+    ExampleLeftOut,
 }
 
 /// A draft of a job. All fields are as the user typed them.
@@ -125,16 +127,16 @@ pub struct Draft {
     /// The user's own job of which this is a copy. Deleting that job deletes the draft.
     #[serde(default)]
     pub copy_of: Option<JobId>,
+    #[serde(default)]
+    pub unused: UnusedEntries,
 }
 
 impl Draft {
     /// The user's own function, if the chosen program runs it. It is then the common file.
     pub fn own_function(&self) -> Option<&str> {
-        let ProgramChoice::Published(name) = &self.program else {
-            return None;
-        };
-        let is_javascript = name.split('@').next() == Some(JAVASCRIPT);
-        (is_javascript || is_python(name)).then_some(self.function.as_str())
+        self.program
+            .runs_functions()
+            .then_some(self.function.as_str())
     }
 
     /// Whether the chosen program runs a function in JavaScript.
@@ -257,6 +259,16 @@ pub enum ProgramChoice {
     },
 }
 
+impl ProgramChoice {
+    /// Whether it runs the user's own function, in JavaScript or Python.
+    pub fn runs_functions(&self) -> bool {
+        let Self::Published(name) = self else {
+            return false;
+        };
+        name.split('@').next() == Some(JAVASCRIPT) || is_python(name)
+    }
+}
+
 /// Input of a draft.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -287,6 +299,23 @@ pub enum InputDraft {
     },
     /// No data: tasks get only their parameters and files.
     Parameters,
+}
+
+impl InputDraft {
+    pub const fn empty_text() -> Self {
+        Self::Text {
+            text: String::new(),
+            split: String::new(),
+        }
+    }
+
+    pub const fn empty_range() -> Self {
+        Self::Range {
+            start: String::new(),
+            end: String::new(),
+            chunk: String::new(),
+        }
+    }
 }
 
 impl Default for InputDraft {
@@ -533,6 +562,8 @@ pub struct SplitFacts {
     pub longest_bytes: u64,
     /// Preview of the first tasks.
     pub first: Vec<PreviewTask>,
+    /// The beginning of the first task, if the input is a table.
+    pub first_rows: Option<FirstRows>,
     /// The split that was used.
     pub split: String,
     /// The version that the tasks read, as `NAME@VERSION`; `None` unless it is shared data.

@@ -281,6 +281,7 @@ fn the_tasks_of_a_draft_are_read_back_with_notes_and_advice() {
         not_compiled: Some(crate::submit::NotCompiled::OutputDiffers),
         longest_bytes: 7,
         first: Vec::new(),
+        first_rows: None,
         split: "lines:64KiB".into(),
         source: None,
         notes: vec![note],

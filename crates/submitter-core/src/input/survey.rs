@@ -15,6 +15,7 @@ mod tests;
 
 pub(crate) use column::may_be_serial_date;
 pub use kind::{is_table, may_be_table};
+pub(super) use report::shown_cell;
 pub use report::{Ambiguity, ColumnReport, Example, TypeError, ValueReport};
 pub(crate) use table::TableSurvey;
 

@@ -43,7 +43,7 @@ fn a_sheet_of_a_workbook_becomes_a_chart_and_a_spreadsheet() {
     browser.until_has("#convert");
     browser.assert_state_is_in_order("analyst-encoding-en");
     browser.click("#convert");
-    browser.opens_until_text(".first-tasks", "München");
+    browser.until_text("#table-preview", "München");
     browser.opens_until_text("#submit-line", "--encoding windows-1252");
 
     browser.upload(
@@ -68,7 +68,7 @@ fn a_sheet_of_a_workbook_becomes_a_chart_and_a_spreadsheet() {
     browser.choose("#files-sheet", "Notes");
     browser.until_text(".workbooks", "The sheet “Notes”");
     browser.choose("#files-sheet", "Sales");
-    browser.opens_until_text(".first-tasks", "München,2025,3.5,2025-03-01");
+    browser.until_text("#table-preview", "München\t2025\t3.5\t2025-03-01");
     browser.opens_until_text("#submit-line", "--sheet Sales");
     browser.assert_state_is_in_order("analyst-workbook-en");
     let job = browser.agrees_and_submits();

@@ -1,75 +1,18 @@
-//! What a function on values gets from the data: the type of each column, which the user can change.
+//! The types of the values that a function gets: their choice, and the words for their problems.
 
 use super::PartProps;
 use super::select::Select;
-use crate::texts::{Texts, use_texts};
-use page_protocol::submit::{Cause, Draft};
+use crate::texts::Texts;
+use page_protocol::submit::Draft;
 use shared::text::plain::plain;
-use submitter_core::input::{
-    Ambiguity, ColumnReport, ColumnType, Example, PASTED_TEXT, TypeError, ValueReport,
-};
+use submitter_core::input::{Ambiguity, ColumnReport, ColumnType, Example, PASTED_TEXT, TypeError};
 use yew::prelude::*;
 
-/// Columns that are listed, besides as many ambiguous ones.
-const SHOWN_COLUMNS: usize = 100;
 /// The choice that makes each line a string.
 const ALL_TEXT: &str = "text";
 
-#[component]
-pub(super) fn ColumnTypes(props: &PartProps) -> Html {
-    let texts = use_texts();
-    let form = &props.form;
-    // The form has no split while an edit is checked, and a select must keep the focus meanwhile.
-    let last = use_mut_ref(|| None::<ValueReport>);
-    if form.split.is_some() || form.is_blocked() {
-        last.replace(form.split.as_ref().and_then(|facts| facts.values.clone()));
-    }
-    let cause = form.error.as_ref().and_then(|error| error.cause.as_ref());
-    if let Some(Cause::Types(error)) = cause
-        && let TypeError::Ambiguous(column) = &**error
-    {
-        last.replace(Some(ValueReport::Lines(column.clone())));
-    }
-    let report = last.borrow();
-    match (&*report, cause) {
-        (Some(ValueReport::Table(columns)), _) => table(props, &texts, columns),
-        (Some(ValueReport::Json(fields)), _) => html! {
-            <>
-                { lines(props, &texts, true) }
-                if !fields.is_empty() {
-                    { table(props, &texts, fields) }
-                }
-            </>
-        },
-        (Some(ValueReport::Lines(column)), _) => table(props, &texts, std::slice::from_ref(column)),
-        (Some(ValueReport::Text(None)), _) => lines(props, &texts, false),
-        (Some(ValueReport::Text(Some(line))), _) => {
-            let words = match line.line {
-                1 => texts.say("types-strings"),
-                _ => texts.say_with(
-                    "types-strings-because",
-                    [("cell", place(&texts, line).into())],
-                ),
-            };
-            html! { <p class="note" id="line-type">{ words }</p> }
-        }
-        (None, Some(Cause::Types(error)))
-            if matches!(**error, TypeError::NotJson(_) | TypeError::TableAsLines(_)) =>
-        {
-            let onclick =
-                props.edit(|draft, _: MouseEvent| draft.column_types = vec![ALL_TEXT.into()]);
-            html! { <button type="button" id="read-as-text" {onclick}>{ texts.say("types-read-as-text") }</button> }
-        }
-        (None, _) if form.error.is_some() && !form.draft.column_types.is_empty() => {
-            let onclick = props.edit(|draft, _: MouseEvent| draft.column_types.clear());
-            html! { <button type="button" id="reset-types" {onclick}>{ texts.say("types-reset") }</button> }
-        }
-        (None, _) => Html::default(),
-    }
-}
-
-/// Lines that can be read as JSON values.
-fn lines(props: &PartProps, texts: &Texts, is_json: bool) -> Html {
+/// The choice for lines that can be read as JSON values.
+pub(super) fn line_type_field(props: &PartProps, texts: &Texts, is_json: bool) -> Html {
     let options: Vec<(AttrValue, AttrValue)> = vec![
         ("".into(), texts.say("types-line-value").into()),
         (ALL_TEXT.into(), texts.say("types-line-string").into()),
@@ -88,31 +31,44 @@ fn lines(props: &PartProps, texts: &Texts, is_json: bool) -> Html {
     }
 }
 
-fn table(props: &PartProps, texts: &Texts, columns: &[ColumnReport]) -> Html {
-    let is_shown =
-        |(at, column): &(usize, &ColumnReport)| *at < SHOWN_COLUMNS || column.decided.is_err();
-    let shown: Vec<_> = columns
-        .iter()
-        .enumerate()
-        .filter(is_shown)
-        .take(2 * SHOWN_COLUMNS)
-        .collect();
-    let more = columns.len() - shown.len();
+/// Says that lines are strings. `line` is the first that is not JSON.
+pub(super) fn strings_note(texts: &Texts, line: &Example) -> Html {
+    let words = match line.line {
+        1 => texts.say("types-strings"),
+        _ => texts.say_with(
+            "types-strings-because",
+            [("cell", place(texts, line).into())],
+        ),
+    };
+    html! { <p class="note" id="line-type">{ words }</p> }
+}
+
+/// A button that settles the form's error, if other types can do that.
+pub(super) fn type_remedy(props: &PartProps, texts: &Texts, error: Option<&TypeError>) -> Html {
+    if matches!(
+        error,
+        Some(TypeError::NotJson(_) | TypeError::TableAsLines(_))
+    ) {
+        let onclick = props.edit(|draft, _: MouseEvent| draft.column_types = vec![ALL_TEXT.into()]);
+        return html! { <button type="button" id="read-as-text" {onclick}>{ texts.say("types-read-as-text") }</button> };
+    }
+
+    let onclick = props.edit(|draft, _: MouseEvent| draft.column_types.clear());
     html! {
-        <section id="column-types" class="tight" aria-labelledby="column-types-title">
-            <h3 id="column-types-title">{ texts.say("types-title") }</h3>
-            <ul role="list" class="column-types">
-                { for shown.into_iter().map(|(at, column)| row(props, texts, at, column)) }
-            </ul>
-            if more > 0 {
-                <p class="note">{ texts.say_with("types-more", [("count", more.into())]) }</p>
-            }
-        </section>
+        if props.form.error.is_some() && !props.form.draft.column_types.is_empty() {
+            <button type="button" id="reset-types" {onclick}>{ texts.say("types-reset") }</button>
+        }
     }
 }
 
-fn row(props: &PartProps, texts: &Texts, at: usize, column: &ColumnReport) -> Html {
-    let (id, note_id) = (format!("column-type-{at}"), format!("column-note-{at}"));
+/// The types that fit a column. `note` is the id of what is said about it.
+pub(super) fn type_select(
+    props: &PartProps,
+    texts: &Texts,
+    id: String,
+    column: &ColumnReport,
+    note: Option<String>,
+) -> Html {
     let to_option = |name: &String| (name.clone().into(), type_name(texts, name).into());
     let mut options: Vec<(AttrValue, AttrValue)> = column.fitting.iter().map(to_option).collect();
     match &column.decided {
@@ -124,29 +80,7 @@ fn row(props: &PartProps, texts: &Texts, at: usize, column: &ColumnReport) -> Ht
     let value = column.decided.clone().unwrap_or_default();
     let name = column.name.clone();
     let on_choose = props.edit(move |draft, picked: String| set_type(draft, &name, &picked));
-    let (class, words) = match (&column.decided, column.missing) {
-        (Err(why), _) => ("notice", ambiguity_words(texts, why)),
-        (Ok(_), 0) => ("note", String::new()),
-        (Ok(_), count) => (
-            "note",
-            texts.say_with("types-missing", [("count", count.into())]),
-        ),
-    };
-    html! {
-        <li>
-            <label for={id.clone()}>
-                if column.name.is_empty() {
-                    { texts.say("types-line") }
-                } else {
-                    <code>{ plain(&column.name) }</code>
-                }
-            </label>
-            <Select {id} {value} {options} {on_choose} note={(!words.is_empty()).then(|| AttrValue::from(note_id.clone()))} />
-            if !words.is_empty() {
-                <span id={note_id} {class}>{ words }</span>
-            }
-        </li>
-    }
+    html! { <Select {id} {value} {options} {on_choose} note={note.map(AttrValue::from)} /> }
 }
 
 /// A column without a name stands for the lines of the input.
@@ -183,7 +117,7 @@ fn type_name(texts: &Texts, name: &str) -> String {
     }
 }
 
-fn ambiguity_words(texts: &Texts, why: &Ambiguity) -> String {
+pub(super) fn ambiguity_words(texts: &Texts, why: &Ambiguity) -> String {
     match why {
         Ambiguity::Misfit(cell) => {
             texts.say_with("types-mixed", [("cell", place(texts, cell).into())])

@@ -1,5 +1,6 @@
-//! Says that the form has opened with a draft from elsewhere, or has set one aside.
+//! Says that the form has opened with a draft from elsewhere, has set one aside, or has kept its data.
 
+use crate::components::confirm::Confirm;
 use crate::texts::Texts;
 use page_protocol::submit::DraftNotice;
 use yew::prelude::*;
@@ -13,8 +14,13 @@ pub(crate) fn draft_notice(
         DraftNotice::Recovered => html! {
             <div id="draft-recovered" class="notice ends">
                 <p role="status">{ texts.say("submit-draft-recovered") }</p>
-                <button type="button" id="discard-draft" onclick={on_discard}>{ texts.say("submit-draft-discard") }</button>
+                <Confirm id="discard-draft" class={Classes::new()} label={texts.say("submit-draft-discard")} on_confirm={on_discard}
+                    question={texts.say("submit-draft-discard-question")} effect={texts.say("submit-draft-discard-effect")}
+                    yes={texts.say("submit-draft-discard-yes")} no={texts.say("submit-draft-discard-no")} />
             </div>
+        },
+        DraftNotice::ExampleLeftOut => html! {
+            <p id="example-left-out" class="notice" role="status">{ texts.say("submit-draft-example") }</p>
         },
         DraftNotice::SetAside => html! {
             <p id="draft-set-aside" class="notice" role="status">{ texts.say("submit-draft-set-aside") }</p>

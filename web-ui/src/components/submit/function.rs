@@ -10,7 +10,7 @@ use crate::browser;
 use crate::components::guide_link::guide_link;
 use crate::components::tabs::Tabs;
 use crate::submitter::form::Change;
-use crate::submitter::function::{Example, FunctionLanguage};
+use crate::submitter::function::{Example, FunctionLanguage, earlier};
 use crate::texts::{Texts, use_texts};
 use editor::Editor;
 use page_protocol::submit::InputDraft;
@@ -25,7 +25,16 @@ pub(super) fn OwnFunction(props: &PartProps) -> Html {
     let texts = use_texts();
     let form = &props.form;
     let language = FunctionLanguage::of(&form.draft);
-    let on_change = props.edit(|draft, event: InputEvent| draft.function = input_value(&event));
+    let on_type = props.edit(|draft, code| draft.function = code);
+    let dispatcher = form.dispatcher();
+    let on_change = Callback::from(move |event: InputEvent| {
+        if is_paste(&event) {
+            dispatcher.dispatch(Change::Pasted(input_value(&event)));
+        } else {
+            on_type.emit(input_value(&event));
+        }
+    });
+
     let error_line = error_place(form).map(|place| place.line);
     html! {
         <div class="wide-left">
@@ -41,6 +50,7 @@ pub(super) fn OwnFunction(props: &PartProps) -> Html {
                 <PythonPackages form={form.clone()} />
             </div>
             <div class="stack">
+                <div role="status">{ language_notice(props, &texts) }</div>
                 <div id="function-note" class="note tight">
                     if form.draft.input == InputDraft::Parameters {
                         <p><code>{ language.map_value() }</code>{ " " }{ texts.say("submit-function-sweep") }</p>
@@ -55,6 +65,50 @@ pub(super) fn OwnFunction(props: &PartProps) -> Html {
                 }
                 { trial_details(&texts, form) }
             </div>
+        </div>
+    }
+}
+
+/// `insertFromPaste` and `insertFromDrop` bring text from elsewhere (Input Events, "inputType").
+fn is_paste(event: &InputEvent) -> bool {
+    let kind = browser::property(event, "inputType").as_string();
+    kind.is_some_and(|kind| kind.starts_with("insertFrom"))
+}
+
+/// Offers the other language for the same code: after a paste has changed the language, and if code
+/// that looks like the other language fails.
+fn language_notice(props: &PartProps, texts: &Texts) -> Html {
+    let form = &props.form;
+    let language = FunctionLanguage::of(&form.draft);
+    let other = language.other();
+    let words = if form.is_language_guessed {
+        texts.say_with(
+            "editor-language-guessed",
+            [("language", language.own_name().into())],
+        )
+    } else if form.trial.has_failed()
+        && FunctionLanguage::of_code(&form.draft.function) == Some(other)
+    {
+        texts.say_with(
+            "editor-language-differs",
+            [("language", other.own_name().into())],
+        )
+    } else {
+        return Html::default();
+    };
+
+    let dispatcher = form.dispatcher();
+    let onclick = Callback::from(move |_: MouseEvent| dispatcher.dispatch(Change::Language(other)));
+    html! {
+        <div id="language-notice" class="notice tight">
+            <p>{ words }</p>
+            if form.newest(other.program()).is_some() {
+                <button type="button" id="other-language" {onclick}>
+                    { texts.say_with("editor-language-use", [("language", other.own_name().into())]) }
+                </button>
+            } else {
+                <p>{ texts.say_with("editor-language-lacks", [("language", other.own_name().into())]) }</p>
+            }
         </div>
     }
 }
@@ -98,7 +152,7 @@ fn Examples(props: &PartProps) -> Html {
     let examples = offered.into_iter();
     let examples = examples.map(|example| (example.name().into(), title(&texts, example).into()));
     let mut options: Vec<(AttrValue, AttrValue)> = examples.collect();
-    let has_earlier = form.typed.has(FunctionLanguage::of(&form.draft));
+    let has_earlier = earlier::exists(&form.draft);
     if chosen.is_none() && has_earlier {
         options.insert(
             0,

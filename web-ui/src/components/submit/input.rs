@@ -1,12 +1,12 @@
 //! Data of the job: files, a text, numbers, parameters, or published data. Beside it, its tasks.
 
-use super::column_types::ColumnTypes;
 use super::doubts::{doubt_of, doubtful_rows_field, header_row_field};
 use super::files::Files;
 use super::input_from::InputFrom;
 use super::preview::Preview;
 use super::source::PublishedData;
 use super::sweep::Sweep;
+use super::table_preview::TablePreview;
 use super::{PartProps, input_value};
 use crate::components::tabs::Tabs;
 use crate::submitter::form::{Form, Trial, takes_sweep};
@@ -65,19 +65,13 @@ impl Kind {
     }
 
     fn empty(self) -> InputDraft {
-        let none = String::new;
         match self {
-            Self::Files => InputDraft::Files { split: none() },
-            Self::Text => InputDraft::Text {
-                text: none(),
-                split: none(),
+            Self::Files => InputDraft::default(),
+            Self::Text => InputDraft::empty_text(),
+            Self::Range => InputDraft::empty_range(),
+            Self::Source => InputDraft::Source {
+                source: String::new(),
             },
-            Self::Range => InputDraft::Range {
-                start: none(),
-                end: none(),
-                chunk: none(),
-            },
-            Self::Source => InputDraft::Source { source: none() },
             Self::Parameters => InputDraft::Parameters,
         }
     }
@@ -106,15 +100,7 @@ pub(crate) fn Input(props: &PartProps) -> Html {
     let tabs: Vec<(&'static str, AttrValue)> = offered.collect();
     let on_choose = props.edit(|draft, name: String| {
         let kind = Kind::ALL.into_iter().find(|kind| kind.name() == name);
-        if kind != Some(Kind::Parameters) {
-            draft.sweep.clear();
-            draft.sweep_file = None;
-            draft.sweep_sheet.clear();
-        }
-        draft.header_row.clear();
-        draft.doubtful_rows = None;
-        draft.column_types.clear();
-        draft.input = kind.map_or_default(Kind::empty);
+        draft.switch_input(kind.map_or_default(Kind::empty));
     });
     // The preview keeps its height while an edit is checked, or the editor below it would jump.
     let preview = use_node_ref();
@@ -143,7 +129,6 @@ pub(crate) fn Input(props: &PartProps) -> Html {
                         InputDraft::Parameters => html! { <Sweep form={form.clone()} /> },
                     } }
                     <div class="stack"><TableOptions form={form.clone()} /></div>
-                    <div><ColumnTypes form={form.clone()} /></div>
                 </div>
                 <div ref={preview}>
                     <svg width="0" height={height.to_string()} aria-hidden="true" />
@@ -151,6 +136,7 @@ pub(crate) fn Input(props: &PartProps) -> Html {
                     <Advice form={form.clone()} />
                 </div>
             </div>
+            <div class="stack"><TablePreview form={form.clone()} /></div>
         </>
     }
 }

@@ -124,8 +124,8 @@ fn tasks(texts: &Texts, form: &Form, split: &SplitFacts) -> Html {
             { for split.notes.iter().map(|note| html! {
                 <p class={note_class(note)}>{ note_words(texts, note) }</p>
             }) }
-            // A range has no input bytes to show.
-            if let Some(first) = split.first.first().filter(|_| split.total_bytes > 0) {
+            // A range has no input bytes to show, and a table has its own preview.
+            if let Some(first) = split.first.first().filter(|_| split.total_bytes > 0 && split.first_rows.is_none()) {
                 { first_task(texts, form, &first.beginning) }
             }
         </>

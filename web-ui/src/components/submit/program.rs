@@ -10,6 +10,7 @@ use super::upload::{self, OwnModule};
 use crate::browser;
 use crate::components::bytes::bytes;
 use crate::components::compute::helped::program_name;
+use crate::components::confirm::Confirm;
 use crate::components::error::ErrorBox;
 use crate::components::icon::{Icon, IconName};
 use crate::components::tabs::Tabs;
@@ -101,19 +102,20 @@ fn example(props: &PartProps, texts: &Texts) -> Html {
     let program = form.program.as_ref();
     let program =
         program.filter(|program| !program.is_plain_tool() && form.draft.own_function().is_none());
-    let Some(program) = program else {
+    if program.is_none() {
         return Html::default();
-    };
-    let (input, args) = (program.example_input.clone(), program.example_args.clone());
-    let onclick = props.edit(move |draft, _: MouseEvent| {
-        draft.input = input.clone();
-        draft.header_row.clear();
-        draft.doubtful_rows = None;
-        draft.column_types.clear();
-        draft.args.clone_from(&args);
-    });
+    }
+
+    let dispatcher = form.dispatcher();
+    let fill_in = Callback::from(move |_: MouseEvent| dispatcher.dispatch(Change::FillInExample));
+    let label = texts.say("submit-input-example");
+    if !form.example_overwrites_entries() {
+        return html! { <button type="button" id="use-example" onclick={fill_in}>{ label }</button> };
+    }
     html! {
-        <button type="button" id="use-example" {onclick}>{ texts.say("submit-input-example") }</button>
+        <Confirm id="use-example" class={Classes::new()} {label} on_confirm={fill_in}
+            question={texts.say("submit-example-question")} effect={texts.say("submit-example-effect")}
+            yes={texts.say("submit-example-yes")} no={texts.say("submit-example-no")} />
     }
 }
 

@@ -112,10 +112,7 @@ fn use_preparing(form: &UseReducerHandle<Form>) {
     let draft = form.draft.clone();
     // What input a program takes is only known once it is loaded. If it cannot be, what the user
     // types is still saved.
-    let is_known = draft.program == ProgramChoice::None
-        || form.program.is_some()
-        || form.program_error.is_some();
-    let is_wanted = form.has_draft() && is_known;
+    let is_wanted = form.has_draft() && form.knows_chosen_program();
     use_effect_with((form.version, is_wanted), move |&(version, is_wanted)| {
         spawn_effect(Box::pin(async move {
             if !is_wanted {

@@ -158,6 +158,7 @@ fn without_a_program_no_answer_of_the_worker_says_that_the_job_can_be_posted() {
             not_compiled: None,
             longest_bytes: 1,
             first: Vec::new(),
+            first_rows: None,
             split: "lines:1MiB".to_owned(),
             source: None,
             notes: Vec::new(),
@@ -315,4 +316,51 @@ fn a_function_waits_for_its_own_trial_and_after_a_failure_for_a_second_click() {
     let edited = Rc::clone(&held).reduce(typed(&held, "line => 1"));
     assert!(edited.trial == Trial::Due && !edited.is_held);
     assert_eq!(ended(&edited, number, ErrorCode::Browser), edited);
+}
+
+fn with_languages(names: &[&str]) -> Rc<Form> {
+    let line = |name: &&str| ProgramLine {
+        name: (*name).to_owned(),
+        summary: String::new(),
+        titles: std::collections::BTreeMap::new(),
+        python: None,
+    };
+    let listed = Change::ProgramsListed(Ok(names.iter().map(line).collect()));
+    form([listed, write(names[0])])
+}
+
+#[test]
+fn pasted_code_chooses_its_language_until_the_user_chooses_the_other() {
+    let code = "const mapValue = (n) => n;";
+    let pasted = with_languages(&[PYTHON, JAVASCRIPT]).reduce(Change::Pasted(code.into()));
+    assert!(pasted.draft.has_javascript() && pasted.is_language_guessed);
+    assert_eq!(pasted.draft.function, code);
+    assert_eq!(input_text(&pasted), Example::Days.input());
+
+    let chosen = pasted.reduce(Change::Language(FunctionLanguage::Python));
+    let longer = format!("{code}\n{code}");
+    let chosen = chosen.reduce(Change::Pasted(longer.clone()));
+    assert!(chosen.draft.has_python() && !chosen.is_language_guessed);
+    assert_eq!(chosen.draft.function, longer);
+}
+
+#[test]
+fn pasted_code_stays_if_the_server_lacks_its_language() {
+    let code = "def map_value(n):\n    return n";
+    let pasted = with_languages(&[JAVASCRIPT]).reduce(Change::Pasted(code.into()));
+    assert!(pasted.draft.has_javascript() && !pasted.is_language_guessed);
+    assert_eq!(pasted.draft.function, code);
+}
+
+#[test]
+fn the_example_of_a_function_does_not_overwrite_a_text_under_another_tab() {
+    let mut draft = Form::new().draft;
+    draft.replace_input(InputDraft::Text {
+        text: "my words".into(),
+        split: String::new(),
+    });
+    draft.switch_input(InputDraft::default());
+
+    let form = form([Change::Draft(Box::new(draft)), write(JAVASCRIPT)]);
+    assert_eq!(input_text(&form), "my words");
 }

@@ -58,19 +58,22 @@ impl Example {
         let Some(shown) = draft.own_function().and_then(Self::of) else {
             return;
         };
+        if !keeps_files && matches!(draft.input, InputDraft::Files { .. }) {
+            draft.switch_input(InputDraft::empty_text());
+        }
+
         let offered = Self::offered(draft);
         let fitting = offered.iter().find(|example| **example == shown);
         let example = fitting.or(offered.first()).copied().unwrap_or(shown);
         let function = example.function(FunctionLanguage::of(draft));
         function.clone_into(&mut draft.function);
         let is_free = match &draft.input {
-            InputDraft::Files { .. } => !keeps_files,
             InputDraft::Text { text, .. } => text.is_empty() || Self::has_input(text),
             InputDraft::Range { end, .. } => end.is_empty(),
             InputDraft::Parameters => {
                 draft.sweep_file.is_none() && (!draft.has_sweep() || Self::has_input(&draft.sweep))
             }
-            InputDraft::Source { .. } => false,
+            InputDraft::Files { .. } | InputDraft::Source { .. } => false,
         };
         if is_free {
             example.fill_input(draft);
@@ -79,17 +82,19 @@ impl Example {
 
     /// Removes the data of an example from a draft, because another program has no use for it.
     pub(crate) fn remove_input(draft: &mut Draft) {
-        let is_of_example = match &draft.input {
+        while Self::is_input_of(draft) {
+            draft.discard_input();
+        }
+    }
+
+    fn is_input_of(draft: &Draft) -> bool {
+        match &draft.input {
             InputDraft::Text { text, .. } => Self::has_input(text),
             InputDraft::Range { start, end, .. } => {
                 draft.own_function().is_some() && Self::has_input(&format!("{start}..{end}"))
             }
             InputDraft::Parameters => draft.sweep_file.is_none() && Self::has_input(&draft.sweep),
             InputDraft::Files { .. } | InputDraft::Source { .. } => false,
-        };
-        if is_of_example {
-            draft.input = InputDraft::default();
-            draft.sweep.clear();
         }
     }
 
@@ -138,7 +143,7 @@ impl Example {
     }
 
     /// Whether a text is the input of an example.
-    fn has_input(text: &str) -> bool {
+    pub(crate) fn has_input(text: &str) -> bool {
         Self::ALL.iter().any(|example| example.input() == text)
     }
 

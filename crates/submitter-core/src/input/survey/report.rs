@@ -122,16 +122,21 @@ impl TypeError {
 
 impl Example {
     pub(crate) fn new(place: &ChunkPlace, line: u64, text: &str) -> Self {
-        let mut shown: String = text.chars().take(SHOWN_CHARS).collect();
-        if shown.len() < text.len() {
-            shown.push('…');
-        }
         Self {
             file: place.file.to_string(),
             line: place.line_in_file(line),
-            text: plain(&shown),
+            text: shown_cell(text),
         }
     }
+}
+
+/// The beginning of a cell or a line, as plain text.
+pub(crate) fn shown_cell(text: &str) -> String {
+    let mut shown: String = text.chars().take(SHOWN_CHARS).collect();
+    if shown.len() < text.len() {
+        shown.push('…');
+    }
+    plain(&shown)
 }
 
 impl fmt::Display for Example {
