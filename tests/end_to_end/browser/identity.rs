@@ -91,7 +91,7 @@ fn a_wrong_file_changes_nothing_and_replacing_the_key_asks_first_and_can_be_undo
     let (other_key, other_file) = (other.node_key(), other.saves_node_key());
     let other_file = cluster
         .user
-        .file("other.key", &std::fs::read_to_string(other_file).unwrap());
+        .file("other.key", std::fs::read(other_file).unwrap());
     other.close();
 
     let browser = Browser::start_at(&format!("{}/jobs?whose=mine", cluster.url()));
@@ -226,7 +226,7 @@ fn results_that_are_confirmed_after_stop_count_everywhere_but_only_for_their_pro
     for line in [
         "project create owls --title Owls --purpose Science",
         "project create bats --title Bats --purpose Science",
-        &format!("job publish {picture} --show picture --project owls"),
+        &format!("job publish {picture} --show result --project owls"),
     ] {
         let _ = cluster.run(&words(line)).ended(0);
     }

@@ -24,7 +24,8 @@ const REFRESH_MS: u32 = 10_000;
 #[component]
 pub(crate) fn Helped() -> Html {
     let texts = use_texts();
-    let jobs = use_helped_jobs(Some(use_compute().view.snapshot.phase));
+    let phase = use_compute().view.snapshot.phase;
+    let jobs = use_helped_jobs(Some(phase));
     if jobs.is_empty() {
         return Html::default();
     }
