@@ -72,7 +72,7 @@ fn a_key_gets_the_time_limit_that_was_entered_and_keeps_its_name() {
 fn a_cheat_loses_its_certificate_and_an_own_volunteer_returns_after_its_ban() {
     let cluster = Cluster::start(&["--volunteers", "2"]);
     cluster.text_file(100);
-    cluster.count_words("lines:1KiB", &[]);
+    cluster.assert_wordcount(&cluster.count_words("lines:1KiB", &[]));
     let nodes = cluster.run(&["node", "list"]).ended(0).json();
     let nodes: Vec<NodeView> = serde_json::from_value(nodes).unwrap();
     let key = nodes[0].node_key;
