@@ -83,8 +83,8 @@ pub(crate) struct Form {
     pub(crate) folder: Option<String>,
     /// The job whose result will be the input file, until that result is here.
     pub(crate) input_from: Option<JobId>,
-    /// Whether pasted code has changed the function's language, and has not been edited since.
-    pub(crate) is_language_guessed: bool,
+    /// The language that pasted code has selected, until that code is edited.
+    pub(crate) guessed_language: Option<FunctionLanguage>,
     pub(crate) common: Option<FileFacts>,
     /// Progress of splitting the input: bytes done, and all bytes.
     pub(crate) preparing: Option<(u64, u64)>,
@@ -317,7 +317,9 @@ impl Form {
         if !matches!(draft.input, InputDraft::Files { .. }) {
             self.input_from = None;
         }
-        self.is_language_guessed &= draft.function == self.draft.function;
+        if draft.function != self.draft.function {
+            self.guessed_language = None;
+        }
         let is_same_work = trial::is_same_work(&self.draft, &draft);
         let trial = std::mem::take(&mut self.trial);
         self.draft = draft;

@@ -81,7 +81,7 @@ fn language_notice(props: &PartProps, texts: &Texts) -> Html {
     let form = &props.form;
     let language = FunctionLanguage::of(&form.draft);
     let other = language.other();
-    let words = if form.is_language_guessed {
+    let words = if form.guessed_language.is_some() {
         texts.say_with(
             "editor-language-guessed",
             [("language", language.own_name().into())],

@@ -149,11 +149,11 @@ fn heading(props: &PartProps, texts: &Texts, at: usize, column: &Column<'_>) -> 
     let id = format!("column-type-{at}");
     let is_ambiguous = column.is_ambiguous();
     let has_missing = !is_ambiguous && report.missing > 0;
-    let note = (is_ambiguous || has_missing).then(|| note_id(at));
+    let described_by = (is_ambiguous || has_missing).then(|| note_id(at));
     html! {
         <th scope="col" class={is_ambiguous.then_some("ambiguous")}>
             <label for={id.clone()}>{ name(texts, column) }</label>
-            { type_select(props, texts, id, report, note) }
+            { type_select(props, texts, id, report, described_by) }
             if has_missing {
                 <span id={note_id(at)} class="note">{ texts.say_with("types-missing", [("count", report.missing.into())]) }</span>
             }

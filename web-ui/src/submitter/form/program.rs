@@ -77,7 +77,6 @@ impl Form {
         self.program = None;
         self.program_error = None;
         self.awaits_example = false;
-        self.is_language_guessed = false;
         self.notice
             .take_if(|notice| *notice == DraftNotice::ExampleLeftOut);
         self.draft_changed();
@@ -87,7 +86,6 @@ impl Form {
     /// function in its language.
     pub(super) fn write_function(&mut self, name: String) {
         let before = FunctionLanguage::of(&self.draft);
-        let is_language_guessed = self.is_language_guessed;
         if self.draft.own_function().is_some() {
             // Only the language or the packages change, so the input stays.
             self.replace_program(ProgramChoice::Published(name));
@@ -96,9 +94,9 @@ impl Form {
         }
 
         let language = FunctionLanguage::of(&self.draft);
-        self.is_language_guessed = is_language_guessed && language == before;
         if language != before || self.draft.function.trim().is_empty() {
             let example = Example::of(&self.draft.function).unwrap_or(Example::Days);
+            self.guessed_language = None;
             earlier::keep(&mut self.draft, before);
             let typed = earlier::take(&mut self.draft, language);
             self.draft.function = typed.unwrap_or_else(|| example.function(language).to_owned());
@@ -118,7 +116,8 @@ impl Form {
 
         if let Some(language) = found.filter(|found| *found != chosen) {
             self.set_language(language);
-            self.is_language_guessed = FunctionLanguage::of(&self.draft) == language;
+            self.guessed_language =
+                (FunctionLanguage::of(&self.draft) == language).then_some(language);
         }
     }
 
@@ -126,6 +125,7 @@ impl Form {
     pub(super) fn set_language(&mut self, language: FunctionLanguage) {
         if let Some(program) = self.newest(language.program()) {
             self.replace_program(ProgramChoice::Published(program.name.clone()));
+            self.guessed_language = None;
         }
     }
 
@@ -140,7 +140,7 @@ impl Form {
             earlier::go_back(&mut self.draft, language);
         }
 
-        self.is_language_guessed = false;
+        self.guessed_language = None;
         self.use_example_input();
         self.draft_changed();
     }

@@ -333,14 +333,14 @@ fn with_languages(names: &[&str]) -> Rc<Form> {
 fn pasted_code_chooses_its_language_until_the_user_chooses_the_other() {
     let code = "const mapValue = (n) => n;";
     let pasted = with_languages(&[PYTHON, JAVASCRIPT]).reduce(Change::Pasted(code.into()));
-    assert!(pasted.draft.has_javascript() && pasted.is_language_guessed);
+    assert!(pasted.draft.has_javascript() && pasted.guessed_language.is_some());
     assert_eq!(pasted.draft.function, code);
     assert_eq!(input_text(&pasted), Example::Days.input());
 
     let chosen = pasted.reduce(Change::Language(FunctionLanguage::Python));
     let longer = format!("{code}\n{code}");
     let chosen = chosen.reduce(Change::Pasted(longer.clone()));
-    assert!(chosen.draft.has_python() && !chosen.is_language_guessed);
+    assert!(chosen.draft.has_python() && chosen.guessed_language.is_none());
     assert_eq!(chosen.draft.function, longer);
 }
 
@@ -348,7 +348,7 @@ fn pasted_code_chooses_its_language_until_the_user_chooses_the_other() {
 fn pasted_code_stays_if_the_server_lacks_its_language() {
     let code = "def map_value(n):\n    return n";
     let pasted = with_languages(&[JAVASCRIPT]).reduce(Change::Pasted(code.into()));
-    assert!(pasted.draft.has_javascript() && !pasted.is_language_guessed);
+    assert!(pasted.draft.has_javascript() && pasted.guessed_language.is_none());
     assert_eq!(pasted.draft.function, code);
 }
 
