@@ -154,6 +154,8 @@ pub(crate) enum NodeCommand {
     /// Start, resume, or take over from another tab.
     Start,
     Pause,
+    /// End the user's pause, in whichever tab the node runs.
+    Resume,
     /// Finish the running tasks, then stop.
     Finish,
     /// Stop now.

@@ -194,6 +194,12 @@ fn limits_from_any_tab_apply_at_once_and_erase_no_others() {
     let computing = browser.new_tab();
     browser.before_every_page(cores);
     browser.open(&cluster.url());
+    browser.click("#pause");
+    browser.until_text("#node-status", "Press Continue");
+    browser.press("Continue");
+    browser.until_connected();
+    assert!(browser.has("#start"), "the first tab still computes");
+
     for (typed, used) in [("99", 4), ("99", 4), ("", 4), ("0", 1), ("0", 1)] {
         enters("#cores", typed);
         assert_eq!(browser.value("#cores"), used.to_string(), "{typed:?}");

@@ -209,6 +209,9 @@ impl Node {
                 }
                 self.command(&ToSupervisor::Pause(PauseCause::User), TabCommand::Pause);
             }
+            NodeCommand::Resume => {
+                self.command(&ToSupervisor::Resume(PauseCause::User), TabCommand::Resume);
+            }
             NodeCommand::Finish => {
                 self.0.borrow_mut().restart_paused = None;
                 self.command(&ToSupervisor::Finish, TabCommand::Finish);

@@ -81,6 +81,11 @@ pub(crate) fn Buttons(ButtonsProps { project }: &ButtonsProps) -> Html {
     html! {
         <div class="stack" role="group" tabindex="-1" aria-label={texts.say("home-buttons")} ref={group} {onpointerdown}>
             <div class="row">
+                if is_paused && view.location == NodeLocation::OtherTab {
+                    <button type="button" id="resume" class="primary large" onclick={on_click(NodeCommand::Resume)}>
+                        <Icon name={IconName::Play} />{ texts.say("home-continue") }
+                    </button>
+                }
                 if can_start {
                     <button type="button" id="start" class={start_class} disabled={view.is_blocked()} onclick={on_click(NodeCommand::Start)}>
                         <Icon name={IconName::Play} />{ start_word(&texts, view) }
