@@ -1,26 +1,28 @@
 //! For how long a link works, or inputs are shared.
 
+use crate::components::days::optional_days;
 use crate::components::submit::store_input;
 use crate::texts::{Texts, use_texts};
-use shared::api::MAX_ACCESS_DAYS;
 use shared::ids::UnixMs;
 use yew::prelude::*;
 
-/// The number of days, if one is typed, and its field with this id. Put the field into a form: the
-/// browser then submits it only if it is empty or has a whole number.
+/// The number of days, and its field with this id. An empty field gives `Ok(None)`, and the field
+/// says what is wrong with any other text.
 #[hook]
-pub(super) fn use_days(id: &'static str) -> (Option<u32>, Html) {
+pub(super) fn use_days(id: &'static str) -> (Result<Option<u32>, String>, Html) {
     let texts = use_texts();
     let typed = use_state(String::new);
-    let days = typed.trim().parse::<u32>().ok();
-    let is_wrong =
-        !typed.trim().is_empty() && days.is_none_or(|days| days == 0 || days > MAX_ACCESS_DAYS);
-    let oninput = store_input(&typed);
+    let days = optional_days(&texts, &typed);
+
+    let wrong_id = days.is_err().then(|| format!("{id}-wrong"));
     let field = html! {
         <div class="row days">
             <label for={id}>{ texts.say("job-share-days") }</label>
-            <input {id} type="text" inputmode="numeric" pattern=" *([1-9][0-9]{0,4})? *" value={(*typed).clone()} {oninput}
-                autocomplete="off" aria-invalid={is_wrong.then_some("true")} />
+            <input {id} type="text" inputmode="numeric" value={(*typed).clone()} oninput={store_input(&typed)}
+                autocomplete="off" aria-invalid={days.is_err().then_some("true")} aria-describedby={wrong_id.clone()} />
+            if let Err(sentence) = &days {
+                <span id={wrong_id} role="alert" class="note">{ sentence }</span>
+            }
         </div>
     };
     (days, field)

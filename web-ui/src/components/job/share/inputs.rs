@@ -34,6 +34,8 @@ pub(super) fn InputSharing(props: &InputSharingProps) -> Html {
     let reset = chosen.setter();
     use_effect_with(shared.readers, move |_| reset.set(None));
     let readers = (*chosen).unwrap_or(shared.readers);
+    let is_wrong = days.is_err() && readers != InputReaders::Nobody;
+    let days = days.unwrap_or_default();
     let option = |value: InputReaders, id: &'static str, name: String| {
         let setter = chosen.setter();
         let onchange = Callback::from(move |_: Event| setter.set(Some(value)));
@@ -77,8 +79,8 @@ pub(super) fn InputSharing(props: &InputSharingProps) -> Html {
                 }
                 <Audience id="inputs-audience" of={Subject::Inputs(readers)} />
                 <div class="row">
-                    <button type="submit" id="apply-readers">{ texts.say("job-shown-save") }</button>
-                    <span role="status">if is_saved { { texts.say("job-saved") } }</span>
+                    <button type="submit" id="apply-readers" disabled={is_wrong}>{ texts.say("job-shown-save") }</button>
+                    <span role="status">if is_saved && !is_wrong { { texts.say("job-saved") } }</span>
                 </div>
                 if let Some(link) = &shared.link {
                     <CopyField id="inputs-address" label={texts.say("inputs-address")} value={format!("{}#{link}", props.page)} />

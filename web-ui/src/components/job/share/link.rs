@@ -39,6 +39,8 @@ pub(super) fn LinkForm(
     let (place, has_link) = (use_node_ref(), secret.is_some());
     let pressed = use_focus_after_press(place.clone(), has_link);
     let (days, days_field) = use_days("link-days");
+    let is_wrong = days.is_err();
+    let days = days.unwrap_or_default();
     let onsubmit = {
         let pressed = pressed.clone();
         on_change.reform(move |event: SubmitEvent| {
@@ -73,7 +75,7 @@ pub(super) fn LinkForm(
                         question={texts.say("job-share-end-question")} effect={texts.say("job-share-end-effect")}
                         yes={texts.say("job-share-end-yes")} no={texts.say("job-share-end-no")} />
                 } else {
-                    <button key="create" type="submit" id="share" class="primary" disabled={link.is_none() && error.is_none()}>{ texts.say("job-share-make") }</button>
+                    <button key="create" type="submit" id="share" class="primary" disabled={is_wrong || (link.is_none() && error.is_none())}>{ texts.say("job-share-make") }</button>
                 }
             </div>
             if let Some(error) = error.clone() {
