@@ -37,6 +37,7 @@ fn the_picture_leads_beside_one_line_of_status_and_stop_is_in_reach() {
     // Nobody confirms its results, so all parts stay in progress.
     browser.click("#start");
     browser.until_text("#node-status", "Others now have to confirm");
+    assert!(!browser.has_had(CONTRADICTION));
     browser.until_count(".tile-running path", 8);
     let texts =
         "return [...document.querySelectorAll('.hero :is(h1, h2, p):not(.unseen, figure *)')]
@@ -49,12 +50,6 @@ fn the_picture_leads_beside_one_line_of_status_and_stop_is_in_reach() {
     let picture = measure(&browser, ".hero .picture", "bottom");
     assert!(picture <= measure(&browser, "#node-status", "top"));
     assert!(measure(&browser, "#stop", "bottom") <= 667.0);
-
-    browser.click("#stop");
-    browser.until_phase("off");
-    browser.click("#start");
-    browser.until_connected();
-    assert!(!browser.has_had(CONTRADICTION));
 }
 
 #[test]

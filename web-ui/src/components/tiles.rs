@@ -153,7 +153,7 @@ fn outline(area: Area) -> Html {
 
 /// A triangle in the top left corner of a part. It hides less of the picture than a frame would.
 fn corner(area: Area, radius: f64) -> Html {
-    let side = 2.0 * radius;
+    let side = 1.5 * radius;
     let path = format!("M{} {}h{side:.2}l-{side:.2} {side:.2}Z", area.x, area.y);
     html! { <path class="tile-mine" d={path} /> }
 }
