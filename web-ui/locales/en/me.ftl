@@ -61,8 +61,13 @@ me-team-members =
         [one] member
        *[other] members
     }
+me-team-results =
+    { $count ->
+        [one] verified result of the team
+       *[other] verified results of the team
+    }
 me-ranking = Ranking
-me-ranking-results = Results
+me-ranking-results = Results since joining
 me-ranking-credit = Credit
 me-ranking-what = The ranking lists only members who have a name and chose to appear in it.
 me-certificate = Certificate
@@ -83,6 +88,11 @@ me-certificate-nothing = The ledger has no results from this volunteer.
 me-certificate-heading = Certificate of volunteer computing
 me-certificate-nameless = An anonymous volunteer
 me-certificate-period = computed for others from { $from } to { $to }.
+me-certificate-results =
+    { $count ->
+        [one] verified result on the ledger
+       *[other] verified results on the ledger
+    }
 me-certificate-jobs =
     { $count ->
         [one] job helped

@@ -51,8 +51,12 @@ me-team-members =
     { $count ->
        *[other] 成员
     }
+me-team-results =
+    { $count ->
+       *[other] 团队已验证的结果
+    }
 me-ranking = 排行榜
-me-ranking-results = 结果
+me-ranking-results = 加入后的结果
 me-ranking-credit = 贡献
 me-ranking-what = 排行榜只包含有名字并且选择参加的成员。
 me-certificate = 证书
@@ -69,6 +73,10 @@ me-certificate-nothing = 账本里没有这位志愿者的结果。
 me-certificate-heading = 志愿计算证书
 me-certificate-nameless = 一位未署名的志愿者
 me-certificate-period = 从 { $from } 到 { $to } 为他人进行了计算。
+me-certificate-results =
+    { $count ->
+       *[other] 账本上已验证的结果
+    }
 me-certificate-jobs =
     { $count ->
        *[other] 帮助过的作业

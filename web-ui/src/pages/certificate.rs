@@ -140,7 +140,7 @@ fn certificate(
             <p class="display">{ name.unwrap_or_else(|| texts.say("me-certificate-nameless")) }</p>
             <p>{ texts.say_with("me-certificate-period", [("from", texts.time(from).into()), ("to", texts.time(to).into())]) }</p>
             <dl class="numbers">
-                <div><dt>{ texts.say_with("me-results", [("count", counted.results.into())]) }</dt><dd id="certified-results">{ texts.number(as_number(counted.results)) }</dd></div>
+                <div><dt>{ texts.say_with("me-certificate-results", [("count", counted.results.into())]) }</dt><dd id="certified-results">{ texts.number(as_number(counted.results)) }</dd></div>
                 <div><dt>{ texts.say_with("me-certificate-jobs", [("count", counted.jobs.into())]) }</dt><dd id="certified-jobs">{ texts.number(as_number(counted.jobs)) }</dd></div>
                 <div><dt>{ texts.say("me-credit") }</dt><dd id="certified-hours">{ credit_time(texts, counted.fuel) }</dd></div>
             </dl>

@@ -187,7 +187,7 @@ fn sums(texts: &Texts, team: Option<&TeamView>, is_member: bool) -> Html {
     html! {
         <dl class="numbers">
             <div><dt>{ texts.say_with("me-team-members", [("count", members.into())]) }</dt><dd id="team-members">{ texts.number(members) }</dd></div>
-            <div><dt>{ texts.say_with("me-results", [("count", results.into())]) }</dt><dd id="team-results">{ texts.number(as_number(results)) }</dd></div>
+            <div><dt>{ texts.say_with("me-team-results", [("count", results.into())]) }</dt><dd id="team-results">{ texts.number(as_number(results)) }</dd></div>
             <div><dt>{ texts.say("me-credit") }</dt><dd>{ credit_time(texts, credit) }</dd></div>
         </dl>
     }

@@ -171,7 +171,7 @@ fn earlier_keys(texts: &Texts, keys: &[NodeKey], switch: &Callback<IdentityReque
     html! {
         <div class="tight" id="earlier-node-keys">
             <p><strong>{ texts.say("submit-key-earlier") }</strong></p>
-            <ul class="lines">{ for keys.iter().map(line) }</ul>
+            <ul class="lines" role="list">{ for keys.iter().map(line) }</ul>
         </div>
     }
 }
