@@ -16,7 +16,7 @@ pub(crate) use page::PageOfPart;
 pub(crate) use preload::Preload;
 
 use crate::browser;
-use crate::components::compute::record::Record;
+use crate::components::compute::record::{OwnName, Record};
 use crate::components::home::projects::WorkingProjects;
 use crate::pages::downloads::DownloadsPage;
 use crate::pages::{
@@ -59,6 +59,8 @@ pub(crate) enum Part {
     People,
     /// What the home page adds once this browser has computed.
     Record,
+    /// The home page's form for the volunteer's name.
+    Name,
     /// The controls for the file of the volunteer's key, once their section is opened.
     Key,
     /// The home page's cards of projects, once the server says that it has open jobs.
@@ -117,7 +119,9 @@ impl Part {
             Some(Self::Job | Self::Entry) => Self::Ledger,
             Some(Self::Ledger | Self::Studies) => Self::Entry,
             Some(Self::Data) => Self::Source,
-            None | Some(Self::Source | Self::Record | Self::Key | Self::Cards) => Self::Jobs,
+            None | Some(Self::Source | Self::Record | Self::Name | Self::Key | Self::Cards) => {
+                Self::Jobs
+            }
         }
     }
 
@@ -134,6 +138,7 @@ impl Part {
             Self::Status => status().await,
             Self::People => people().await,
             Self::Record => record().await,
+            Self::Name => name().await,
             Self::Key => key_file().await,
             Self::Cards => cards().await,
             Self::Guide => guide().await,
@@ -257,6 +262,15 @@ fn record() -> Result<Draw, SplitLoaderError> {
 
 fn record_sections(_: &Route) -> Html {
     html! { <Record /> }
+}
+
+#[wasm_split(nickname, fallible)]
+fn name() -> Result<Draw, SplitLoaderError> {
+    Ok(name_form)
+}
+
+fn name_form(_: &Route) -> Html {
+    html! { <OwnName /> }
 }
 
 #[wasm_split(key, fallible)]

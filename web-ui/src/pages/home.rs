@@ -4,8 +4,7 @@
 use crate::browser;
 use crate::components::command::Command;
 use crate::components::compute::counts::Counts;
-use crate::components::compute::record::use_own_name;
-use crate::components::compute::{key::Key, name::Name};
+use crate::components::compute::key::Key;
 use crate::components::home::cards::JobCards;
 use crate::components::home::hero::Hero;
 use crate::components::home::how::{How, Invitation};
@@ -27,14 +26,12 @@ pub(crate) fn HomePage() -> Html {
     let computing = view.snapshot.running.iter().map(|task| task.job_id);
     let feed = use_public_feed(number, computing.collect());
     let runs = view.location != NodeLocation::NotRunning;
-    let name = use_own_name();
     let has_begun = view.snapshot.started_at_ms.is_some() || !view.history.receipts.is_empty();
     // Who joins a public job is asked for a name beside Start. The field stays where it is.
     let joins = use_mut_ref(|| false);
     *joins.borrow_mut() |=
         number.is_some() || (!runs && feed.running.as_ref().is_some_and(|jobs| !jobs.is_empty()));
-    let has_record = name.is_some();
-    let name = html! { <Name {name} /> };
+    let name = html! { <PageOfPart part={Part::Name} route={Route::Volunteer} is_optional=true /> };
     let name_above = html! {
         if *joins.borrow() {
             // Open for those who were invited by a link, such as a class.
@@ -72,7 +69,7 @@ pub(crate) fn HomePage() -> Html {
             <div class={has_begun.then_some("two")} hidden={!has_begun}>
                 if has_begun {
                     <PageOfPart part={Part::Record} route={Route::Volunteer} is_optional=true />
-                    if has_record && !*joins.borrow() {
+                    if view.key().is_some() && !*joins.borrow() {
                         <div class="stack">{ name }</div>
                     }
                 }

@@ -1,16 +1,15 @@
 //! The coordinator's record of this browser's key: its name, its votes, and what limits it.
 
 use super::helped::Helped;
+use super::name::Name;
 use crate::api;
 use crate::compute::{View, use_compute};
-use crate::polling::use_polled_every;
 use crate::route::Route;
 use crate::shell::link::PageLink;
 use crate::texts::{Texts, use_texts};
 use gloo_timers::callback::Interval;
-use page_protocol::volunteer::{Phase, Reason};
+use page_protocol::volunteer::Reason;
 use shared::api::nodes::NodeView;
-use shared::api::routes;
 use shared::ids::NodeKey;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
@@ -40,24 +39,11 @@ pub(crate) fn Record() -> Html {
     }
 }
 
-/// The one field of [`NodeView`] that the first download can parse.
-#[derive(serde::Deserialize)]
-struct Named {
-    name: Option<String>,
-}
-
-/// The name in the record; empty if it has none.
-#[hook]
-pub(crate) fn use_own_name() -> Option<String> {
-    let view = use_compute().view;
-    let is_joining = matches!(view.snapshot.phase, Phase::Starting | Phase::Offline);
-    let question = (known_key(&view), view.identity_changes, is_joining);
-    let answer = use_polled_every(3 * REFRESH_MS, question, async |(key, ..)| {
-        let node: Named = api::json(&routes::node(key?).read_as()).await.ok()?;
-        Some((key, node.name.unwrap_or_default()))
-    });
-    let (key, name) = answer?;
-    (key == view.key()).then_some(name)
+/// The name and its form, for the home page.
+#[component]
+pub(crate) fn OwnName() -> Html {
+    let record = use_own_record();
+    html! { <Name name={record.map(|node| node.name.unwrap_or_default())} /> }
 }
 
 /// The coordinator does not know a key that has never joined.
