@@ -318,6 +318,7 @@ job-share-end-effect = It stops working for everybody who has it. A new link wil
 job-share-end-yes = Revoke the link
 job-share-end-no = Keep the link
 job-share-days = Days valid (optional)
+job-share-days-kept = Leave this empty to keep the present end date.
 job-share-limit = Set
 job-share-until = Until { $time }.
 job-share-no-end = No time limit.

@@ -206,6 +206,7 @@ job-share-end-effect = 所有持有它的人都将无法再使用它。新的链
 job-share-end-yes = 收回链接
 job-share-end-no = 保留链接
 job-share-days = 有效天数（可不填）
+job-share-days-kept = 留空则保留当前的截止日期。
 job-share-limit = 设置
 job-share-until = 有效期至 { $time }。
 job-share-no-end = 没有期限。

@@ -64,6 +64,7 @@ const FOLDERS: &[Folder] = &[
     ("store", Suite::Core, &[]),
 
     ("browser", Suite::Browser, &[Browsers, Clang, Need::Python]),
+    ("browser::posting::editor", Suite::Browser, &[PythonProgram]),
     ("browser::roles::researcher", Suite::Browser, &[Numpy]),
     ("bundle::web::tests::built_pages", Suite::Browser, &[Pages]),
     ("guests", Suite::Browser, &[Browsers]),

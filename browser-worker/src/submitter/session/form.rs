@@ -19,8 +19,8 @@ use gloo_timers::future::TimeoutFuture;
 use page_protocol::call::{Attachment, ByteProgress};
 use page_protocol::requests::form::{
     ConvertInput, DiscardDraft, ListPrograms, LoadDraft, LoadProgram, LoadedDraft, Preparation,
-    PrepareDraft, PreviewPicture, PurgeDraft, RunTrial, SavedDraft, SubmitJob, UseCommonFile,
-    UseInputFiles, UseModule, UseResult, UseSweepFile, UseTaskFiles,
+    PrepareDraft, PreviewPicture, PurgeDraft, RunTrial, SaveDraft, SavedDraft, SubmitJob,
+    UseCommonFile, UseInputFiles, UseModule, UseResult, UseSweepFile, UseTaskFiles,
 };
 use page_protocol::requests::secrets::DecideSecrets;
 use page_protocol::submit::{
@@ -42,6 +42,7 @@ const SIZING_PAUSE_MS: u32 = 1_000;
 pub(super) fn add_handlers(router: &mut Router, form: &Rc<JobForm>) {
     router.on(form, JobForm::list_programs);
     router.on_call(form, JobForm::load_draft);
+    router.on(form, JobForm::save_draft);
     router.on(form, JobForm::discard_draft);
     router.on(form, JobForm::purge_draft);
     router.on_call(form, JobForm::load_program);
@@ -130,6 +131,12 @@ impl JobForm {
             id: opened.id,
             saved,
         })
+    }
+
+    async fn save_draft(&self, SaveDraft(draft): SaveDraft) -> Answer<SaveDraft> {
+        let snapshot = self.material.borrow().snapshot(&draft);
+        self.tab.save(Some(snapshot)).await;
+        Ok(())
     }
 
     async fn discard_draft(&self, _: DiscardDraft) -> Answer<DiscardDraft> {

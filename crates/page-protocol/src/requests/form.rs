@@ -39,6 +39,11 @@ pub struct SavedDraft {
     pub notice: Option<DraftNotice>,
 }
 
+/// Saves the draft of this tab, with the files that the worker has now.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SaveDraft(pub Draft);
+request!(SaveDraft -> ());
+
 /// Deletes the draft of this tab.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DiscardDraft;

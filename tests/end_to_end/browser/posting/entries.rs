@@ -1,6 +1,7 @@
 //! The form loses nothing that its user has entered, and ignores no choice.
 
 use crate::browser::deleted::stored;
+use serde_json::json;
 use tests::browser::Browser;
 use tests::cluster::Cluster;
 
@@ -33,9 +34,16 @@ fn entries_outlast_other_tabs_programs_and_a_reload_and_only_the_chosen_ones_are
     browser.press("Files");
     browser.click("#program-primes");
     browser.fill("#range-end", "4711");
-    browser.fill("#job-title", "lastedit");
+
+    // The user leaves before the last edit has been checked.
+    let types_and_leaves = "const title = document.querySelector('#job-title');
+        title.value = 'lastedit';
+        title.dispatchEvent(new Event('input', {bubbles: true}));
+        setTimeout(() => document.querySelector(\"header a[href='/jobs']\").click(), 50)";
+    browser.act(types_and_leaves, &json!([]));
+    browser.until_gone("#job-title");
     until_saved(&browser, "lastedit");
-    browser.reload();
+    browser.open(&format!("{}/jobs/new", cluster.url()));
 
     until_value(&browser, "#range-end", "4711");
     browser.click("#program-grep");

@@ -11,7 +11,7 @@ use futures_util::StreamExt as _;
 use gloo_timers::future::TimeoutFuture;
 use page_protocol::requests::form::{
     ListPrograms, LoadDraft, LoadProgram, Preparation, PrepareDraft, PurgeDraft, RunTrial,
-    SubmitJob, TrialOutput,
+    SaveDraft, SubmitJob, TrialOutput,
 };
 use page_protocol::submit::ProgramChoice;
 use std::cell::RefCell;
@@ -104,7 +104,7 @@ fn use_chosen_program(form: &UseReducerHandle<Form>) {
     });
 }
 
-/// Has the draft saved and checked once the user stops typing.
+/// Has the draft saved at once, because the user may leave, and checked once they stop typing.
 #[hook]
 fn use_preparing(form: &UseReducerHandle<Form>) {
     let submitter = use_submitter();
@@ -118,6 +118,8 @@ fn use_preparing(form: &UseReducerHandle<Form>) {
             if !is_wanted {
                 return;
             }
+
+            submitter.send(&SaveDraft(draft.clone()));
             TimeoutFuture::new(SETTLE_MS).await;
             let mut call = submitter.call(&PrepareDraft(draft));
             while let Some(news) = call.next().await {

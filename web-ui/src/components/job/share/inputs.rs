@@ -76,6 +76,9 @@ pub(super) fn InputSharing(props: &InputSharingProps) -> Html {
                 </fieldset>
                 if readers != InputReaders::Nobody {
                     { days_field }
+                    if shared.expires_at_ms.is_some() {
+                        <p class="note">{ texts.say("job-share-days-kept") }</p>
+                    }
                 }
                 <Audience id="inputs-audience" of={Subject::Inputs(readers)} />
                 <div class="row">
