@@ -12,7 +12,7 @@ use shared::api::jobs::Priority;
 use shared::crypto::codec::Canonical as _;
 use shared::ids::{JobId, UnixMs};
 use shared::job::{DEFAULT_DEADLINE_MS, Job};
-use shared::ledger::entry::ban::{BAN_REFUTED, Ban};
+use shared::ledger::entry::ban::{BAN_DOUBTED, BAN_REFUTED, Ban};
 use shared::ledger::fixture::{self, BEGAN};
 use shared::vote::cert::Cert;
 
@@ -185,12 +185,17 @@ async fn a_void_that_the_storage_nodes_refuse_changes_nothing() {
 
 #[tokio::test]
 async fn only_a_ban_for_lying_casts_doubt_in_a_rebuilt_store() {
+    assert_only_this_ban_casts_doubt(BAN_REFUTED).await;
+    assert_only_this_ban_casts_doubt(BAN_DOUBTED).await;
+}
+
+async fn assert_only_this_ban_casts_doubt(for_lying: &str) {
     let world = World::new().await;
     let mut sealing = world.seal(AT_ONCE).await;
     let cert = fixture::cert(&record(&world, &mut sealing).await, 0, &[0, 0]);
     decide(&world, std::slice::from_ref(&cert)).await;
     sealing.stored().await;
-    for (vote, reason) in cert.agree.iter().zip([BAN_REFUTED, "rude"]) {
+    for (vote, reason) in cert.agree.iter().zip([for_lying, "rude"]) {
         let ban = Ban {
             node_key: vote.node_key,
             banned: true,
