@@ -33,10 +33,13 @@ fn Card() -> Html {
 
 #[component]
 fn Volunteer() -> Html {
-    let (texts, compute) = (use_texts(), use_compute());
-    let (view, snapshot) = (&compute.view, &compute.view.snapshot);
+    let texts = use_texts();
+    let compute = use_compute();
+    let view = &compute.view;
+    let snapshot = &view.snapshot;
 
-    let (on_command, is_blocked) = (compute.on_command.clone(), view.is_blocked());
+    let on_command = compute.on_command.clone();
+    let is_blocked = view.is_blocked();
     use_effect_with((), move |()| follow_card(on_command, is_blocked));
     use_effect_with(view.ends, |ends| {
         if *ends > 0 {
@@ -56,6 +59,7 @@ fn Volunteer() -> Html {
         _ => None,
     };
     let counts = snapshot.counts;
+
     html! {
         <>
             <ReasonLine />

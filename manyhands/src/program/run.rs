@@ -251,7 +251,8 @@ impl RunArgs {
         read.record_result(self.output.as_deref());
         let written = wants_result.then_some(written);
         let result = written.map_or_else(String::new, |written| {
-            let (bytes, replaced) = (size(written.bytes), written.replaced_words());
+            let bytes = size(written.bytes);
+            let replaced = written.replaced_words();
             format!("; result: {bytes} to {output}{replaced}")
         });
         console.say(&format!("{name}: tasks: {tasks}{result}"));

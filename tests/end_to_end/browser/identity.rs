@@ -228,7 +228,8 @@ fn limits_from_any_tab_apply_at_once_and_erase_no_others() {
 #[test]
 fn results_that_are_confirmed_after_stop_count_everywhere_but_only_for_their_project() {
     let mut cluster = Cluster::start(&[]);
-    let (url, picture) = (cluster.url(), public_picture(&cluster));
+    let url = cluster.url();
+    let picture = public_picture(&cluster);
     for line in [
         "project create owls --title Owls --purpose Science",
         "project create bats --title Bats --purpose Science",

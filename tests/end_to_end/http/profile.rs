@@ -79,7 +79,9 @@ async fn the_identity_of_a_volunteer_goes_to_no_other_key_and_to_no_repeated_or_
     join_team(&server, &ann, "7b").await;
     assert_eq!(send(before_joining).await, 401);
 
-    let (fresh, chain, now) = (inquiry(&server, &ann, 2), server.chain, server.clock.now());
+    let fresh = inquiry(&server, &ann, 2);
+    let chain = server.chain;
+    let now = server.clock.now();
     let at = |time_ms| Inquiry { time_ms, ..fresh }.sign(chain, &ann);
     for (what, statement) in [
         ("another signer", fresh.sign(chain, &eve)),

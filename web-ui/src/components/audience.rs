@@ -79,6 +79,7 @@ pub(crate) fn Audience(AudienceProps { id, of }: &AudienceProps) -> Html {
         Subject::Job(_) => texts.say("audience"),
         _ => texts.say("audience-afterwards"),
     };
+
     html! {
         <figure id={*id} class="audience">
             <figcaption>{ heading }</figcaption>

@@ -31,7 +31,8 @@ pub(crate) fn Confirm(props: &ConfirmProps) -> Html {
         let is_asking = is_asking.setter();
         Callback::from(move |_: MouseEvent| is_asking.set(yes))
     };
-    let (close, on_confirm) = (is_asking.setter(), props.on_confirm.clone());
+    let close = is_asking.setter();
+    let on_confirm = props.on_confirm.clone();
     let confirm = move |event: MouseEvent| {
         // The second click of a double click on the button may land here.
         if event.detail() <= 1 {

@@ -144,6 +144,7 @@ impl Context<'_> {
                 break;
             }
         }
+
         // Also after an error: what is already known against a correction must reach the result.
         let is_merged = Box::pin(merge(known)).await?;
         stepped.map(|()| is_merged)

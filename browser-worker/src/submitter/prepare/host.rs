@@ -99,14 +99,15 @@ fn input_files(
     let Some(converted) = converted else {
         return Ok(material.files.clone());
     };
-    let (media_type, name) = (converted.type_(), chunks::name(converted));
+
+    let media_type = converted.type_();
     let has_header_row = !draft.header_row.trim().is_empty();
     if media_type.starts_with(NAMED_HEADER) && has_header_row {
         let error = PageError::new(ErrorCode::Split, "the columns have names already");
         return Err(error.caused_by(Cause::HeaderRow));
     }
     if media_type == OPEN_HEADER && !has_header_row {
-        let doubt = open_header_doubt(&name);
+        let doubt = open_header_doubt(&chunks::name(converted));
         let error = PageError::new(ErrorCode::Split, doubt.to_string());
         return Err(error.caused_by(Cause::Doubtful(Box::new(doubt))));
     }

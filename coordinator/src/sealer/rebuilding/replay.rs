@@ -259,7 +259,8 @@ impl Rebuilding {
 
     /// Takes the results that tasks took. Their certificates are in earlier blocks.
     async fn write_reuse(&self, reuse: &Reuse, at: &BlockContext<'_>) -> Result<(), RebuildError> {
-        let (store, lease) = (&self.store, &self.lease);
+        let store = &self.store;
+        let lease = &self.lease;
         if store.results_take_again(lease, reuse, at.time).await? {
             return Ok(());
         }
@@ -423,7 +424,10 @@ impl Rebuilding {
         followed: &VerifiedBlock,
         at: &BlockContext<'_>,
     ) -> Result<(), RebuildError> {
-        let (store, lease, header) = (&self.store, &self.lease, &followed.block.header);
+        let store = &self.store;
+        let lease = &self.lease;
+        let header = &followed.block.header;
+
         let waiting = store.ledger_uncut(u32::MAX, u64::MAX).await?;
         let cut = in_queue(&waiting, &followed.bytes.entries);
         let cut = cut.ok_or_else(|| at.does_not_fit("some of its entries were refused here"))?;

@@ -105,6 +105,7 @@ pub(super) fn everybody(texts: &Texts, job: &JobSharing, input: Option<&Readersh
         Shown::Picture => texts.say("audience-shown-picture"),
         Shown::Result => texts.say("audience-shown-result"),
     };
+
     let mut row = Row::everybody(texts, page);
     if matches!(job.shown, Shown::Picture | Shown::Result) {
         row = may_quote(texts, row, input);
@@ -117,6 +118,7 @@ pub(super) fn everybody(texts: &Texts, job: &JobSharing, input: Option<&Readersh
         let name = job.project.as_str();
         row = row.and(texts.say_with("audience-in-project", [("name", name.into())]));
     }
+
     row.and(texts.say("audience-job-on-ledger"))
 }
 

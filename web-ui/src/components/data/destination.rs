@@ -55,6 +55,7 @@ pub(crate) fn use_destination(plan: Plan) -> Destination {
     let earlier_answer = use_state(|| EarlierAnswer::None);
     let name_field = use_node_ref();
     let pressed = use_focus_after_press(name_field.clone(), plan.name.clone());
+
     let unusable = |reason: String, questions: Html| Destination {
         next: None,
         consent: Err(reason),
@@ -95,6 +96,7 @@ pub(crate) fn use_destination(plan: Plan) -> Destination {
             opens: opened.filter(|_| earlier == Some(Earlier::Open)),
         })
     };
+
     let new_name = plan
         .on_new_name
         .reform(move |_: MouseEvent| pressed.emit(()));
@@ -111,6 +113,7 @@ pub(crate) fn use_destination(plan: Plan) -> Destination {
             </div>
         }
     };
+
     let next = NextVersion {
         reach: plan.reach.unwrap_or(present.reach),
         keep: match earlier {
@@ -161,6 +164,7 @@ fn earlier_question(
             </label>
         }
     };
+
     let versions = versions_in_words(texts, versions);
     html! {
         <fieldset>

@@ -88,6 +88,7 @@ pub(crate) fn doubtful_rows_field(
         };
         options.push((choice.as_str().into(), words.into()));
     }
+
     let value = chosen.map_or("", DoubtfulRows::as_str);
     let on_choose = on_choose.reform(|choice: String| choice.parse().ok());
     html! {

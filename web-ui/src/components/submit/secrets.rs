@@ -75,6 +75,7 @@ pub(crate) fn use_secret_check(chosen: Vec<File>) -> SecretCheck {
             setter.set(Examined::default());
             return;
         }
+
         let call = submitter.call(&FindSecrets(Attachment::list(files.iter().cloned())));
         task.start(async move {
             let answer = call.await;

@@ -41,9 +41,11 @@ pub(crate) fn KeyFile() -> Html {
 
     let state = use_state(|| None::<Switch>);
     let switch = {
-        let (on_command, state) = (compute.on_command.clone(), state.setter());
+        let on_command = compute.on_command.clone();
+        let state = state.setter();
         Callback::from(move |request| {
-            let (on_command, state) = (on_command.clone(), state.clone());
+            let on_command = on_command.clone();
+            let state = state.clone();
             spawn_local(async move { state.set(Some(switch_key(request, &on_command).await)) });
         })
     };
@@ -55,7 +57,8 @@ pub(crate) fn KeyFile() -> Html {
         })
     };
 
-    let (place, keep) = (use_node_ref(), use_node_ref());
+    let place = use_node_ref();
+    let keep = use_node_ref();
     use_question_focus(matches!(*state, Some(Switch::Asking { .. })), &place, &keep);
     let is_temporary = stored.as_ref().map(|stored| stored.storage) == Some(KeyStorage::Memory);
     let outcome = match (*state).clone() {

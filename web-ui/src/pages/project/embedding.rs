@@ -17,8 +17,11 @@ pub(super) struct EmbeddingProps {
 
 #[component]
 pub(super) fn Embedding(EmbeddingProps { project }: &EmbeddingProps) -> Html {
-    let (texts, address, name) = (use_texts(), use_address(), &project.name);
+    let texts = use_texts();
+    let address = use_address();
     let is_open = use_state(|| false);
+
+    let name = &project.name;
     let preview = format!("/embed/{name}?lang={}", texts.language().tag());
     html! {
         <details id="embedding" ontoggle={on_toggle(is_open.setter())}>

@@ -47,6 +47,7 @@ pub(super) fn fields(
     let text = |value: &Option<String>| value.clone().unwrap_or_default();
     let on_reach = editor(entered, |entered, reach| entered.reach = Some(reach));
     let on_keep = editor(entered, |entered, keep| entered.keep = keep);
+
     html! {
         <>
             if let Some(name_field) = name_field {

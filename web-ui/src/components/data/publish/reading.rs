@@ -45,6 +45,7 @@ pub(super) fn use_reading(files: Vec<File>, error: Option<PageError>) -> (Readin
     let on_row = editor(&reading, |reading, row| reading.header_row = row);
     let on_choice = editor(&reading, |reading, choice| reading.doubtful_rows = choice);
     let offered = [DoubtfulRows::Skip, DoubtfulRows::Keep];
+
     let view = html! {
         <>
             if !reading.encoding.is_empty() {
