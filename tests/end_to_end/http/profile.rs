@@ -95,7 +95,8 @@ async fn the_identity_of_a_volunteer_goes_to_no_other_key_and_to_no_repeated_or_
             signed(&server, &ann, now, "7b", true).statement,
         ),
         ("too old", at(UnixMs(now.0 - MAX_SKEW_MS - 1))),
-        ("too new", at(now.plus(MAX_SKEW_MS + 1))),
+        // The server's clock goes on meanwhile.
+        ("too new", at(now.plus(2 * MAX_SKEW_MS))),
     ] {
         assert_eq!(send(statement).await, 400, "{what}");
     }
