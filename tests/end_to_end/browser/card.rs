@@ -348,7 +348,7 @@ fn with_blocked_storage_the_card_and_the_home_page_compute_with_a_temporary_key(
 
         browser.volunteers(&world.cluster.url());
         browser.press("Your volunteer key");
-        browser.until_text("main", "only in memory");
+        browser.until_text("main", "can’t store the key");
     }
 }
 

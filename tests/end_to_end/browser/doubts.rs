@@ -298,6 +298,9 @@ fn a_result_is_not_verified_until_its_round_of_checks_has_ended() {
     let url = between(&cluster, move |asked| {
         if asked.contains("/doubts") {
             *current.lock().unwrap()
+        } else if asked.contains("/feed") {
+            // It would bring the server's true doubts.
+            Deed::Missing
         } else {
             Deed::Honest
         }

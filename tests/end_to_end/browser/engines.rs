@@ -16,12 +16,12 @@ fn start(engine: Engine) -> Browser {
     })
 }
 
-/// A volunteer whose key no script can read: every engine has that.
+/// A volunteer whose key is stored: every engine can do that.
 fn volunteer(engine: Engine, cluster: &Cluster) -> Browser {
     let browser = start(engine);
     browser.volunteers(&cluster.url());
     browser.press("Your volunteer key");
-    browser.until_text("main", "where no script can read it");
+    browser.until_text("main", "stored in this browser, encrypted");
     browser
 }
 
