@@ -65,6 +65,7 @@ static no_inline CallBlock *next_call_block(JSContext *ctx, Call *outer, size_t 
     CallBlock *block = js_malloc(ctx, sizeof(CallBlock) + size);
     if (!block)
         return NULL;
+
     block->end = block->bytes + size;
     block->next = *next;
     *next = block;
@@ -148,6 +149,7 @@ static ALWAYS_INLINE JSValue call_built_in(JSContext *ctx, JSValueConst function
 {
     if (js_poll_interrupts(ctx))
         return JS_EXCEPTION;
+
     JSClassCall *call = NULL;
     if (likely(JS_IsObject(function)))
         call = ctx->rt->class_array[JS_VALUE_GET_OBJ(function)->class_id].call;

@@ -10,6 +10,7 @@ static inline __attribute__((always_inline)) void *take_spare(JSRuntime *rt, siz
 {
     if (size - 1 >= JS_ARENA_MAX_SMALL_SIZE - sizeof(JSMallocBlockHeader))
         return NULL;
+
     size_t aligned = (size + JS_ARENA_ALIGN - 1) & ~(size_t)(JS_ARENA_ALIGN - 1);
     int index = arena_get_size_index(aligned + sizeof(JSMallocBlockHeader));
 
@@ -26,6 +27,7 @@ static inline __attribute__((always_inline)) bool keep_spare(JSRuntime *rt, void
     JSMallocBlockHeader *header = js_rc(block);
     if (header->u.block_idx == JS_ARENA_FREE_NIL)
         return false;
+
     int index = header->block_size_idx;
     if (rt->spare_counts[index] == MAX_SPARES)
         return false;

@@ -51,7 +51,8 @@
 
     // Follows the loading and each call. All calls begin at the same time, whatever the split is.
     reset() {
-      clock.advanceTo((clock.loadedAt ??= clock.elapsed));
+      clock.loadedAt ??= clock.elapsed;
+      clock.advanceTo(clock.loadedAt);
       clock.timers?.reset();
       clock.needsReset = false;
     },
@@ -77,6 +78,7 @@
   const checkOrder = (text) => {
     const date = typeof text === "string" ? text.match(YEAR_LAST) : null;
     if (!date || text.slice(0, date.index).trim() || date[3] > 12 || +date[1] === +date[3]) return;
+
     given ??= findGiven();
     if (given.texts.has(date[0]) && (beginsWithDay(date) || given.hasDayFirst)) {
       refuse(

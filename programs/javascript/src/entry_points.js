@@ -46,6 +46,7 @@
   const prefersValues = () => {
     if (isExported(onValues) !== isExported(onText)) return isExported(onValues);
     if (uses(onText, valueName)) return false;
+
     // Only a helper takes several parameters.
     const isHelper = (run) => run.length > 1;
     if (isHelper(onText) !== isHelper(onValues)) return isHelper(onText);
@@ -57,6 +58,7 @@
       const other = reduce ? "reduce" : "reduceValue";
       throw `beside mapValue or mapBatch, ${other} must be named reduceValues`;
     }
+
     const kind = { getsValues: true, getsRows: false, getsAll: valueName === "mapBatch" };
     return { name: valueName, map: onValues, reduce: reduceValues, read, ...kind };
   }
@@ -64,6 +66,7 @@
   if (onText && reduceValues && !reduce && !uses(onText, "reduceValues")) {
     throw `reduceValues is never called beside ${textName}: write mapValue, or rename it to reduce`;
   }
+
   const getsAll = textName.endsWith("s");
   const kind = { getsValues: false, getsRows: textName.includes("Row"), getsAll };
   return { name: textName, map: onText, reduce, read, ...kind };

@@ -30,6 +30,7 @@
     if (has("WebAssembly")) {
       defineLazily("worker", "WorkerGlobalScope importScripts location XMLHttpRequest ImageData");
     }
+
     const lacking = "Blob Intl DOMParser XMLHttpRequest document localStorage RegExp".split(" ");
     if (lacking.some(has)) part("missing").guardMissing(source);
   };

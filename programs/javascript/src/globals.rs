@@ -51,6 +51,7 @@ fn load_part<'js>(
     let Some((_, source)) = PARTS.into_iter().find(|(known, _)| *known == name) else {
         return Err(Exception::throw_internal(&ctx, name));
     };
+
     let natives = match name {
         "bytes" => bytes::natives(&ctx)?,
         "files" => files::natives(&ctx, is_replay)?,
@@ -58,6 +59,7 @@ fn load_part<'js>(
         "url" => url::natives(&ctx)?,
         _ => Object::new(ctx.clone())?,
     };
+
     ctx.eval::<Function<'js>, _>(source)?
         .call((shared, natives))
 }

@@ -68,6 +68,7 @@ pub(crate) fn start(context: &Context, mode: Mode) -> Option<Compiling> {
     if mode == Mode::Never {
         return None;
     }
+
     engine::start(context, mode == Mode::Always);
     COMPILERS.with_borrow_mut(|compilers| compilers.push(Compiler::new(mode, compilers.last())));
     Some(Compiling(()))

@@ -17,6 +17,7 @@
     if (locale !== undefined && !languages.test(locale)) {
       refuse(`${name}() does not know the language "${locale}" here: ${advice}`);
     }
+
     for (const [option, value] of Object.entries(options ?? {})) {
       if (value !== undefined && !known[option]?.test(value)) {
         refuse(`${name}() does not know the option ${option}: ${value} here: ${advice}`);
@@ -52,6 +53,7 @@
   const sortKey = (text, levels, isNumeric) => {
     const spelled = text.normalize("NFD").replace(/[^\0-\x7f]/g, (char) => LETTERS[char] ?? char);
     const weight = (place) => String.fromCharCode(place + 2);
+
     let letters = "";
     let accents = "";
     let cases = "";
@@ -71,6 +73,7 @@
       accents += "\x01";
       cases += lower === part ? "a" : "b";
     }
+
     return [letters, accents, cases].slice(0, levels).join("\0");
   };
 
@@ -89,6 +92,7 @@
     if (args.length > 0) {
       checkArguments("localeCompare", args, ROOT_ORDER, ORDER_OPTIONS, COMPARE_CODES);
     }
+
     const levels = LEVELS[args[1]?.sensitivity ?? "variant"];
     const isNumeric = Boolean(args[1]?.numeric);
     const own = cachedKey(`${this}`, levels, isNumeric);

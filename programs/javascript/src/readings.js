@@ -88,7 +88,9 @@
   // The simple values that the `entries` have in a field.
   const cellsOf = (entries, wanted) => {
     const cells = [];
-    withValues(entries, (cell, field) => field === wanted && cells.push(cell));
+    withValues(entries, (cell, field) => {
+      if (field === wanted) cells.push(cell);
+    });
     return cells;
   };
 
@@ -136,7 +138,9 @@
     let rise = 0;
     const numberFor = (field) => {
       const cell = largest.get(field);
-      return step > 0 && isNumeric(cell) ? cellOf(Number(cell) + (rise += step)) : cell;
+      if (step === 0 || !isNumeric(cell)) return cell;
+      rise += step;
+      return cellOf(Number(cell) + rise);
     };
     const complete = withValues(entries, (cell, at) => (isGap(cell, at) ? numberFor(at) : cell));
     const all = entries.flatMap((entry, at) =>
@@ -187,11 +191,13 @@
         columns.get(column).push(part);
         return;
       }
+
       for (const key of Object.keys(part)) {
         const isRow = Array.isArray(part) && (part === result || isObject(part[key]));
         add(part[key], isRow ? `${column}/` : `${column}/${key}`);
       }
     };
+
     add(result, "");
     return columns;
   };
@@ -230,6 +236,7 @@
     const withLower = readAs(3.17 * low).flatMap((twin, at) =>
       isSame(twin.value, lowered[at].value) ? [twin] : [twin, lowered[at], twin],
     );
+
     const onLow = columnsOf(wordsOfResult(lowered, plan));
     const onLower = columnsOf(wordsOfResult(withLower, plan));
     const onZeros = once(() => columnsOf(wordsOfResult(readAs(0), plan)));
@@ -295,6 +302,7 @@
     const counted = stage === "map" ? causeOf(isCounted) : undefined;
     const field = counted ?? causeOf((some) => hasMaximumOfGaps(entries, some, stage));
     if (field === undefined) return;
+
     const entry = entries.find((one) => cellsOf([one], field).includes(sample.gap));
     // The trial recognises the words about a maximum (`trial/function.rs` in the crate `submitter`).
     const mistake =
@@ -321,6 +329,7 @@
     const withNumbers = readAs(Number);
     const withSpaces = once(() => readAs((digits) => `${digits} `));
     const isSimple = (value) => typeof value === "string" || typeof value === "number";
+
     const isWrong = (find) => {
       const sum = find(withNumbers);
       const joined = find(given);
@@ -333,6 +342,7 @@
 
   const checkCodes = () => {
     if (sample.codeFields.size === 0 || affordable === 0) return;
+
     const entries = withFirst(sample.withCodes.entries.slice(0, MAX_CODE_VALUES));
     const given = resultOf(entries, BOTH_STAGES);
     for (const [field, digits] of [...sample.codeFields].slice(0, MAX_FIELDS)) {
@@ -358,6 +368,7 @@
   // does if the script means their text, as in a comparison with a string.
   const checkCells = () => {
     if (!sample.hasValuesAsText() || affordable === 0) return;
+
     const outline = (read) => {
       const entries = withValues(withFirst([]), read);
       const plan = codeOf({ entries, maps: true, hasValuesAsText: true });
@@ -393,6 +404,7 @@
     const avoidsWebAssembly = sample.clock.readings > sample.timedCalls;
     const resultAt = (now) =>
       resultOf(entries, { ...plan, goesOn: true, avoidsWebAssembly }, source, now);
+
     // A period in the input contains neither of the other two times.
     const ownDay = codeOf(entries).match(/\d{4}-\d\d-\d\d/)?.[0];
     const times = [LATE_TIME, Date.parse(`${ownDay}T12:00Z`)].filter(Number.isFinite);

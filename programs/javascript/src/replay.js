@@ -11,6 +11,7 @@
     if (typeof value === "bigint") return `${value}n`;
     if (value instanceof Uint8Array) return `Uint8Array.fromBase64("${value.toBase64()}")`;
     if (!isObject(value)) return String(value);
+
     if (Array.isArray(value)) return `[${value.map((item) => codeOf(item, missing))}]`;
     const field = (key) => `[${JSON.stringify(key)}]:${codeOf(value[key], missing)}`;
     return `{${Object.keys(value).map(field)}}`;
@@ -63,6 +64,7 @@
     // count as a value, as the copy of null does.
     const mapOne = (value) => {
       if (!hasUndefinedGaps) return itemsOf(script.map, value, false);
+
       const others = [null, NaN].map((gap) => changed(value, (part) => part ?? gap));
       const items = itemsOf(script.map, value, false);
       if (items.length > 0) return items;

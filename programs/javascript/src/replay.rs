@@ -21,10 +21,12 @@ pub(crate) fn check_readings<'js>(
     if !run.explained(run.prelude.invoke::<bool>("needsCheck", ()))? {
         return Ok(());
     }
+
     let job = *job;
     let ticks = job.steps.ticks();
     // A sample may have each value twice.
     let most_ticks = ticks.saturating_mul(3).saturating_add(CHECK_TICKS);
+
     let replay = move |source: String, now: f64, plan: String, may_load: bool| {
         let job = Job {
             source: &source,
@@ -37,12 +39,14 @@ pub(crate) fn check_readings<'js>(
         };
         job.steps.within(most_ticks, || replay(&job, &plan))
     };
+
     let check = || {
         let host = Object::new(run.ctx.clone())?;
         host.set("source", job.source)?;
         host.set("ticks", ticks)?;
         host.set("hasWebAssembly", crate::webassembly::has_compiled())?;
         host.set("replay", Function::new(run.ctx.clone(), replay)?)?;
+
         let readings: Function<'js> = run.ctx.eval(READINGS)?;
         let replays: Function<'js> = run.ctx.eval(REPLAY)?;
         let args = (stage, script_of(run)?, host, readings, replays);
@@ -56,6 +60,7 @@ fn replay(job: &Job<'_>, plan: &str) -> Option<String> {
     let (runtime, context) = crate::engine(job.steps).ok()?;
     runtime.set_max_stack_size(STACK_BYTES);
     runtime.set_memory_limit(MEMORY_BYTES);
+
     let _compiler = crate::jit::start(&context, job.compile.for_replays());
     context.with(|ctx| run_plan(&ctx, job, plan))
 }

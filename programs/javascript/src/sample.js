@@ -48,6 +48,7 @@
     offer(value, id) {
       if (this.seen++ % this.step !== 0) return;
       this.entries.push(entryOf(value, id));
+
       if (this.entries.length < MAX_VALUES) return;
       this.entries = this.entries.filter((_, at) => at % 2 === 0);
       this.step *= 2;
@@ -112,12 +113,14 @@
     textCounts.set(field, isCode ? count + 1 : ENOUGH_TEXTS);
     // A missing date is like a missing number: `new Date(null)` is in 1970.
     if (getsValues && ISO_DATE.test(text)) return;
+
     if (!isCode) {
       sample.textFields.add(field);
     } else if (getsValues && mayJoin) {
       hasCode = true;
       if (count === 0) sample.codeFields.set(field, text);
     }
+
     if (!isCode || (getsValues && count + 1 === ENOUGH_TEXTS)) {
       columns &&= columns.filter((column) => column !== field);
     }
@@ -141,6 +144,7 @@
     const id = sample.count++;
     if (id < FIRST_VALUES) sample.first.push(entryOf(value, id));
     if (!looksAtFields) return;
+
     if (id < MAX_ALL_VALUES) sample.all.push(value);
     else if (id === MAX_ALL_VALUES) sample.all = [];
 
@@ -157,6 +161,7 @@
     } catch {
       // A field that cannot be read is an error only if the function reads it.
     }
+
     if (hasGap) sample.withGaps.offer(value, id);
     if (hasCode) sample.withCodes.offer(value, id);
     hasGap = hasCode = false;

@@ -46,11 +46,12 @@ pub(crate) struct Builder {
 impl Builder {
     pub(crate) fn type_index(&mut self, parameters: &[ValType], results: &[ValType]) -> u32 {
         let mut known = self.types.iter();
-        let index = known.position(|ty| ty.0 == parameters && ty.1 == results);
-        narrow(index.unwrap_or_else(|| {
-            self.types.push((parameters.to_vec(), results.to_vec()));
-            self.types.len() - 1
-        }))
+        if let Some(index) = known.position(|ty| ty.0 == parameters && ty.1 == results) {
+            return narrow(index);
+        }
+
+        self.types.push((parameters.to_vec(), results.to_vec()));
+        narrow(self.types.len() - 1)
     }
 
     /// Calls the function in this slot of the program's table.
@@ -132,6 +133,7 @@ fn imports(table_size: u32) -> ImportSection {
         maximum: None,
         shared: false,
     };
+
     let mut imports = ImportSection::new();
     imports
         .import("program", "memory", memory)

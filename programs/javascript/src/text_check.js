@@ -14,6 +14,7 @@
       const value = JSON.parse(line);
       if (typeof value === "string") return undefined;
       if (value !== Object(value)) return `${value}` === line ? value : undefined;
+
       // It is joined, measured and returned as its line is.
       const text = { value: () => line };
       const length = Array.isArray(value) ? {} : { length: { value: line.length } };
@@ -27,6 +28,7 @@
   const values = Object.create(null);
   for (const line of given) values[line] ??= parsed(line);
   if (given.some((line) => values[line] === undefined) || ORDERS_TEXTS.test(reduce)) return false;
+
   const converts = CONVERTS.test(source.replace(`${map}`, ""));
   const lines = converts ? given.filter((line) => values[line]) : given;
 

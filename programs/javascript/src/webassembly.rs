@@ -44,6 +44,7 @@ pub(crate) fn define<'js>(ctx: &Ctx<'js>, may_load: bool) -> Result<()> {
         replace(ctx, namespace.clone())?;
         Result::Ok(namespace)
     };
+
     ctx.globals()
         .prop(NAME, Accessor::new(get, replace).configurable())
 }

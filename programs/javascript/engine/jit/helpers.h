@@ -54,6 +54,7 @@ static JSObject *new_array(uint32_t length)
     JSValue *elements = length > 0 ? js_malloc(jit.ctx, length * sizeof(JSValue)) : NULL;
     if (length > 0 && !elements)
         return forget_exception();
+
     JSObject *array = new_object(jit.ctx->array_shape);
     if (!array) {
         js_free(jit.ctx, elements);

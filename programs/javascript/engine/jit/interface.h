@@ -20,7 +20,7 @@ const Opcode jit_opcodes[256] = {
 #include <quickjs-opcode.h>
 };
 
-/* Offsets of fields, addresses of variables, numbers, and places of functions in the table. */
+/* Offsets of fields, addresses of variables, and numbers. */
 const uintptr_t jit_layout[] = {
     offsetof(JSObject, class_id),
     offsetof(JSObject, shape),
@@ -105,6 +105,7 @@ void jit_start(JSContext *ctx, const char *script, bool is_eager)
     if (!outer)
         abort();
     *outer = jit;
+
     jit = (struct Jit){
         .ctx = ctx,
         .outer = outer,
@@ -134,6 +135,7 @@ bool jit_stop_watching(Profile *profile)
 
     profile->code = NULL;
     memcpy(profile->function->byte_code_buf, profile->bytecode, profile->length);
+
     for (uint32_t at = 0; at < profile->length; at++)
         free(profile->sites[at].slots);
     free(profile->sites);
@@ -151,6 +153,7 @@ void jit_stop(void)
             jit_stop_watching(profile);
         free(profile);
     }
+
     while (jit.held) {
         Held *held = jit.held;
         jit.held = held->next;
@@ -265,6 +268,7 @@ JSShape *jit_next_shape(JSShape *shape, JSAtom atom)
     next = js_clone_shape(ctx, shape);
     if (!next)
         abort();
+
     next->is_hashed = true;
     js_shape_hash_link(ctx->rt, next);
     if (add_shape_property(ctx, &next, NULL, atom, JS_PROP_C_W_E))
@@ -330,6 +334,7 @@ const char *jit_built_in_name(JSObject *object, void **code)
         if (known[i].code == *code && known[i].magic == object->u.cfunc.magic)
             return known[i].name;
     }
+
     if (object->u.cfunc.cproto == JS_CFUNC_f_f)
         return "unary";
     return object->u.cfunc.cproto == JS_CFUNC_f_f_f ? "binary" : NULL;

@@ -100,6 +100,7 @@ static no_inline void break_lookups(JSObject *object)
 {
     object->is_watched = false;
     jit.has_stale_lookups = true;
+
     for (int i = jit.first_lookup; i < lookup_count; i++) {
         lookups[i].place = &missed;
         lookups[i].changes += lookups[i].start == object;
@@ -183,6 +184,7 @@ static JSValue peek_element(JSValue value, JSValue key)
         if (JS_VALUE_GET_INT(key) >= 0)
             return peek_field(value, __JS_AtomFromUInt32(JS_VALUE_GET_INT(key)));
     }
+
     if (!JS_IsNumber(key) && !JS_IsString(key))
         return MISS;
 

@@ -105,6 +105,7 @@ static no_inline void complete_frame(Activation *activation)
         bool is_given = i < code->arg_count && i < registers->argc;
         slots[i] = is_given ? js_dup(registers->argv[i]) : JS_UNDEFINED;
     }
+
     registers->local_buf = slots;
     frame->arg_buf = slots;
     frame->arg_count = code->arg_count;
@@ -249,6 +250,7 @@ static ALWAYS_INLINE JSValue call_any(Activation *caller, JSValue *argv, int arg
         return JS_EXCEPTION;
     if (unlikely(!has_room(rt, profile->words)) && !has_room_to_recurse(rt, profile))
         return JS_EXCEPTION;
+
     if (is_construction) {
         /* Another `new.target`, such as a proxy, could run a script for its prototype. */
         if (!is_script_constructor(function) || !is_script_constructor(argv[-1]))
@@ -316,6 +318,7 @@ static no_inline JSValue call_back(JSValue function, JSValue self, int argc, JSV
     jit.outcome = OUTCOME_NONE;
     if (jit.has_stale_lookups)
         refresh_lookups();
+
     free_words -= CALLBACK_WORDS;
     result = JS_CallInternal(ctx, function, self, JS_UNDEFINED, 0, NULL, JS_CALL_FLAG_TAKE_OVER);
     free_words += CALLBACK_WORDS;
@@ -327,6 +330,7 @@ static bool tick_after_pause(void)
 {
     jit.budget = BUDGET;
     jit.pauses++;
+
     JSRuntime *rt = jit.ctx->rt;
     for (int i = 0; i < TICKS_PER_PAUSE; i++) {
         if (rt->interrupt_handler(jit.ctx, rt->interrupt_opaque)) {
@@ -359,6 +363,7 @@ static no_inline Handover run_compiled(JSStackFrame *frame)
     int entry = profile->sites[at].flags & SITE_RESUMABLE ? jit_enter(activation, profile, at) : 0;
     if (entry < 0)
         return resume_interpreter();
+
     if (unlikely(jit.has_stale_lookups))
         refresh_lookups();
 

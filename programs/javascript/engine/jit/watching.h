@@ -5,7 +5,7 @@
  * compiling, so a short task never pays for that. */
 #define WARM_UP_TICKS 25
 
-/* The bits of `Kinds` and `Flags` in `src/jit/feedback.rs`. */
+/* The bits of `Kinds` and `Flag` in `src/jit/feedback.rs`. */
 enum {
     KIND_INT = 1 << 0,
     KIND_WHOLE = 1 << 1,
@@ -85,6 +85,7 @@ static bool learn_target(Profile *profile, Site *site, void *target, int class_i
             return true;
         }
     }
+
     learn(profile, &site->flags, SITE_MANY_TARGETS);
     return false;
 }
@@ -102,6 +103,7 @@ static void learn_shape(Profile *profile, Site *site, JSValue value)
 {
     if (!JS_IsObject(value))
         return;
+
     JSObject *object = JS_VALUE_GET_OBJ(value);
     if (object->class_id > UINT8_MAX)
         learn(profile, &site->flags, SITE_MANY_TARGETS);
@@ -128,6 +130,7 @@ static no_inline void begin_watching(JSFunctionBytecode *function)
     Profile *profile = malloc(sizeof(Profile) + length);
     if (!profile)
         return;
+
     *profile = (Profile){
         .bytecode = memcpy(&profile[1], function->byte_code_buf, length),
         .constants = function->cpool,
@@ -142,6 +145,7 @@ static no_inline void begin_watching(JSFunctionBytecode *function)
         .function = function,
         .next = jit.profiles,
     };
+
     jit.profiles = profile;
     function->profile = profile;
     hold(JS_MKPTR(JS_TAG_FUNCTION_BYTECODE, function), NULL);
@@ -235,6 +239,7 @@ static void learn_character(Profile *profile, Site *site, JSValue text, JSValue 
         learn(profile, &site->flags, SITE_IRREGULAR);
         return;
     }
+
     JSString *string = JS_VALUE_GET_STRING(text);
     bool is_flat = JS_VALUE_GET_TAG(text) == JS_TAG_STRING && string->kind == JS_STRING_KIND_NORMAL;
     if (!is_flat || string->is_wide_char)
@@ -258,6 +263,7 @@ static void learn_element_read(Profile *profile, Site *site, JSValue value, JSVa
         learn_character(profile, site, value, key);
         return;
     }
+
     JSObject *array = learn_class(profile, site, value);
     if (!array || index_of(key) >= array->u.array.count)
         learn(profile, &site->flags, SITE_OUTSIDE);
@@ -270,6 +276,7 @@ static void learn_element_write(Profile *profile, Site *site, JSValue value, JSV
     JSObject *array = learn_class(profile, site, value);
     if (array && index_of(key) < array->u.array.count)
         return;
+
     bool is_appended = array && array->class_id == JS_CLASS_ARRAY && array->fast_array &&
                        index_of(key) == array->u.array.count;
     learn(profile, &site->flags, is_appended ? SITE_OUTSIDE : SITE_IRREGULAR);
@@ -312,6 +319,7 @@ static void learn_slots(Profile *profile, Site *site, JSStackFrame *frame, JSVal
     uint32_t count = profile->arg_count;
     if (site->flags & SITE_RESUMABLE)
         count += sp - frame->var_buf;
+
     if (!site->slots) {
         site->slots = calloc(count + 1, sizeof(uint16_t));
         site->slot_count = site->slots ? count : 0;
@@ -339,6 +347,7 @@ static void learn_instruction(Profile *profile, uint32_t at, JSStackFrame *frame
         learn_update(profile, site, frame->var_buf[code[1]], addend);
         return;
     }
+
     int depth = sp - (frame->var_buf + profile->var_count);
     for (int i = 0; i < 3 && i < depth; i++)
         learn(profile, &site->operands[i], kind_of(sp[-1 - i]));
@@ -406,6 +415,7 @@ static no_inline bool watch_instruction(JSStackFrame *frame, Profile *profile, c
     bool can_enter = profile->sites[at].flags & (SITE_START | SITE_RESUMABLE);
     if (can_enter && profile->patience < 0 && has_room_to_compile())
         jit_compile(profile);
+
     if (can_enter && profile->code)
         return true;
 

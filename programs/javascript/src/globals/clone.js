@@ -24,6 +24,7 @@
   const cloneBuffer = (buffer) => {
     if (buffer.detached) refuse("a detached ArrayBuffer");
     const options = buffer.resizable ? { maxByteLength: buffer.maxByteLength } : undefined;
+
     const copy = new ArrayBuffer(buffer.byteLength, options);
     new Uint8Array(copy).set(new Uint8Array(buffer));
     return copy;
@@ -70,6 +71,7 @@
       if (typeof value === "function" || typeof value === "symbol") refuse(`a ${typeof value}`);
       if (typeof value !== "object" || value === null) return value;
       if (copies.has(value)) return copies.get(value);
+
       if (Array.isArray(value)) {
         const copy = cloneFields(value, keep(value, []));
         copy.length = value.length;
@@ -92,6 +94,7 @@
         if (Object.hasOwn(value, "cause")) define(copy, "cause", clone(value.cause), false);
         return copy;
       }
+
       const leaf = cloneLeaf(value, clone);
       return leaf ? keep(value, leaf) : cloneFields(value, keep(value, {}));
     };

@@ -11,6 +11,7 @@
     if (array.byteLength > MAX_BYTES) {
       throw new DOMException(`getRandomValues() fills ${MAX_BYTES} bytes`, "QuotaExceededError");
     }
+
     const bytes = new Uint8Array(array.buffer, array.byteOffset, array.byteLength);
     for (let at = 0; at < bytes.length; at++) bytes[at] = host.randomByte();
     return array;

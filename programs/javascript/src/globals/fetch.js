@@ -12,6 +12,7 @@
   const findBesideGlue = (path) => {
     const { isFile, filesBelow } = part("files");
     if (!/^\/[^/]+\.(wasm|data|mem)$/.test(path) || isFile(path)) return path;
+
     const found = filesBelow("/").filter((file) => file.endsWith(path));
     if (found.length > 1) {
       hints.refuse(`${found.join(" and ")} have the same name: choose one with locateFile`);
@@ -22,6 +23,7 @@
   const readData = (href) => {
     const [, type, isBase64, body] = href.match(/^data:([^,]*?)(;\s*base64)?,([^#]*)/i) ?? [];
     if (body === undefined) throw new TypeError("a data: address needs a comma before its data");
+
     const text = body.replace(/%([\da-f]{2})/gi, (_, hex) => String.fromCharCode(`0x${hex}`));
     const bytes = isBase64 ? codec("base64").encode(text) : latin1.encode(text);
     return { url: href, bytes, type: type || "text/plain;charset=US-ASCII" };

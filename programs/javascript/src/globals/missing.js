@@ -9,6 +9,7 @@
   // They stay undefined while the script loads, so that it can bring its own.
   const missing = (code, owner, prefix, name, advice) => {
     if (!code.includes(name) || asked.has(name)) return;
+
     if (code.includes(`typeof ${name}`) || code.includes(`globalThis.${name}?.`)) {
       asked.add(name);
       if (guards.has(Object.getOwnPropertyDescriptor(owner, name)?.get)) delete owner[name];
@@ -22,6 +23,7 @@
         if (hasLoaded || !isProbed) warn(problem);
       };
       const set = (value) => void Object.defineProperty(owner, name, { value, writable: true });
+
       Object.defineProperty(owner, name, { configurable: true, get, set });
       guards.add(get);
     }
@@ -37,6 +39,7 @@
     ]) {
       for (const name of names.split(" ")) missing(code, globalThis, "", name, advice);
     }
+
     if (!code.includes("RegExp")) return;
     const names = "$1 $2 $3 $4 $5 $6 $7 $8 $9 $& lastMatch lastParen leftContext rightContext";
     for (const name of names.split(" ")) missing(code, RegExp, "RegExp.", name, "use text.match()");

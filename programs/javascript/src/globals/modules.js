@@ -23,6 +23,7 @@
     const place = locate(folder, name);
     const found = ENDINGS.map((ending) => place + ending).find(part("files").isFile);
     if (found) return found;
+
     const advice = isPath(name)
       ? `the job has no file ${place.slice(1)}; add it with --files, or under More files`
       : node.adviceFor(plain);
@@ -100,6 +101,7 @@
     const exportsForRequire = () => {
       if (module) return module.exports;
       if (filename.startsWith("node:")) return node.load(filename.slice("node:".length));
+
       if (ending === ".json") {
         module = { exports: JSON.parse(source()) };
       } else if (commonJs()) {
@@ -127,6 +129,7 @@
       const wanted = WebAssembly.Module.imports(compiled()).map((entry) => quoted(entry.module));
       const modules = [...new Set(wanted)];
       const names = WebAssembly.Module.exports(compiled()).map((entry) => entry.name);
+
       return [
         ...modules.map((name, at) => `import * as m${at} from ${name};`),
         `const all = ${itself}.instantiate({ ${modules.map((name, at) => `${name}: m${at}`)} });`,
@@ -136,6 +139,7 @@
 
     const sourceForImport = () => {
       if (ending === ".wasm") return sourceForWasm();
+
       let names = [];
       if (filename.startsWith("node:")) {
         names = Object.keys(exportsForRequire());
@@ -143,6 +147,7 @@
         if (!commonJs()) return source();
         names = exportedNames(source()).filter((name) => name !== "default");
       }
+
       const all = `const all = ${itself}.exportsForRequire(); export default all;`;
       return `${all}\n${exporting("all?.", names)}`;
     };

@@ -53,6 +53,7 @@ pub(crate) fn set_meta<'js>(module: &Module<'js>, source: &str) -> rquickjs::Res
     if !source.contains("import.meta") {
         return Ok(());
     }
+
     let fill: Function<'js> = record(module.ctx(), &module.name::<String>()?)?.get("fillMeta")?;
     fill.call((module.meta()?,))
 }
@@ -60,6 +61,7 @@ pub(crate) fn set_meta<'js>(module: &Module<'js>, source: &str) -> rquickjs::Res
 pub(super) fn natives<'js>(ctx: &Ctx<'js>) -> rquickjs::Result<Object<'js>> {
     let evaluate =
         |ctx: Ctx<'js>, path: String, source: String| crate::script::evaluate(&ctx, &path, &source);
+
     let natives = Object::new(ctx.clone())?;
     natives.set("evaluate", Function::new(ctx.clone(), evaluate)?)?;
     natives.set("runModule", Function::new(ctx.clone(), run_module)?)?;

@@ -43,6 +43,7 @@
     const trimmed = path.replace(/\/+$/, "");
     const slash = trimmed.lastIndexOf("/");
     const base = trimmed.slice(slash + 1);
+
     const dot = base.lastIndexOf(".");
     const ext = dot > 0 && base !== ".." ? base.slice(dot) : "";
     const dir = slash > 0 ? trimmed.slice(0, slash) : root;

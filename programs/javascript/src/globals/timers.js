@@ -29,6 +29,7 @@
   const pop = () => {
     const [first] = heap;
     const last = heap.pop();
+
     let at = 0;
     for (let child = 1; child < heap.length; child = 2 * at + 1) {
       if (child + 1 < heap.length && isBefore(heap[child + 1], heap[child])) child += 1;
@@ -52,6 +53,7 @@
     stop(timer);
     active.set(timer.id, timer);
     count(timer, 1);
+
     timer.order = ++lastOrder;
     push({ timer, order: timer.order, time: clock.elapsed + timer.delay });
     clock.needsReset = true;
@@ -94,6 +96,7 @@
 
   const create = (callback, args, delay, repeats) => {
     if (typeof callback !== "function") throw new TypeError("a timer needs a function");
+
     const timer = { id: ++lastId, callback, args, delay, repeats, isReferenced: true };
     timer.isFromLoading = clock.loadedAt === undefined;
     timer.handle = new Timeout(timer);
@@ -101,8 +104,10 @@
     return timer.handle;
   };
   const delayOf = (given) => (given >= 1 && given <= MAX_DELAY_MS ? Math.trunc(given) : 1);
-  const clear = (handle) =>
-    void (handle instanceof Timeout ? handle : active.get(Number(handle))?.handle)?.close();
+  const clear = (handle) => {
+    const timeout = handle instanceof Timeout ? handle : active.get(Number(handle))?.handle;
+    timeout?.close();
+  };
 
   let immediates = 0;
   const fireNext = () => {
@@ -115,6 +120,7 @@
     if (timer.delay === 0 && ++immediates % IMMEDIATES_PER_MS === 0) {
       clock.advanceTo(clock.elapsed + 1);
     }
+
     if (timer.repeats) start(timer);
     else stop(timer);
     Reflect.apply(timer.callback, timer.handle, timer.args);
@@ -141,7 +147,10 @@
       const left = [...active.values()].sort((one, other) => one.id - other.id);
       heap = [];
       immediates = 0;
-      for (const timer of left) (timer.isFromLoading ? start : stop)(timer);
+      for (const timer of left) {
+        if (timer.isFromLoading) start(timer);
+        else stop(timer);
+      }
     },
   };
 

@@ -24,6 +24,7 @@
         this.#pairs = parseQuery(textOf(given).replace(/^\?/, ""));
         return;
       }
+
       const pairs = Symbol.iterator in given ? given : Object.entries(given);
       this.#pairs = Array.from(pairs, (pair) => {
         const both = typeof pair === "object" ? [...pair] : [];
@@ -65,6 +66,7 @@
       const matches = this.#matcher(name);
       const first = this.#pairs.find(matches);
       if (!first) return this.append(name, value);
+
       first[1] = textOf(value);
       this.#replace(this.#pairs.filter((pair) => pair === first || !matches(pair)));
     }
@@ -100,6 +102,7 @@
   const validFields = (text, base) => {
     const fields = fieldsOf(text, base);
     if (fields) return fields;
+
     const details = { code: "ERR_INVALID_URL", input: `${text}` };
     throw Object.assign(new TypeError("Invalid URL"), details);
   };
@@ -117,6 +120,7 @@
           this.#change(name, textOf(value));
           if (this.#params) this.#attach();
         }
+
         const field = { get, enumerable: true, configurable: true };
         Object.defineProperty(this.prototype, name, name === "origin" ? field : { ...field, set });
       }

@@ -24,12 +24,14 @@
       } else {
         hints.refuse(`the response type ${this.responseType} is not available: use fetch()`);
       }
+
       this.status = 200;
       this.readyState = 4;
     }
 
     send() {
       if (!this.#request.isAsync) return this.#load();
+
       // A missing file ends the task with its name, which an event could not tell.
       queueMicrotask(() => {
         this.#load();
@@ -47,6 +49,7 @@
       this.data = data ?? new Uint8ClampedArray(4 * width * height);
       this.width = width;
       this.height = height;
+
       if (!Number.isInteger(height) || this.data.length !== 4 * width * height) {
         throw new RangeError("the data of a picture must have 4 bytes for each pixel");
       }

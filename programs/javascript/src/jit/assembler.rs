@@ -85,6 +85,7 @@ impl Cells {
         let next = self.first + self.numbers.len();
         let number = self.numbers.get(&bits).copied().unwrap_or(next);
         let cell = CELLS.get(number)?;
+
         self.numbers.insert(bits, number);
         cell.store(bits, Ordering::Relaxed);
         Some(address_of(cell))
@@ -146,6 +147,7 @@ impl Locals {
         if let Some(local) = self.homes.get(&key) {
             return Place::Local(*local);
         }
+
         let local = self.add(key.1);
         self.homes.insert(key, local);
         Place::Local(local)
@@ -182,6 +184,7 @@ impl Locals {
                 self.temporaries.push(local);
                 local
             });
+
         self.is_busy[local as usize] = true;
         local
     }

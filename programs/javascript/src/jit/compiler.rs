@@ -98,21 +98,18 @@ impl Compiler {
 
     /// Returns whether the engine should watch the function.
     pub(super) fn prepare(&mut self, profile: &'static Profile) -> bool {
-        let function =
-            Function::new(profile).filter(|_| !self.is_exhausted && profile.make_sites());
-        let Some(function) = function else {
+        let Some(function) = Function::new(profile) else {
             return false;
         };
+        if self.is_exhausted || !profile.make_sites() {
+            return false;
+        }
 
         if !profile.can_suspend {
             profile.mark(0, Flag::Start);
         }
-        for block in function
-            .graph
-            .blocks
-            .iter()
-            .filter(|block| block.is_resumable())
-        {
+        let blocks = &function.graph.blocks;
+        for block in blocks.iter().filter(|block| block.is_resumable()) {
             profile.mark(block.at, Flag::Resumable);
         }
 
@@ -120,10 +117,10 @@ impl Compiler {
         profile.number.set(number);
         self.functions.push(function);
         self.versions.push(Version::default());
+
         let is_due = self.basis(number) == Basis::Nothing;
-        profile
-            .patience
-            .set(if is_due { -1 } else { self.patience(number) });
+        let patience = if is_due { -1 } else { self.patience(number) };
+        profile.patience.set(patience);
         true
     }
 
@@ -143,6 +140,7 @@ impl Compiler {
         } else if self.is_loss(due) {
             profile.stop_watching();
         }
+
         self.renew_patience(due);
     }
 
@@ -220,6 +218,7 @@ impl Compiler {
             if std::mem::take(&mut exit.count) < FAILURES {
                 continue;
             }
+
             let is_certain = exit.guesses.len() == 1;
             for (profile, at) in exit
                 .guesses
@@ -242,6 +241,7 @@ impl Compiler {
         if self.try_compile(batch).is_some() {
             return;
         }
+
         for &number in batch {
             if batch.len() == 1 || self.try_compile(&[number]).is_none() {
                 self.give_up(number);
@@ -277,6 +277,7 @@ impl Compiler {
             self.is_exhausted = refusal == Refusal::Exhausted;
             return None;
         }
+
         for (&number, translation) in batch.iter().zip(translations) {
             self.install(number, translation);
         }
@@ -288,7 +289,10 @@ impl Compiler {
         let is_provisional = self.basis(number) == Basis::Nothing;
         profile.is_provisional.set(is_provisional);
         profile.is_self_contained.set(!translation.has_steps);
-        profile.install(NEXT_CODE.replace(NEXT_CODE.get() + 1), translation.words);
+
+        let code = NEXT_CODE.get();
+        NEXT_CODE.set(code + 1);
+        profile.install(code, translation.words);
 
         let first_exit = self.exits.len();
         self.exits.extend(translation.exits);
@@ -297,6 +301,7 @@ impl Compiler {
         } else {
             translation.sources
         };
+
         self.versions[number] = Version {
             number: self.versions[number].number + 1,
             entries: translation.entries,
@@ -328,13 +333,13 @@ impl Function {
         if profile.bytecode().len() > MAX_BYTECODE || profile.variables() > MAX_SLOTS / 2 {
             return None;
         }
+
         let instructions = bytecode::decode(profile);
-        if instructions
-            .iter()
-            .any(|instruction| instruction.op == Op::Unsupported)
-        {
+        let is_unsupported = |instruction: &Instruction| instruction.op == Op::Unsupported;
+        if instructions.iter().any(is_unsupported) {
             return None;
         }
+
         let graph = Graph::new(&instructions)?;
         if profile.can_suspend && !has_loop_without_suspension(&graph) {
             return None;

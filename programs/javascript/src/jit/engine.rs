@@ -250,7 +250,8 @@ pub(super) fn letter_code(constant: Boxed) -> Option<u8> {
 
 pub(super) fn global_constant(atom: Atom) -> Option<Boxed> {
     // SAFETY: As for `text`.
-    Some(unsafe { jit_global_constant(atom) }).filter(|value| *value != Boxed::MISS)
+    let value = unsafe { jit_global_constant(atom) };
+    (value != Boxed::MISS).then_some(value)
 }
 
 /// Whether an object of this class lacks the property if its shape does.
@@ -278,9 +279,10 @@ impl Opcode {
 impl Object {
     /// The value must be a constant, or come from [`Lookup::value`].
     pub(super) fn held(value: Boxed) -> Option<Self> {
-        NonZeroU32::new(value.payload())
-            .filter(|_| value.is_object())
-            .map(Self)
+        if !value.is_object() {
+            return None;
+        }
+        NonZeroU32::new(value.payload()).map(Self)
     }
 
     pub(super) const fn address(self) -> u32 {
@@ -304,8 +306,13 @@ impl Object {
     pub(super) fn built_in(self) -> Option<(&'static [u8], u32)> {
         let mut code = 0;
         let name = jit_built_in_name(self, &mut code);
+        if name.is_null() {
+            return None;
+        }
+
         // SAFETY: A name is a constant.
-        (!name.is_null()).then(|| (unsafe { CStr::from_ptr(name) }.to_bytes(), code))
+        let name = unsafe { CStr::from_ptr(name) };
+        Some((name.to_bytes(), code))
     }
 }
 
@@ -433,9 +440,13 @@ impl Profile {
     pub(super) fn slots(&self, at: u32) -> Option<Vec<Kinds>> {
         let site = self.raw_site(at);
         let slots = site.slots.get();
+        if slots.is_null() {
+            return None;
+        }
+
         // SAFETY: The engine has allocated so many.
-        (!slots.is_null())
-            .then(|| unsafe { slice::from_raw_parts(slots, site.slot_count.get()) }.to_vec())
+        let kinds = unsafe { slice::from_raw_parts(slots, site.slot_count.get()) };
+        Some(kinds.to_vec())
     }
 
     /// `code` is the place of a loaded function in the table.

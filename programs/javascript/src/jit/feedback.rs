@@ -117,9 +117,11 @@ impl Site {
     }
 
     fn only_target(&self) -> Option<(Target, u8)> {
-        self.targets()
-            .next()
-            .filter(|_| self.targets().count() == 1)
+        if self.targets().count() == 1 {
+            self.targets().next()
+        } else {
+            None
+        }
     }
 
     /// For instructions that name a property.

@@ -57,6 +57,7 @@ impl Graph {
                 graph.blocks[successor].predecessors.push(block);
             }
         }
+
         graph.nest(&order)?;
         Some(graph)
     }
@@ -92,6 +93,7 @@ impl Graph {
                 path.pop();
             }
         }
+
         order.reverse();
         order
     }
@@ -112,6 +114,7 @@ impl Graph {
             if open.is_empty() {
                 continue;
             }
+
             self.blocks[head].members = Some(Vec::new());
 
             let mut body = BTreeSet::from([head]);

@@ -40,8 +40,14 @@ impl Entry {
         for (index, slot) in needed() {
             let value = activation.slot(index);
             let bits = match slot.ty {
-                Type::Iterated => value.iterated_array(activation.slot(index + 1))?.0.0,
-                Type::Cursor => activation.slot(index - 1).iterated_array(value)?.1.into(),
+                Type::Iterated => {
+                    let (array, _) = value.iterated_array(activation.slot(index + 1))?;
+                    array.0
+                }
+                Type::Cursor => {
+                    let (_, cursor) = activation.slot(index - 1).iterated_array(value)?;
+                    u64::from(cursor)
+                }
                 _ if index >= profile.variables()
                     && value.is_counted()
                     && slot.hold != Hold::Owned =>
@@ -66,6 +72,7 @@ impl Entry {
                 _ => {}
             }
         }
+
         Some(self.number)
     }
 }

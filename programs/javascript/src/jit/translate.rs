@@ -181,13 +181,16 @@ impl<'a> Translator<'a> {
         for _ in &self.pass.stubs {
             InstructionSink::new(&mut body).block(BlockType::Empty);
         }
+
         body.extend(self.pass.code);
         InstructionSink::new(&mut body).unreachable();
+
         for stub in &self.pass.stubs {
             InstructionSink::new(&mut body).end();
             body.extend(&stub.code);
         }
         InstructionSink::new(&mut body).end();
+
         self.around.module.add(&self.locals, &body);
 
         let moves = narrow(self.pass.most_moves + OPERANDS);
@@ -293,6 +296,7 @@ impl<'a> Translator<'a> {
             self.state.checkpoint = None;
         }
         self.ensure_checkpoint(self.instruction.at);
+
         if self.state.slots.len() + self.instruction.pushes >= MAX_SLOTS - 1 {
             self.set_back(Setback::Impossible);
         }

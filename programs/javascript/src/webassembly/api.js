@@ -26,6 +26,7 @@
       name: hidden(name),
       message: hidden(""),
     });
+
     Object.defineProperty(constructor, "name", { value: name });
     return Object.setPrototypeOf(constructor, Error);
   };
@@ -55,6 +56,7 @@
     if (address !== undefined && `${address}` !== "i32") {
       throw new TypeError("Manyhands does not support 64-bit memories and tables");
     }
+
     const least = unsigned(initial, "initial");
     const most = maximum === undefined ? undefined : unsigned(maximum, "maximum");
     if (most < least) throw new RangeError("maximum must not be less than initial");
@@ -148,6 +150,7 @@
     if (imports !== undefined && !isObject(imports)) {
       throw new TypeError("the imports must be an object");
     }
+
     return host.imports(module).map(([from, name]) => {
       const namespace = imports?.[from];
       if (!isObject(namespace)) throw new TypeError(`the imports have no object "${from}"`);
@@ -188,6 +191,7 @@
       throw new TypeError("streaming needs a Response, or a promise of one");
     }
     if (response.ok === false) throw new TypeError(`the response has the status ${response.status}`);
+
     return compile(await response.arrayBuffer());
   };
 

@@ -44,6 +44,7 @@ pub(super) fn compile(bytes: &[u8]) -> Result<&'static Compiled, String> {
         if let Some(known) = all.get(bytes) {
             return known.clone();
         }
+
         let bytes = &*bytes.to_vec().leak();
         let compiled = translate_and_load(bytes).map(|compiled| &*Box::leak(Box::new(compiled)));
         all.insert(bytes, compiled.clone());
@@ -54,6 +55,7 @@ pub(super) fn compile(bytes: &[u8]) -> Result<&'static Compiled, String> {
 fn translate_and_load(bytes: &'static [u8]) -> Result<Compiled, String> {
     let (module, mut builder) =
         translate_functions(bytes).map_err(|error| features::explain(&error))?;
+
     // Nothing can call such a module, which typically only tests for a feature.
     if module.escaping.is_empty() {
         let slots = Slots::default();
@@ -65,7 +67,8 @@ fn translate_and_load(bytes: &'static [u8]) -> Result<Compiled, String> {
     let end = first + narrow(slots.count());
     if end > PACKAGE_SLOTS.end {
         let is_first = first == INSTALLER_SLOT + 1;
-        return Err(if is_first { TOO_LARGE } else { TOO_MANY }.to_owned());
+        let message = if is_first { TOO_LARGE } else { TOO_MANY };
+        return Err(message.to_owned());
     }
 
     side_module::load(&builder.finish()).map_err(|refusal| match refusal {

@@ -101,6 +101,7 @@ pub(super) fn call_script<'js>(
 ) -> Result<()> {
     let ctx = realm.ctx();
     refuse_vectors(ctx, ty)?;
+
     let mut args = Args::new(ctx.clone(), ty.params().len());
     for (at, ty) in ty.params().iter().enumerate() {
         args.push_arg(read_cell(ctx, at, *ty)?)?;
@@ -113,6 +114,7 @@ pub(super) fn call_script<'js>(
         count => several_results(returned, count)?,
     };
     write_cells(ty.results(), |at| results[at].clone())?;
+
     for (result, ty) in results.into_iter().zip(ty.results()) {
         if ty.is_reference_type() {
             realm.keep(result);
@@ -126,6 +128,7 @@ fn several_results(returned: Value<'_>, count: usize) -> Result<Vec<Value<'_>>> 
     let ctx = returned.ctx().clone();
     let spread: rquickjs::Function<'_> = ctx.eval("(results) => [...results]")?;
     let results: Array<'_> = spread.call((returned,))?;
+
     if results.len() != count {
         let message = format!("the imported function must return {count} values");
         return Err(Exception::throw_type(&ctx, &message));
@@ -150,6 +153,7 @@ fn write_cells<'js>(types: &[ValType], value_at: impl Fn(usize) -> Value<'js>) -
     for (at, ty) in types.iter().enumerate() {
         converted.push(values::to_bits(&value_at(at), *ty)?);
     }
+
     for (at, bits) in converted.into_iter().enumerate() {
         cell(at).store(bits, Relaxed);
     }

@@ -58,12 +58,11 @@ pub(super) fn instantiate<'js>(
     for &index in &module.escaping {
         // A function of another instance keeps its identity.
         let import = instance.imports.get(index as usize);
-        functions[index as usize] = Some(
-            match import.filter(|import| Function::of(import).is_some()) {
-                Some(import) => import.clone(),
-                None => Function::new(&object, index)?.into_value(),
-            },
-        );
+        let function = match import {
+            Some(import) if Function::of(import).is_some() => import.clone(),
+            _ => Function::new(&object, index)?.into_value(),
+        };
+        functions[index as usize] = Some(function);
     }
     instance.functions.replace(functions);
 
@@ -90,9 +89,11 @@ fn add_definitions<'js>(
             &null,
         )?);
     }
+
     if let (Some(ty), None) = (module.memory, &linked.memory) {
         linked.memory = Some(Memory::new(realm, ty.initial, ty.maximum)?);
     }
+
     for (ty, _) in &module.globals[linked.globals.len()..] {
         linked
             .globals
@@ -161,6 +162,7 @@ impl<'js> Instance<'js> {
                 ElementKind::Passive => {}
             }
         }
+
         for (segment, data) in module.data.iter().zip(&self.data) {
             if let DataKind::Active { offset_expr, .. } = &segment.kind {
                 self.memory()

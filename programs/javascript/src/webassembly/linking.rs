@@ -38,6 +38,7 @@ pub(super) fn link<'js>(
                 if !value.is_function() {
                     return Err(refuse("a function"));
                 }
+
                 let ty = module.types[ty as usize];
                 if Function::of(value).is_some_and(|function| !ptr::eq(function.borrow().ty, ty)) {
                     return Err(refuse("a function of the declared type"));

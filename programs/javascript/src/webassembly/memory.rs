@@ -46,6 +46,7 @@ impl<'js> Memory<'js> {
             buffer: Traced::default(),
             users: RefCell::default(),
         };
+
         realm.borrow().collect_if_due();
         if memory.grow(pages).is_none() {
             return Err(Exception::throw_range(realm.ctx(), NO_ROOM));
@@ -61,6 +62,7 @@ impl<'js> Memory<'js> {
         if let Some(buffer) = &*self.buffer.borrow() {
             return Ok(buffer.clone());
         }
+
         let buffer = ArrayBuffer::from_source(self.realm.ctx().clone(), self.bytes.clone())?;
         self.buffer.replace(Some(buffer.as_value().clone()));
         Ok(buffer.into_value())
@@ -133,6 +135,7 @@ fn extend(bytes: &mut Vec<u8>, further: usize) -> Option<()> {
     if !bytes.is_empty() {
         extend_heap_behind(bytes.as_ptr_range().end.addr(), further);
     }
+
     bytes.try_reserve_exact(further).ok()?;
     bytes.resize(bytes.len() + further, 0);
     Some(())

@@ -41,6 +41,7 @@ impl<'js> Table<'js> {
             callees: RefCell::default(),
             view: TableView::default(),
         };
+
         if table.grow(length, value).is_none() {
             return Err(Exception::throw_range(realm.ctx(), "the table is too long"));
         }
@@ -103,6 +104,7 @@ impl<'js> Table<'js> {
             callees.extend(iter::repeat_n(callee_of(value), further));
             self.view.callees.set(address_of(callees.as_ptr()));
         }
+
         values.extend(iter::repeat_n(value.clone(), further));
         self.view.length.set(narrow(values.len()));
         Some(old_length)

@@ -27,6 +27,7 @@ impl Translator<'_> {
         if value.ty != Type::Bool {
             return value;
         }
+
         self.emit(value);
         self.code().i64_extend_i32_u();
         self.keep_plain(Type::Int(Range::new(0, 1)))
@@ -36,6 +37,7 @@ impl Translator<'_> {
         if !self.expects_numbers(2) {
             return None;
         }
+
         let left = self.number(1);
         let right = self.number(0);
 
@@ -73,6 +75,7 @@ impl Translator<'_> {
         } else {
             self.code().i64_sub();
         }
+
         let sum = self.keep_plain(Type::Int(range));
         Some(self.bounded(sum, Range::SAFE))
     }
@@ -110,6 +113,7 @@ impl Translator<'_> {
         self.emit(right);
         self.code().i64_mul();
         let product = self.keep_plain(Type::Int(range));
+
         if checks_zero {
             self.emit(product);
             self.code().i64_eqz();
@@ -150,10 +154,8 @@ impl Translator<'_> {
         let shift = divisor.trailing_zeros();
         self.emit(left);
         self.code().i64_const(shift.into()).i64_shr_s();
-        Some(self.keep_plain(Type::Int(Range::new(
-            left.range().min >> shift,
-            left.range().max >> shift,
-        ))))
+        let range = Range::new(left.range().min >> shift, left.range().max >> shift);
+        Some(self.keep_plain(Type::Int(range)))
     }
 
     /// The result has the sign of the dividend, even if it is zero.
@@ -162,8 +164,10 @@ impl Translator<'_> {
         if !divisors.are_only(Kinds::INTEGER) || !dividends.are_only(Kinds::INTEGER) {
             return None;
         }
+
         let left = self.exact_int(left, dividends);
         let right = self.exact_int(right, divisors);
+
         let left = if matches!(right.place, Place::Constant(_)) {
             left
         } else {
@@ -182,12 +186,11 @@ impl Translator<'_> {
             self.emit(right);
             self.code().i64_rem_s();
         }
+
         let most = right.range().max - 1;
         let may_be_negative = left.range().min < 0;
-        let rest = self.keep_plain(Type::Int(Range::new(
-            if may_be_negative { -most } else { 0 },
-            most,
-        )));
+        let least = if may_be_negative { -most } else { 0 };
+        let rest = self.keep_plain(Type::Int(Range::new(least, most)));
         if !may_be_negative {
             return Some(rest);
         }
@@ -198,6 +201,7 @@ impl Translator<'_> {
             self.code().f64_copysign();
             return Some(self.keep_plain(Type::Float));
         }
+
         self.emit(left);
         self.code().i64_const(0).i64_lt_s();
         self.open_if();
@@ -218,6 +222,7 @@ impl Translator<'_> {
             self.emit_float(left);
             self.emit_float(if is_square { left } else { right });
         }
+
         match operator {
             Arithmetic::Add => _ = self.code().f64_add(),
             Arithmetic::Subtract => _ = self.code().f64_sub(),
@@ -254,19 +259,27 @@ impl Translator<'_> {
             self.replace(1, negated);
             return Some(());
         }
+
         self.push(Value::int(-1));
         self.site.operands = [Kinds::INT, self.site.operands[0], Kinds::ANY];
         self.arithmetic(Arithmetic::Multiply)
     }
 
     pub(super) fn convert_to_number(&mut self) -> Option<()> {
-        let number = self.expects_numbers(1).then(|| self.number(0))?;
+        if !self.expects_numbers(1) {
+            return None;
+        }
+        let number = self.number(0);
         self.replace(1, number);
         Some(())
     }
 
     pub(super) fn invert(&mut self) -> Option<()> {
-        let number = self.expects_int32s(1).then(|| self.number(0))?;
+        if !self.expects_int32s(1) {
+            return None;
+        }
+
+        let number = self.number(0);
         self.emit_int32(number);
         self.code().i32_const(-1).i32_xor().i64_extend_i32_s();
         let inverted = self.keep_plain(Type::Int(Range::INT32));
@@ -278,6 +291,7 @@ impl Translator<'_> {
         if !self.expects_int32s(2) {
             return None;
         }
+
         let left = self.number(1);
         let right = self.number(0);
         self.emit_int32(left);
@@ -292,11 +306,9 @@ impl Translator<'_> {
             Bitwise::Right => code.i32_shr_s().i64_extend_i32_s(),
             Bitwise::UnsignedRight => code.i32_shr_u().i64_extend_i32_u(),
         };
-        let result = self.keep_plain(Type::Int(bitwise_range(
-            operator,
-            left.range(),
-            right.range(),
-        )));
+
+        let range = bitwise_range(operator, left.range(), right.range());
+        let result = self.keep_plain(Type::Int(range));
         self.replace(2, result);
         Some(())
     }
@@ -335,6 +347,7 @@ fn product_range(left: Value, right: Value) -> Option<Range> {
         one.max.checked_mul(other.min)?,
         one.max.checked_mul(other.max)?,
     ];
+
     Some(Range::new(
         corners.into_iter().min()?,
         corners.into_iter().max()?,
@@ -348,6 +361,7 @@ fn bitwise_range(operator: Bitwise, left: Range, right: Range) -> Range {
     } else {
         0
     };
+
     match operator {
         Bitwise::And => {
             let mask = [left, right]

@@ -19,12 +19,14 @@ impl Translator<'_> {
         if kind == CallKind::Constructor || argc > self.site.operands.len() {
             return None;
         }
+
         let (name, code) = match callee.built_in() {
             None if Some(callee) == self.around.random => (&b"random"[..], engine::random_code()),
             built_in => built_in?,
         };
 
         self.guard_object(self.slot(argc), callee)?;
+
         let is_method = matches!(kind, CallKind::Method { .. });
         let result = match (name, argc) {
             (b"random", 0) => self.draw(code),
@@ -35,6 +37,7 @@ impl Translator<'_> {
             _ if self.expects_numbers(argc) => self.math(name, argc, code)?,
             _ => return None,
         };
+
         self.replace(self.instruction.pops, result);
         Some(())
     }
@@ -135,6 +138,7 @@ impl Translator<'_> {
         self.emit(number);
         self.code().f64_ceil();
         let above = self.keep_plain(Type::Float);
+
         self.emit(above);
         self.emit(above);
         self.code().f64_const(0.5.into()).f64_sub();
@@ -160,6 +164,7 @@ impl Translator<'_> {
         for value in [one, other, one, other] {
             self.emit(value);
         }
+
         let pick = if is_greatest { i64::max } else { i64::min };
         if is_greatest {
             self.code().i64_gt_s().select();
@@ -186,6 +191,7 @@ impl Translator<'_> {
 
         self.push(self.operand(0).copy());
         self.store_appended(array, length);
+
         self.emit(length);
         self.code().i64_const(1).i64_add();
         Some(self.keep_plain(Type::Int(Range::LENGTH)))
@@ -196,10 +202,12 @@ impl Translator<'_> {
         self.emit(length);
         self.code().i64_const(1).i64_sub();
         let last = self.keep_plain(Type::Int(Range::INT32));
+
         self.emit_is_inside(array, last);
         self.fail_unless();
 
         let element = self.load_element(array, last, Element::Value);
+
         self.emit(array);
         self.emit(last);
         self.code().i64_store32(at(layout().element_count));

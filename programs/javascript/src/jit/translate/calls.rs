@@ -22,7 +22,11 @@ impl Translator<'_> {
                 None => self.call_through_engine(argc, kind),
             }
         }
-        !kind.is_tail() || self.return_value()
+
+        if kind.is_tail() {
+            return self.return_value();
+        }
+        true
     }
 
     fn call_through_engine(&mut self, argc: usize, kind: CallKind) {
@@ -52,6 +56,7 @@ impl Translator<'_> {
         let result = self.keep(Type::Boxed, Hold::Owned);
         self.emit_is(result, Boxed::new(tag::EXCEPTION, 0));
         self.exit_if_interrupted(&saved);
+
         self.forget_shapes(|_| true);
         self.replace(count, result);
     }
@@ -74,10 +79,12 @@ impl Translator<'_> {
     /// The engine takes the operands, and leaves its results in their place.
     pub(super) fn run_in_engine(&mut self, helper: Helper, pops: usize, pushes: usize) {
         self.pass.has_steps = true;
+
         let first = self.state.slots.len() - pops;
         for slot in first..first + pops {
             self.own(slot);
         }
+
         let stack = self.store_operands(pops);
         let operands = self.state.slots.split_off(first);
         self.secure_borrowed();
@@ -114,6 +121,7 @@ impl Translator<'_> {
         if self.scopes.len() > 1 {
             self.set_back(Setback::NeedsFrame);
         }
+
         self.note_effect();
         self.code()
             .local_get(ACTIVATION)

@@ -25,6 +25,7 @@ impl Translator<'_> {
             (_, Comparison::Greater) => code.f64_gt(),
             (_, Comparison::AtLeast) => code.f64_ge(),
         };
+
         self.replace_with_bool(2);
         Some(())
     }
@@ -56,6 +57,7 @@ impl Translator<'_> {
         } else {
             self.emit_comparable()
         };
+
         match comparable {
             Some(ValType::I32) => _ = self.code().i32_eq(),
             Some(ValType::I64) => _ = self.code().i64_eq(),
@@ -73,6 +75,7 @@ impl Translator<'_> {
 
     fn emit_strictly_equal(&mut self) {
         let has_identity = (0..2).any(|depth| self.guard_identity(depth));
+
         self.emit_boxed(self.operand(1));
         self.emit_boxed(self.operand(0));
         if has_identity {
@@ -93,6 +96,7 @@ impl Translator<'_> {
         if !self.site.operands[depth].are_only(Kinds::OBJECT | Kinds::BOOL | Kinds::NULLISH) {
             return false;
         }
+
         self.emit_has_tag(value, tag::OBJECT, tag::OBJECT);
         self.emit_has_tag(value, tag::BOOL, tag::UNDEFINED);
         self.code().i32_or();
@@ -122,6 +126,7 @@ impl Translator<'_> {
                 self.code().i32_or();
                 self.fail_unless();
             }
+
             self.emit_is_nullish(left);
             self.emit_is_nullish(right);
             self.code().i32_and();
@@ -199,6 +204,7 @@ impl Translator<'_> {
     fn emit_boxed_truth(&mut self, value: Value) {
         let simple = Kinds::OBJECT | Kinds::INT | Kinds::BOOL | Kinds::NULLISH;
         let is_simple = self.site.operands[0].are_only(simple);
+
         self.emit_has_tag(value, tag::OBJECT, tag::UNDEFINED);
         if is_simple {
             self.fail_unless();

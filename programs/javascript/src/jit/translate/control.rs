@@ -70,9 +70,12 @@ impl Translator<'_> {
 
         self.ensure_checkpoint(0);
         self.begin_ticks();
-        let seen = profile
-            .slots(0)
-            .filter(|_| !profile.site(0).is(Flag::Distrusted));
+
+        let seen = if profile.site(0).is(Flag::Distrusted) {
+            None
+        } else {
+            profile.slots(0)
+        };
         for arg in args {
             let kinds = seen.as_ref().and_then(|kinds| kinds.get(arg));
             self.narrow(arg, kinds.copied().unwrap_or(Kinds::ANY));
@@ -113,6 +116,7 @@ impl Translator<'_> {
         if self.pass.ticks.len() > counted_loops {
             self.end_ticks();
         }
+
         self.close();
     }
 
@@ -122,6 +126,7 @@ impl Translator<'_> {
             self.code().unreachable();
             return;
         };
+
         self.resume(state);
         if block.members.is_some() {
             self.ensure_checkpoint(block.at);
@@ -133,6 +138,7 @@ impl Translator<'_> {
                 return;
             }
         }
+
         self.jump(index + 1);
     }
 
@@ -173,6 +179,7 @@ impl Translator<'_> {
         if !when {
             self.code().i32_eqz();
         }
+
         let state = self.state.clone();
         self.open_if();
         self.jump(self.function().graph.block_at(target));
@@ -228,6 +235,7 @@ impl Translator<'_> {
             self.set_back(super::Setback::Impossible);
             return;
         }
+
         self.shuffle(count, &[count - 1]);
     }
 
@@ -240,6 +248,7 @@ impl Translator<'_> {
             .i32_const(0)
             .i32_load(budget)
             .i32_const(MAX_TICKS.into());
+
         self.pass.ticks.push(Ticks {
             position: self.pass.code.len() - 2,
             count: 1,
@@ -289,12 +298,14 @@ impl Translator<'_> {
                 .i32_const(number.cast_signed())
                 .i32_eq();
             self.open_if();
+
             if block == member {
                 self.take_over(block, number);
             }
             self.branch_to(self.target(member));
             self.close();
         }
+
         self.code().unreachable();
         self.close();
     }

@@ -140,6 +140,7 @@ impl Translator<'_> {
         if !value.ty.is_boxed() || matches!(value.place, Place::Constant(_)) {
             return;
         }
+
         let narrowed = match Type::of(kinds) {
             Type::Int(_) => self.unbox_int(value, kinds),
             Type::Float => self.unbox_float(value, kinds),
@@ -204,6 +205,7 @@ impl Translator<'_> {
             self.code().local_set(result);
             self.close();
         }
+
         Value {
             ty: Type::of(kinds),
             place: Place::Local(result),
@@ -222,6 +224,7 @@ impl Translator<'_> {
         self.emit(value);
         self.code().i32_wrap_i64().f64_convert_i32_s();
         let result = self.keep_plain(Type::Float);
+
         self.code().else_();
         self.emit_unboxed_float(value);
         self.set(result);
@@ -252,9 +255,11 @@ impl Translator<'_> {
         if number.ty != Type::Float {
             return number;
         }
+
         self.emit(number);
         self.code().i64_trunc_sat_f64_s();
         let integer = self.keep_plain(Type::Int(Range::new(i64::MIN, i64::MAX)));
+
         self.emit_float(integer);
         self.emit(number);
         self.code().f64_ne();
@@ -269,14 +274,12 @@ impl Translator<'_> {
         self.fail_if();
         self.close();
 
-        self.bounded(
-            integer,
-            if kinds.are_only(Kinds::INT32) {
-                Range::INT32
-            } else {
-                Range::SAFE
-            },
-        )
+        let bounds = if kinds.are_only(Kinds::INT32) {
+            Range::INT32
+        } else {
+            Range::SAFE
+        };
+        self.bounded(integer, bounds)
     }
 
     /// A float that has been computed, as an integer if the instruction has given only those.
@@ -320,7 +323,8 @@ impl Translator<'_> {
     /// Guards that a slot has an object. `None` if it is known to have none.
     pub(super) fn object(&mut self, slot: usize) -> Option<Value> {
         self.narrow(slot, Kinds::OBJECT);
-        Some(self.state.slots[slot]).filter(|value| matches!(value.ty, Type::Object(_)))
+        let value = self.state.slots[slot];
+        matches!(value.ty, Type::Object(_)).then_some(value)
     }
 
     pub(super) fn guard_class(&mut self, object: Value, class: u8) -> Value {
@@ -332,13 +336,12 @@ impl Translator<'_> {
                 .i32_ne();
             self.fail_if();
         }
-        self.learn(
-            object,
-            Facts {
-                class: Some(class),
-                ..object.facts()
-            },
-        )
+
+        let facts = Facts {
+            class: Some(class),
+            ..object.facts()
+        };
+        self.learn(object, facts)
     }
 
     pub(super) fn guard_shape(&mut self, object: Value, shape: Shape) -> Value {
@@ -346,13 +349,12 @@ impl Translator<'_> {
             self.emit_has_shape(object, shape);
             self.fail_unless();
         }
-        self.learn(
-            object,
-            Facts {
-                shape: Some(shape),
-                ..object.facts()
-            },
-        )
+
+        let facts = Facts {
+            shape: Some(shape),
+            ..object.facts()
+        };
+        self.learn(object, facts)
     }
 
     pub(super) fn emit_has_shape(&mut self, object: Value, shape: Shape) {

@@ -30,6 +30,7 @@ impl Translator<'_> {
             self.emit_boxed(element);
             self.code().i64_store(at(narrow(index) * VALUE_BYTES));
         }
+
         self.push(array);
     }
 
@@ -39,6 +40,7 @@ impl Translator<'_> {
         if has_object && !self.site.operands[1].are_only(Kinds::OBJECT) {
             return None;
         }
+
         if matches!(self.expected(0), Type::Int(_) | Type::Float) {
             self.narrowed(0);
         } else if self.site.operands[0].are_only(Kinds::STRING) {
@@ -46,6 +48,7 @@ impl Translator<'_> {
         } else {
             return None;
         }
+
         if has_object {
             self.object(self.slot(1))?;
         }
@@ -56,6 +59,7 @@ impl Translator<'_> {
         if self.site.is(Flag::Irregular) {
             return None;
         }
+
         let element = if self.site.operands[1].are_only(Kinds::STRING) {
             self.letter(1)?
         } else if !self.site.operands[1].are_only(Kinds::OBJECT) {
@@ -65,6 +69,7 @@ impl Translator<'_> {
         } else {
             self.peek_element()
         };
+
         self.replace(3 - self.instruction.pushes, element);
         Some(())
     }
@@ -75,6 +80,7 @@ impl Translator<'_> {
         if may_be_outside && kind != Element::Value {
             return None;
         }
+
         let (array, index) = self.array_and_index(0)?;
 
         self.emit_is_inside(array, index);
@@ -82,6 +88,7 @@ impl Translator<'_> {
             self.fail_unless();
             return Some(self.load_element(array, index, kind));
         }
+
         self.open_if();
         let element = self.load_element(array, index, kind);
         self.code().else_();
@@ -129,6 +136,7 @@ impl Translator<'_> {
         if self.site.is(Flag::Irregular) || !self.site.operands[2].are_only(Kinds::OBJECT) {
             return None;
         }
+
         let kind = Element::of_class(self.site.class()?)?;
         let (array, index) = self.array_and_index(1)?;
         if kind != Element::Value && !self.expects_numbers(1) {
@@ -183,6 +191,7 @@ impl Translator<'_> {
             .i32_const(0)
             .i32_load8_u(at(layout().has_immutable_buffers));
         self.fail_if();
+
         let number = self.number(0);
 
         self.emit_element_address(array, index, kind);
@@ -190,6 +199,7 @@ impl Translator<'_> {
             Element::Clamped | Element::Float32 | Element::Float64 => self.emit_float(number),
             _ => self.emit_int32(number),
         }
+
         let mut code = self.code();
         match kind {
             Element::Clamped => {
@@ -202,6 +212,7 @@ impl Translator<'_> {
             Element::Float32 => code.f32_demote_f64().f32_store(at(0)),
             Element::Float64 => reveal_float(&mut code).f64_store(at(0)),
         };
+
         self.note_effect();
         self.pop(3);
     }
@@ -214,6 +225,7 @@ impl Translator<'_> {
         {
             return None;
         }
+
         let number = self.narrowed(depth);
         Some(self.exact_int(number, kinds))
     }
@@ -222,7 +234,8 @@ impl Translator<'_> {
     fn array_and_index(&mut self, depth: usize) -> Option<(Value, Value)> {
         let index = self.index(depth)?;
         let array = self.object(self.slot(depth + 1))?;
-        Some((self.guard_class(array, self.site.class()?), index))
+        let array = self.guard_class(array, self.site.class()?);
+        Some((array, index))
     }
 
     /// An array with holes, and a typed array without its buffer, have no elements of this kind.

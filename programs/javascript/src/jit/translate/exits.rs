@@ -64,10 +64,10 @@ impl Translator<'_> {
         let guess = (self.profile(), self.instruction.at);
         if let Some(stub) = self.checkpoint_stub() {
             let guesses = &mut self.pass.stubs[stub].exit.guesses;
-            if !guesses
+            let is_listed = guesses
                 .iter()
-                .any(|(profile, at)| std::ptr::eq(*profile, guess.0) && *at == guess.1)
-            {
+                .any(|(profile, at)| std::ptr::eq(*profile, guess.0) && *at == guess.1);
+            if !is_listed {
                 guesses.push(guess);
             }
         }
@@ -140,6 +140,7 @@ impl Translator<'_> {
         InstructionSink::new(&mut code)
             .i64_const(result.0.cast_signed())
             .return_();
+
         let exit = Exit {
             at: resume_at,
             frames,

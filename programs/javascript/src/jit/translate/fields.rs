@@ -71,14 +71,18 @@ impl Translator<'_> {
         } else {
             self.object_field(atom)?
         };
+
         self.replace(2 - self.instruction.pushes, value);
         Some(())
     }
 
     fn string_method(&mut self, atom: Atom) -> Option<Value> {
         let is_plain = engine::is_plain_name(class::ARRAY, atom);
-        let lookup = Lookup::new(Some(originals().string_prototype), atom, Access::Read);
-        let lookup = lookup.filter(|_| is_plain)?;
+        let lookup = Lookup::new(Some(originals().string_prototype), atom, Access::Read)?;
+        if !is_plain {
+            return None;
+        }
+
         self.guard_string(self.operand(0));
         Some(self.look_up(lookup))
     }
@@ -87,6 +91,7 @@ impl Translator<'_> {
         if self.site.is(Flag::Irregular) {
             return None;
         }
+
         let object = self.object(self.slot(0))?;
         let cases = self.cases(object, |receiver| reading(receiver, atom));
         if cases.is_empty() {
@@ -113,6 +118,7 @@ impl Translator<'_> {
             }
             this.code().local_set(result);
         });
+
         self.code().local_get(result);
         Some(self.keep(Type::Boxed, Hold::Borrowed))
     }
@@ -122,6 +128,7 @@ impl Translator<'_> {
         {
             return None;
         }
+
         let object = self.object(self.slot(1))?;
         let is_defined = matches!(self.instruction.op, Op::DefineField(_));
         let cases = self.cases(object, |receiver| writing(receiver, atom, is_defined));
@@ -137,6 +144,7 @@ impl Translator<'_> {
         } else {
             Overwritten::Plain
         };
+
         let address = self.locals.temporary(ValType::I32);
         self.switch(object, &cases, |this, _, writing| match writing {
             Writing::Own(index) => {
@@ -159,14 +167,13 @@ impl Translator<'_> {
             }
         }
         if let [(_, Writing::Added(_, next, _))] = cases[..] {
-            self.learn(
-                object,
-                Facts {
-                    class: Some(class::OBJECT),
-                    shape: Some(next),
-                },
-            );
+            let facts = Facts {
+                class: Some(class::OBJECT),
+                shape: Some(next),
+            };
+            self.learn(object, facts);
         }
+
         self.store(address, overwritten, 1 - self.instruction.pushes);
         Some(())
     }
@@ -185,6 +192,7 @@ impl Translator<'_> {
     fn add_property(&mut self, object: Value, shape: Shape, next: Shape, lookup: Option<Lookup>) {
         let mask = 0xffff_0000 | IS_PROTOTYPE | IS_EXTENSIBLE | IS_WATCHED;
         let plain = u32::from(class::OBJECT) << 16 | IS_EXTENSIBLE;
+
         self.emit(object);
         self.code()
             .i32_load(at(OBJECT_FLAGS))
@@ -202,10 +210,12 @@ impl Translator<'_> {
             self.call_helper(Helper::GrowObject);
             self.fail_unless();
         }
+
         self.emit_address(shape.address());
         self.add_to_count(-1);
         self.emit_address(next.address());
         self.add_to_count(1);
+
         self.emit(object);
         self.emit_address(next.address());
         self.code().i32_store(at(layout().shape));
@@ -228,6 +238,7 @@ impl Translator<'_> {
             }
             _ => {}
         }
+
         let cases = receivers
             .into_iter()
             .map(|receiver| Some((receiver, treat(receiver)?)));
@@ -301,19 +312,24 @@ impl Translator<'_> {
             };
             let inherits =
                 class::TYPED_ARRAYS.contains(&class) && shape.find(layout.length_atom).is_none();
-            let lookup = inherits.then(|| {
-                Lookup::new(shape.facts().prototype, layout.length_atom, Access::Getter)
-            })??;
+            if !inherits {
+                return None;
+            }
+
+            let lookup = Lookup::new(shape.facts().prototype, layout.length_atom, Access::Getter)?;
             let getter = Object::held(lookup.value())?;
-            (getter.built_in()?.0 == b"length").then_some((lookup, getter))
+            let (name, _) = getter.built_in()?;
+            (name == b"length").then_some((lookup, getter))
         });
         if cases.is_empty() {
             return None;
         }
+
         self.switch(object, &cases, |this, receiver, (lookup, getter)| {
             this.guard_receiver_class(object, receiver);
             this.guard_lookup(lookup, Access::Getter, getter);
         });
+
         self.emit(object);
         self.code().i64_load32_u(at(layout.element_count));
         Some(self.keep_plain(Type::Int(Range::LENGTH)))
@@ -326,6 +342,7 @@ impl Translator<'_> {
             .i32_load(at(layout().properties))
             .i64_load(at(0));
         let length = self.keep_plain(Type::Boxed);
+
         self.emit_has_tag(length, tag::INT, tag::INT);
         self.fail_unless();
         Value {
@@ -368,6 +385,7 @@ fn writing(receiver: Receiver, atom: Atom, is_defined: bool) -> Option<Writing> 
     if class != class::OBJECT {
         return None;
     }
+
     let lookup = if is_defined {
         None
     } else {

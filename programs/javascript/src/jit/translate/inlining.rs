@@ -76,6 +76,7 @@ impl<'a> Translator<'a> {
             (Callee::Other(_), _) => return None,
         };
         let function = self.inlinable(profile)?;
+
         let count = self.lessons.scope_numbers.len();
         let key = (self.scope().number, self.instruction.at);
         let number = *self.lessons.scope_numbers.entry(key).or_insert(count + 1);
@@ -83,7 +84,9 @@ impl<'a> Translator<'a> {
             return None;
         }
 
-        let before = (self.state.clone(), self.instruction, self.pass.code.len());
+        let state_before = self.state.clone();
+        let call = self.instruction;
+        let code_length = self.pass.code.len();
         let returns = self.translate_call(function, number, argc, kind);
         if returns.is_some() && self.pass.setback != Some(Setback::NeedsFrame) {
             return returns;
@@ -95,10 +98,10 @@ impl<'a> Translator<'a> {
             .take_if(|setback| *setback == Setback::NeedsFrame);
         self.pass.is_outdated = true;
         self.lessons.not_inlined.insert(number);
-        let (state, instruction, length) = before;
-        self.resume(state);
-        self.instruction = instruction;
-        self.pass.code.truncate(length);
+
+        self.resume(state_before);
+        self.instruction = call;
+        self.pass.code.truncate(code_length);
         None
     }
 
@@ -155,6 +158,7 @@ impl<'a> Translator<'a> {
             base: self.state.slots.len(),
             call: Some(self.instruction),
         };
+
         for variable in 0..profile.variables() {
             let is_given = variable < argc.min(profile.arg_count);
             self.push(if is_given {
@@ -163,6 +167,7 @@ impl<'a> Translator<'a> {
                 Value::UNDEFINED
             });
         }
+
         self.pass.inlined_bytes += profile.bytecode().len();
         self.pass.sources.push(profile);
 
@@ -191,6 +196,7 @@ impl<'a> Translator<'a> {
     fn guard_closure(&mut self, slot: usize, profile: &Profile) -> Option<()> {
         let closure = self.object(slot)?;
         self.guard_class(closure, class::FUNCTION);
+
         self.emit(closure);
         self.code()
             .i32_load(at(layout().bytecode))
@@ -237,6 +243,7 @@ impl<'a> Translator<'a> {
             let this = self.state.slots[scope.frame.base - 1].copy();
             self.replace(1, this.held(this.hold.max(Hold::Borrowed)));
         }
+
         let first = scope.frame.base - 1 - scope.frame.call.map_or(0, |call| call.pops);
         self.remove(first, self.slot(0) - first);
 

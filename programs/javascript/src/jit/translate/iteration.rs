@@ -19,6 +19,7 @@ impl Translator<'_> {
         if !is_plain || !self.can_skip_iterators() {
             return None;
         }
+
         let values = Lookup::new(
             Some(originals.array_prototype),
             layout().iterator_atom,
@@ -48,10 +49,14 @@ impl Translator<'_> {
     /// Pushes the next item, and whether there was none.
     pub(super) fn next_item(&mut self) -> Option<()> {
         let slot = self.slot(self.instruction.pops - 1);
-        let array = Some(self.state.slots[slot]).filter(|array| array.ty == Type::Iterated)?;
+        let array = self.state.slots[slot];
+        if array.ty != Type::Iterated {
+            return None;
+        }
         if self.site.is(Flag::Distrusted) {
             self.set_back(Setback::NeedsIterator);
         }
+
         self.emit(self.state.slots[slot + 1]);
         self.code().i64_extend_i32_u();
         let index = self.keep_plain(Type::Int(Range::UINT32));
@@ -59,6 +64,7 @@ impl Translator<'_> {
         self.emit_is_inside(array, index);
         self.code().i32_eqz();
         let is_done = self.keep_plain(Type::Bool);
+
         self.emit(is_done);
         self.open_if();
         let item = self.finish_items(array, index);
@@ -87,6 +93,7 @@ impl Translator<'_> {
         self.emit(length);
         self.code().i64_lt_u();
         self.fail_if();
+
         self.emit(Value::UNDEFINED);
         self.keep(Type::Boxed, Hold::Borrowed)
     }
@@ -96,16 +103,19 @@ impl Translator<'_> {
         if self.operand(2).ty != Type::Iterated || self.site.is(Flag::Distrusted) {
             return None;
         }
+
         let lookup = Lookup::new(
             Some(originals().array_iterators),
             layout().return_atom,
             Access::Read,
         )?;
+
         self.emit_lookup(lookup);
         self.code()
             .i64_const(Boxed::UNDEFINED.0.cast_signed())
             .i64_ne();
         self.fail_if();
+
         self.pop(3);
         Some(())
     }

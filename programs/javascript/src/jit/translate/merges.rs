@@ -39,6 +39,7 @@ impl Translator<'_> {
                 homes.push(home);
             }
         }
+
         self.pass.most_moves = self.pass.most_moves.max(homes.len());
         for home in homes.into_iter().rev() {
             self.code().local_set(home);
@@ -51,6 +52,7 @@ impl Translator<'_> {
         if let Some(state) = self.pass.handed.remove(&target) {
             return Some(state);
         }
+
         self.pass.relied_on.insert(target);
         Some(State {
             slots: self.lessons.merges.get(&target)?.clone(),
@@ -73,11 +75,12 @@ impl Translator<'_> {
                 joined.push(*one);
                 continue;
             }
+
             let ty = one.ty.joined(other.ty);
-            if [one, other]
+            let needs_iterator = [one, other]
                 .iter()
-                .any(|value| value.ty != ty && matches!(value.ty, Type::Iterated | Type::Cursor))
-            {
+                .any(|value| value.ty != ty && matches!(value.ty, Type::Iterated | Type::Cursor));
+            if needs_iterator {
                 self.set_back(Setback::NeedsIterator);
             }
             joined.push(Value {
@@ -117,9 +120,12 @@ impl Translator<'_> {
         let function = self.function();
         let profile = function.profile;
         for (index, block) in function.graph.blocks.iter().enumerate() {
-            let Some(seen) = profile.slots(block.at).filter(|_| self.is_entry(index)) else {
+            let Some(seen) = profile.slots(block.at) else {
                 continue;
             };
+            if !self.is_entry(index) {
+                continue;
+            }
 
             let live = function.live[block.instructions.start];
             let mut slots: Vec<Value> = Vec::new();
@@ -143,6 +149,7 @@ impl Translator<'_> {
         if kinds.are_only(Kinds::ARRAY_ITERATOR) && self.can_skip_iterators() {
             return seed(Type::Iterated, Hold::Owned);
         }
+
         let value = seed(Type::of(kinds), Hold::Owned);
         if value.may_be_counted() {
             value
@@ -160,6 +167,7 @@ impl Translator<'_> {
             let Place::Local(home) = slot.place else {
                 continue;
             };
+
             let address = at(buffer_address(index));
             let mut code = self.code();
             code.i32_const(0);

@@ -68,6 +68,7 @@ impl Translator<'_> {
             heir.hold = Hold::Owned;
             return;
         }
+
         self.secure_borrowed();
         self.release(old);
     }
@@ -146,6 +147,7 @@ impl Translator<'_> {
         self.code().local_get(address);
         self.emit_boxed(value);
         self.code().i64_store(at(0));
+
         self.push(old);
         self.pop(below + 1);
     }

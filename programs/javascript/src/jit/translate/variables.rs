@@ -56,6 +56,7 @@ impl Translator<'_> {
             self.state.slots[self.scope().frame.base - 1].copy()
         };
         self.push(this);
+
         if is_object && self.object(self.slot(0)).is_none() {
             self.code().i32_const(1);
             self.fail_if();
@@ -139,6 +140,7 @@ impl Translator<'_> {
             let old = self.read(place);
             self.check(old, check);
         }
+
         if matches!(place, Storage::Slot(_)) {
             self.narrowed(0);
         }
@@ -177,6 +179,7 @@ impl Translator<'_> {
             self.step();
             return;
         }
+
         let slot = self.scope().frame.base + variable;
         let value = self.state.slots[slot].copy();
         match addend {
@@ -242,19 +245,16 @@ impl Translator<'_> {
             self.emit_is(value, Boxed::MISS);
             self.code().i32_eqz();
             self.exit_if();
-        } else if value.ty == Type::Unchecked {
-            if check == Check::Initialized {
-                self.emit_is(value, Boxed::MISS);
-                self.exit_if();
-            }
-            if check == Check::Initialized && matches!(value.place, Place::Local(_)) {
-                self.refine(
-                    value,
-                    Value {
-                        ty: Type::Boxed,
-                        ..value
-                    },
-                );
+        } else if check == Check::Initialized && value.ty == Type::Unchecked {
+            self.emit_is(value, Boxed::MISS);
+            self.exit_if();
+
+            if matches!(value.place, Place::Local(_)) {
+                let initialized = Value {
+                    ty: Type::Boxed,
+                    ..value
+                };
+                self.refine(value, initialized);
             }
         }
     }
@@ -264,6 +264,7 @@ impl Translator<'_> {
             self.push_constant(constant);
             return Some(());
         }
+
         let lookup = self.global(atom, Access::ReadGlobal)?;
         let value = self.look_up(lookup);
         self.push(value);
@@ -272,10 +273,12 @@ impl Translator<'_> {
 
     pub(super) fn put_global(&mut self, atom: Atom) -> Option<()> {
         let lookup = self.global(atom, Access::WriteGlobal)?;
+
         self.code().i32_const(0).i32_load(at(lookup.address()));
         let address = self.keep_raw(ValType::I32);
         self.code().local_get(address).i64_load(at(0));
         self.found();
+
         self.write(Storage::Memory(address));
         Some(())
     }

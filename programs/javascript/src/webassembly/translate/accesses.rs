@@ -89,6 +89,7 @@ impl Translator<'_> {
                 self.writer.sink().local_get(value);
             }
         }
+
         if value.is_some() {
             self.operands.forget_places();
         }
@@ -106,8 +107,12 @@ impl Translator<'_> {
     fn prepare_below_value(&mut self, place: Place, reach: u64) {
         let address = self.operands.origin(1);
         let start = self.writer.position();
-        let local =
-            (!self.is_inside(address, reach)).then(|| self.local_for(address, WAITING_ADDRESS));
+        let local = if self.is_inside(address, reach) {
+            None
+        } else {
+            Some(self.local_for(address, WAITING_ADDRESS))
+        };
+
         self.known.has_copy[State::BASE] = place.has_base;
         self.add_base();
         self.writer.move_back(start, place.position);
@@ -127,6 +132,7 @@ impl Translator<'_> {
         if let Origin::Local { local, plus: 0 } = address {
             return local;
         }
+
         let copy = self.writer.temporary(I32, nth);
         self.writer.sink().local_tee(copy);
         copy
@@ -150,8 +156,9 @@ impl Translator<'_> {
         self.writer.sink().local_get(local);
 
         // The short form subtracts the reach from the size, which must not wrap around.
-        let short_reach = i32::try_from(reach).ok();
-        if let Some(reach) = short_reach.filter(|_| reach <= self.module.least_bytes()) {
+        if reach <= self.module.least_bytes()
+            && let Ok(reach) = i32::try_from(reach)
+        {
             self.push_copy(State::SIZE);
             self.writer.sink().i32_const(reach).i32_sub().i32_gt_u();
         } else {

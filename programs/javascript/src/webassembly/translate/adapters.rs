@@ -74,6 +74,7 @@ fn add_entry(builder: &mut Builder, ty: &FuncType) {
     let mut writer = Writer::new(builder, &[wasmparser::ValType::I32], iter::empty());
     let slot = 0;
     let state = writer.state;
+
     writer.read_cells(&lower_all(ty.params()));
     writer.sink().local_get(state).local_get(slot);
     writer.call_translated(ty.params());

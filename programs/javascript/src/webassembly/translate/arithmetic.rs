@@ -39,6 +39,7 @@ impl Translator<'_> {
         if !self.may_divide_by(0) {
             return;
         }
+
         let divisor = self.writer.temporary(ty, 0);
         let mut sink = self.writer.sink();
         sink.local_tee(divisor).local_get(divisor);
@@ -59,6 +60,7 @@ impl Translator<'_> {
         let divisor = self.writer.temporary(ty, 0);
         let dividend = self.writer.temporary(ty, 1);
         self.operands.forget_places();
+
         let mut sink = self.writer.sink();
         sink.local_set(divisor)
             .local_tee(dividend)

@@ -61,6 +61,7 @@ impl Translator<'_> {
             .loops
             .pop_front()
             .expect("the survey begins with this loop");
+
         self.known
             .forget_locals(|local| changes.assigned & Loop::bit(local) != 0);
         if changes.may_grow_memory {
@@ -143,7 +144,11 @@ impl Translator<'_> {
 
     pub(super) fn close(&mut self) {
         let label = self.labels.pop().expect("the function is valid so far");
-        let falling_through = (!self.has_jumped).then(|| std::mem::take(&mut self.known));
+        let falling_through = if self.has_jumped {
+            None
+        } else {
+            Some(std::mem::take(&mut self.known))
+        };
         let paths = [falling_through, label.at_end, label.otherwise];
         let joined = paths.into_iter().flatten().reduce(|mut joined, path| {
             joined.join(&path);
@@ -179,6 +184,7 @@ impl Translator<'_> {
         let Some(label) = label.filter(|label| !label.is_loop && !self.has_jumped) else {
             return;
         };
+
         match &mut label.at_end {
             Some(known) => known.join(&self.known),
             None => label.at_end = Some(self.known.clone()),

@@ -45,6 +45,7 @@ impl<'a> Writer<'a> {
         let mut locals = lower_all(parameters);
         locals.extend([I32; ADDED_LOCALS as usize]);
         locals.extend(own_locals.map(lower));
+
         Self {
             builder,
             code: Vec::new(),
