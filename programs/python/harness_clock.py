@@ -153,9 +153,8 @@ class Replay:
         for given, text in self.calls:
             try:
                 outputs.append(harness.call(function, copied(given), text))
-            except (
-                OSError
-            ):  # It has met the files of the first run, so nothing is known.
+            except OSError:
+                # It has met the files of the first run, so nothing is known.
                 raise
             except Exception:  # noqa: BLE001
                 outputs.append(None)

@@ -66,10 +66,8 @@ def is_timestamp(node: Any) -> bool:
 def is_reading(node: Any) -> bool:
     if isinstance(node, ast.Call):
         function = node.func
-        is_of_time = name_of(getattr(function, "value", function)) in (
-            "time",
-            *CALENDAR,
-        )
+        owner = name_of(getattr(function, "value", function))
+        is_of_time = owner in ("time", *CALENDAR)
         if is_of_time and len(node.args) <= CALENDAR.get(name_of(function), -1):
             return True
         # numpy and pandas parse these texts.
@@ -115,10 +113,8 @@ def variables_of(function: Any) -> set[str]:
         if isinstance(node, (ast.Global, ast.Nonlocal)):
             declared.update(node.names)
         elif isinstance(node, (ast.Name, ast.arg)) and is_binding(node):
-            if (
-                next(one for one in ancestors(node) if type(one) in FUNCTIONS)
-                is function
-            ):
+            owner = next(one for one in ancestors(node) if type(one) in FUNCTIONS)
+            if owner is function:
                 bound.add(name_of(node))
     return bound - declared
 
