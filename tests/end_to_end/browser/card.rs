@@ -226,7 +226,7 @@ fn no_script_address_or_earlier_consent_starts_a_card() {
         world.cluster.until_connected(0);
 
         // The browser may have kept the page, with the card as it was.
-        browser.script("history.back()", &json!([]));
+        browser.back();
         browser.until_has("iframe");
         browser.enter_frame();
         browser.until_has("html[data-card]:not([data-running])");

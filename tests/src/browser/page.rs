@@ -78,6 +78,11 @@ impl Browser {
         self.must("POST", "/frame", &json!({"id": null}));
     }
 
+    /// Presses the browser's Back button, and waits until the earlier document is loaded.
+    pub fn back(&self) {
+        self.must("POST", "/back", &json!({}));
+    }
+
     /// Reloads the page.
     pub fn reload(&self) {
         self.must("POST", "/refresh", &json!({}));
