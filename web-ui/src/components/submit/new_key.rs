@@ -1,8 +1,8 @@
 //! Replaces the submitter's key with a new one: on request, or because it was revoked as stolen.
 
 use crate::browser;
+use crate::components::confirm::Confirm;
 use crate::components::error::ErrorBox;
-use crate::components::focus::use_question_focus;
 use crate::submitter::{Action, use_action};
 use crate::texts::use_texts;
 use page_protocol::requests::account::ReplaceKey;
@@ -13,28 +13,17 @@ use yew::prelude::*;
 pub(super) fn NewKey() -> Html {
     let texts = use_texts();
     let action = use_action();
-    let is_asking = use_state(|| false);
-    let [open, no] = [use_node_ref(), use_node_ref()];
-    use_question_focus(*is_asking, &open, &no);
-
-    let ask = |yes: bool| {
-        let is_asking = is_asking.setter();
-        Callback::from(move |_: MouseEvent| is_asking.set(yes))
-    };
+    let effect = [
+        texts.say("access-new-key-what"),
+        texts.say("access-new-key-kept"),
+    ];
     html! {
         <div class="tight">
-            if *is_asking {
-                <div class="stack" role="alertdialog" aria-labelledby="new-key-question" aria-describedby="new-key-what">
-                    <p id="new-key-question"><strong>{ texts.say("access-new-key-question") }</strong></p>
-                    <p id="new-key-what">{ texts.say("access-new-key-what") }{ " " }{ texts.say("access-new-key-kept") }</p>
-                    <div class="row">
-                        <button type="button" id="new-key-yes" onclick={on_replace(&action)}>{ texts.say("access-new-key") }</button>
-                        <button type="button" id="new-key-no" ref={no} onclick={ask(false)}>{ texts.say("access-new-key-no") }</button>
-                    </div>
-                </div>
-            } else {
-                <p><button type="button" id="new-key" ref={open} onclick={ask(true)}>{ texts.say("access-new-key") }{ "…" }</button></p>
-            }
+            <div>
+                <Confirm id="new-key" class={Classes::new()} label={format!("{}…", texts.say("access-new-key"))}
+                    question={texts.say("access-new-key-question")} effect={effect.join(" ")} on_confirm={on_replace(&action)}
+                    yes={texts.say("access-new-key")} no={texts.say("access-new-key-no")} />
+            </div>
             if let Some(error) = action.error() {
                 <ErrorBox {error} is_final=true />
             }
