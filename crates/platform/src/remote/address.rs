@@ -1,4 +1,4 @@
-//! The address of a coordinator: `http://HOST:PORT` or `https://HOST[:PORT]`, without a path.
+//! The address of a server: `http://HOST:PORT` or `https://HOST[:PORT]`, without a path.
 
 use shared::volunteer::protocol::node_target;
 use std::fmt;
@@ -6,7 +6,7 @@ use std::str::FromStr;
 use url::{Host, Url};
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{url:?} is not the address of a coordinator: {reason}")]
+#[error("{url:?} is not the address of a server: {reason}")]
 pub struct AddressError {
     /// The text that was given.
     pub url: String,
