@@ -161,7 +161,7 @@ fn row(job: &JobView, ids: IdColumn) -> Vec<String> {
             .map_or_default(|parent| ids.text(&parent)),
         match job.deleted_at_ms {
             Some(_) => "(deleted)".to_owned(),
-            None => plain(&job.title),
+            None => plain(job.latest_title()),
         },
         job.waiting.map_or_default(|reason| reason.to_string()),
     ]

@@ -234,7 +234,7 @@ async fn options(
     let chosen = ChosenPolicy::find(session, given, &earlier.policy).await?;
     let now = session.client.status().server_time_ms;
     let title = match args.title.as_str() {
-        "" => &view.title,
+        "" => view.latest_title(),
         title => title,
     };
     let options = RerunOptions {

@@ -317,6 +317,22 @@ async fn an_operator_hides_a_job_also_by_the_id_of_one_that_runs_its_tasks_again
 }
 
 #[tokio::test]
+async fn a_rerun_keeps_its_own_title() {
+    let server = TestServer::start().await;
+    let (ann, program) = server.publisher().await;
+    let job = JobBuilder::range(&program, 0, 30, 10);
+    let id = ann.submit(&job).await.job_id;
+    server.until_stored().await;
+    let rerun = ann.submit(&job.again(&ann, &[1])).await.job_id;
+
+    ann.show(id, Shown::Progress).await;
+    for (job, title) in [(id, "shown"), (rerun, "a job of a test, again")] {
+        let view: JobView = ann.get(&format!("jobs/{job}")).await.ok();
+        assert_eq!(view.latest_title(), title);
+    }
+}
+
+#[tokio::test]
 async fn the_nonce_of_a_key_that_only_watches_is_not_remembered() {
     let server = TestServer::start().await;
     let (ann, program) = server.publisher().await;

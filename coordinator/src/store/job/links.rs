@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct JobLinks {
-    /// Title in its listing, unless the operator hides that.
+    /// Title in its listing, unless the operator hides that. A rerun keeps its own title.
     pub listing_title: Option<String>,
     /// Name of its project, unless that was taken down.
     pub project: Option<String>,
@@ -22,7 +22,8 @@ pub struct JobLinks {
 
 /// A rerun has the listing and the project of the job whose tasks it runs again.
 const LISTINGS: &str = with_digests!(
-    "SELECT j.id, f.signed, c.name FROM jobs j LEFT JOIN jobs p ON p.id = j.parent \
+    "SELECT j.id, j.parent, f.signed, c.name FROM jobs j \
+     LEFT JOIN jobs p ON p.id = j.parent \
      LEFT JOIN job_faces f ON f.job = COALESCE(p.num, j.num) AND f.hidden = 0 \
      LEFT JOIN projects c ON c.name = COALESCE(f.project, j.former_project) AND c.hidden = 0 \
      WHERE j.id IN (SELECT d.sha256 FROM digests d)"
@@ -51,7 +52,8 @@ impl Store {
         let query = |sql| sql!(sql, concat(&ids), ids.len()).fetch_all(&self.reader);
         for row in query(LISTINGS).await? {
             if let Some(job) = links.get_mut(&row.id("id")?) {
-                let signed = row.bytes_or_null("signed")?;
+                let parent: Option<JobId> = row.id_or_null("parent")?;
+                let signed = row.bytes_or_null("signed")?.filter(|_| parent.is_none());
                 let listing = signed.as_deref().map(listing::decode).transpose()?;
                 job.listing_title = listing.map(|listing| listing.title);
                 job.project = row.string_or_null("name")?;

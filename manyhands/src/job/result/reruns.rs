@@ -124,7 +124,7 @@ impl ResultCollector<'_> {
             return Ok(());
         };
         let notice = announcement(&next, parent.job().limits);
-        let title = self.job.view().map(|view| view.title.clone());
+        let title = self.job.view().map(|view| view.latest_title().to_owned());
         let unsigned = UnsignedOptions {
             title: title.unwrap_or_default(),
             ..UnsignedOptions::default()

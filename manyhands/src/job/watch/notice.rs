@@ -176,10 +176,9 @@ impl Notice {
             Some(waiting) if !job.state.has_ended() => waiting.to_string(),
             _ => job.reason.clone().unwrap_or_default(),
         };
-        let name = if job.title.is_empty() {
-            &job.program
-        } else {
-            &job.title
+        let name = match job.latest_title() {
+            "" => &job.program,
+            title => title,
         };
         let state = match (job.state.has_ended(), reason.as_str()) {
             (_, "") => headline(job).words(),
@@ -209,7 +208,7 @@ impl Notice {
             job_id: Some(job.job_id),
             parent_id: job.parent,
             standing_id: job.standing,
-            title: plain(&job.title),
+            title: plain(job.latest_title()),
             project: job.project.as_deref().map(plain),
             program: plain(&job.program),
             task_count: Some(job.task_count),

@@ -64,4 +64,13 @@ fn a_new_title_a_stop_and_a_deletion_reach_every_list() {
     returns(&watcher);
     watcher.until_text("#input-from", "Second title");
     watcher.until_count("#input-from option", 2);
+
+    let listed = cluster.user.run(&["job", "list"]).ended(0);
+    assert!(listed.text().contains("Second title"), "{}", listed.text());
+
+    watcher.open(&format!("{url}/admin"));
+    let token = cluster.coordinator.directory().join("admin.token");
+    watcher.upload("#token-file", &token);
+    watcher.click("#admin-jobs");
+    watcher.until_text("#jobs", "Second title");
 }

@@ -93,7 +93,7 @@ fn about(texts: &Texts, job: &JobView, is_public: bool) -> Html {
     let link = |href: String, words: String| html! { <p><a {href} target="_blank" rel="noopener">{ words }</a></p> };
     html! {
         <details>
-            <summary>{ title(texts, &job.title, &job.program, id) }{ " " }<small>{ program_name(texts, &job.program) }</small></summary>
+            <summary>{ title(texts, job.latest_title(), &job.program, id) }{ " " }<small>{ program_name(texts, &job.program) }</small></summary>
             <div class="tight note">
                 if !job.args.is_empty() { <p><code>{ arguments(&job.args) }</code></p> }
                 <p>{ texts.say_with("admin-job-settings", [("trust", job.trust.into()), ("seconds", job.limits.wall_ms.div_ceil(1000).into())]) }</p>
@@ -165,7 +165,7 @@ fn progress(texts: &Texts, job: &JobView) -> String {
 
 fn actions(texts: &Texts, job: &JobView, owner: &str) -> [Option<Action>; 4] {
     let id = job.job_id;
-    let subject = || title(texts, &job.title, &job.program, id);
+    let subject = || title(texts, job.latest_title(), &job.program, id);
     let facts = texts.say_with(
         "admin-job-facts",
         [
