@@ -222,6 +222,7 @@ fn no_script_address_or_earlier_consent_starts_a_card() {
     for engine in engines() {
         let browser = world.visitor(lightest(engine));
         starts(&browser);
+        world.cluster.until_connected(1);
         browser.go("about:blank");
         world.cluster.until_connected(0);
 
@@ -310,6 +311,8 @@ fn computing_goes_on_after_scrolling_and_stops_if_the_host_hides_or_shrinks_the_
             browser.until_text(".message", "hid, covered or shrank");
             assert!(!browser.has(RUNNING), "{style}");
             starts(&browser);
+            // The server's count lags, and would pass for the next stop.
+            world.cluster.until_connected(1);
         }
     }
 }

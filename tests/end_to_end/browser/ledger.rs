@@ -265,7 +265,10 @@ fn a_receipt_waits_for_the_storage_quorum_and_then_opens_its_entry() {
     browser.reload();
     browser.until_text("#receipt-list", "not on the ledger yet");
     nodes.start_again(&cluster.user, "s2");
-    browser.until_has("#receipt-list tbody tr:first-child a[href^='/ledger/entries/']");
+    browser.until("every verified result has its entry", |browser| {
+        let receipts = browser.text("#receipt-list")?;
+        (!receipts.contains("not on the ledger yet")).then_some(())
+    });
     browser.click("#receipt-list tr:has(a[href^='/ledger/entries/']) a[href*='?task=']");
     browser.until_text("#task-receipt", "Your result counted");
     browser.until_text("#task-receipt table", &key);

@@ -65,7 +65,7 @@ fn a_new_title_a_stop_and_a_deletion_reach_every_list() {
     watcher.until_text("#input-from", "Second title");
     watcher.until_count("#input-from option", 2);
 
-    let listed = cluster.user.run(&["job", "list"]).ended(0);
+    let listed = cluster.user.run(&["job", "list", "--url", &url]).ended(0);
     assert!(listed.text().contains("Second title"), "{}", listed.text());
 
     watcher.open(&format!("{url}/admin"));
