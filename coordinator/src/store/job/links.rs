@@ -53,9 +53,11 @@ impl Store {
         for row in query(LISTINGS).await? {
             if let Some(job) = links.get_mut(&row.id("id")?) {
                 let parent: Option<JobId> = row.id_or_null("parent")?;
-                let signed = row.bytes_or_null("signed")?.filter(|_| parent.is_none());
-                let listing = signed.as_deref().map(listing::decode).transpose()?;
-                job.listing_title = listing.map(|listing| listing.title);
+                if parent.is_none()
+                    && let Some(signed) = row.bytes_or_null("signed")?
+                {
+                    job.listing_title = Some(listing::decode(&signed)?.title);
+                }
                 job.project = row.string_or_null("name")?;
             }
         }
