@@ -17,7 +17,9 @@ test("values on which only liars agree fail the verification", async () => {
 });
 
 test("values precede their block, and closing throws if they were not confirmed", async () => {
-  await using server = await Server.serve("--volunteers=2", "--block-timeout=60000");
+  // Nobody approves the policy on this storage node, so the ledger never gets a block.
+  await using storage = await Server.start("storage", "--listen=127.0.0.1:0");
+  await using server = await Server.serve("--volunteers=2", `--storage=${storage.url}`);
   const hands = server.connect();
   const { values, jobId } = await hands.all((n) => n + 1, [1]);
 
